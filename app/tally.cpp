@@ -16,6 +16,7 @@
 #include "app/commands/data_command.hpp"
 #include "app/commands/drill_commands.hpp"
 #include "app/commands/feed_commands.hpp"
+#include "app/commands/init_command.hpp"
 #include "app/commands/model_commands.hpp"
 #include "app/commands/replay_command.hpp"
 #include "app/commands/scoreboard_command.hpp"
@@ -83,11 +84,13 @@ int main(int argc, char** argv) {
   Command app = parser.root().require_subcommand();
   app.example("tally demo")
       .example("tally backtest --bars BTC-USD=generate:2000 --strategy crossing")
-      .example("tally investor deposit ann 10000")
+      .example("tally init")
+      .example("tally status")
       .example("tally statement");
   CommandLine line;
   line.by = user();
   line.where.on_stale = [&line](const std::vector<StaleRead>& reads) { report_stale_reads(reads, line.json); };
+  add_init_command(app, line);
   add_job_commands(app, line);
   add_scenario_commands(app, line);
   add_signal_commands(app, line);
@@ -136,19 +139,20 @@ int main(int argc, char** argv) {
   add_user_commands(app, line);
   add_console_command(app, line);
   add_drill_commands(app, line);
-  app.list_under("Getting started", {"demo", "backtest", "scenario", "statement"});
+  app.list_under("Getting started", {"demo", "backtest", "init", "status", "investor", "subscription", "statement", "halt",
+                                     "flatten", "backup"});
   app.list_under("Web console", {"console", "user"});
-  app.list_under("Investors and signals", {"investor", "subscription", "group", "signal", "allocate", "scoreboard"});
+  app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "transfer", "period", "returns", "gains"});
-  app.list_under("Risk and operations", {"status",
-                                         "halt", "flatten", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
-                                         "entity", "alert", "notify", "time", "broker", "backup", "restore"});
+  app.list_under("Risk and operations", {"risk", "reconcile", "drift", "price", "order", "trace", "tree",
+                                         "entity", "alert", "notify", "time", "broker", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",
                   "resolve"});
   app.list_under("Journal and reporting", {"history", "table", "topic", "journal", "replay", "schema"});
   app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
-  app.list_under("High availability", {"cluster", "certs", "venue", "drill"});
+  app.list_under("High availability", {"cluster", "certs", "venue"});
+  app.list_under("Testing", {"drill", "scenario"});
   try {
     parser.parse(argc, argv);
     return answered(line.exit_code);

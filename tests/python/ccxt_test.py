@@ -12,6 +12,7 @@ from pathlib import Path
 
 from accounts import AccountTest
 from adapter_support import MockProcess, adapter_main, compiled
+from setup_support import Terminal
 from support import ROOT, TALLY, children_of, contents, free_port
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
@@ -84,6 +85,16 @@ class CcxtTest(AccountTest):
         for path in files:
             for key in self.keys.values():
                 self.assertNotIn(key.encode(), contents(path), path)
+
+    def test_init_prompts_for_the_keys_and_takes_a_perpetuals_terms_from_the_exchange(self):
+        terminal = Terminal(self, "init", "--setting", "url=" + self.start_mock("bybit", PERPETUAL))
+        terminal.answer(("Broker", "bybit"), ("Money", ""), ("Products", PERPETUAL), ("Strategy", "breakout"),
+                        ("apiKey: ", self.keys["apiKey"]), ("secret: ", self.keys["secret"]), ("First investor", ""),
+                        ("deposit in USDT", ""), ("strategies trade", ""))
+        terminal.expect("me follows breakout on BTC-USDT-PERP")
+        self.assertNotIn(self.keys["secret"], terminal.screen)
+        for term in ("lot: 0.001", "margin: {fraction: "):
+            self.assertIn(term, (self.folder / "data/profile.yaml").read_text())
 
     def test_translation(self):
         tests = ["node", "--test", "--test-force-exit", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]

@@ -1,0 +1,71 @@
+#include "app/commands/init_command.hpp"
+
+#include <boost/json.hpp>
+#include <iostream>
+
+#include "app/setup/account_setup.hpp"
+#include "node/access/node_access.hpp"
+
+namespace tally {
+namespace {
+
+void print_created_account(const CommandLine& line, const CreatedAccount& created) {
+  const AccountPlan& plan = created.plan;
+  const DataDirectory data = data_directory(line.where);
+  const bool real = !plan.survey.simulated;
+  if (line.json) {
+    boost::json::array names;
+    for (const AddSubscription& subscription : created.subscriptions) names.emplace_back(subscription.subscription.text());
+    return print_json(boost::json::object{{"account", plan.account.text()},
+                                          {"data", data.path.string()},
+                                          {"profile", data.profile().string()},
+                                          {"mode", real ? "dry_run" : "paper"},
+                                          {"subscriptions", std::move(names)}});
+  }
+  std::cout << "Created the account " << plan.account.text() << " in " << data.path.string() << ": "
+            << (real ? "REAL MONEY" : "paper trading") << (plan.broker ? " at " + plan.broker->venue() : " on synthetic prices")
+            << ".\n";
+  for (const AddSubscription& one : created.subscriptions)
+    std::cout << "  " << one.investor.text() << " follows " << one.source.text() << " on " << one.product.text() << " with "
+              << one.capital.text() << ' ' << plan.currency() << ".\n";
+  const std::string where = line.where.data ? " --data " + data.path.string() : "";
+  std::cout << "  Entries halt after a daily loss of " << plan.daily_loss_max().text() << ". All limits are in "
+            << data.profile().string() << ".\n"
+            << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
+  if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
+}
+
+}  // namespace
+
+void add_init_command(Command app, CommandLine& line) {
+  Command command = app.add_subcommand(
+      "init",
+      "Create an account with a broker, a strategy and a first investor. In a terminal, it asks for everything that you do not "
+      "pass as an option. If it fails, it creates no account, and you can run it again. Then start tallyd.");
+  command.example("tally init")
+      .example("tally init --broker alpaca --keys keys.yaml --product SPY,QQQ --strategy breakout --yes");
+  const auto answers = std::make_shared<SetupAnswers>();
+  command.add_option("--broker", answers->broker,
+                     std::string(broker_choices) + ", or an adapter's broker file (default: none, which uses synthetic prices)");
+  command.add_option("--money", answers->money, "Kind of account at the broker. Real money starts as a dry run (default: paper)")
+      .one_of({"paper", "real"});
+  command.add_option("--keys", answers->keys, "Private file with the broker's keys, as `name: value` lines (default: a prompt)");
+  command.add_option("--setting", answers->settings, "Setting of the adapter as KEY=VALUE, such as feed=sip. Repeatable.");
+  command.add_option("--product", answers->products, "The broker's symbol, or NAME=SYMBOL. Repeatable, or separated by commas.");
+  command.add_option("--strategy", answers->strategies,
+                     "Strategy file or bundled example. Append =PRODUCT,... unless it trades all products. Repeatable.");
+  command.add_option("--investor", answers->investor, "Name of the first investor (default: me)");
+  command.add_option("--deposit", answers->deposit, "Their deposit (default: the cash at the broker, or else 100000)");
+  command.add_option(
+      "--opening-balances", answers->opening_balances,
+      "CSV file with the owners of the broker's cash and positions, or `all` if the first investor owns everything");
+  command.add_option("--capital", answers->capital, "The part of the investor's cash that the strategies trade (default: half)");
+  command.add_option("--account", answers->account, "Name of the account").shows_default();
+  command.add_option("--data", line.where.data, "Data directory to create (default: data)");
+  command.add_flag("--no-console", answers->no_console, "Do not let tallyd serve the web console");
+  command.add_flag("--yes", answers->yes, "Accept the defaults without asking");
+  command.add_flag("--json", line.json, "Print JSON instead of text");
+  command.callback([answers, &line] { print_created_account(line, set_up_account(line, *answers)); });
+}
+
+}  // namespace tally

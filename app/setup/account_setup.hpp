@@ -1,0 +1,27 @@
+// The steps of `tally init`: it asks its questions, checks the broker, and creates the account completely or not at all.
+#pragma once
+
+#include "app/commands/command_line.hpp"
+#include "app/setup/account_plan.hpp"
+
+namespace tally {
+
+// An empty answer is asked for, or gets its default.
+struct SetupAnswers {
+  std::string account = "main";
+  std::string broker{}, money{}, investor{}, deposit{}, capital{}, opening_balances{};
+  std::vector<std::string> products{}, strategies{}, settings{};
+  std::optional<std::filesystem::path> keys{};
+  bool yes = false;
+  bool no_console = false;
+};
+
+struct CreatedAccount {
+  AccountPlan plan{};
+  std::vector<AddSubscription> subscriptions{};
+};
+
+// Questions and progress go to standard error.
+CreatedAccount set_up_account(const CommandLine& line, const SetupAnswers& answers);
+
+}  // namespace tally

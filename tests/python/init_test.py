@@ -1,0 +1,122 @@
+"""`tally init` and `tally status`, on synthetic prices and against the mock broker."""
+
+import json
+from decimal import Decimal
+from unittest import mock
+
+from setup_support import Terminal, await_status
+from support import ProgramTest, contents, main
+from tallystick.drills.exchange import ENTRY_PRICE, Exchange
+from tallystick.drills.inputs import INIT_OPTIONS, served
+from tallystick.rehearsal.adapter import Connection
+
+
+class InitTest(ProgramTest):
+    options = []
+
+    def init(self, *arguments):
+        return self.tally("init", "--yes", "--no-console", *self.options, *arguments)
+
+    def assert_refused(self, arguments, code, text):
+        ended = self.run_tally("init", "--yes", *self.options, *arguments.split())
+        self.assertIn(text, ended.stderr)
+        self.assertEqual(ended.returncode, code, ended.stderr)
+
+    def investors(self):
+        return {row["investor"]: row for row in json.loads(self.tally("statement", "--json"))["investors"]}
+
+
+class WithoutBroker(InitTest):
+    def test_the_defaults_trade_and_the_status_follows_the_operator(self):
+        self.init()
+        self.assertEqual(self.run_tally("status").returncode, 5)
+        self.start_node("data")
+        await_status(self)
+        self.assertRegex(self.tally("status"), r"(?s)main, paper trading.*\(leader\).*connected.*DEMO \d.*quickstart: running")
+        self.tally("transfer", "policy", "--approval-above", 100)
+        for _ in range(2):
+            self.run_tally("investor", "withdraw", "me", 500)
+        await_status(self, "APPROVAL_PENDING")
+        self.eventually(lambda: "(and 1 more)\n    -> Run `tally transfer approve 1`" in self.tally("status"))
+        self.eventually(lambda: "filled" in self.tally("order", "list"))
+        self.tally("halt")
+        halted = self.eventually(lambda: (ended := self.run_tally("status")).returncode and ended)
+        self.assertEqual(halted.returncode, 6)
+        self.assertRegex(halted.stdout, r"TRADING_HALTED.*\n.*tally risk resume")
+        self.assert_refused("", 4, "already holds an account")
+
+    def test_a_wrong_answer_is_asked_again_and_a_killed_run_can_be_repeated(self):
+        for killed in (True, False):
+            terminal = Terminal(self, "init")
+            terminal.answer(("Broker", "alpacca"), ("unknown broker", ""), ("Products", "A, B"), ("Strategy", "crossing"),
+                            ("First investor", "ann"), ("deposit", "-1"), ("not negative", "3000"))
+            terminal.expect("[1500]")  # the deposit is booked by now
+            if killed:
+                self.assertEqual(self.run_tally("init", "--yes").returncode, 4)
+                self.kill(terminal.process)
+        terminal.answer(("", "1000"))
+        terminal.expect("ann follows crossing-B on B with 500 USD")
+        self.assertEqual(self.investors()["ann"]["virtual_capital"], "3000")
+        self.assertRegex(self.tally("risk", "show"), r"dailyLossMax +90\b")
+
+    def test_invalid_options_leave_nothing_behind(self):
+        for arguments, text in {"--money real": "need a broker", "--product A,A": "twice", "--strategy pairs": "2 products",
+                                "--strategy crossing=X": "not one of", "--deposit 0": "greater than zero",
+                                "--capital 100001": "has only 100000", "--strategy nothing": "Bundled examples"}.items():
+            self.assert_refused(arguments, 2, text)
+            self.assertEqual(list((self.folder / "data").iterdir()), [])
+
+    def test_only_the_files_of_an_interrupted_run_are_replaced(self):
+        (self.folder / "data").mkdir()
+        self.write("data/profile.yaml", "mine")
+        self.assert_refused("", 4, "would be overwritten")
+        self.write("data/.init-unfinished", "")
+        self.init()
+        self.assertEqual(list(self.investors()), ["me"])
+
+
+class WithBroker(InitTest):
+    options = INIT_OPTIONS
+
+    def setUp(self):
+        super().setUp()
+        self.exchange = Exchange("deadline")
+        self.enterContext(served(self.exchange, self.folder))
+
+    def test_failures_at_the_broker_can_be_fixed_and_the_keys_stay_in_one_private_file(self):
+        self.exchange.failure = "outage"
+        self.assert_refused("", 1, "503")
+        self.exchange.failure = ""
+        self.assert_refused("--product CCC", 2, "does not list 'CCC'")
+        self.assert_refused("--deposit 100001", 2, "holds only 100000")
+        self.assert_refused("--money real", 2, "reports a paper account")
+        with mock.patch.object(Connection, "on_check", return_value={"checks": [{"name": "key", "result": "missing"}]}):
+            self.assert_refused("", 6, "FAILED: key")
+        self.init("--deposit", 60000)
+        self.start_node("data")
+        await_status(self, "CASH_UNASSIGNED")
+        self.assertEqual(self.run_tally("status").returncode, 6)
+        self.tally("investor", "deposit", "bob", 40000)
+        self.tally("reconcile")
+        await_status(self)
+        holders = [file for file in (self.folder / "data").rglob("*") if file.is_file() and b"key-of-the-mock" in contents(file)]
+        self.assertEqual([(file.name, file.stat().st_mode & 0o777) for file in holders], [("broker.key", 0o600)])
+
+    def test_real_money_with_a_holding_needs_its_owner_and_an_approval(self):
+        initialize = Connection.on_initialize
+        self.enterContext(mock.patch.object(Connection, "on_initialize", lambda *args: {**initialize(*args), "simulated": False}))
+        self.exchange.positions["BBB"] = Decimal(10)
+        self.assert_refused("", 2, "--money real")
+        self.assert_refused("--money real", 2, "--opening-balances")
+        self.assertEqual(json.loads(self.init("--money", "real", "--opening-balances", "all", "--json"))["mode"], "dry_run")
+        self.start_node("data")
+        self.assertEqual(await_status(self, "DRY_RUN")["mode"], "dry_run")
+        self.assertEqual(self.investors()["ann"]["virtual_capital"], "101000")
+        self.tally("broker", "approve", "--by", "ada", "--reason", "test")
+        self.assertEqual(await_status(self)["mode"], "real")
+        self.exchange.move(ENTRY_PRICE, "AAA")
+        self.eventually(lambda: self.exchange.positions == {"AAA": 49, "BBB": 10})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,42 @@
+"""Support for the tests of `tally init`: a user at a terminal, and the status of the new account."""
+
+import json
+import os
+import pty
+import select
+import subprocess
+
+from support import TALLY
+
+
+class Terminal:
+    def __init__(self, test, *arguments):
+        self.test, self.screen, self.answered = test, "", 0
+        self.keyboard, device = pty.openpty()
+        self.process = subprocess.Popen([TALLY, *arguments], cwd=test.folder, stdin=device, stdout=device, stderr=device)
+        for descriptor in (self.keyboard, device):
+            test.addCleanup(os.close, descriptor)
+        test.addCleanup(test.kill, self.process)
+
+    def expect(self, text):
+        while text not in self.screen[self.answered:]:
+            self.test.assertTrue(select.select([self.keyboard], [], [], 60)[0], f"no '{text}' in: {self.screen}")
+            self.screen += os.read(self.keyboard, 4096).decode()
+        self.answered = self.screen.index(text, self.answered) + len(text)
+
+    def answer(self, *dialogue):
+        for question, answer in dialogue:
+            self.expect(question)
+            os.write(self.keyboard, answer.encode() + b"\n")
+
+
+def await_status(test, *codes, data="data"):
+    """Waits until exactly these problems and tasks are listed. Returns the account's part of the status."""
+    def listed():
+        output = test.run_tally("status", "--json", "--data", data).stdout
+        with open(test.folder / "background.log", "a") as log:
+            log.write(output)
+        hosted = output and json.loads(output)["accounts"][0]["hosted"]
+        found = hosted and hosted["checked_at"] and {row["code"] for row in hosted["problems"] + hosted["tasks"]} == set(codes)
+        return found and hosted
+    return test.eventually(listed)
