@@ -1,4 +1,4 @@
-# A FIX 4.4 broker connection. See docs/live-trading.md for the broker requirements and the TLS setup.
+# A FIX 4.4 broker connection. See docs/reference/brokers-fix.md for the broker requirements and the TLS setup.
 broker: fix
 venue: fix                 # must match venue.venue in the profile
 account: demo

@@ -6,6 +6,8 @@ TALLY_BROKER_KILLS sets the number of random kills.
 import datetime
 import json
 import os
+import re
+import shlex
 import subprocess
 from decimal import Decimal
 
@@ -55,6 +57,25 @@ class Alpaca(BrokerTest):
         self.signal(name, direction)
         self.fill_next()
         self.eventually(lambda: [order["status"] for order in self.read("order list")[before:]] == ["filled"])
+
+    def test_the_commands_of_the_page_on_live_trading_work(self):
+        for name in ("paper-keys.yaml", "live-keys.yaml"):
+            self.write(name, json.dumps(self.keys)).chmod(0o600)
+        statuses = []
+        for command in re.findall(r"(?m)^ *\$ (.*)", (ROOT / "docs/live-trading.md").read_text()):
+            program, *words = shlex.split(command)
+            if program == "tallyd":
+                self.start(program, *words[:-1])
+                self.eventually(lambda: self.run_tally("status", *words[:-1]).stdout)
+            elif program != "tally":
+                subprocess.run([program, *words], cwd=self.folder, check=True)
+            elif words[0] == "status":
+                self.eventually(lambda: self.show_price("100") or self.run_tally(*words).returncode == 0)
+                statuses.append(self.run_tally(*words).stdout.splitlines()[0].partition(", ")[2])
+            else:
+                self.tally(*words, *([f"--setting=mockUrl={self.url}", "--yes"] if words[0] == "init" else []))
+        self.assertEqual(statuses, ["paper trading", "REAL MONEY"])
+        self.assertRegex(self.tally("risk", "show"), r"drawdownMax +0.1\b")
 
     def test_the_adapter_translates_orders_facts_and_bars(self):
         tests = compiled("alpaca") / "test/adapter.test.js"
