@@ -25,6 +25,7 @@ fix:
     fields: []             # "TAG=VALUE": header tags (50=DESK1) go into every message, other tags into the Logon
     heartbeatS: 30
     reconnectS: 10
+    resetOnLogon: false    # optional; true if the broker accepts a sequence reset (141=Y), so that the session can fail over
     startTime: "22:05:00"  # UTC. Sequence numbers reset between endTime and startTime. Use the broker's schedule
     endTime: "22:00:00"
     startDay: ""           # for a weekly session, e.g. sunday and friday

@@ -36,6 +36,7 @@ void check_fields(YamlSection& section, const char* key, const std::vector<std::
 FixLineSettings read_fix_line(YamlSection section, const std::filesystem::path& folder) {
   FixLineSettings line;
   section.fill(line);
+  if (section.has("resetOnLogon")) line.reset_on_logon = section.value<bool>("resetOnLogon");
   section.finish();
   if (line.host.empty()) section.refuse("host", "must not be empty");
   if (line.port < 1 || line.port > 65'535) section.refuse("port", "must be between 1 and 65535");

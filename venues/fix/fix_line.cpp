@@ -38,6 +38,7 @@ FixSessionTerms fix_terms(const FixLineSettings& settings, const fs::path& direc
   terms.end_time = settings.end_time;
   terms.start_day = settings.start_day;
   terms.end_day = settings.end_day;
+  terms.reset_on_logon = settings.reset_on_logon;
   terms.directory = directory.string();
   fs::create_directories(directory);
   fs::permissions(directory, fs::perms::owner_all);

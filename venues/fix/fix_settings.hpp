@@ -25,6 +25,7 @@ struct FixLineSettings {
   std::string end_time;    // another than start_time
   std::string start_day;   // "sunday"; empty: every day
   std::string end_day;
+  bool reset_on_logon = false;  // the broker accepts 141=Y, so a directory without sequence numbers can log on
 };
 BOOST_DESCRIBE_STRUCT(FixLineSettings, (),
                       (host, port, sender, target, username, password_file, fields, heartbeat_s, reconnect_s, start_time,

@@ -150,6 +150,7 @@ struct FixSession::Engine : FIX::Application {
     const std::string type = message.getHeader().getField(35);
     for (const FixField& field : terms.fields) put(message, field, type != "A");
     if (type == "A") uncounted = false;
+    if (type == "A" && terms.reset_on_logon && session->getExpectedTargetNum() == 1) message.setField(141, "Y");
     if (type == "A" && !terms.username.empty()) message.setField(553, terms.username);
     if (type == "A" && !terms.password.empty()) message.setField(554, terms.password);
     if (type == "3") keep_refused(message);

@@ -57,7 +57,8 @@ struct FixSessionTerms {
   std::string end_time;
   std::string start_day;  // empty: every day
   std::string end_day;
-  std::string directory;  // of the numbers and of what was sent
+  std::string directory;        // of the numbers and of what was sent
+  bool reset_on_logon = false;  // request a sequence reset until the first message has arrived
 };
 
 struct FixNumbers {
