@@ -1,10 +1,10 @@
 # An example for `tally notify run --config FILE`. See docs/reference/notifications.md.
-# If your copy contains a secret URL, make it readable only by its owner.
+# To let tallyd run it, name your copy under service.notifier in the profile.
 destinations:
   - name: log
     command: [logger, --tag, tallystick]
   # - name: chat
-  #   webhook: https://chat.example.com/hooks/SECRET
+  #   webhookFile: chat.url   # a private file (chmod 600) with the URL
   #   severity: warning
   # - name: phone
   #   command: [apprise, --config, /etc/tallystick/phone.txt]

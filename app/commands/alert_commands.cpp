@@ -18,7 +18,7 @@ namespace tally {
 namespace {
 
 struct AlertArguments {
-  bool all = false;
+  bool all = false, only_on_leader = false;
   std::string rule, subject, key;
   std::string config, webhook, command;
   std::string from = "end";
@@ -131,8 +131,10 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
   run.example("tally notify run --config notify.yaml").example("tally notify run --command 'cat >> alerts.log'");
   add_destination_options(run, *arguments);
   run.add_option("--from", arguments->from, "Where a new destination starts: start, end, an offset or a time").shows_default();
+  run.add_flag("--only-on-leader", arguments->only_on_leader, "Deliver only while this node is the account's leader");
   run.callback([&line, arguments] {
-    const NotifySettings settings = notify_settings_of(*arguments);
+    NotifySettings settings = notify_settings_of(*arguments);
+    if (arguments->only_on_leader) settings.only_on_leader = true;
     Where where = line.where;
     where.on_stale = nullptr;
     const StopSignal stop;

@@ -1,9 +1,11 @@
 #include "app/notify/settings.hpp"
 
 #include <set>
+#include <sstream>
 
 #include "files/yaml_document.hpp"
 #include "files/yaml_section.hpp"
+#include "node/broker/key_file.hpp"
 #include "node/core/piped_process.hpp"
 #include "node/topics/cursor_table.hpp"
 
@@ -15,10 +17,21 @@ void read_optional_setting(YamlSection& section, const char* key, T& value) {
   if (section.has(key)) value = section.value<T>(key);
 }
 
-NotifyDestination read_destination(YamlSection& section) {
+NotifyDestination read_destination(YamlSection& section, const std::filesystem::path& home) {
   NotifyDestination destination{section.value<std::string>("name")};
   read_optional_setting(section, "webhook", destination.webhook);
+  if (section.has("webhookFile")) {
+    if (!destination.webhook.empty()) section.refuse("webhookFile", "cannot be combined with `webhook`");
+    const auto file = section.value<std::string>("webhookFile");
+    try {
+      std::istringstream(read_key_file(home / file)) >> destination.webhook;
+    } catch (const std::runtime_error& error) {
+      section.refuse("webhookFile", error.what());
+    }
+  }
   read_optional_setting(section, "command", destination.command);
+  if (auto& command = destination.command; home != "." && !command.empty() && command[0].find('/') != std::string::npos)
+    command[0] = (home / command[0]).string();
   read_optional_setting(section, "json", destination.json);
   read_optional_setting(section, "severity", destination.severity);
   read_optional_setting(section, "investor", destination.investor);
@@ -48,7 +61,7 @@ std::string problem_of(const NotifyDestination& destination) {
   return find_executable("curl").empty() ? "is a webhook, which needs curl. Install it with: apt install curl" : "";
 }
 
-NotifySettings read_notify_settings(const std::filesystem::path& file) {
+NotifySettings read_notify_settings(const std::filesystem::path& file, const std::filesystem::path& home) {
   YamlSection root(file.string(), "", yaml_root(yaml_text_of(file), file.string()));
   NotifySettings settings;
   read_optional_setting(root, "cursor", settings.cursor);
@@ -61,7 +74,7 @@ NotifySettings read_notify_settings(const std::filesystem::path& file) {
   read_interval(root, "timeoutSeconds", 1, settings.intervals.timeout_seconds);
   std::set<std::string> names;
   for (YamlSection& section : root.list("destinations")) {
-    NotifyDestination destination = read_destination(section);
+    NotifyDestination destination = read_destination(section, home);
     if (destination.name.empty() || !is_cursor_name(settings.cursor + '.' + destination.name))
       section.refuse("name", "must be a short name of letters, digits, '-', '_' or '.'");
     if (!names.insert(destination.name).second) section.refuse("name", "is used by another destination");

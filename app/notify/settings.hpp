@@ -36,7 +36,8 @@ struct NotifySettings {
 };
 
 // Throws ProfileError.
-NotifySettings read_notify_settings(const std::filesystem::path& file);
+// Relative paths in the file start at `home`.
+NotifySettings read_notify_settings(const std::filesystem::path& file, const std::filesystem::path& home = ".");
 
 // Why the destination cannot be used; empty if it can.
 std::string problem_of(const NotifyDestination& destination);
