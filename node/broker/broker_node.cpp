@@ -5,13 +5,11 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
-#include "market/boundary/possible.hpp"
 #include "actors/host/shard/inlet.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_section.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/failure.hpp"
-#include "node/core/log_budget.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/journal_extract.hpp"
 #include "persistence/fatal.hpp"
@@ -20,6 +18,8 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t arrived_before_ns = ns_per_s;  // an order's entry is recorded within that time of its arrival
+constexpr const char* dry_run_refusal =
+    "DRY_RUN: no orders are sent until you run `tally broker approve`, or start your own broker process with --live";
 constexpr std::size_t extracted_orders_max = 1'000'000;
 
 // What an adapter throws is its own defect: the order may have left, and the others go on.
@@ -245,10 +245,7 @@ Outcome BrokerNode::rehearse(const OrderCommanded& order) {
   const std::string words = adapter_.preview(order);
   if (options_.would_send) options_.would_send(order, words);
   std::lock_guard lock(mutex_);
-  return {false,
-          "DRY_RUN: orders are not sent unless the broker is started with --live",
-          record_note(desk_note::dry_run, Severity::info, std::string(order.order.text()), words),
-          {}};
+  return {false, dry_run_refusal, record_note(desk_note::dry_run, Severity::info, std::string(order.order.text()), words), {}};
 }
 
 Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& producer) {
@@ -302,7 +299,7 @@ Outcome BrokerNode::answer(const OrderChangeCommanded& change, const std::string
   const DeskOrder* known = record_.find(std::string(change.order.text()));
   if (!known) return answered(unchanged(change, "the broker process has no record of this order"));
   if (known->closed) return answered(unchanged(change, "the order has ended"));
-  if (!live_) return answered(unchanged(change, "DRY_RUN: orders are not sent unless the broker is started with --live"));
+  if (!live_) return answered(unchanged(change, dry_run_refusal));
   if (const std::string why = away(); !why.empty()) return {false, why, 0, {}};
   const Offset offset = record({change}, producer);
   const DeskOrder order = *record_.find(std::string(change.order.text()));
@@ -364,13 +361,6 @@ Outcome BrokerNode::answer(const VenueStateRequested& question, const std::strin
 }
 
 // ---- what the door asks for ----
-std::vector<BarObserved> BrokerNode::newest_bars() const {
-  std::lock_guard lock(mutex_);
-  std::vector<BarObserved> bars;
-  for (const auto& [product, bar] : record_.newest_bars()) bars.push_back(bar);
-  return bars;
-}
-
 std::vector<Message> BrokerNode::standing_reports() const {
   std::lock_guard lock(mutex_);
   std::vector<Message> reports;
@@ -413,19 +403,6 @@ std::optional<BrokerTermsReported> BrokerNode::terms() const {
 }
 
 std::string BrokerNode::standing() const { return boost::json::serialize(json_codec::write(standing_now())); }
-
-void BrokerNode::show(std::span<const BarObserved> bars, const std::string& source, Done done) {
-  for (const BarObserved& bar : bars)
-    if (const auto why = boundary::refusal(bar, {options_.products, wall_clock()}))
-      return done(refused_with(why->rule.text(), why->text()));
-  Offset offset = 0;
-  {
-    std::lock_guard lock(mutex_);
-    offset = record({bars.begin(), bars.end()}, source);
-  }
-  journal_->wait_committed(shard_, offset);
-  done({true, {}, offset, {}});
-}
 
 // ---- what the broker says ----
 void BrokerNode::say(std::vector<Message> reports) {
@@ -512,31 +489,6 @@ RecordCoverage BrokerNode::coverage() const {
 void BrokerNode::note(std::string_view rule, Severity severity, std::string subject, std::string text) {
   std::lock_guard lock(mutex_);
   record_note(RuleId(rule), severity, std::move(subject), std::move(text));
-}
-
-void BrokerNode::show(std::vector<BarObserved> bars) {
-  std::erase_if(bars, [&](const BarObserved& bar) {
-    const auto why = boundary::refusal(bar, {options_.products, wall_clock()});
-    if (why && adapter_log_budget().admit()) spdlog::warn("skipped a bar of {}: {}", bar.product.text(), why->text());
-    return why.has_value();
-  });
-  std::lock_guard lock(mutex_);
-  if (!bars.empty()) bars_end_ = record({bars.begin(), bars.end()}, broker_ + ":bar-close");
-}
-
-void BrokerNode::report_bars(const BarProgress& progress) {
-  {
-    std::lock_guard lock(mutex_);
-    bar_progress_ = progress;
-    bar_progress_.offset = bars_end_;
-  }
-  std::lock_guard lock(bell_mutex_);
-  if (bell_.recorded) bell_.recorded();
-}
-
-BarProgress BrokerNode::bar_progress() const {
-  std::lock_guard lock(mutex_);
-  return bar_progress_;
 }
 
 }  // namespace tally

@@ -39,7 +39,9 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::function<bool()> has_room;       // on the disk, for orders that open; none: always
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
     VenueTraits traits{};
-    std::string sender{};  // as in BrokerTermsReported
+    std::string sender{};                                                         // as in BrokerTermsReported
+    std::function<void(std::span<const BarObserved>)> bars_shown{};               // those that came from a feed
+    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // used if the adapter has none
   };
 
   // Folds the record. `adapter` outlives the desk and is started and stopped by others: see broker_process.hpp. Throws
@@ -73,7 +75,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::string standing() const override;
   void settle() override;
   void ring(VenueListener bell) override;
-  HistoryReply history(const BarQuery& query) override { return adapter_.history(query); }
+  HistoryReply history(const BarQuery& query) override;
   QuoteReply quote(ProductId product) override { return adapter_.quote(product); }
   HoursReply hours() override { return adapter_.hours(); }
   BarProgress bar_progress() const override;

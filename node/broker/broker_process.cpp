@@ -39,40 +39,6 @@ LineSocket listen_here(const std::string& address) {
   }
 }
 
-// Only one process can listen on an address of a machine, so an earlier sender of this name has ended. Two machines may share a
-// host name. The machine id tells them apart, and is confidential, so only its fingerprint is used.
-std::string sender_at(const std::string& address) {
-  std::array<char, 256> host{};
-  ::gethostname(host.data(), host.size() - 1);
-  std::string machine;
-  std::ifstream("/etc/machine-id") >> machine;
-  return std::string(host.data()) + "/" + std::to_string(fingerprint_of(machine) % 1'000'000'000) + "/" + address;
-}
-
-std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
-  if (!fs::exists(venue_address_file(data))) return std::nullopt;
-  try {
-    auto socket = LineSocket::connect_tcp(read_file(venue_address_file(data)), protocol::connect_seconds);
-    if (!socket) return std::nullopt;
-    socket->give_up_after(protocol::silence_seconds);
-    socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskStanding{})));
-    const auto line = socket->read_line(LineSocket::line_max);
-    if (!line) throw Unreachable("lost the connection to the broker process. Check that it is running, then try again");
-    const protocol::FromVenue said = protocol::read_from_venue(*line);
-    const auto* answer = std::get_if<protocol::Audited>(&said);
-    if (!answer || answer->json == "{}")
-      throw NotFound("the process running in " + data.path.string() +
-                     " is not a broker. Specify the broker's directory with --data");
-    BrokerStatus standing;
-    json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
-    return standing;
-  } catch (const SocketError& error) {
-    throw Unreachable(error.what());
-  } catch (const protocol::BadLine& error) {
-    throw Failure(std::string("invalid response from the broker process: ") + error.what());
-  }
-}
-
 // `tally broker status` opens the record of a stopped process for a moment, which must not make a start fail.
 std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data) {
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
@@ -105,6 +71,41 @@ BrokerStatus standing_left(const Journal& journal, Symbol shard) {
 
 }  // namespace
 
+// Only one process can listen on an address of a machine, so an earlier sender of this name has ended. Two machines may share a
+// host name. The machine id tells them apart, and is confidential, so only its fingerprint is used.
+std::string broker_sender_at(const std::string& address) {
+  std::array<char, 256> host{};
+  ::gethostname(host.data(), host.size() - 1);
+  std::string machine;
+  std::ifstream("/etc/machine-id") >> machine;
+  return std::string(host.data()) + "/" + std::to_string(fingerprint_of(machine) % 1'000'000'000) + "/" + address;
+}
+
+std::optional<BrokerStatus> standing_of_running(const DataDirectory& data) {
+  const auto address = read_if_there(venue_address_file(data));
+  if (!address) return std::nullopt;
+  try {
+    auto socket = LineSocket::connect_tcp(*address, protocol::connect_seconds);
+    if (!socket) return std::nullopt;
+    socket->give_up_after(protocol::silence_seconds);
+    socket->write_line(protocol::text_of(protocol::ToVenue(protocol::AskStanding{})));
+    const auto line = socket->read_line(LineSocket::line_max);
+    if (!line) throw Unreachable("lost the connection to the broker process. Check that it is running, then try again");
+    const protocol::FromVenue said = protocol::read_from_venue(*line);
+    const auto* answer = std::get_if<protocol::Audited>(&said);
+    if (!answer || answer->json == "{}")
+      throw NotFound("the process running in " + data.path.string() +
+                     " is not a broker. Specify the broker's directory with --data");
+    BrokerStatus standing;
+    json_codec::read(boost::json::parse(answer->json), JsonPath(), standing);
+    return standing;
+  } catch (const SocketError& error) {
+    throw Unreachable(error.what());
+  } catch (const protocol::BadLine& error) {
+    throw Failure(std::string("invalid response from the broker process: ") + error.what());
+  }
+}
+
 struct BrokerProcess::Parts {
   Parts(const DataDirectory& data, const BrokerConfig& config, std::unique_ptr<BrokerAdapter> its_adapter, const Options& options)
       : listener(listen_here(options.listen.empty() ? config.listen : options.listen)),
@@ -114,7 +115,7 @@ struct BrokerProcess::Parts {
         journal(open_record_when_free(data)),  // what the broker says is taken on a full disk, too
         node({config.venue, config.account, products_of(config), arrived_orders(read_venue_history(venue_history_file(data))),
               [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits()),
-              sender_at(listener.local_address())},
+              broker_sender_at(listener.local_address()), options.bars_shown, options.other_history},
              journal, *adapter),
         history(venue_history_file(data)) {
     if (options.live) node.go_live(options.by, options.reason);

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ class BrokerProcess {
     std::string by;      // who says so, needed once a directory
     std::string reason;
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
+    std::function<void(std::span<const BarObserved>)> bars_shown{};                   // those that came from a feed
+    std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};      // used if the adapter has none
   };
 
   // Recovers, listens, and has the adapter connect. Throws Failure: busy, what the configuration or the record says, an address
@@ -46,5 +49,10 @@ void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapte
 
 // Asks the broker's process that runs on the directory, else reads what it left. Throws Failure where there is neither.
 BrokerStatus standing_of(const DataDirectory& data);
+// Returns nothing if no process is serving the directory. Throws Unreachable if one does not respond.
+std::optional<BrokerStatus> standing_of_running(const DataDirectory& data);
+
+// BrokerTermsReported::sender of a process that listens on this address of this machine.
+std::string broker_sender_at(const std::string& address);
 
 }  // namespace tally

@@ -142,6 +142,13 @@ void FeedFollower::begin_at(TapeReader& reader) {
   // Another node showed it up to there, from a tape of its own. What was received since is looked for by time; a recorder's clock
   // may be behind by a minute.
   if (followed_to_) return reader.seek(std::min(bars_.built_from().value_or(*followed_to_), *followed_to_) + -read_before_ns);
+  // The broker process serves earlier bars as history. The overlap leaves no gap, and lets the bar in progress be built.
+  if (node_.profile().service.runs_broker()) {
+    std::int64_t length = 0;
+    for (const FeedProduct& product : setting_.products)
+      if (product.from != FeedBarsFrom::venue) length = std::max(length, bars::bar_length_of(product.bars));
+    return reader.seek(node_.time().now() + -(length + read_before_ns));
+  }
   if (begin_ == 0 && setting_.begin == FeedBegin::now) begin_ = survey_tape(setting_.tape, false).synced + 1;
   if (begin_ > 0) reader.seek(begin_);
 }
