@@ -16,7 +16,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "app/cluster/conversion.hpp"
 #include "app/commands/command.hpp"
-#include "app/console_process.hpp"
+#include "app/service/service.hpp"
 #include "gateway/metrics/led_accounts.hpp"
 #include "gateway/metrics/retrying_metrics_server.hpp"
 #include "node/cluster/cluster_node.hpp"
@@ -86,14 +86,6 @@ std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const Fe
   }, std::move(health));
 }
 
-std::unique_ptr<ConsoleProcess> serve_console(const DataDirectory& data, const ConsoleHabits& console) {
-  if (console.listen.empty()) return nullptr;
-  std::vector<std::string> arguments{"--data", data.path.string(), "--listen", console.listen};
-  for (const std::string& name : console.names) arguments.insert(arguments.end(), {"--name", name});
-  if (!console.public_origin.empty()) arguments.insert(arguments.end(), {"--public-origin", console.public_origin});
-  return std::make_unique<ConsoleProcess>(std::move(arguments));
-}
-
 constexpr std::size_t top_symbols = 10;   // of each account, in a cluster
 
 std::unique_ptr<RetryingMetricsServer> serve_metrics(const std::optional<std::string>& address, const ClusterNode& node,
@@ -116,12 +108,16 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   const sigset_t signals = block_signals();
   const pthread_t self = pthread_self();
   const auto stop = [self] { pthread_kill(self, SIGTERM); };
-  ClusterNode node(std::move(settings), data, stop);
+  const std::string name = settings.name;
+  const auto service = std::make_shared<Service>(data);
+  ClusterNode node(std::move(settings), data, stop, {wall_clock, {}, service});
   const JournalScrubber check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
   const ControlServer::Operations operations = node.operations();
   const auto metrics = serve_metrics(metrics_address, node, check, health_of(operations));
   ControlServer control(data.socket(), operations);
-  const auto console = serve_console(data, console_settings);
+  const auto children = service->supervise({name, node.shared_journal(), [&node] { return node.eligible_accounts(); },
+                                            [&node](Symbol account) { return node.leads(account); }, operations,
+                                            console_settings});
   turn.reset();
   std::optional<SleepNotice> sleep;
   sleep.emplace(SleepNotice::Calls{[&node] { node.step_aside(); }, [&node] { node.step_back(); }});
@@ -179,23 +175,27 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
     throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
   const sigset_t signals = block_signals();
-  const auto node = start_node_in_turn(where, "tallyd");
+  Service service(data);
+  const auto node = start_node_in_turn(where, "tallyd", service);
   const pthread_t self = pthread_self();
   const FeedFollowers feeds = follow_feeds(*node);
   ControlServer::Operations operations = node_operations(*node, [self] { pthread_kill(self, SIGTERM); });
   operations["feeds"] = [&feeds](const boost::json::object&) { return feeds_json(feeds); };
+  const auto attached = service.attach(*node, operations);
   CursorKeeper cursors(cursors_file(data));
   add_topic_operations(operations, node->journal(), cursors);
   operations["cluster_create"] = cluster_conversion(data, [self] { pthread_kill(self, SIGTERM); });
   const TopicServer topics(topics_socket(data), node->journal(), cursors, topic_settings(node->profile()));
   const MetricsEndpoint::Health health = health_of(operations);
-  ControlServer control(data.socket(), std::move(operations));
+  ControlServer control(data.socket(), operations);
   turn.reset();
   const JournalScrubber check(node->shared_journal(), [&node](const JournalDamaged& damage) {
     node->record("LOG_DAMAGED", Severity::critical, std::string(damage.shard.text()), damage.what());
   });
   const auto metrics = serve_metrics(*node, feeds, check, health);
-  const auto console = serve_console(data, node->profile().console);
+  const auto children = service.supervise({node->name(), node->shared_journal(),
+                                           [account = node->account()] { return std::vector{account}; },
+                                           [](Symbol) { return true; }, operations});
   spdlog::info("account {} runs in {} (venue shard {}, socket {})", node->account().text(), data.path.string(),
                node->venue().text(), data.socket().string());
   int signal = 0;
@@ -231,13 +231,15 @@ int main(int argc, char** argv) {
   std::set_terminate(out_of_luck);
   std::signal(SIGPIPE, SIG_IGN);   // its log may go through a pipe whose reader ends: the account does not end with it
   ArgumentParser parser("Run a Tallystick trading node. The node hosts an account, connects to its venue, writes the "
-                        "journal and accepts commands from tally on a local socket.", "tallyd");
+                        "journal and accepts commands from tally on a local socket. It also runs the broker process, the "
+                        "feeds, the console and the notifier that the profile's `service` section names.", "tallyd");
   Where where;
   std::optional<std::string> metrics_address;
   ConsoleHabits console;
   bool existing = false;
   parser.add_section("Notes", "Stop the node with SIGTERM or Ctrl-C. Run `tally --help` for the list of exit codes.");
   Command app = parser.root();
+  app.example("tallyd");
   app.example("tallyd --data data --profile profile.yaml").example("tallyd --data /var/lib/tallystick --existing");
   app.add_option("--data", where.data, "Data directory of the node (default: the one set in the profile)");
   app.add_option("--profile", where.profile,

@@ -9,20 +9,23 @@
 #include <iostream>
 
 #include "app/broker/adapters.hpp"
+#include "app/broker/record_amendment.hpp"
+#include "app/commands/broker_service_commands.hpp"
 #include "app/commands/conformance_command.hpp"
 #include "app/commands/data_command.hpp"
 #include "app/commands/go_live_command.hpp"
 #include "app/commands/parsed.hpp"
+#include "app/service/broker_setup.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/shape.hpp"
+#include "node/access/node_access.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/local_checks.hpp"
-#include "node/config/profile.hpp"
+#include "node/config/read_service_settings.hpp"
+#include "node/core/request_fields.hpp"
 #include "node/external/warm_up_checks.hpp"
-#include "node/broker/missed_trade.hpp"
-#include "node/broker/resolve_order.hpp"
 
 namespace tally {
 namespace {
@@ -95,8 +98,20 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
   while (!stop.asked()) ::poll(nullptr, 0, 500);
 }
 
-void check_broker(const CommandLine& line, const BrokerOptions& asked) {
-  BrokerConfig config = configuration(asked);
+// The check of a FIX session logs on, which would disturb the session that tallyd runs.
+BrokerConfig service_config_to_check(const Where& where) {
+  const DataDirectory data{*where.data};
+  BrokerConfig config = service_broker_config(data, profile_to_check(data, where.profile, where.account));
+  if (config.broker == "simulated")
+    throw CommandFailed(exit_usage, "the simulated broker needs no check. Run `tally status` instead.");
+  if (broker_kind(config.broker).repair && ControlClient::connect(data.socket()))
+    throw CommandFailed(exit_usage, "tallyd is using the FIX session. Stop it first, or run `tally broker status`.");
+  return config;
+}
+
+void check_broker(CommandLine line, const BrokerOptions& asked) {
+  if (asked.config.empty()) line.where.data = data_directory(line.where).path;
+  BrokerConfig config = asked.config.empty() ? service_config_to_check(line.where) : configuration(asked);
   std::vector<BrokerCheck> checks;
   try {
     checks =
@@ -118,9 +133,9 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
     checks.insert(checks.begin() + history_row,
                   check_trade_history(config, traits_of(config, adapter->traits()), {*line.where.data}, line.where.profile));
   if ((line.where.data || line.where.profile) && !traits_unknown) {
-    const auto file =
-        line.where.profile ? *line.where.profile : profile_file({}, *line.where.data, std::string(config.account.text()));
-    for (BrokerCheck& one : warm_up_checks(config, read_profile(file).strategies)) checks.push_back(std::move(one));
+    const Profile profile =
+        profile_to_check({line.where.data.value_or(".")}, line.where.profile, std::string(config.account.text()));
+    for (BrokerCheck& one : warm_up_checks(config, profile.strategies)) checks.push_back(std::move(one));
   }
   static constexpr const char* words[] = {"good", "warning", "MISSING"};
   Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
@@ -139,25 +154,32 @@ void check_broker(const CommandLine& line, const BrokerOptions& asked) {
                                           std::to_string(checks.size()) + " checks failed. Fix the items marked MISSING.");
 }
 
-// The numbers of a session belong to its process: it must not run.
-void repair_session(const CommandLine& line, const BrokerOptions& asked) {
-  const BrokerConfig config = configuration(asked);
+// With --config, the operator has stopped the broker process. Otherwise the leader stops its own for a moment.
+json::object amend_broker_record(const CommandLine& line, const BrokerOptions& options, json::object request) {
+  request.insert({{"op", "broker_amend"}, {"by", options.by}, {"reason", options.reason}});
+  if (options.config.empty()) return ask_broker_service(line, request).at("result").as_object();
+  const BrokerConfig config = configuration(options);
   const DataDirectory data = broker_directory(line, config.data_directory);
+  if (request.at("action") == "resolve" && !data.has_journal())
+    throw CommandFailed(exit_usage, "no broker journal found in " + data.path.string() +
+                                        ". Specify its directory with --data. If the directory was lost, run the broker process "
+                                        "with a new one until the node has logged in, then stop it and try again");
   const auto adapter = adapter_of(config, data);
-  const BrokerKind& kind = broker_kind(config.broker);
-  if (!kind.repair)
-    throw CommandFailed(exit_usage, "nothing to repair: sessions with " + kind.name + " have no sequence numbers");
-  const auto number = [](const std::optional<std::int64_t>& said) {
-    return said ? std::optional(static_cast<int>(*said)) : std::nullopt;
-  };
-  const SessionRepair repair{number(asked.next_in), number(asked.next_out), asked.drop_copy, asked.by, asked.reason};
-  std::optional<std::string> refusal;
-  at_desk(data, config, *adapter, [&](BrokerDesk& desk) { refusal = kind.repair(*adapter, repair, desk); });
-  if (refusal) throw CommandFailed(exit_failed, *refusal);
-  if (line.json)
-    print_json(json::object{{"repaired", true}});
-  else
-    std::cout << "Sequence numbers saved. The session will use them when the broker adapter starts.\n";
+  json::object result;
+  at_desk(data, config, *adapter, [&](BrokerDesk& desk) { result = amend_record(request, config, *adapter, desk); });
+  return result;
+}
+
+void print_amendment(const CommandLine& line, const BrokerOptions& options, const json::object& result, const std::string& text) {
+  if (line.json) return print_json(result);
+  std::cout << text << (options.config.empty() ? " in a moment.\n" : " when the broker adapter starts.\n");
+}
+
+void repair_session(const CommandLine& line, const BrokerOptions& asked) {
+  json::object request{{"action", "repair"}, {"drop_copy", asked.drop_copy}};
+  if (asked.next_in) request["next_in"] = *asked.next_in;
+  if (asked.next_out) request["next_out"] = *asked.next_out;
+  print_amendment(line, asked, amend_broker_record(line, asked, request), "Sequence numbers saved. The session will use them");
 }
 
 struct TradeOptions {
@@ -165,47 +187,33 @@ struct TradeOptions {
 };
 
 void enter_trade(const CommandLine& line, const BrokerOptions& asked, const TradeOptions& said) {
-  const BrokerConfig config = configuration(asked);
-  const DataDirectory data = broker_directory(line, config.data_directory);
-  MissedTrade trade;
-  trade.order = said.order;
-  trade.execution = parsed<ExecutionId>(said.execution, "EXECUTION");
-  trade.quantity = parsed<Quantity>(said.quantity, "QUANTITY");
-  trade.price = parsed<Price>(said.price, "PRICE");
-  if (!said.fee.empty()) trade.fee = parsed<Money>(said.fee, "--fee");
+  json::object request{{"action", "trade"},
+                       {"order", said.order},
+                       {"execution", parsed<ExecutionId>(said.execution, "EXECUTION").text()},
+                       {"quantity", parsed<Quantity>(said.quantity, "QUANTITY").text()},
+                       {"price", parsed<Price>(said.price, "PRICE").text()},
+                       {"fee", parsed<Money>(said.fee.empty() ? "0" : said.fee, "--fee").text()}};
   try {
-    trade.at = time_of_iso(said.at);
+    request["at"] = time_of_iso(said.at).ns;
   } catch (const TimeError& error) {
     throw CommandFailed(exit_usage, std::string("--at: ") + error.what());
   }
-  trade.by = asked.by;
-  trade.reason = asked.reason;
-  std::optional<std::string> refusal;
-  const auto adapter = adapter_of(config, data);
-  at_desk(data, config, *adapter, [&](BrokerDesk& desk) { refusal = enter_missed_trade(trade, desk); });
-  if (refusal) throw CommandFailed(exit_failed, *refusal);
-  if (line.json)
-    print_json(json::object{{"entered", said.execution}});
-  else
-    std::cout << "Trade recorded. The account will receive it when the broker adapter starts.\n";
+  print_amendment(line, asked, amend_broker_record(line, asked, request), "Trade recorded. The account will receive it");
 }
 
 void resolve_unknown_order(const CommandLine& line, const BrokerOptions& options, const std::string& order) {
-  const BrokerConfig config = configuration(options);
-  const DataDirectory data = broker_directory(line, config.data_directory);
-  if (!data.has_journal())
-    throw CommandFailed(exit_usage, "no broker journal found in " + data.path.string() +
-                                        ". Specify its directory with --data. If the directory was lost, run the broker process "
-                                        "with a new one until the node has logged in, then stop it and try again");
-  ExecutionReported end;
-  at_desk(data, config, *adapter_of(config, data),
-          [&](BrokerDesk& desk) { end = resolve_order(desk, order, options.by, options.reason); });
-  const std::string_view status = shape::enumerator_name(end.type);
-  if (line.json)
-    print_json(json::object{{"resolved", end.order.text()}, {"status", status}, {"filled", end.cumulative_quantity.text()}});
-  else
-    std::cout << "Order " << end.order.text() << " recorded as " << status << " with " << end.cumulative_quantity.text()
-              << " filled. The account will receive this when the broker adapter starts.\n";
+  const json::object end = amend_broker_record(line, options, {{"action", "resolve"}, {"order", order}});
+  print_amendment(line, options, end,
+                  "Order " + text_at(end, "resolved") + " recorded as " + text_at(end, "status") + " with " +
+                      text_at(end, "filled") + " filled. The account will receive this");
+}
+
+// --data is either a node's directory or that of a separately started process.
+BrokerStatus broker_status_at(const CommandLine& line) {
+  if (!std::filesystem::exists(ServiceDirectory(data_directory(line.where), {}).path)) return standing_of(broker_directory(line));
+  BrokerStatus status;
+  json_codec::read(ask_broker_service(line, {{"op", "broker_status"}}).at("status"), JsonPath(), status);
+  return status;
 }
 
 std::string connection_of(const BrokerStatus& standing) {
@@ -215,7 +223,7 @@ std::string connection_of(const BrokerStatus& standing) {
 }
 
 void show_standing(const CommandLine& line) {
-  const BrokerStatus standing = standing_of(broker_directory(line));
+  const BrokerStatus standing = broker_status_at(line);
   if (line.json) return print_json(json_codec::write(standing));
   Table state({{"BROKER"}, {standing.venue}});
   state.row({"account", std::string(standing.account.text())});
@@ -273,22 +281,25 @@ void add_broker_commands(Command app, CommandLine& line) {
     running.add_option("--reason", asked->reason, "Reason for approving live trading, recorded together with the name in --by");
     running.callback([asked, &line, name = kind.name] { run_broker(line, name, *asked); });
   }
+  add_broker_service_commands(group, line);
   add_go_live_command(group, line);
   Command checked =
-      add_command(group, "check",
-                  "Check whether everything is ready for live trading. Here --data is the data directory of the account's"
-                  " node, and --profile selects the profile to check. Exits with code 6 if a check fails.",
-                  line);
-  checked.example("tally broker check --config fix.yaml --data data");
-  checked.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+      add_account_command(group, "check",
+                          "Check whether everything is ready for live trading. Here --data is the data directory of the account's"
+                          " node, and --profile selects the profile to check. Exits with code 6 if a check fails.",
+                          line);
+  checked.example("tally broker check").example("tally broker check --config fix.yaml --data data");
+  checked.add_option("--config", asked->config, "Broker configuration file (default: service.broker in the profile)");
   checked.callback([asked, &line] { check_broker(line, *asked); });
-  Command repaired = add_command(group, "repair",
-                                 "Set the sequence numbers of a FIX session. Use this command if the broker refuses the logon "
-                                 "because of a sequence mismatch. "
-                                 "Stop the broker adapter first.",
-                                 line);
-  repaired.example("tally broker repair --config fix.yaml --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
-  repaired.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  const std::string own_process =
+      "Configuration file of a broker process that you started yourself, and have stopped (default: the one that tallyd runs)";
+  Command repaired =
+      add_account_command(group, "repair",
+                          "Set the sequence numbers of a FIX session. Use this command if the broker refuses the logon "
+                          "because of a sequence mismatch.",
+                          line);
+  repaired.example("tally broker repair --next-in 1 --next-out 1 --by ada --reason 'broker reset the session'");
+  repaired.add_option("--config", asked->config, own_process);
   repaired.add_option("--next-in", asked->next_in, "Next sequence number expected from the broker (default: unchanged)")
       .within(1, 2'000'000'000);
   repaired.add_option("--next-out", asked->next_out, "Next sequence number to send (default: unchanged)")
@@ -297,13 +308,11 @@ void add_broker_commands(Command app, CommandLine& line) {
   repaired.add_option("--by", asked->by, "Name to record as the author of the change").required();
   repaired.add_option("--reason", asked->reason, "Reason to record with the change").required();
   repaired.callback([asked, &line] { repair_session(line, *asked); });
-  Command traded = add_command(
-      group, "trade",
-      "Enter a fill that the broker executed but never reported. Take the details from the broker's statement. Stop the "
-      "broker adapter first.",
+  Command traded = add_account_command(
+      group, "trade", "Enter a fill that the broker executed but never reported. Take the details from the broker's statement.",
       line);
   traded.example(
-      "tally broker trade ORDER_ID E1042 0.5 42013.5 --at 2026-01-05T14:30:00Z --config fix.yaml --by ada "
+      "tally broker trade ORDER_ID E1042 0.5 42013.5 --at 2026-01-05T14:30:00Z --by ada "
       "--reason 'on the statement'");
   const auto said = std::make_shared<TradeOptions>();
   traded.add_option("ORDER", said->order, "Our order id or the broker's order id").required();
@@ -312,24 +321,25 @@ void add_broker_commands(Command app, CommandLine& line) {
   traded.add_option("PRICE", said->price, "Fill price").required();
   traded.add_option("--at", said->at, "Time of the fill, e.g. 2026-01-05T14:30:00Z").required();
   traded.add_option("--fee", said->fee, "Fee in the account's currency (default: 0)");
-  traded.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  traded.add_option("--config", asked->config, own_process);
   traded.add_option("--by", asked->by, "Name to record as the author of the change").required();
   traded.add_option("--reason", asked->reason, "Reason to record with the change").required();
   traded.callback([asked, said, &line] { enter_trade(line, *asked, *said); });
-  Command resolved = add_command(group, "resolve",
-                                 "End an order whose state stays unknown. Confirm with the broker that it is not open, and enter "
-                                 "any missing fills with `tally broker trade`. Stop the broker adapter first.",
-                                 line);
-  resolved.example("tally broker resolve ORDER_ID --config fix.yaml --by ada --reason 'the broker never received it'");
+  Command resolved =
+      add_account_command(group, "resolve",
+                          "End an order whose state stays unknown. Confirm with the broker that it is not open, and enter "
+                          "any missing fills with `tally broker trade`.",
+                          line);
+  resolved.example("tally broker resolve ORDER_ID --by ada --reason 'the broker never received it'");
   resolved.add_option("ORDER", said->order, "Our order id").required();
-  resolved.add_option("--config", asked->config, "Broker configuration file (YAML)").required();
+  resolved.add_option("--config", asked->config, own_process);
   resolved.add_option("--by", asked->by, "Name to record as the author of the change").required();
   resolved.add_option("--reason", asked->reason, "Reason to record with the change").required();
   resolved.callback([asked, said, &line] { resolve_unknown_order(line, *asked, said->order); });
   add_adapter_install_command(group, line);
   add_conformance_command(group, line);
-  Command shown = add_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
-  shown.example("tally broker status --data broker");
+  Command shown = add_account_command(group, "status", "Show an adapter's connection state, open orders and recent alerts", line);
+  shown.example("tally broker status").example("tally broker status --data broker");
   shown.callback([&line] { show_standing(line); });
 }
 

@@ -43,6 +43,23 @@ struct HandOver {
 };
 BOOST_DESCRIBE_STRUCT(HandOver, (), (to, account))
 
+struct BrokerModeChange {
+  bool live = false;  // false: a dry run
+  std::string reason;
+};
+BOOST_DESCRIBE_STRUCT(BrokerModeChange, (), (live, reason))
+
+struct BrokerConfirmation {
+  std::string reason;
+};
+BOOST_DESCRIBE_STRUCT(BrokerConfirmation, (), (reason))
+
+struct OrderResolution {
+  std::string order;
+  std::string reason;
+};
+BOOST_DESCRIBE_STRUCT(OrderResolution, (), (order, reason))
+
 struct AccountClock {
   AccountId account;
   std::string mode;  // live, backtest (the time of the bars) or replay
@@ -124,6 +141,26 @@ HttpAnswer reload_strategies(RequestContext& context) {
   return json_answer(context.mirrors.journal().ask({{"op", "strategy_reload"}}, std::string(account_in(context).text())));
 }
 
+HttpAnswer change_broker(RequestContext& context, json::object request) {
+  request["by"] = context.who.name;
+  return json_answer(context.mirrors.journal().ask(request, std::string(account_in(context).text())));
+}
+
+HttpAnswer set_broker_mode(RequestContext& context) {
+  const auto change = parse_body<BrokerModeChange>(context);
+  return change_broker(context, {{"op", "broker_mode"}, {"live", change.live}, {"reason", change.reason}});
+}
+
+HttpAnswer confirm_broker(RequestContext& context) {
+  return change_broker(context, {{"op", "broker_confirm"}, {"reason", parse_body<BrokerConfirmation>(context).reason}});
+}
+
+HttpAnswer resolve_order_in_doubt(RequestContext& context) {
+  const auto given = parse_body<OrderResolution>(context);
+  return change_broker(context,
+                       {{"op", "broker_amend"}, {"action", "resolve"}, {"order", given.order}, {"reason", given.reason}});
+}
+
 }  // namespace
 
 std::vector<Action> node_actions() {
@@ -147,6 +184,12 @@ std::vector<Action> node_actions() {
       {"POST", "/v1/accounts/{account}/models/{model}",
        "Set a model's mode (live, shadow or off), or roll back to the previous model", Access::operators,
        type_of<ModelSwitchAsked>(), any, switch_model},
+      {"POST", "/v1/accounts/{account}/broker/mode", "Approve live trading, or return to a dry run", Access::operators,
+       type_of<BrokerModeChange>(), any, set_broker_mode},
+      {"POST", "/v1/accounts/{account}/broker/confirmation", "Confirm that the account's previous broker process has stopped",
+       Access::operators, type_of<BrokerConfirmation>(), any, confirm_broker},
+      {"POST", "/v1/accounts/{account}/broker/resolutions", "End an order in doubt that the broker does not have",
+       Access::operators, type_of<OrderResolution>(), any, resolve_order_in_doubt},
   };
 }
 

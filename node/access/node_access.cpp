@@ -12,6 +12,7 @@
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/account/account_node.hpp"
+#include "node/account/service_hooks.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/control/control_client.hpp"
@@ -178,7 +179,7 @@ DataDirectory data_directory(const Where& where) {
   }
 }
 
-std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name) {
+static std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name, ServiceHooks& service) {
   try {
     // The directory is chosen first, so that its copy of the profile takes precedence over the default even without --data.
     const DataDirectory data = data_directory(where);
@@ -191,6 +192,7 @@ std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& n
     make_directory(data);
     auto journal = open_own_journal(data, profile.storage.disk_reserve_mb << 20);
     chosen_account({profile.account.account.symbol()}, where.account);
+    service.prepare(profile, journal);
     auto node = std::make_unique<AccountNode>(std::move(profile), std::move(journal), name);
     keep_profile(data, file);
     spdlog::info("using the limits, products and venue in {}", file.string());   // the kept one, where none was named
@@ -200,6 +202,15 @@ std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& n
   } catch (const std::filesystem::filesystem_error& error) {
     throw Failure(error.what());
   }
+}
+
+std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name) {
+  ServiceHooks no_children;
+  return start_node(where, name, no_children);
+}
+
+std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name, ServiceHooks& service) {
+  return patiently([&] { return start_node(where, name, service); });
 }
 
 std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name) {

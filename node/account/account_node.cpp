@@ -177,6 +177,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.node = name_;
   options.cancel_on_disconnect = profile_.venue_reach.cancel_on_disconnect;
   options.cap = {profile_.venue_reach.orders_per_second_max, profile_.venue_reach.notional_per_second_max};
+  if (profile_.service.runs_broker()) options.retry_pause_max = std::chrono::milliseconds(100);  // it is starting
   options.may_act = right.may_act;
   options.term = right.term;
   options.worth = [this](const OrderCommanded& order) { return worth_of(order); };

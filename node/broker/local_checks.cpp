@@ -7,7 +7,7 @@
 #include "market/bars/timeframe.hpp"
 #include "node/access/node_access.hpp"
 #include "node/account/venue_guard.hpp"
-#include "node/config/profile.hpp"
+#include "node/config/profile_in_force.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/storage/cached_fold.hpp"
 #include "node/strategies/strategy_file.hpp"
@@ -35,6 +35,7 @@ BrokerCheck check_way(const BrokerConfig& config, const Profile& profile) {
                 std::string(config.account.text()) + "'"};
   if (profile.venue.venue != config.venue)
     return {what, Verdict::missing, "set venue.venue: " + std::string(config.venue.text())};
+  if (!profile.service.broker_file.empty()) return {what, Verdict::good, "tallyd runs the broker process"};
   if (profile.venue_reach.address != config.listen) return {what, Verdict::missing, "set venue.address: " + config.listen};
   if (profile.clock != ClockChoice::live) return {what, Verdict::missing, "set clock: live"};
   return {what, Verdict::good, "points to " + config.listen};
@@ -133,6 +134,13 @@ BrokerCheck check_limits(const Profile& profile) {
 
 }  // namespace
 
+Profile profile_to_check(const DataDirectory& data, const std::optional<std::filesystem::path>& file,
+                         const std::optional<std::string>& account) {
+  Profile profile = read_profile(profile_file(file, data.path, account));
+  if (!file && profile.service.runs_broker()) return profile_in_force(data, profile.account.account.symbol());
+  return with_local_files(std::move(profile), data);
+}
+
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account) {
   BrokerConfig copy = config;
   return local_checks(copy, account, std::nullopt);
@@ -145,7 +153,7 @@ std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<
     checks.push_back({"account", Verdict::warning, "not checked. Specify the node's data directory with --data, or a --profile"});
     return checks;
   }
-  const Profile profile = read_profile(file ? *file : profile_file({}, account->path, std::string(config.account.text())));
+  const Profile profile = profile_to_check(account.value_or(DataDirectory{"."}), file, std::string(config.account.text()));
   checks.push_back(check_way(config, profile));
   for (BrokerProduct& product : config.products) {
     checks.push_back(check_product(product, profile));

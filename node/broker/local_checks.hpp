@@ -10,6 +10,12 @@
 
 namespace tally {
 
+struct Profile;
+
+// The profile in `file`, or else the account's, with readable paths. Throws ProfileError.
+Profile profile_to_check(const DataDirectory& data, const std::optional<std::filesystem::path>& file,
+                         const std::optional<std::string>& account);
+
 // This machine's clock and, where the data directory of the account's node is known, its profile: the way here, products, limits.
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account);
 // The same for the profile in `file`, or else for that of the directory. Sets BrokerProduct::lacks_margin for the adapter's

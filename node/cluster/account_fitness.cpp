@@ -23,8 +23,10 @@ void HostedAccount::hand_over_unfit() {
   if (why.empty()) return;
   successor_sought_at_ = now;
   const NodeId successor = here_.successor(account_);
-  if (successor == consensus::nobody)
+  if (successor == consensus::nobody) {
+    if (now < std::exchange(unfit_until_, now + 10 * pause_between_rounds)) return;  // logged once per episode
     return spdlog::warn("{}: {}, but no other node can be the leader. This node remains the leader", account_.text(), why);
+  }
   spdlog::warn("{}: {}. Transferring leadership to {:016x}", account_.text(), why, successor);
   give_up(term);
   stop_hosting();

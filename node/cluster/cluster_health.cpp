@@ -7,6 +7,7 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "files/time_text.hpp"
+#include "node/account/service_hooks.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"
@@ -47,6 +48,7 @@ void ClusterHealth::announce_console(std::string url) {
 
 NodeHealth ClusterHealth::own_report() const {
   NodeHealth health{book_.name(), book_.cluster()};
+  service_.report(health);
   const bool witness = book_.own().duty == consensus::Duty::witness;
   for (const Symbol name : accounts_.names()) {
     AccountHealth& account = health.accounts.emplace_back();
@@ -89,15 +91,23 @@ std::map<std::string, ClusterHealth::PeerReport> ClusterHealth::peer_reports() {
 NodeHealth ClusterHealth::report() {
   std::map<std::string, PeerReport> peers = peer_reports();
   NodeHealth health = own_report();
-  for (const ClusterMember& member : book_.members()) {
+  const auto members = book_.members();
+  for (const ClusterMember& member : members) {
     if (member.id == book_.self()) continue;
     const auto peer = peers.find(member.name);
     const bool known = peer != peers.end(), reachable = !member.gone && calls_.reaches(member.id);
     if (!member.gone)
       health.nodes.push_back({member.name, false, reachable, known ? peer->second.health.nodes.at(0).console : ""});
+    if (member.gone &&
+        std::ranges::any_of(members, [&](const ClusterMember& other) { return !other.gone && other.name == member.name; }))
+      continue;  // the report is that of its replacement
     if (known && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
   }
   std::ranges::sort(health.nodes, {}, &ClusterNodeRow::name);
+  for (const auto& [name, peer] : peers) {
+    health.problems.insert(health.problems.end(), peer.health.problems.begin(), peer.health.problems.end());
+    health.processes.insert(health.processes.end(), peer.health.processes.begin(), peer.health.processes.end());
+  }
   for (AccountHealth& account : health.accounts) find_leader(account, health, peers);
   return health;
 }

@@ -19,13 +19,14 @@ class ClusterAccounts;
 class LeaderCalls;
 class NodeCalls;
 class RocksDbJournal;
+class ServiceHooks;
 
 class ClusterHealth {
  public:
   // The arguments outlive this object.
   ClusterHealth(const AddressBook& book, const RocksDbJournal& journal, const ClusterAccounts& accounts, NodeCalls& calls,
-                const LeaderCalls& leaders)
-      : book_(book), journal_(journal), accounts_(accounts), calls_(calls), leaders_(leaders) {}
+                const LeaderCalls& leaders, const ServiceHooks& service)
+      : book_(book), journal_(journal), accounts_(accounts), calls_(calls), leaders_(leaders), service_(service) {}
 
   // These three are thread-safe.
   void announce_console(std::string url);
@@ -55,6 +56,7 @@ class ClusterHealth {
   const ClusterAccounts& accounts_;
   NodeCalls& calls_;
   const LeaderCalls& leaders_;
+  const ServiceHooks& service_;
 
   std::mutex peers_mutex_;  // held while the other nodes are queried
   std::map<std::string, PeerReport> peers_;

@@ -84,6 +84,7 @@ bool all_meant(const json::object& request) {
 ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::function<void()> stop, NodeHabits habits)
     : data_(with_profile_by_account(std::move(data))),
       stop_(std::move(stop)),
+      service_(std::move(habits.service)),
       access_(data_, settings),
       transport_(link_settings(settings, access_, replication::node_identity(data_.journal()))),
       book_(settings, data_, replication::node_identity(data_.journal()), transport_),
@@ -103,13 +104,13 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
       format_(std::min(settings.knows, newest_format), directory_, leaderships_, book_, calls_),
       clocks_(book_.name(), std::move(habits.clock), calls_),
       links_(book_, transport_),
-      fitness_(*journal_, clocks_, calls_),
+      fitness_(*journal_, clocks_, calls_, *service_),
       leaders_(*journal_, calls_,
                [this](Symbol shard, const std::string& name, const json::object& request) {
                  return lead(shard, name, request, book_.self());
                },
                [this] { members_.refuse_if_removed(book_.self()); }),
-      health_(book_, *journal_, accounts_, calls_, leaders_),
+      health_(book_, *journal_, accounts_, calls_, leaders_, *service_),
       hand_overs_(habits.spread, *journal_, book_, accounts_, fitness_, calls_),
       reports_(system_log_, leaders_, calls_),
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
@@ -164,12 +165,17 @@ std::shared_ptr<HostedAccount> ClusterNode::host(Symbol account) {
   HostedAccount::Surroundings here{journal_, leaderships_, data_, book_.name(), stop_, {}, {}, {}, {}, {}, {}, {}};
   here.runs = [this] { return book_.own().duty != consensus::Duty::witness; };
   here.reaches = [this](NodeId peer) { return calls_.reaches(peer); };
-  here.unfit = [this] { return fitness_.unfit(); };
-  here.declines = [this](NodeId peer) { return fitness_.declines(peer); };
+  here.unfit = [this, account] { return fitness_.unfit(account); };
+  here.declines = [this, account](NodeId peer) { return fitness_.declines(peer, account); };
+  here.service = service_;
   here.successor = [this](Symbol shard) { return fitness_.successor(shard); };
   here.tell_others = [this](const json::object& words) { calls_.tell_all(words); };
   here.format = [this] { return directory_.format(); };
   return std::make_shared<HostedAccount>(account, std::move(here));
+}
+
+std::vector<Symbol> ClusterNode::eligible_accounts() const {
+  return book_.own().duty == consensus::Duty::witness ? std::vector<Symbol>() : accounts_.names();
 }
 
 void ClusterNode::connect() {
@@ -320,7 +326,11 @@ ClusterNode::Answers ClusterNode::answers() {
        })},
       {"health", [this](NodeId, const json::object&) { return health_json(health_.own_report()); }},
       {"format", [this](NodeId, const json::object&) { return json::object{{"knows", format_.knows()}}; }},
-      {"declines", [this](NodeId, const json::object&) { return json::object{{"why", fitness_.declines()}}; }},
+      {"declines",
+       [this](NodeId, const json::object& request) {
+         const Symbol account = request.contains("account") ? Symbol(text_at(request, "account")) : Symbol();
+         return json::object{{"why", fitness_.declines(account)}};
+       }},
       {"clock", [this](NodeId, const json::object&) { return json::object{{"at", clocks_.now().ns}}; }},
       {"leader",
        [this](NodeId, const json::object& request) {
@@ -421,6 +431,10 @@ ControlServer::Operations ClusterNode::operations() {
     };
   for (const char* name : {"tree", "state", "time", "prices", "strategies", "strategy_source", "models", "feeds"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
+      return leaders_.read(accounts_.chosen(request), name, request);
+    };
+  for (const std::string name : service_operation_names)
+    operations[name] = [this, name](const json::object& request) {
       return leaders_.read(accounts_.chosen(request), name, request);
     };
   operations["health"] = [this](const json::object& request) {

@@ -18,6 +18,7 @@
 
 #include "actors/host/cluster/cluster_transport.hpp"
 #include "actors/host/live/time_authority.hpp"
+#include "node/account/service_hooks.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/account_founding.hpp"
 #include "node/cluster/address_book.hpp"
@@ -50,6 +51,7 @@ namespace tally {
 struct NodeHabits {
   std::function<Time()> clock = wall_clock;
   SpreadPace spread;
+  std::shared_ptr<ServiceHooks> service = std::make_shared<ServiceHooks>();
 };
 
 class ClusterNode {
@@ -68,6 +70,9 @@ class ClusterNode {
   std::vector<Symbol> hosted_accounts() const { return accounts_.hosted(); }
   std::vector<MarkCaptured> prices(Symbol account) const;   // as this node sees them; none where it does not host the account
   std::shared_ptr<const Journal> shared_journal() const { return journal_; }
+
+  std::vector<Symbol> eligible_accounts() const;  // that this node may lead: all, or none on a witness
+  bool leads(Symbol account) const { return leaderships_.term(account) != 0; }
 
   // Hands leadership on, if somebody can take it, before this node goes to sleep or stops. Bounded in time.
   void step_aside();
@@ -99,6 +104,7 @@ class ClusterNode {
   // Up to the journal: what the transport's threads look at. The journal's end stops them.
   const DataDirectory data_;
   const std::function<void()> stop_;
+  const std::shared_ptr<ServiceHooks> service_;
   Leaderships leaderships_;
   NodeAlerts alerts_;
   AccessList access_;

@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "node/account/service_hooks.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/cluster/peer_clocks.hpp"
 #include "node/core/failure.hpp"
@@ -10,19 +11,20 @@
 
 namespace tally {
 
-std::string Fitness::unfit() const {
+std::string Fitness::unfit(Symbol account) const {
   if (!journal_.accepts_commands()) return "the disk has only " + std::to_string(journal_.free_bytes() >> 20) + " MiB free";
-  return clocks_.apart() ? "this node's " + clocks_.text() : "";
+  return clocks_.apart() ? "this node's " + clocks_.text() : service_.unready(account);
 }
 
-std::string Fitness::declines() const {
+std::string Fitness::declines(Symbol account) const {
+  if (const std::string why = service_.unready(account); !why.empty()) return "NODE_NOT_READY: " + why;
   if (!journal_.has_room_to_lead()) return "DISK_RESERVE: that node's disk is nearly full";
   return clocks_.apart() ? "CLOCK_APART: that node's " + clocks_.text() : "";
 }
 
-std::string Fitness::declines(consensus::NodeId peer) const {
+std::string Fitness::declines(consensus::NodeId peer, Symbol account) const {
   try {
-    return text_at(calls_.ask(peer, {{"op", "declines"}}), "why");
+    return text_at(calls_.ask(peer, {{"op", "declines"}, {"account", account.text()}}), "why");
   } catch (const BadRequest&) {
     return "";  // of a version that does not know the question: as before there was one
   } catch (const Failure&) {
@@ -35,7 +37,7 @@ consensus::NodeId Fitness::successor(Symbol shard) const {
   if (!replica) return consensus::nobody;
   for (const replication::MemberStatus& member : replica->members)
     if (member.id != journal_.self() && member.duty == consensus::Duty::voter && !member.suspect && calls_.reaches(member.id) &&
-        declines(member.id).empty())
+        declines(member.id, shard).empty())
       return member.id;
   return consensus::nobody;
 }

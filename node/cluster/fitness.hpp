@@ -1,5 +1,5 @@
-// Who had better not lead: a node whose disk is nearly full, or whose clock left the others'. It stands only where nobody else
-// comes to lead, is handed nothing, and hands on what it leads. No state of its own; from any thread.
+// Whether a node should lead. It should not if its disk is nearly full, its clock is wrong, or it is not ready to trade the
+// account. It then leads only if no other node can. Stateless; any thread may call it.
 #pragma once
 
 #include <string>
@@ -12,22 +12,25 @@ namespace tally {
 class NodeCalls;
 class PeerClocks;
 class RocksDbJournal;
+class ServiceHooks;
 
 class Fitness {
  public:
   // All outlive it.
-  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls)
-      : journal_(journal), clocks_(clocks), calls_(calls) {}
+  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls, const ServiceHooks& service)
+      : journal_(journal), clocks_(clocks), calls_(calls), service_(service) {}
 
-  std::string unfit() const;                           // why this node had better not lead; empty: it may
-  std::string declines() const;                        // why it had better not be handed leadership: that takes more
-  std::string declines(consensus::NodeId peer) const;  // the same of another one, which is asked
-  consensus::NodeId successor(Symbol shard) const;     // somebody who may lead it, or nobody
+  // Without an account, these consider only the machine.
+  std::string unfit(Symbol account = {}) const;                        // why this node should not lead; empty: it may
+  std::string declines(Symbol account = {}) const;                     // why it refuses a transfer, which is stricter
+  std::string declines(consensus::NodeId peer, Symbol account) const;  // the same for another node, which is queried
+  consensus::NodeId successor(Symbol shard) const;                     // a node that may lead it, or nobody
 
  private:
   const RocksDbJournal& journal_;
   const PeerClocks& clocks_;
   NodeCalls& calls_;
+  const ServiceHooks& service_;
 };
 
 }  // namespace tally

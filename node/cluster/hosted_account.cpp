@@ -7,6 +7,7 @@
 
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
+#include "node/account/service_hooks.hpp"
 #include "node/cluster/common_format.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/feeds/feed_view.hpp"
@@ -65,8 +66,8 @@ void HostedAccount::live() {
     here_.leaderships.wait(account_, round);
     if (ending_) break;
     try {
-      follow_leadership();
       hand_over_unfit();
+      follow_leadership();
       stand_by();
     } catch (const std::exception& error) {
       spdlog::error("{}: {}", account_.text(), error.what());
@@ -141,10 +142,12 @@ void HostedAccount::start_hosting(std::uint64_t term) {
     throw BadRequest(file.string() + " is the profile of another account, '" + std::string(profile.account.account.text()) + "'");
   if (profile.venue_reach.address.empty())
     throw BadRequest("an account in a cluster needs an external venue. Set venue.address in " + file.string());
+  here_.service->prepare(profile, here_.journal, right.format);
   hosting->spreads = profile.cluster.spread;
   hosting->node = std::make_unique<AccountNode>(std::move(profile), here_.journal, here_.node, std::move(right));
   hosting->feeds = follow_feeds(*hosting->node);
   hosting->operations = node_operations(*hosting->node, here_.stop);
+  hosting->attached = here_.service->attach(*hosting->node, hosting->operations);
   hosting->operations["feeds"] = [&feeds = hosting->feeds](const json::object&) { return feeds_json(feeds); };
   hosting->operations["certificate_alert"] = [&node = *hosting->node](const json::object& request) {
     const Severity severity = request.at("critical").as_bool() ? Severity::critical : Severity::warning;

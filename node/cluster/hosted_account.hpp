@@ -27,6 +27,7 @@ namespace tally {
 
 class AccountConfiguration;
 class AccountNode;
+class ServiceHooks;
 class Standby;
 struct Profile;
 
@@ -52,6 +53,7 @@ class HostedAccount {
     std::function<void(const boost::json::object&)> tell_others;   // all that can be reached
     std::function<std::uint16_t()> format;               // that the account's log may be written in
     ControlServer::Operation to_leader{};                // runs a request at the account's leader
+    std::shared_ptr<ServiceHooks> service{};
   };
 
   HostedAccount(Symbol account, Surroundings surroundings);
@@ -128,7 +130,7 @@ class HostedAccount {
   std::chrono::steady_clock::time_point not_before_; // of the next try
   std::chrono::steady_clock::time_point fold_not_before_;
   std::chrono::steady_clock::time_point hosted_at_;
-  std::chrono::steady_clock::time_point successor_sought_at_;
+  std::chrono::steady_clock::time_point successor_sought_at_, unfit_until_;
   std::optional<std::chrono::steady_clock::time_point> handed_over_at_;
 
   mutable std::mutex failures_mutex_;

@@ -13,6 +13,7 @@
 #include "node/config/read_accounting.hpp"
 #include "node/config/read_price_freshness.hpp"
 #include "node/config/read_feed_settings.hpp"
+#include "node/config/read_service_settings.hpp"
 #include "node/config/read_indicator_settings.hpp"
 #include "node/core/checksummed_file.hpp"
 #include "node/control/line_socket.hpp"
@@ -384,6 +385,7 @@ Profile profile_of(YamlSection top) {
   if (top.has("feeds")) profile.feeds = read_feed_settings(top, profile.products);
   if (profile.clock == ClockChoice::bars && profile.feeds.size() > 1)
     top.refuse("feeds", "must have only one entry with clock: bars. Merge the feeds into one, or set clock: live");
+  read_service_settings(top, profile);
   if (top.has("paper")) profile.paper = read_paper_settings(top.section("paper"));
   if (top.has("engine")) profile.engine_outputs = read_engine_outputs(top.section("engine"));
   if (top.has("wm")) {

@@ -214,7 +214,7 @@ std::chrono::milliseconds RemoteVenueLink::pause_after(const Connection& connect
   if (connection.welcome || connection.why != said_) spdlog::warn("the venue at {}: {}", options_.address, connection.why);
   said_ = connection.why;
   if (connection.welcome && Clock::now() - connection.since > patience_) patience_ = {};
-  backoff_ = connection.welcome ? backoff_first : std::clamp(2 * backoff_, backoff_first, backoff_last);
+  backoff_ = connection.welcome ? backoff_first : std::clamp(2 * backoff_, backoff_first, options_.retry_pause_max);
   return jittered(connection.how == End::kicked ? backoff_last : backoff_);
 }
 

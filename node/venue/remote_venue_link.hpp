@@ -69,6 +69,7 @@ struct RemoteVenueOptions {
   std::function<void(venue_protocol::Step, std::function<void(const venue_protocol::Ready&)>)> step{};
   std::shared_ptr<RemoteBarTape> tape{};                 // receives the progress of the bars and of the facts before them
   std::function<JournalExtract()> extract{};             // reads the journal; none: no extract is sent
+  std::chrono::milliseconds retry_pause_max{2'000};      // between attempts to connect; at least 50 ms
 };
 
 class RemoteVenueLink final : public VenuePort {

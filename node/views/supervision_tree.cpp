@@ -90,6 +90,13 @@ std::vector<SupervisionRow> supervision_tree(const NodeHealth& health, const std
   for (const ClusterNodeRow& node : health.nodes) {
     const std::string id = child_id(root, node.name);
     tree.push_back({id, root, "node", node.name, node.reachable ? "up" : "unreachable"});
+    for (const ProcessHealth& process : health.processes) {
+      if (process.node != node.name || (!process.account.empty() && process.account != account)) continue;
+      const SupervisionRow row{
+          child_id(id, "process:" + process.name), id, "process", process.name, process.state, "", process.restarts};
+      add_to_ancestors(tree, id, row);
+      tree.push_back(row);
+    }
     const auto replica = std::ranges::find(status.replicas, node.name, &ReplicaHealth::node);
     if (replica == status.replicas.end()) continue;
     SupervisionRow shard{"", "", "account", account, replica->role};

@@ -1,7 +1,7 @@
 #include "node/views/venue_bars.hpp"
 
 #include "node/core/failure.hpp"
-#include "node/config/profile.hpp"
+#include "node/config/read_service_settings.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
@@ -21,7 +21,8 @@ BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
     return *here_;
   }
   if (!there_) {
-    const Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
+    Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
+    locate_service(profile, data_directory(where_));
     if (profile.venue_reach.address.empty())
       throw NotFound(
           "no bars are available: this data directory has no built-in venue. Set venue.address in the profile to read them from "

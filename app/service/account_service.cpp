@@ -1,0 +1,108 @@
+#include "app/service/account_service.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include "node/core/piped_process.hpp"
+#include "node/strategies/strategy_file.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+namespace {
+
+std::map<std::string, ProcessPlan> feed_and_notifier_plans(const DataDirectory& data, const Profile& profile) {
+  const std::filesystem::path home = std::filesystem::absolute(data.path);
+  const auto content = [&](const std::string& file) { return read_if_there(home / file).value_or(""); };
+  std::map<std::string, ProcessPlan> plans;
+  for (const FeedSetting& feed : profile.feeds)
+    if (const auto file = profile.service.feed_files.find(feed.feed); file != profile.service.feed_files.end())
+      plans["feed." + feed.feed] = {
+          {"feed", "run", "--config", file->second, "--tape", feed.tape, "--every", "10m"}, content(file->second), home};
+  if (const std::string& file = profile.service.notifier_file; !file.empty())
+    plans["notifier"] = {{"notify", "run", "--config", file, "--only-on-leader", "--data", ".", "--account",
+                          std::string(profile.account.account.text())},
+                         content(file),
+                         home};
+  return plans;
+}
+
+}  // namespace
+
+void ServiceReport::add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process) {
+  const bool is_down = process.pid == 0 && process.failures > 0;
+  const char* state = process.pid != 0 ? "running" : is_down ? "restarting" : "waiting";
+  processes.push_back(
+      {"", std::string(account), name, state, is_down ? process.last_failure : "", process.pid, process.restarts});
+  if (!process.is_failing()) return;
+  const std::string log =
+      account.empty() ? "the output of tallyd" : fmt::format("log/{}.{}.log in that node's data directory", account, name);
+  problems.push_back({"PROCESS_DOWN", "warning", "The " + name + " process has failed repeatedly: " + process.last_failure, "", 0,
+                      "Read " + log + ", and fix the cause. tallyd restarts the process at least every 30 s."});
+}
+
+void AccountService::configure(const Profile& profile) {
+  broker_.configure(profile);
+  runs_broker_ = profile.service.runs_broker();
+  missing_ = missing_interpreter(profile);
+  const auto plans = feed_and_notifier_plans(data_, profile);
+  std::erase_if(others_, [&](const auto& process) { return !plans.contains(process.first); });
+  for (const auto& [name, plan] : plans)
+    others_
+        .try_emplace(name, fmt::format("the {} process of {}", name, account_.text()),
+                     data_.log().replace_filename(fmt::format("{}.{}.log", account_.text(), name)))
+        .first->second.plan(plan);
+}
+
+std::string AccountService::missing_interpreter(const Profile& profile) {
+  const auto known = std::exchange(interpreters_, {});
+  std::string missing;
+  for (const StrategySetting& strategy : profile.strategies) {
+    const std::string text = read_if_there(strategy.file).value_or("");
+    try {
+      if (known.contains(text)) {
+        interpreters_[text] = known.at(text);
+      } else {
+        const auto program = load_strategy(text, strategy.file, strategy.parameters)->extensions.program;
+        interpreters_[text] = program ? program->run.at(0) : "";
+      }
+    } catch (const StrategyFileError&) {
+      continue;  // the leader reports an invalid strategy
+    }
+    const std::string& name = interpreters_[text];
+    if (!name.empty() && find_executable(name, std::filesystem::absolute(strategy.file).parent_path()).empty())
+      missing = fmt::format("the strategy {} needs the program '{}', which is not installed",
+                            std::filesystem::path(strategy.file).filename().string(), name);
+  }
+  return missing;
+}
+
+ServiceReport AccountService::update(const Journal& journal, const std::function<bool()>& leads) {
+  const BrokerSupervisor::Condition broker = broker_.update(journal, leads);
+  ServiceReport report{.unready = broker.unready.empty() ? missing_ : broker.unready};
+  if (runs_broker_) report_broker(broker, report);
+  for (const auto& [name, process] : others_) report.add(account_.text(), name, process.status());
+  if (!report.unready.empty())
+    report.problems.push_back({"NODE_NOT_READY", broker.leads ? "critical" : "warning",
+                               fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "", 0,
+                               "Supply what is missing on that machine. tallyd needs no restart."});
+  if (broker.is_elsewhere) report.unready = broker.placement;
+  return report;
+}
+
+void AccountService::report_broker(const BrokerSupervisor::Condition& broker, ServiceReport& report) const {
+  report.add(account_.text(), "broker", broker.process);
+  ProcessHealth& row = report.processes.back();
+  if (!broker.leads && row.pid == 0) row.state = "standby";
+  for (const std::string* detail : {&broker.obstacle, &broker.unready, &broker.placement})
+    if (row.detail.empty()) row.detail = *detail;
+  if (!broker.leads || broker.obstacle.empty()) return;
+  const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.obstacle);
+  if (!broker.needs_confirmation)
+    return report.problems.push_back({"PROCESS_DOWN", "critical", text, "", 0, "Upgrade all nodes."});
+  report.problems.push_back(
+      {"CONFIRMATION_NEEDED", "critical", text, "", 0,
+       broker.is_elsewhere ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason TEXT`, and set the "
+                             "sequence numbers with `tally broker repair`."
+                           : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason TEXT`."});
+}
+
+}  // namespace tally

@@ -1,0 +1,44 @@
+// One account's child processes on one node, and whether that node is ready to lead it. Feed recorders and the notifier also run
+// on a follower, so that it has the recent bars when it takes over.
+#pragma once
+
+#include <map>
+
+#include "app/service/broker_supervisor.hpp"
+#include "node/core/health.hpp"
+
+namespace tally {
+
+// Lacks the node's name, which Service adds.
+struct ServiceReport {
+  std::vector<ProcessHealth> processes{};
+  std::vector<HealthProblem> problems{};
+  std::string unready{};
+
+  void add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process);
+};
+
+class AccountService {
+ public:
+  AccountService(const DataDirectory& data, Symbol account) : data_(data), account_(account), broker_(data, account) {}
+
+  BrokerSupervisor& broker() { return broker_; }
+
+  // Only one thread may call these two.
+  void configure(const Profile& profile);
+  ServiceReport update(const Journal& journal, const std::function<bool()>& leads);
+
+ private:
+  std::string missing_interpreter(const Profile& profile);
+  void report_broker(const BrokerSupervisor::Condition& broker, ServiceReport& report) const;
+
+  const DataDirectory data_;
+  const Symbol account_;
+  BrokerSupervisor broker_;
+  bool runs_broker_ = false;
+  std::map<std::string, SupervisedProcess> others_;
+  std::map<std::string, std::string> interpreters_;  // by the text of a strategy file; empty if it runs no program
+  std::string missing_;
+};
+
+}  // namespace tally

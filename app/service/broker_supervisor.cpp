@@ -1,0 +1,244 @@
+#include "app/service/broker_supervisor.hpp"
+
+#include "app/broker/adapters.hpp"
+#include "node/account/account_node.hpp"
+#include "node/broker/broker_process.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/venue/venue_process.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/private_directory.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::uint16_t format_with_order_deadlines = 7;
+constexpr std::chrono::minutes broker_failure_remembered{5};
+constexpr std::chrono::seconds broker_silence_max{10};
+
+}  // namespace
+
+BrokerSupervisor::BrokerSupervisor(const DataDirectory& data, Symbol account)
+    : data_(data),
+      account_(account),
+      directory_(data, account),
+      process_("the broker process of " + std::string(account.text()),
+               data.log().replace_filename(std::string(account.text()) + ".broker.log"), [this] { prepare_record(); }) {}
+
+// A running process keeps its keys if their file becomes unreadable, so that it can still close positions.
+void BrokerSupervisor::configure(const Profile& profile) {
+  const BrokerSetup setup = profile.service.runs_broker() ? inspect_broker(data_, profile) : BrokerSetup{};
+  const std::lock_guard lock(mutex_);
+  profile_ = profile;
+  if (setup.missing.empty() && setup.inputs != setup_.inputs) failure_.clear();
+  if (setup.missing.empty() || !process_.status().planned) setup_ = setup;
+  setup_.missing = setup.missing;
+  if (!profile.service.runs_broker() || !session_store_.empty()) return;
+  make_private_directory(directory_.path);
+  const std::filesystem::path file = directory_.path / "id";
+  if (!std::filesystem::exists(file)) write_file_atomically(file, fresh_key().text());
+  session_store_ = read_file(file);
+}
+
+// The address is kept over restarts, because an order in doubt is settled sooner if its sender had the same one.
+void BrokerSupervisor::lead(const Journal& journal, ServiceHooks::Format format) {
+  std::unique_lock lock(mutex_);
+  if (profile_.service.runs_broker()) {
+    const std::string previous = read_if_there(directory_.broker_address()).value_or("");
+    if (!process_.status().planned && process_.status().pid == 0) port_.emplace(previous);
+    if (port_->address() != previous) write_file_atomically(directory_.broker_address(), port_->address());
+    authorization_.follow(journal, account_);
+    record_is_stale_ = !authorization_.last_sender.empty() && authorization_.last_sender != broker_sender_at(port_->address());
+    if (record_is_stale_) process_.plan(std::nullopt);
+  }
+  journal_ = &journal;
+  format_ = std::move(format);
+  replan(*journal_);
+  lock.unlock();
+  process_.await_replacement();
+}
+
+void BrokerSupervisor::attach(AccountNode* node) {
+  const std::lock_guard lock(mutex_);
+  node_ = node;
+  responded_at_ = Clock::now();
+}
+
+BrokerSupervisor::Condition BrokerSupervisor::update(const Journal& journal, const std::function<bool()>& leads) {
+  const std::lock_guard lock(mutex_);
+  if (!leads()) journal_ = nullptr;
+  return replan(journal);
+}
+
+BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
+  if (!profile_.service.runs_broker() || !journal_) process_.plan(std::nullopt);
+  if (!profile_.service.runs_broker()) return {};
+  authorization_.follow(journal, account_);
+  if (const auto process = process_.status(); process.is_failing() && process.pid == 0) {
+    failure_ = "the broker process keeps failing: " + process.last_failure;
+    failed_at_ = Clock::now();
+  } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_remembered) {
+    failure_.clear();
+  }
+  Condition now = condition(journal);
+  const bool can_run = now.leads && port_ && now.obstacle.empty() && (setup_.missing.empty() || now.process.planned);
+  process_.plan(can_run && !amending_ && keep_assignment() ? std::optional(process_plan()) : std::nullopt);
+  now.process = process_.status();
+  return now;
+}
+
+BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) const {
+  Condition now{journal_ != nullptr, process_.status(), setup_.missing.empty() ? failure_ : setup_.missing};
+  const auto& assignment = authorization_.assignment;
+  if (now.leads && format_ && format_() < format_with_order_deadlines) {
+    now.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
+  } else if (!profile_.service.simulated_broker && authorization_.is_unconfirmed_copy(journal, account_)) {
+    now.obstacle = "this account was restored or recovered, and its original may still be trading";
+    now.needs_confirmation = true;
+  } else if (setup_.is_stationary && assignment && !assignment->session_store.empty()) {
+    now.placement = "the FIX session stays on node " + assignment->node + ", because resetOnLogon is not set";
+    now.is_elsewhere = now.needs_confirmation = assignment->session_store != session_store_;
+    if (now.is_elsewhere) now.obstacle = now.placement;
+  }
+  return now;
+}
+
+ProcessPlan BrokerSupervisor::process_plan() const {
+  ProcessPlan plan{{"broker", "serve", "--data", data_.path.string(), "--account", std::string(account_.text())}, setup_.inputs};
+  if (const auto& mode = authorization_.mode; authorization_.approves(profile_.venue.venue))
+    plan.arguments.insert(plan.arguments.end(),
+                          {"--approved=" + std::string(mode->venue.text()), "--by=" + std::string(mode->by.text())});
+  return plan;
+}
+
+BrokerConnectionAssigned BrokerSupervisor::assignment_here(OperatorId by, const std::string& reason) const {
+  return {
+      journal_->generation(account_), node_->name(), setup_.is_stationary ? session_store_ : "", by, reason, node_->time().now()};
+}
+
+// Records that the session now stays here, or that it can move again. Returns false until the process may start.
+bool BrokerSupervisor::keep_assignment() {
+  const BrokerConnectionAssigned recorded = authorization_.assignment.value_or(BrokerConnectionAssigned{});
+  const bool is_here = recorded.session_store == session_store_;
+  if (node_ && !profile_.service.simulated_broker && Clock::now() - assigned_at_ > std::chrono::seconds(2) &&
+      (setup_.is_stationary ? !is_here || recorded.node != node_->name() : !recorded.session_store.empty())) {
+    assigned_at_ = Clock::now();
+    node_->node().submit(account_, {assignment_here({}, "")}, node_->name());
+  }
+  return is_here || !setup_.is_stationary;
+}
+
+// A stale record would first replay all the bars that it has missed. The previous one is kept for an investigation.
+void BrokerSupervisor::prepare_record() {
+  const std::lock_guard lock(mutex_);
+  const std::filesystem::path current = directory_.broker().path, previous = directory_.path / "broker.previous";
+  const std::string venue = setup_.kind + ' ' + std::string(profile_.venue.venue.text());
+  const std::optional<std::string> recorded = read_if_there(directory_.path / "venue");
+  if (((record_is_stale_ && !setup_.is_stationary) || recorded.value_or(venue) != venue) && std::filesystem::exists(current)) {
+    std::filesystem::remove_all(previous);
+    std::filesystem::rename(current, previous);
+  }
+  record_is_stale_ = false;
+  if (recorded != venue) write_file_atomically(directory_.path / "venue", venue);
+  std::filesystem::remove(venue_address_file(directory_.broker()));  // it appears again when the process has started
+}
+
+void BrokerSupervisor::restart_if_hung() {
+  const int pid = process_.status().pid;
+  {
+    const std::lock_guard lock(mutex_);
+    if (pid == 0 || !node_ || node_->venue_connected()) responded_at_ = Clock::now();
+    if (Clock::now() - responded_at_ < broker_silence_max) return;
+    responded_at_ = Clock::now();
+  }
+  try {
+    standing_of_running(directory_.broker());
+  } catch (const Unreachable&) {
+    process_.kill_unresponsive(pid);
+  }
+}
+
+void BrokerSupervisor::require_broker() const {
+  if (!profile_.service.runs_broker())
+    throw NotFound(
+        "tallyd runs no broker process for this account, because its profile does not set service.broker. For a process "
+        "that you start yourself, see docs/reference/brokers.md");
+  if (!journal_ || !node_) throw TryAgain("NO_LEADER: the account is moving to another node. Try again");
+}
+
+BrokerStatus BrokerSupervisor::status() const {
+  BrokerStatus stopped;
+  {
+    const std::lock_guard lock(mutex_);
+    require_broker();
+    const Condition now = condition(*journal_);
+    stopped.venue = profile_.venue.venue.text();
+    stopped.account = profile_.account.account;
+    stopped.why = !now.obstacle.empty() ? now.obstacle : !now.unready.empty() ? now.unready : "the broker process is starting";
+  }
+  try {
+    return standing_of_running(directory_.broker()).value_or(stopped);
+  } catch (const Unreachable&) {
+    stopped.why = "the broker process does not respond";
+    return stopped;
+  }
+}
+
+// Returns when the message is committed, and no process that predates it is running.
+void BrokerSupervisor::record(Message message, std::unique_lock<std::mutex>& lock) {
+  std::future<Outcome> outcome = node_->node().submit_for(account_, std::move(message), node_->name());
+  lock.unlock();
+  throw_if_not_recorded(outcome.get());
+  lock.lock();
+  if (journal_) replan(*journal_);
+  lock.unlock();
+  process_.await_replacement();
+}
+
+bool BrokerSupervisor::set_live(bool live, OperatorId by, const std::string& reason) {
+  const std::lock_guard one_request(request_mutex_);
+  const BrokerStatus running = status();
+  std::unique_lock lock(mutex_);
+  require_broker();
+  const bool is_approved = authorization_.approves(profile_.venue.venue);
+  if (running.live && !is_approved)
+    throw Denied("this is a paper account, which has no dry run and needs no approval. To stop new entries, run `tally halt`");
+  if (live == is_approved) return false;
+  if (live && !running.connected)
+    throw Denied("live trading can be approved only during a dry run that is connected to the broker: " + running.why +
+                 ". Run `tally status` for the remedy");
+  record(LiveModeSet{profile_.venue.venue, live, by, reason, node_->time().now()}, lock);
+  return true;
+}
+
+bool BrokerSupervisor::confirm(OperatorId by, const std::string& reason) {
+  const std::lock_guard one_request(request_mutex_);
+  std::unique_lock lock(mutex_);
+  require_broker();
+  if (!condition(*journal_).needs_confirmation) return false;
+  record(assignment_here(by, reason), lock);
+  return true;
+}
+
+void BrokerSupervisor::amend(const std::function<void(const BrokerConfig&, BrokerAdapter&, BrokerDesk&)>& change) {
+  const std::lock_guard one_request(request_mutex_);
+  std::unique_lock lock(mutex_);
+  require_broker();
+  if (profile_.service.simulated_broker)
+    throw Denied("the simulated broker settles all orders itself, so there is nothing to correct");
+  if (const std::string why = condition(*journal_).obstacle; !why.empty())
+    throw Denied(why + ". Run `tally status` for the remedy");
+  const BrokerConfig config = service_broker_config(data_, profile_);
+  const auto adapter = make_adapter(config, config.data_directory);
+  amending_ = true;
+  process_.plan(std::nullopt);
+  lock.unlock();
+  const std::shared_ptr<void> resume(nullptr, [this](void*) {
+    const std::lock_guard resuming(mutex_);
+    amending_ = false;
+  });
+  process_.await_replacement();
+  at_desk(directory_.broker(), config, *adapter, [&](BrokerDesk& desk) { change(config, *adapter, desk); });
+}
+
+}  // namespace tally

@@ -1,0 +1,84 @@
+// The supervisor of one account's broker process on one node. Any thread may call it.
+//
+// Invariants
+//  - The process runs only while this node leads the account, and the journal fixes the deadlines of orders.
+//  - It sends orders to a real account only under an approval in the journal.
+//  - A copy of an account connects to no broker until an operator has confirmed that the original has stopped.
+//  - A session that cannot move runs only on the node that the journal assigns it to.
+//  - Any other session starts on an empty record if another process has served the account since it last ran here.
+#pragma once
+
+#include "app/service/broker_setup.hpp"
+#include "app/service/supervised_process.hpp"
+#include "node/account/service_hooks.hpp"
+#include "node/broker/broker_authorization.hpp"
+#include "node/broker/broker_status.hpp"
+#include "node/config/read_service_settings.hpp"
+#include "node/control/port_reservation.hpp"
+
+namespace tally {
+
+class BrokerSupervisor {
+ public:
+  struct Condition {
+    bool leads = false;
+    SupervisedProcess::Status process{};
+    std::string unready{};      // what this node lacks
+    std::string placement{};    // where a session that cannot move stays
+    bool is_elsewhere = false;  // that is another node
+    std::string obstacle{};     // why the journal lets no process start here
+    bool needs_confirmation = false;
+  };
+
+  BrokerSupervisor(const DataDirectory& data, Symbol account);
+
+  void configure(const Profile& profile);
+  // This node is about to run the account. Chooses the address that locate_service() reads.
+  void lead(const Journal& journal, ServiceHooks::Format format);
+  void attach(AccountNode* node);  // null when it ends
+  // Follows the journal and the leadership.
+  Condition update(const Journal& journal, const std::function<bool()>& leads);
+  void restart_if_hung();
+
+  // An operator's requests, while a node is attached. They throw Failure, and those that return false had nothing to change.
+  BrokerStatus status() const;
+  bool set_live(bool live, OperatorId by, const std::string& reason);
+  bool confirm(OperatorId by, const std::string& reason);
+  // Stops the process, lets `change` write to its record, and starts it again.
+  void amend(const std::function<void(const BrokerConfig&, BrokerAdapter&, BrokerDesk&)>& change);
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  // These need mutex_.
+  Condition replan(const Journal& journal);
+  Condition condition(const Journal& journal) const;
+  ProcessPlan process_plan() const;
+  BrokerConnectionAssigned assignment_here(OperatorId by, const std::string& reason) const;
+  bool keep_assignment();
+  void require_broker() const;
+  void record(Message message, std::unique_lock<std::mutex>& lock);
+
+  void prepare_record();
+
+  const DataDirectory data_;
+  const Symbol account_;
+  const ServiceDirectory directory_;
+  std::mutex request_mutex_;  // one operator's change at a time
+  mutable std::mutex mutex_;
+  Profile profile_;
+  BrokerSetup setup_;
+  std::string session_store_;
+  BrokerAuthorization authorization_;
+  const Journal* journal_ = nullptr;  // set while this node leads
+  ServiceHooks::Format format_;
+  AccountNode* node_ = nullptr;
+  std::optional<PortReservation> port_;
+  bool record_is_stale_ = false;
+  bool amending_ = false;
+  std::string failure_;  // makes this node unready for a while, also after it has stopped leading
+  Clock::time_point failed_at_, assigned_at_, responded_at_;
+  SupervisedProcess process_;  // last, because its thread uses the others
+};
+
+}  // namespace tally

@@ -1,0 +1,53 @@
+// The child processes of one tallyd: the console, and those that its accounts' profiles name. One thread compares them with the
+// configuration in force, so a changed file or key needs no notification. Another raises an alert for each lasting problem.
+#pragma once
+
+#include "app/service/account_service.hpp"
+
+namespace tally {
+
+class Service final : public ServiceHooks {
+ public:
+  struct Host {
+    std::string name{};
+    std::shared_ptr<const Journal> journal{};
+    std::function<std::vector<Symbol>()> accounts{};  // that this node may lead
+    std::function<bool(Symbol)> leads{};
+    ControlServer::Operations operations{};
+    std::optional<ConsoleHabits> console{};  // from a cluster node's command line; none: from the profile
+  };
+
+  explicit Service(DataDirectory data) : data_(std::move(data)) {}
+
+  // Supervises until the result is destroyed, which must happen before the node's end. The processes end with this object, so
+  // that the node can finish the requests that are in flight.
+  [[nodiscard]] std::shared_ptr<void> supervise(Host host);
+
+  void validate(const Profile& profile) const override;
+  void prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) override;
+  std::shared_ptr<void> attach(AccountNode& node, ControlServer::Operations& operations) override;
+  std::string unready(Symbol account) const override;
+  void report(NodeHealth& health) const override;
+
+ private:
+  struct Problem {
+    std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
+    bool alerted = false;
+  };
+
+  AccountService& service_of(Symbol account);
+  void configure(const Host& host);
+  void plan_console(ConsoleHabits settings, bool wanted);
+  void update(const Host& host);
+  void raise_alerts(const Host& host);
+
+  const DataDirectory data_;
+  mutable std::mutex mutex_;  // of the two maps
+  std::map<Symbol, AccountService> accounts_;
+  std::map<Symbol, ServiceReport> reports_;  // the console's has an empty name
+  std::map<std::string, Problem> problems_;
+  std::optional<PortReservation> console_port_;
+  SupervisedProcess console_{"the console", {}};
+};
+
+}  // namespace tally

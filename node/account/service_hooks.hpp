@@ -1,0 +1,45 @@
+// The interface between a node and the supervisor of its child processes (node/service/). This base class runs none. Any thread
+// may call it.
+#pragma once
+
+#include <array>
+#include <memory>
+
+#include "messages/symbol.hpp"
+#include "node/control/control_server.hpp"
+
+namespace tally {
+
+class AccountNode;
+class Journal;
+struct NodeHealth;
+struct Profile;
+struct Where;
+
+// The operations that attach() adds. A cluster node forwards them to the account's leader.
+inline constexpr std::array service_operation_names{"broker_status", "broker_mode", "broker_confirm", "broker_amend",
+                                                    "service_alert"};
+
+class ServiceHooks {
+ public:
+  using Format = std::function<std::uint16_t()>;  // as ActingRight::format
+
+  virtual ~ServiceHooks() = default;
+
+  // Throws ProfileError if a file that the profile's `service` section names is invalid.
+  virtual void validate(const Profile&) const {}
+  // Completes the profile from which an AccountNode is about to be built, and starts its broker process.
+  virtual void prepare(Profile&, const std::shared_ptr<const Journal>&, const Format& = {}) {}
+  // The account runs here until the result is destroyed, which must happen before the node's end.
+  virtual std::shared_ptr<void> attach(AccountNode&, ControlServer::Operations&) { return nullptr; }
+
+  // Why this node could not trade the account as its leader; empty if it is ready.
+  virtual std::string unready(Symbol /*account*/) const { return {}; }
+  // Adds this node's child processes and their problems.
+  virtual void report(NodeHealth&) const {}
+};
+
+// As in node/access/node_access.hpp, for a node with child processes.
+std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name, ServiceHooks& service);
+
+}  // namespace tally

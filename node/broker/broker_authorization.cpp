@@ -1,0 +1,37 @@
+#include "node/broker/broker_authorization.hpp"
+
+#include "node/storage/cached_fold.hpp"
+
+namespace tally {
+namespace {
+
+void fold_authorization(BrokerAuthorization& state, const Entry& entry) {
+  state.through = entry.offset;
+  for (const Event& event : entry.events) {
+    if (const auto* mode = std::get_if<LiveModeSet>(&event.body)) state.mode = *mode;
+    if (const auto* assigned = std::get_if<BrokerConnectionAssigned>(&event.body)) state.assignment = *assigned;
+    if (const auto* terms = std::get_if<BrokerTermsReported>(&event.body)) state.last_sender = terms->sender;
+    if (const auto* started = std::get_if<ShardStarted>(&event.body); started && state.first_generation == 0)
+      state.first_generation = started->generation;
+  }
+}
+
+}  // namespace
+
+// Going through the cache now and then keeps it recent, and so keeps the next start short.
+void BrokerAuthorization::follow(const Journal& journal, Symbol account) {
+  constexpr Offset cache_every = 4'096;
+  const Offset end = journal.committed(account);
+  if (end / cache_every != through / cache_every)
+    *this = folded<BrokerAuthorization>(journal, account, "broker_authorization/1", fold_authorization);
+  else
+    for_each_entry(journal, account, through + 1, end, [this](const Entry& entry) { fold_authorization(*this, entry); });
+}
+
+bool BrokerAuthorization::is_unconfirmed_copy(const Journal& journal, Symbol account) const {
+  const std::uint64_t generation = journal.generation(account);
+  if (assignment) return assignment->generation != generation;
+  return journal.later_generation(account) != 0 || (first_generation != 0 && first_generation != generation);
+}
+
+}  // namespace tally

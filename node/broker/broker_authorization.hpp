@@ -1,0 +1,27 @@
+// The journal's answer to whether, where and in which mode tallyd may run an account's broker process.
+#pragma once
+
+#include <optional>
+
+#include "messages/broker_authorization.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+struct BrokerAuthorization {
+  Offset through = 0;
+  std::optional<LiveModeSet> mode{};
+  std::optional<BrokerConnectionAssigned> assignment{};
+  std::uint64_t first_generation = 0;
+  std::string last_sender{};  // the broker process that the account used last
+
+  // Folds the entries that were committed since the last call.
+  void follow(const Journal& journal, Symbol account);
+
+  bool approves(VenueId venue) const { return mode && mode->live && mode->venue == venue; }
+  // Whether the journal is a copy, whose original may still be trading.
+  bool is_unconfirmed_copy(const Journal& journal, Symbol account) const;
+};
+BOOST_DESCRIBE_STRUCT(BrokerAuthorization, (), (through, mode, assignment, first_generation, last_sender))
+
+}  // namespace tally
