@@ -4,7 +4,8 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/subscription/subscription.hpp"
+#include "actors/investor/investor.hpp"
+#include "app/broker/live_files.hpp"
 #include "files/yaml_document.hpp"
 #include "node/access/node_access.hpp"
 #include "node/answers/command_result.hpp"
@@ -24,34 +25,65 @@ struct GoLiveOptions {
 
 struct GoLivePlan {
   BrokerConfig broker;
-  std::string profile;
-  std::vector<AddSubscription> subscriptions;  // without capital
+  bool is_service = false;  // tallyd runs the broker process
+  std::string profile{};
+  std::map<std::filesystem::path, std::filesystem::path> files{};
+  std::vector<AddSubscription> subscriptions{};  // these two have no capital
+  std::vector<AddGroup> groups{};
+  std::vector<ChangeSubscription> member_changes{};  // of members whose terms differ from those of their group's first one
 };
 
-std::vector<AddSubscription> paper_subscriptions_of(const OpenedJournal& paper) {
-  std::vector<AddSubscription> found;
-  ShardReading(*paper.journal, paper.account).for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    if (state.investor.empty()) return;
-    found.push_back({fresh_key(), SubscriptionId(name), state.investor, state.source, state.product, {}, state.terms});
-    found.back().entry = state.entry;
-  });
-  return found;
+// Shares that a merger delivered are positions, so their subscriptions are not copied.
+void copy_subscriptions(InvestorId investor, const Investor::State& state, GoLivePlan& plan) {
+  for (const auto& [name, held] : state.holdings) {
+    if (held.group || held.source == delivery_source()) continue;
+    plan.subscriptions.push_back({fresh_key(), name, investor, held.source, held.product, {}, held.terms});
+    plan.subscriptions.back().entry = held.entry;
+    plan.subscriptions.back().auto_convert = held.auto_convert;
+  }
+}
+
+void copy_groups(InvestorId investor, const Investor::State& state, GoLivePlan& plan) {
+  for (const auto& [name, group] : state.groups) {
+    AddGroup add{fresh_key(), name, investor, group.source, {}, {}, group.slots, {}};
+    add.timing = group.timing;
+    add.same_open = group.same_open;
+    for (const auto& [member, held] : state.holdings) {
+      if (!held.is_member_of(name)) continue;
+      if (add.products.empty())
+        std::tie(add.terms, add.entry, add.auto_convert) = std::tie(held.terms, held.entry, held.auto_convert);
+      add.products.push_back(held.product);
+      if (held.terms == add.terms && held.entry == add.entry && held.auto_convert == add.auto_convert) continue;
+      plan.member_changes.push_back({fresh_key(), member, investor, held.terms, held.entry});
+      plan.member_changes.back().auto_convert = held.auto_convert;
+    }
+    if (!add.products.empty()) plan.groups.push_back(std::move(add));
+  }
 }
 
 // Everything that can fail because of the inputs fails here, before anything is written.
 GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
   const OpenedJournal paper = open_journal(line.where);
   try {
-    GoLivePlan plan{read_broker_config(options.config), {}, {}};
     const auto file = profile_file(line.where.profile, data_directory(line.where).path, line.where.account);
-    read_profile(file);  // checks the file's checksum
+    Profile defaults = read_profile(file);
+    defaults.venue.venue = defaults.account.venue = VenueId("live");
+    const bool is_service = defaults.service.runs_broker();
+    GoLivePlan plan{is_service ? read_broker_config(options.config, defaults) : read_broker_config(options.config), is_service};
     plan.profile = live_profile_text(yaml_text_of(file), file.string(), plan.broker, options.to);
-    if (!options.no_subscriptions) plan.subscriptions = paper_subscriptions_of(paper);
-    const std::vector<ProductDefined> products = read_profile_text(plan.profile, file.string()).products;
-    for (const AddSubscription& add : plan.subscriptions)
-      if (std::ranges::find(products, add.product, &ProductDefined::product) == products.end())
-        throw ProfileError(file.string() + " has no product " + std::string(add.product.text()) + ", which the subscription " +
-                           std::string(add.subscription.text()) + " trades. Add the product, or pass --no-subscriptions");
+    const Profile live = read_profile_text(plan.profile, file.string());
+    plan.files = live_account_files(data_directory(line.where), paper.account, live, options.config);
+    if (options.no_subscriptions) return plan;
+    const std::vector<ProductDefined>& products = live.products;
+    ShardReading(*paper.journal, paper.account).for_each<Investor>([&](Symbol investor, const Investor::State& state) {
+      for (const auto& [name, held] : state.holdings)
+        if (held.source != delivery_source() &&
+            std::ranges::find(products, held.product, &ProductDefined::product) == products.end())
+          throw ProfileError(file.string() + " has no product " + std::string(held.product.text()) + ", which the subscription " +
+                             std::string(name.text()) + " trades. Add the product, or pass --no-subscriptions");
+      copy_subscriptions(InvestorId(investor), state, plan);
+      copy_groups(InvestorId(investor), state, plan);
+    });
     return plan;
   } catch (const ProfileError& error) {
     throw CommandFailed(exit_usage, error.what());
@@ -63,11 +95,18 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
   std::cout << "Created the account " << plan.broker.account.text() << " in " << options.to << " for the broker "
             << plan.broker.venue.text() << ". It has no money, positions or history.\n"
             << "Subscriptions copied without capital: " << plan.subscriptions.size() << "\n"
+            << "Groups copied without capital: " << plan.groups.size() << "\n"
             << "Next steps (see docs/live-trading.md):\n"
             << "  1. Review the risk limits and feeds in " << DataDirectory{options.to}.profile().string() << "\n"
             << "  2. tally investor deposit NAME AMOUNT" << data << "    (only money that is at the broker)\n"
-            << "  3. tally subscription " << (plan.subscriptions.empty() ? "add NAME ..." : "allot NAME AMOUNT") << data << "\n"
-            << "  4. tally broker check --config " << options.config << data << "\n"
+            << "  3. tally subscription " << (plan.subscriptions.empty() ? "add NAME ..." : "allot NAME AMOUNT") << data << "\n";
+  if (!plan.groups.empty()) std::cout << "     tally group change NAME --capital AMOUNT" << data << "\n";
+  if (plan.is_service) {
+    std::cout << "  4. tally broker check" << data << "\n  5. tallyd" << data << "    (a dry run, if the money is real)\n"
+              << "  6. tally broker approve --by NAME --reason TEXT" << data << "\n";
+    return;
+  }
+  std::cout << "  4. tally broker check --config " << options.config << data << "\n"
             << "  5. tally broker " << plan.broker.broker << " --config " << options.config
             << "    (a dry run, until you pass --live)\n"
             << "  6. tallyd" << data << "\n";
@@ -79,19 +118,30 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
     throw CommandFailed(exit_usage, options.to + " already exists and is not empty. Specify a new directory with --to.");
   const GoLivePlan plan = plan_go_live(line, options);
   make_directory(live);
+  for (const auto& [name, source] : plan.files) {
+    std::filesystem::create_directories((live.path / name).parent_path());
+    std::filesystem::copy_file(source, live.path / name);
+    std::filesystem::permissions(live.path / name, std::filesystem::perms::owner_write, std::filesystem::perm_options::add);
+  }
   keep_file(live.profile(), plan.profile);
   const auto node = open_node({live.path, {}});
-  boost::json::array copied;
+  boost::json::array copied, groups;
   for (const AddSubscription& add : plan.subscriptions) {
     require_booked(node->submit(add, line.producer()), add);
     copied.emplace_back(add.subscription.text());
   }
+  for (const AddGroup& add : plan.groups) {
+    require_booked(node->submit(add, line.producer()), add);
+    groups.emplace_back(add.group.text());
+  }
+  for (const ChangeSubscription& change : plan.member_changes) require_booked(node->submit(change, line.producer()), change);
   if (!line.json) return print_go_live_steps(plan, options);
   print_json(boost::json::object{{"account", plan.broker.account.text()},
                                  {"venue", plan.broker.venue.text()},
                                  {"data", options.to},
                                  {"profile", live.profile().string()},
-                                 {"subscriptions", std::move(copied)}});
+                                 {"subscriptions", std::move(copied)},
+                                 {"groups", std::move(groups)}});
 }
 
 }  // namespace
@@ -100,15 +150,15 @@ void add_go_live_command(Command broker_group, CommandLine& line) {
   Command command = add_account_command(
       broker_group, "go-live",
       "Create a live account from a paper account. The new account gets the paper account's profile, set up for the broker, and "
-      "its "
-      "subscriptions without capital. Money, positions and history are not copied. Here --data is the paper account's directory, "
+      "its subscriptions and groups without capital. Money, positions and history are not copied. Here --data is the paper "
+      "account's directory, "
       "which is not changed.",
       line);
   command.example("tally broker go-live --config binance.yaml --data paper/data --to live/data");
   const auto options = std::make_shared<GoLiveOptions>();
   command.add_option("--config", options->config, "Broker configuration file (YAML)").required();
   command.add_option("--to", options->to, "Data directory of the live account. It must be new or empty.").required();
-  command.add_flag("--no-subscriptions", options->no_subscriptions, "Do not copy the subscriptions");
+  command.add_flag("--no-subscriptions", options->no_subscriptions, "Do not copy the subscriptions and groups");
   command.callback([options, &line] { create_live_account(line, *options); });
 }
 
