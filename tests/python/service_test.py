@@ -1,0 +1,234 @@
+"""tallyd's child processes, and the broker connection that follows the leader."""
+
+import json
+import os
+import re
+import signal
+import time
+
+import fix_test
+from service_rig import ServiceTest
+from support import ROOT, children_of, contents, free_port, main
+from tallystick.client import Client
+
+SIGNED = "--by ada --reason test"
+STRATEGY = """
+strategy: s
+universe: [main]
+timeframes: {anchor: 1s}
+rules: {main: {long: "close > sma(close, 300) / 2", stop_loss_ratio: 0.1}}
+"""
+
+
+class SingleNode(ServiceTest):
+    def test_the_named_processes_run_restart_and_end_with_the_node(self):
+        port, closed = free_port(), free_port()
+        feed = re.sub(r"data-\w+\.binance\.vision", "127.0.0.1", (ROOT / "cfg/feeds/binance.yaml").read_text())
+        self.write("feed.yaml", feed.replace("443", str(closed)))
+        self.write("notify.yaml", "destinations: [{name: file, command: [tee, -a, alerts.txt]}]")
+        self.configure("{broker: broker.yaml, feeds: {f: feed.yaml}, console: true, notifier: notify.yaml}", f"""
+console: {{listen: '127.0.0.1:{port}', names: []}}
+feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: SPY, seenAs: X, bars: 1m, from: venue}}]}}]
+""")
+        self.install("a", "feed.yaml", "notify.yaml")
+        self.start_single()
+        self.await_broker()
+        self.eventually(lambda: f"http://127.0.0.1:{port}".encode() in contents(self.folder / "background.log"))
+        self.eventually(lambda: contents(self.folder / "a/alerts.txt") and (self.folder / "a/tape").exists())
+        self.assertTrue(self.status()["live"])
+        self.assertIn("paper account", self.attempt(f"broker approve {SIGNED}").stderr)
+        for child in children_of(self.nodes["a"]):
+            os.kill(child, signal.SIGKILL)
+        self.eventually(lambda: all(row["pid"] and row["restarts"] for row in self.ask("health")["processes"]))
+        tree = {row["name"]: row["restarts"] for row in json.loads(self.do("tree --json"))["tree"] if row["level"] == "process"}
+        self.assertEqual(tree, dict.fromkeys(("broker", "console", "feed.f", "notifier"), 1))
+        children = children_of(self.nodes["a"])
+        self.lose("a")
+        self.eventually(lambda: not any(contents(f"/proc/{child}/cmdline") for child in children))
+
+    def test_real_money_needs_a_dry_run_and_an_approval_and_a_restore_needs_a_confirmation(self):
+        port = free_port()
+        self.use_real_money()
+        self.configure("{broker: broker.yaml}", f"console: {{listen: '127.0.0.1:{port}', names: []}}")
+        self.install("a", "profile.yaml", "broker.yaml", "adapter.py")
+        self.boot("a")
+        self.assertIn("keys.yaml", self.attempt(f"broker approve {SIGNED}").stderr)
+        self.install("a")
+        self.subscribe()
+        self.signal("long")
+        self.await_event("order.rejected", "DRY_RUN")
+        self.assertEqual(self.broker.orders, [])
+        self.write("password", "correct horse battery staple")
+        self.do("user add ada --role operator --password-file password")
+        client = Client("demo", f"http://127.0.0.1:{port}", self.do("user token ada --description test").strip())
+        self.assertTrue(client.post("broker/mode", {"live": True, "reason": "test"})["changed"])
+        self.await_broker()
+        self.reconcile()
+        self.signal("flat")
+        self.buy()
+        for original, copy in ("ab", "bc"):  # the second backup contains the first confirmation
+            self.do(f"backup --to {original}.backup")
+            self.lose(original)
+            self.tally("restore", "--from", f"{original}.backup", "--data", copy)
+            self.assertEqual(list((self.folder / copy).rglob("keys.yaml")), [])
+            self.install(copy, "broker.yaml", "adapter.py", "keys.yaml")
+            self.boot(copy)
+            self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
+            self.assertEqual(self.processes("broker")["tallyd"]["pid"], 0)
+            self.do(f"broker confirm {SIGNED}")
+            self.await_broker()
+            self.assertTrue(self.status()["live"])
+        self.do(f"broker dry-run {SIGNED}")
+        self.await_broker()
+        self.assertFalse(self.status()["live"])
+
+    def test_going_live_keeps_groups_and_the_service(self):
+        self.write("s.yaml", STRATEGY)
+        self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
+        self.install("a", "s.yaml")
+        (self.folder / "s.yaml").unlink()
+        self.start_single()
+        self.do("investor deposit ann 5000")
+        self.do("group add pool --investor ann --source best --products SPY --capital 1000 --slots 1")
+        self.assertEqual(json.loads(self.do("broker go-live --config broker.yaml --to b --json"))["groups"], ["pool"])
+        self.lose("a")
+        self.boot("b")
+        self.await_broker()
+        self.do("investor deposit ann 5000")
+        self.do("group change pool --capital 5000")
+        self.assertIn("tallyd runs the broker process", self.attempt("broker check").stdout)
+
+    def test_a_contradictory_section_is_refused(self):
+        for service, remedy in {"{broker: broker.yaml, syntheticBars: 1s}": "broker: simulated",
+                                "{broker: simulated, syntheticBars: 7s}": "divide an hour",
+                                "{feeds: {f: feed.yaml}}": "`feeds` list"}.items():
+            self.configure(service)
+            self.assertIn(remedy, self.run_tally("investor", "deposit", "ann", 1, "--profile", "profile.yaml").stderr)
+
+
+class Cluster(ServiceTest):
+    def test_the_live_connection_moves_to_a_ready_node_and_any_node_resolves_an_order(self):
+        self.use_real_money()
+        self.edit("adapter.py", '"late_orders": "deadline"', '"late_orders": None')
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster(ready="b")
+        self.assertEqual(self.await_broker(), "b")
+        self.do(f"broker approve {SIGNED}")
+        self.subscribe()
+        self.buy()
+        self.await_event("system.alert", "Node c: It is not ready")
+        self.assertIn("NODE_NOT_READY", self.attempt("cluster transfer --to c").stderr)
+        self.install("a")
+        self.eventually(lambda: list(self.problems("NODE_NOT_READY")) == ["c"])
+
+        lost, route = [], self.broker.route
+
+        def swallow_orders(verb, path, query, key):
+            if verb == "POST":
+                lost.append(query["tag"])
+            return (503, {"error": "busy"}) if lost else route(verb, path, query, key)
+        self.broker.route = swallow_orders
+        self.signal("flat")
+        self.eventually(lambda: lost)
+        self.lose("b")
+        self.broker.route = route
+        self.assertEqual(self.await_broker(), "a")
+        self.eventually(lambda: self.status().get("stuck"))
+        self.do(f"broker resolve {lost[0]} {SIGNED}")
+        self.fill()
+        self.await_fills()
+        self.assertEqual((len(self.broker.orders), self.broker.stocks["SPY"]), (2, 0))
+
+    def test_a_paper_account_keeps_its_position_and_its_open_order_on_synthetic_prices(self):
+        self.write("s.yaml", STRATEGY.replace("strategy: s", "strategy: warm"))
+        self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
+        self.start_cluster()
+        self.subscribe()
+        self.eventually(lambda: self.ask("health")["accounts"][0]["hosted"]["strategies"][0]["state"] == "running")
+        self.signal("long")
+        self.eventually(lambda: self.events("order.fill"))
+        first = self.await_broker()
+        self.do(f"cluster transfer --to {min(set('abc') - {first})}")
+        second = self.await_broker()
+        self.reconcile()
+        self.signal("flat")
+        self.eventually(lambda: len(self.events("order.accepted")) == 2)
+        self.lose(second)
+        self.eventually(lambda: len(self.events("order.fill")) == 2)
+        self.do(f"cluster transfer --to {first}")
+        self.await_broker()
+        self.reconcile()
+        self.assertEqual((len(self.events("order.fill")), self.events("system.drift")), (2, []))
+
+    def test_a_new_leader_finds_a_missed_stop_on_its_tape(self):
+        self.write("s.yaml", STRATEGY.replace("sma(close, 300) / 2", "100").replace("0.1}", "0.1, exits: {stop: 0.05}}"))
+        self.configure("{broker: simulated}", """
+strategies: [{file: s.yaml, bind: {main: SPY}}]
+feeds: [{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{product: SPY, seenAs: SPY, bars: 1s, from: venue}]}]
+""")
+
+        def record(price):
+            time.sleep(1)
+            self.write("bar.csv", f"time,open,high,low,close,volume\n{int(time.time()) - 1}{f',{price}' * 4},100000\n")
+            self.tally(*"tape record --tape tape --reserve-mb 1 --bars SPY=bar.csv --timeframe 1s".split())
+        record(99)
+        self.start_cluster()
+        self.subscribe()
+        self.eventually(lambda: record(101) or self.events("order.fill"))
+        leader = self.await_broker()
+        self.lose(leader)
+        record(90)
+        self.eventually(lambda: record(99) or len(self.events("order.fill")) == 2)
+        self.assertEqual([bar["close"] for bar in self.history(self.await_broker())].count("90"), 1)
+        self.assertNotIn("BARS_MISSED", json.dumps(self.events("system.alert")))
+
+    def start_fix(self, reset):
+        logons = []
+
+        class Broker(fix_test.FixBroker):
+            def respond(self, request):
+                if request[35] == "A":
+                    logons.append((request[34], request.get(141)))
+                super().respond(request)
+
+            def send(self, kind, fields):
+                super().send(kind, fields | ({141: "Y"} if kind == "A" and logons[-1][1] else {}))
+        venue = Broker(reports_positions=True)
+        self.addCleanup(venue.server.close)
+        self.write("broker.yaml", (ROOT / "cfg/brokers/fix.yaml").read_text())
+        start, end = (time.strftime("%H:%M:%S", time.gmtime(time.time() + offset)) for offset in (-3600, 3600))
+        for old, new in {"venue: fix": "venue: example", "22:05:00": start, '"22:00:00"': f'"{end}"',
+                         "9443": str(venue.server.getsockname()[1]), "resetOnLogon: false": f"resetOnLogon: {reset}"}.items():
+            self.edit("broker.yaml", old, new)
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster()
+        return logons
+
+    def test_a_fix_session_moves_with_a_sequence_reset_and_restarts_without_one(self):
+        logons = self.start_fix("true")
+        self.lose(self.await_broker())
+        self.await_broker()
+        self.assertEqual(logons[-1], ("1", "Y"))
+        self.do(f"broker approve {SIGNED}")
+        self.await_broker()
+        self.assertIsNone(logons[-1][1])
+
+    def test_any_other_fix_session_stays_on_its_node_until_an_operator_moves_it(self):
+        logons = self.start_fix("false")
+        home = self.await_broker()
+        self.eventually(lambda: all(f"stays on node {home}" in row["detail"] for row in self.processes("broker").values()))
+        self.lose(home)
+        self.await_event("system.alert", "CONFIRMATION_NEEDED")
+        self.boot(home)
+        self.assertEqual(self.await_broker(), home)
+        self.assertEqual([number for number, _ in logons].count("1"), 1)
+        self.lose(home)
+        self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
+        self.do(f"broker confirm {SIGNED}")
+        self.await_broker()
+        self.do(f"broker repair --next-out 500 {SIGNED}")
+        self.eventually(lambda: logons[-1] == ("500", None))
+
+
+if __name__ == "__main__":
+    main()
