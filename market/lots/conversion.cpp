@@ -14,8 +14,7 @@ Money cash_before_fee(const ConvertedRow& row) { return row.cash + row.residual 
 
 void trade_for_cash(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                     LotConversion& result) {
-  const LotFill fill{row.after - row.before,     event.price,        multiplier,
-                     fact_execution(event.fact), event.effective_at, -cash_before_fee(row)};
+  const LotFill fill = conversion_fill(event, row, multiplier);
   result.matches = matches_of(lots, fill);
   result.realized = fill.quantity == Quantity{} ? cash_before_fee(row) : take(lots, fill);
 }
@@ -88,6 +87,8 @@ Lots detach_cost(Lots& lots, Ratio share, Multiplier multiplier, Multiplier deli
 void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                    Multiplier delivered_multiplier, LotConversion& result) {
   const Money cost = cost_basis(remove_lots(lots, row.before - row.after, multiplier), multiplier) - cash_before_fee(row);
+  if (position_of(lots) != row.after)  // a late assignment may exceed the lots that are held now
+    take(lots, {row.after - position_of(lots), {}, multiplier, fact_execution(event.fact), event.effective_at});
   if (row.delivered == Quantity{})
     result.realized = -cost;
   else
@@ -173,7 +174,7 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier) {
 LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                            Multiplier delivered_multiplier) {
   LotConversion result;
-  if (event.kind == FactKind::broker_fee) {
+  if (event.kind == FactKind::broker_fee || event.reversal) {
     trade_for_cash(lots, event, row, multiplier, result);
   } else if (event.kind == FactKind::split && has_later_trades(event, row, multiplier)) {
     split_older_lots(lots, event, row, multiplier, result);
@@ -204,6 +205,10 @@ Money adjust_cost_basis(Lots& lots, const CashAttributed& event, const CashRow& 
   if (event.kind == FactKind::return_of_capital) return return_capital(lots, event.effective_at, row, multiplier);
   if (event.kind == FactKind::cash_in_lieu) return reprice_fraction(lots, event.effective_at, row.amount(), multiplier);
   return {};
+}
+
+LotFill conversion_fill(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
+  return {row.after - row.before, event.price, multiplier, fact_execution(event.fact), event.effective_at, -cash_before_fee(row)};
 }
 
 LotFill settlement_fill(const PositionsSettled& event, const SettledRow& row) {

@@ -27,6 +27,9 @@ Money receive_lots(Lots& lots, const Lots& delivered, Multiplier multiplier);
 // row.amount() that did not reduce a cost basis. For any other kind it changes nothing and returns zero.
 Money adjust_cost_basis(Lots& lots, const CashAttributed& event, const CashRow& row, Multiplier multiplier);
 
+// The row as a trade for its cash. A reversal is booked by restore_lots() with this fill (checkpoints.hpp).
+LotFill conversion_fill(const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier);
+
 // The fill that closes the row's position.
 LotFill settlement_fill(const PositionsSettled& event, const SettledRow& row);
 
