@@ -127,6 +127,9 @@ inline void to_listed_investors(const TransferPolicyApplied& applied, Keys& out)
 inline void to_executing_investor(const CommandApproved& approved, Keys& out) {
   if (!approved.investor.empty()) out(approved.investor);
 }
+inline void to_reversing_investor(const BookingReversed& reversed, Keys& out) {
+  if (!reversed.investor.empty()) out(reversed.investor);
+}
 inline void if_fee_terms(const CommandApproved& approved, Keys& out) {
   if (approved.command.fees) out(out.shard());
 }
@@ -386,6 +389,14 @@ using AccountTopology = Topology<
         folds<TransferPolicyApplied, Treasury, keys::of_account>,
         folds<TransferPolicyApplied, Reconciliation, keys::of_account>,
         folds<TransferUpdated, Reconciliation, keys::of_account>,
+        // reversals
+        decides<ReverseBooking, Treasury, keys::of_account>,
+        decides<BookingReversed, Investor, keys::to_reversing_investor>,
+        decides<BookingReversed, Reconciliation, keys::of_account>,
+        decides<BookingReversed, Transfers, keys::of_account>,
+        decides<BookingHeld, Transfers, keys::of_account>,
+        decides<BookingReleased, Transfers, keys::of_account>,
+        decides<TransferUpdated, Treasury, keys::of_account>,
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,

@@ -38,6 +38,14 @@ bool deny_unapproved_leverage(const Investor::State& state, const IdempotencyKey
   return true;
 }
 
+void Investor::decide(const State& state, const BookingReversed& reversed, const Moment& moment, Out<Events>& out) {
+  for (const auto& [subscription, holding] : state.holdings)
+    if (reversed.booking.kind == BookingKind::opening && holding.stake.cash > Money{})
+      out(CapitalAllotted{reversed.key, reversed.investor, subscription, -holding.stake.cash, moment.now});
+  const LedgerReason reason = reversed.booking.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
+  out(InvestorLedgerUpdated{reversed.key, reversed.investor, {}, reason, reversed.amount, moment.now, reversed.booked_at});
+}
+
 void Investor::decide(const State& state, const CommandApproved& approved, const Moment& moment, Out<Events>& out) {
   const GuardedCommand& command = approved.command;
   if (const auto& deposit = command.deposit)

@@ -192,9 +192,9 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
 
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
-  TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit);  // a bank may reverse a deposit
+  TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses);  // reversals may overdraw
   fit_pools(state);
-  if (updated.reason != LedgerReason::deposit) return;
+  if (updated.reason != LedgerReason::deposit || updated.reverses) return;
   Content content;
   content.what = Asked::deposit;
   content.amount = updated.amount;

@@ -39,7 +39,7 @@ namespace tally {
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
   static constexpr int reducer_version = 8;
-  using Inputs = inputs<DepositFunds, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
+  using Inputs = inputs<DepositFunds, BookingReversed, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
@@ -181,6 +181,7 @@ struct Investor {
   static void decide(const State&, const ChangeGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 

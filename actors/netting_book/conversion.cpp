@@ -67,7 +67,7 @@ void NettingBook::evolve(State& state, const PositionsConverted& converted, Row 
     state.position += row.index == row_of_delivery ? holder.delivered : holder.after - holder.before;
   if (!netting::voids_intents(converted, row)) return;
   netting::void_batches(state);
-  state.product_ended = state.product_ended || converted.ended;
+  state.product_ended = (state.product_ended && !converted.reversal) || converted.ended;
   if (converted.kind != FactKind::assignment) state.converted_at = std::max(state.converted_at, converted.effective_at);
   if (converted.kind == FactKind::split) netting::convert_prices(state, converted);
 }

@@ -7,22 +7,39 @@ namespace {
 
 bool is_in_transit(Time recorded, std::int64_t transit_ms, Time now) { return (now - recorded) / ns_per_ms < transit_ms; }
 
+// A reversal first cancels the part of its booking that the broker has not shown yet. Returns the rest of its amount.
+Money cancel_in_transit(CashTransit& transit, const InvestorLedgerUpdated& reversal) {
+  if (reversal.amount > Money{}) {
+    const Money unsent = std::min(transit.withdrawals, reversal.amount);
+    transit.withdrawals -= unsent;
+    return reversal.amount - unsent;
+  }
+  const auto deposit = transit.depositors.find(reversal.investor);
+  if (deposit == transit.depositors.end()) return reversal.amount;
+  const Money awaited = std::min({deposit->second.amount, transit.deposits, -reversal.amount});
+  transit.deposits -= awaited;
+  deposit->second.amount -= awaited;
+  if (deposit->second.amount == Money{}) transit.depositors.erase(deposit);
+  return reversal.amount + awaited;
+}
+
 }  // namespace
 
 void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, std::int64_t transit_ms) {
-  if (transfer.amount < Money{}) {
+  const Money amount = transfer.reverses ? cancel_in_transit(transit, transfer) : transfer.amount;
+  if (amount < Money{}) {
     if (!is_in_transit(transit.withdrawn_at, transit_ms, transfer.at)) transit.withdrawals = {};
-    transit.withdrawals -= transfer.amount;
+    transit.withdrawals -= amount;
     transit.withdrawn_at = transfer.at;
     return;
   }
-  const Money arrived = std::min(transit.surplus, transfer.amount);  // the broker had it before it was recorded
+  const Money arrived = std::min(transit.surplus, amount);  // the broker had it before it was recorded
   transit.surplus -= arrived;
-  if (arrived == transfer.amount) return;
+  if (arrived == amount) return;
   DepositInTransit& deposit = transit.depositors[transfer.investor];
   const Money earlier = is_in_transit(deposit.at, transit_ms, transfer.at) ? deposit.amount : Money{};
-  deposit = {transfer.investor, earlier + transfer.amount - arrived, transfer.at};
-  transit.deposits += transfer.amount - arrived;
+  deposit = {transfer.investor, earlier + amount - arrived, transfer.at};
+  transit.deposits += amount - arrived;
 }
 
 // unexplained = withdrawals that have not left - deposits that have not arrived - missing cash + surplus.

@@ -152,7 +152,7 @@ struct Reconciliation {
                         OrderCancelCommanded, OrderCancelRejected, OrderFilled, OrderRejected, OrderCanceled, FillCorrected,
                         ReportMismatched, VenueFactReported, VenueStateFolded, PayoutHeld, CashAttributed, PositionsConverted,
                         PositionsSettled, FactMismatched, TransferUpdated, TransferPolicyApplied, CommandApproved,
-                        BrokerTermsReported>;
+                        BrokerTermsReported, BookingReversed>;
   using Events = events<VenueStateRequested, DriftDetected, DriftResolved, ReconciliationCompleted, CommandDenied, AlertTriggered,
                         DeadlineSet, ApprovalRequested>;
   using State = ReconciliationState;
@@ -177,6 +177,7 @@ struct Reconciliation {
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const FactMismatched&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const AccountConfigured&);
   static void evolve(State&, const ProductDefined&);

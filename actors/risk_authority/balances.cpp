@@ -39,6 +39,7 @@ void remember_split(RiskState& state, const PositionsConverted& split) {
   std::erase_if(state.splits, [&](const RecentSplit& earlier) { return earlier.product == split.product; });
   state.splits.push_back({split.product, split.effective_at, split.new_shares, split.old_shares});
   convert_overnight_position(state, state.splits.back());
+  if (split.reversal) state.splits.back() = {split.product, split.effective_at};  // the host converts no more prices
 }
 
 // If a split is booked after prices of the new shares were seen, the equity was wrong meanwhile. Correcting it is no loss.
@@ -108,7 +109,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   if (!converted.into.empty()) deliver(state, converted);
   if (converted.kind == FactKind::spin_off && state.previous_day) state.previous_day->positions.erase(converted.product);
   if (is_split) remember_split(state, converted);
-  if (is_split && is_late) forget_false_equity(state, converted, before);
+  if ((is_split && is_late) || converted.reversal) forget_false_equity(state, converted, before);
   ++state.conversions;
 }
 

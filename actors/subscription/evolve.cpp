@@ -34,6 +34,19 @@ namespace {
 using State = Subscription::State;
 using wishes::see_price;
 
+LotFill drift_fill(const DriftResolved& drift) {
+  const ExecutionId execution("drift:" + std::to_string(drift.reverses != 0 ? drift.reverses : drift.drift));
+  return {drift.quantity, drift.price, multiplier_of(drift), execution, drift.at};
+}
+
+void take_back_drift(State& state, const DriftResolved& drift) {
+  const int before = sign(held(state));
+  state.position += drift.quantity;
+  state.realized += restore_lots(state, state.lots, drift_fill(drift));
+  const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
+  wishes::note_position(state, before, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
+}
+
 void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_ratio) {
   const int before = sign(held(state));
   state.position += fill.quantity;
@@ -227,12 +240,16 @@ void Subscription::evolve(State& state, const DriftResolved& drift) {
   if (drift.kind != DriftKind::position) return;
   add_cash(state, drift.cash_currency, -notional(drift.price, drift.quantity, multiplier_of(drift)));
   if (!drift.base_currency.empty()) return add_pair_quantity(state, drift.quantity);
+  if (drift.reverses != 0) return take_back_drift(state, drift);
   if (state.heard && sign(drift.quantity) == -state.heard->direction.value) {  // a person or the broker closed it
     wishes::end_pending_entry(state, rules::drift_assigned, {});
     state.missed = MissedEntry{rules::drift_assigned, "an operator assigned a drift to it"};
   }
-  trade(state, {drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)), drift.at},
-        std::nullopt);
+  const LotFill fill = drift_fill(drift);
+  Lots before = state.lots;
+  trade(state, fill, std::nullopt);
+  const Money proceeds = cost_basis(before, fill.multiplier) - cost_basis(state.lots, fill.multiplier);
+  keep_lots(state, fill.execution, std::move(before), state.lots, proceeds, fill.multiplier);
   see_price(state, drift.price, "drift", drift.at);
 }
 

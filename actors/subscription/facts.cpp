@@ -1,4 +1,6 @@
 // A subscription's rows of dividends, splits, deliveries and settlements. None of them creates an intent in its product.
+#include <utility>
+
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 
@@ -46,11 +48,37 @@ LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row
   return delivery;
 }
 
-// An exit that traded before its split was booked had its quantity in old shares, and has left a position.
-void exit_rest_after_split(const State& state, const Moment& moment, Outlet& out) {
+// A delivery does not name its fact. Deliveries are reversed newest first, so the last checkpoint is the right one.
+constexpr std::string_view delivery_prefix = "delivery:";
+
+ExecutionId delivery_booking(const LotDelivery& delivery) {
+  return ExecutionId(std::string(delivery_prefix) + std::to_string(delivery.sequence));
+}
+
+// The position has the stop of the latest signal again, if that signal opened it.
+void reverse_conversion(State& state, const PositionsConverted& event, const ConvertedRow& mine) {
+  const int side = sign(held(state));
+  if (std::exchange(state.ended, false)) state.rolling = false;
+  if (state.price_at <= event.effective_at && event.mark != Price{}) state.price = event.mark;
+  LotFill fill = conversion_fill(event, mine, state.multiplier);
+  const auto& kept = state.lot_checkpoints;
+  if (fill.quantity != Quantity{} && !kept.empty() && kept.back().booking.text().starts_with(delivery_prefix))
+    fill.execution = kept.back().booking;
+  state.realized += restore_lots(state, state.lots, fill);
+  if (state.dust == state.position && state.dust != Quantity{}) state.dust = mine.after;
+  state.position = mine.after;
+  const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
+  note_position(state, side, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
+  state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
+  state.fees += mine.fee;
+}
+
+// An exit that traded before its split was booked had its quantity in old shares, and has left a position. A reversal may
+// restore a position after its exit signal.
+void exit_rest_after(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
   if (moment.rules < 7 || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state))) return;
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
-                     "a stock split has left a position of " + state.position.text() + " after the exit. It is closed now",
+                     cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
                      moment.now});
   defer_exit(state, RuleId("PRODUCT_CONVERTED"), moment.now + Subscription::flat_retry_min_ns, moment, out);
 }
@@ -92,7 +120,11 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
   wishes::convert_prices(state, event);
   if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
+  if (event.reversal) return wishes::reverse_conversion(state, event, mine);
+  Lots before = state.lots;
   const LotConversion conversion = convert_lots(state.lots, event, mine, state.multiplier);
+  const Money proceeds = mine.receiver.empty() ? mine.cash + mine.residual + mine.fee - conversion.realized : Money{};
+  keep_lots(state, fact_execution(event.fact), std::move(before), state.lots, proceeds, state.multiplier);
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
   state.position = mine.after;
   wishes::note_position(state, side, std::nullopt);
@@ -111,7 +143,7 @@ void Subscription::evolve(State& state, const PositionsSettled& event, Row row) 
   state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
   state.fees += mine.fee;
   state.position += mine.quantity;
-  if (mine.quantity != Quantity{}) state.realized += take(state.lots, settlement_fill(event, mine));
+  if (mine.quantity != Quantity{}) state.realized += take_and_keep(state, state.lots, settlement_fill(event, mine));
   wishes::note_position(state, side, std::nullopt);
   wishes::see_price(state, event.price, "settlement", event.effective_at);
 }
@@ -127,7 +159,11 @@ void Subscription::evolve(State& state, const LotsReceived& received) {
     lots.push_back({lot.quantity, {}, lot.execution, lot.opened_at});
     set_cost_basis(lots.back(), lot.cost, state.multiplier);
   }
-  state.realized += delivery.realized + receive_lots(state.lots, lots, state.multiplier);
+  Lots before = state.lots;
+  const Money realized = delivery.realized + receive_lots(state.lots, lots, state.multiplier);
+  state.realized += realized;
+  keep_lots(state, wishes::delivery_booking(delivery), std::move(before), state.lots,
+            delivery.cash + delivery.residual + delivery.fee - realized, state.multiplier);
   state.position += position_of(lots);
   state.buffer += add_cash(state, delivery.currency, delivery.cash, delivery.residual);
   state.fees += delivery.fee;
@@ -144,7 +180,9 @@ void Subscription::decide(const State& state, const LotsReceived&, const Moment&
 }
 
 void Subscription::decide(const State& state, const PositionsConverted& event, const Moment& moment, Out<Events>& out) {
-  if (event.kind == FactKind::split && event.product == state.product) wishes::exit_rest_after_split(state, moment, out);
+  const bool may_leave_rest = event.reversal ? event.kind != FactKind::split : event.kind == FactKind::split;
+  if (may_leave_rest && event.product == state.product)
+    wishes::exit_rest_after(event.reversal ? "a reversal" : "a stock split", state, moment, out);
   if (event.kind == FactKind::split && event.product == state.product) wishes::renew_entry_after_split(state, moment, out);
   for (const LotDelivery& delivery : state.deliveries) out(LotsTransferred{delivery.subscription, delivery.sequence, delivery});
   wishes::after_fact(state, moment, out);

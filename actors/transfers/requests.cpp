@@ -139,6 +139,35 @@ void Transfers::decide(const State& state, const DeadlineReached& deadline, cons
   steps.alert("APPROVAL_EXPIRED", Severity::warning, found->second, "has expired without approval");
 }
 
+// The treasury answers retries, and bounds the number of these requests.
+void Transfers::decide(const State& state, const BookingHeld& held, const Moment& moment, Out<Events>& out) {
+  TransferSteps steps(state, moment, out);
+  Transfer transfer = steps.create(held.reverses ? TransferKind::reversal : TransferKind::charge, {});
+  transfer.key = held.key;
+  transfer.requested_by = held.by;
+  transfer.reference = held.title;
+  transfer.approval_reason =
+      held.reverses
+          ? "it reverses a booking"
+          : "such charges exceed " + recorded_money_text(state.policy.approval_above.value_or(Money{})) + " in 24 hours";
+  steps.submit(std::move(transfer));
+}
+
+void Transfers::decide(const State& state, const BookingReleased& released, const Moment& moment, Out<Events>& out) {
+  if (const Transfer* transfer = state.find(released.transfer); transfer && !released.denial.empty())
+    TransferSteps(state, moment, out).close(*transfer, TransferStatus::failed, released.denial);
+}
+
+void Transfers::decide(const State& state, const BookingReversed& reversed, const Moment& moment, Out<Events>& out) {
+  const Transfer* transfer = state.find(reversed.transfer);
+  if (!transfer || transfer->investor != reversed.investor || transfer->amount != abs(reversed.amount)) return;
+  TransferSteps steps(state, moment, out);
+  if (transfer->status != (transfer->kind == TransferKind::deposit ? TransferStatus::confirmed : TransferStatus::collected))
+    steps.alert("REVERSAL_CONFLICT", Severity::critical, *transfer,
+                "changed while it was being reversed. Compare it with the broker's statement");
+  steps.close(*transfer, TransferStatus::reversed, reversed.reason);
+}
+
 void Transfers::conclude(const State& state, const Moment& moment, Out<Events>& out) {
   if (state.uninformed.empty()) return;
   out(TransferPolicyApplied{

@@ -16,6 +16,7 @@ std::string policy_text(const TransferPolicy& policy) {
 std::string transfer_text(const Transfer& transfer) {
   const std::string investor(transfer.investor.text());
   const GuardedCommand& command = transfer.command;
+  if (transfer.kind >= TransferKind::reversal) return transfer.reference;
   if (command.ceiling)
     return "a leverage ceiling of " + command.ceiling->leverage_max.value_or(Ratio{}).text() + " for " + investor;
   if (command.drift) return "the assignment of drift " + std::to_string(command.drift->drift);
@@ -79,19 +80,22 @@ void TransferSteps::close(Transfer transfer, TransferStatus status, std::string 
 
 void TransferSteps::submit(Transfer transfer) {
   if (!transfer.awaits_approval()) return release(std::move(transfer));
-  if (by_.empty()) return deny("OPERATOR_MISSING", "the request needs a second operator, so it must name the first one");
+  if (transfer.requested_by.empty())
+    return deny("OPERATOR_MISSING", "the request needs a second operator, so it must name the first one");
   transfer.status = TransferStatus::requested;
   transfer.expires_at = moment_.now + state_.policy.approval_expiry_ms * ns_per_ms;
   record(transfer);
   out_(DeadlineSet{{Transfers::kind, moment_.self}, "expiry:" + std::to_string(transfer.number), *transfer.expires_at});
   alert("APPROVAL_NEEDED", Severity::warning, transfer,
-        "was requested by " + std::string(by_.text()) + " and needs a second operator: " + transfer.approval_reason);
+        "was requested by " + std::string(transfer.requested_by.text()) +
+            " and needs a second operator: " + transfer.approval_reason);
 }
 
 void TransferSteps::release(Transfer transfer) {
   transfer.status = TransferStatus::approved;
   transfer.expires_at.reset();
   record(transfer);
+  if (transfer.kind >= TransferKind::reversal) return;  // the record itself is the approval
   if (const auto& change = transfer.command.policy)
     return out_(TransferPolicyApplied{
         state_.policies_applied + 1, change->policy, {state_.investors.begin(), state_.investors.end()}, moment_.now});

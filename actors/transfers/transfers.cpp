@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/transfers/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
@@ -43,8 +44,19 @@ const Transfer* known_transfer(const TransfersState& state, std::uint64_t number
   return nullptr;
 }
 
+constexpr bool approves_reversals(std::uint16_t rules) { return rules >= 7; }
+
+void book_deposit(Transfer transfer, const DepositFunds& deposit, OperatorId by, const Moment& moment, TransferSteps& steps,
+                  Out<Transfers::Events>& out) {
+  const bool reverses = deposit.amount < Money{};
+  transfer.status = reverses ? TransferStatus::reversed : TransferStatus::confirmed;
+  steps.record(transfer);
+  out(CommandApproved{transfer.number, transfer.investor, {.deposit = deposit}, moment.now});
+  if (reverses) steps.alert("DEPOSIT_REVERSED", Severity::warning, transfer, "was reversed by " + std::string(by.text()));
+}
+
 void approve_transfer(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
-                      TransferSteps& steps) {
+                      TransferSteps& steps, Out<Transfers::Events>& out) {
   if (!transfer.is_open() || !transfer.awaits_approval())
     return steps.deny("TRANSFER_STATE", transfer_state_text(transfer) + ", and does not wait for approval");
   if (transfer.expires_at && moment.now >= *transfer.expires_at)
@@ -55,6 +67,12 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
   if (transfer.kind == TransferKind::withdrawal && (command.amount != transfer.amount || command.payee != transfer.payee))
     return steps.deny("APPROVAL_MISMATCH", "the approval must state the amount and payee of " + transfer_text(transfer));
   if (transfer.command.policy && !accepts_policy(state, transfer.command.policy->policy, steps)) return;
+  if (const auto& reversal = transfer.command.deposit) {
+    const Transfer* deposit = state.find(transfer_of_deposit_key(reversal->key));
+    if (!deposit || deposit->status != TransferStatus::confirmed)
+      return steps.deny("TRANSFER_STATE", "the deposit can no longer be reversed. Cancel this request");
+    book_deposit(*deposit, *reversal, transfer.requested_by, moment, steps, out);
+  }
 
   transfer.approved_by = command.by;
   if (transfer.status == TransferStatus::collected) return steps.record(transfer);
@@ -76,8 +94,8 @@ void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, Trans
 }
 
 // Books an announced deposit, or takes a confirmed one back.
-void advance_deposit(Transfer transfer, const AdvanceTransfer& command, const Moment& moment, TransferSteps& steps,
-                     Out<Transfers::Events>& out) {
+void advance_deposit(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
+                     TransferSteps& steps, Out<Transfers::Events>& out) {
   const bool reverses = command.action == TransferAction::reverse;
   if (transfer.status != (reverses ? TransferStatus::confirmed : TransferStatus::announced))
     return steps.deny("TRANSFER_STATE",
@@ -87,13 +105,17 @@ void advance_deposit(Transfer transfer, const AdvanceTransfer& command, const Mo
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
 
-  transfer.status = reverses ? TransferStatus::reversed : TransferStatus::confirmed;
-  steps.record(transfer);
-  GuardedCommand booking;
-  const IdempotencyKey key("transfer:" + std::to_string(transfer.number) + (reverses ? ":reversal" : ""));
-  booking.deposit = DepositFunds{key, transfer.investor, reverses ? -transfer.amount : transfer.amount, command.minimum_unit};
-  out(CommandApproved{transfer.number, transfer.investor, std::move(booking), moment.now});
-  if (reverses) steps.alert("DEPOSIT_REVERSED", Severity::warning, transfer, "was reversed by " + std::string(command.by.text()));
+  const DepositFunds deposit{deposit_key_of(transfer.number, reverses), transfer.investor,
+                             reverses ? -transfer.amount : transfer.amount, command.minimum_unit};
+  if (!reverses || !approves_reversals(moment.rules) || state.policy.control() != TransferControl::second_approval)
+    return book_deposit(std::move(transfer), deposit, command.by, moment, steps, out);
+  if (!steps.has_room({})) return;
+  Transfer request = steps.create(TransferKind::reversal, {});
+  request.reference = "the reversal of transfer " + std::to_string(transfer.number) + " (" + transfer_text(transfer) +
+                      "; reason: " + command.note + ')';
+  request.approval_reason = "it reverses a booking";
+  request.command.deposit = deposit;
+  steps.submit(std::move(request));
 }
 
 }  // namespace
@@ -144,11 +166,11 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   if (!known) return;
   Transfer transfer = *known;
   transfer.note = command.note;
-  if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps);
+  if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
   if (transfer.kind == TransferKind::withdrawal && command.action != TransferAction::reverse)
     return advance_withdrawal(std::move(transfer), command, steps);
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
-    return advance_deposit(std::move(transfer), command, moment, steps, out);
+    return advance_deposit(state, std::move(transfer), command, moment, steps, out);
   steps.deny("TRANSFER_STATE", "'" + action + "' does not apply to " + transfer_text(transfer));
 }
 

@@ -58,7 +58,7 @@ struct Transfers {
 
   using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
                         ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
-                        CashAttributed, DriftResolved, DeadlineReached>;
+                        CashAttributed, DriftResolved, DeadlineReached, BookingHeld, BookingReleased, BookingReversed>;
   using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
   using State = TransfersState;
 
@@ -72,6 +72,9 @@ struct Transfers {
   static void decide(const State&, const WithdrawalSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const SubscriptionUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BookingHeld&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BookingReleased&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
   static void conclude(const State&, const Moment&, Out<Events>&);  // passes the policy to new investors
 
   static void evolve(State&, const InvestorLedgerUpdated&);

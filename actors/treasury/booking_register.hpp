@@ -20,13 +20,15 @@ struct BookedRow {
   ProductId product{};
   Money amount{};  // cash and receivables less payables, after `fee`
   Money fee{};
+  Money converted{};  // of an opening balance: the change of its cash in the account's currency, for its foreign cash
   Quantity quantity{};
   // The holder's state, which shows a later trade.
   Quantity position_after{};
   Time traded_before{};
   Time traded_after{};
 };
-BOOST_DESCRIBE_STRUCT(BookedRow, (), (investor, product, amount, fee, quantity, position_after, traded_before, traded_after))
+BOOST_DESCRIBE_STRUCT(BookedRow, (),
+                      (investor, product, amount, fee, converted, quantity, position_after, traded_before, traded_after))
 
 // A product's price before a booking, with the fields of HeldMarket.
 struct BookedMark {

@@ -4,6 +4,7 @@
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
+#include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
@@ -156,6 +157,7 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
 }
 
 void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
+  note_booking(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   book_cash(state, investor, moved.amount);
   if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
@@ -182,6 +184,7 @@ void Treasury::evolve(State& state, const BufferAdjusted& adjusted) {
 
 void Treasury::evolve(State& state, const TransferPolicyApplied& applied) {
   state.second_approval = applied.policy.control() == TransferControl::second_approval;
+  state.bookings.approval_above = state.second_approval ? applied.policy.approval_above : std::nullopt;
 }
 
 void Treasury::evolve(State& state, const FillSplit& fill) { book_trade(state, fill, fill.price, fill.at, fill.at); }
@@ -203,6 +206,7 @@ void Treasury::evolve(State& state, const ReportMismatched& report) {
 }
 
 void Treasury::evolve(State& state, const DriftDetected& found) {
+  note_booking(state, found);
   if (found.kind == DriftKind::target_residual) return;
   accounting::record_drift(state.facts.drift_dates, found);
   const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
@@ -224,6 +228,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
 
 // An operator's price is that of a past trade, so it is not taken as a mark.
 void Treasury::evolve(State& state, const DriftResolved& resolved) {
+  note_booking(state, resolved);
   auto drift = state.drifts.extract(resolved.drift);
   state.replaced.clear();
   accounting::record_drift(state.facts.drift_dates, resolved);
@@ -245,6 +250,7 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   }
   HolderLedger(state, resolved.product, resolved.at, resolved.cash_currency)
       .book(*resolved.subscription, taker, resolved.quantity, -notional(resolved.price, resolved.quantity, market.multiplier));
+  if (resolved.reverses != 0) restore_holder(state, resolved);
 }
 
 void Treasury::evolve(State& state, const VenueStateRequested& requested) {
@@ -257,6 +263,7 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   if (completed.cash) {
     state.balance_reported = true;
+    state.bookings.compared = state.bookings.count;
     state.cash_check = *completed.cash;
   }
   std::uint64_t known = state.cash_check.missing > Money{} ? 1 : 0;

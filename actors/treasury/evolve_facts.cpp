@@ -1,4 +1,5 @@
 // The treasury's folds of its own facts and fees.
+#include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/fact_booking.hpp"
 
@@ -35,6 +36,14 @@ void book_delivery(TreasuryState& state, const PositionsConverted& event, const 
       .book(row.receiver, row.investor, row.delivered, row.cash, row.residual);
 }
 
+void price_delivery(TreasuryState& state, const PositionsConverted& event) {
+  if (event.into.empty() || event.price == Price{}) return;
+  if (HeldMarket& into = state.markets[event.into]; !into.price || into.priced_at <= event.effective_at) {
+    into.price = event.price;
+    into.priced_at = event.effective_at;
+  }
+}
+
 }  // namespace
 
 void Treasury::evolve(State& state, const DeadlineSet& set) {
@@ -43,7 +52,10 @@ void Treasury::evolve(State& state, const DeadlineSet& set) {
     state.markets[ProductId(set.name.substr(treasury_deadline::expiry.size()))].expiry_deadline = set.at;
 }
 
-void Treasury::evolve(State& state, const FactRecorded& recorded) { record_fact(state.facts, recorded); }
+void Treasury::evolve(State& state, const FactRecorded& recorded) {
+  note_booking(state, recorded);
+  record_fact(state.facts, recorded);
+}
 
 void Treasury::evolve(State& state, const FactAllocated& allocated) { record_allocation(state.facts, allocated); }
 
@@ -54,6 +66,7 @@ void Treasury::evolve(State& state, const FactMismatched& mismatch) {
 }
 
 void Treasury::evolve(State& state, const CashAttributed& cash) {
+  note_booking(state, cash);
   state.sequence = cash.sequence;
   for (const CashRow& row : cash.rows) {
     if (row.subscription.empty()) {
@@ -83,6 +96,7 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
 }
 
 void Treasury::evolve(State& state, const PositionsConverted& event) {
+  note_booking(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);
   for (const ConvertedRow& row : event.rows) {
@@ -93,18 +107,17 @@ void Treasury::evolve(State& state, const PositionsConverted& event) {
     ledger.book(row.subscription, row.investor, row.after - row.before, {});
     book_delivery(state, event, row);
   }
+  if (event.reversal) return restore_market(state, event);
   HeldMarket& market = state.markets[event.product];
   if (event.mark != Price{} && event.mark != market.price) set_price(market, event.mark, event.effective_at);
   explain_jump(state, event, market);
   market.ended = market.ended || event.ended;
-  if (event.into.empty() || event.price == Price{}) return;
-  if (HeldMarket& into = state.markets[event.into]; !into.price || into.priced_at <= event.effective_at) {
-    into.price = event.price;
-    into.priced_at = event.effective_at;
-  }
+  price_delivery(state, event);
+  note_marks_after(state, event.fact);
 }
 
 void Treasury::evolve(State& state, const PositionsSettled& event) {
+  note_booking(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);
   for (const SettledRow& row : event.rows) ledger.book(row.subscription, row.investor, row.quantity, row.cash, row.residual);
@@ -112,11 +125,13 @@ void Treasury::evolve(State& state, const PositionsSettled& event) {
   set_price(market, event.price, event.effective_at);
   market.ended = true;
   state.jumps.erase(event.product);
+  note_marks_after(state, event.fact);
 }
 
 void Treasury::evolve(State& state, const FeeTermsSet& set) { record_fee_terms(state.fees, set); }
 
 void Treasury::evolve(State& state, const FeesAssessed& assessed) {
+  note_booking(state, assessed);
   state.sequence = assessed.sequence;
   record_assessment(state.fees, assessed);
 }

@@ -5,6 +5,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/treasury/restatement.hpp"
+#include "actors/treasury/reversal.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -19,8 +20,8 @@ struct FactAmendment {
   AccountFact report;
 };
 
-FactRefusal fact_conflict(std::uint64_t number, const AccountFact& known, const std::string& what) {
-  const std::string remedy = is_cash_fact(known.kind)
+FactRefusal fact_conflict(std::uint64_t number, const AccountFact& known, const std::string& what, std::uint16_t rules) {
+  const std::string remedy = is_cash_fact(known.kind) || reverses_any_booking(rules)
                                  ? "Reverse it first with `tally fact reverse " + std::to_string(number) + "`"
                                  : "Positions cannot be converted back. Resolve any difference as a drift";
   return {RuleId("FACT_CONFLICT"),
@@ -51,6 +52,7 @@ std::optional<FactAmendment> fraction_of_split(const TreasuryState& state, const
     const auto& [number, record] = *kept;
     const AccountFact& split = record.fact;
     if (!has_share_ratio(split.kind) || !record.paid || split.effective_at > payment.effective_at + ns_per_day) continue;
+    if (record.status == FactStatus::reversed) continue;
     if (split.product != payment.product && split.into != payment.product) continue;
     FactAmendment amendment{number, split};
     amendment.report.broker_amount = payment.broker_amount;
@@ -118,7 +120,8 @@ std::optional<FactRefusal> amend_fact(const TreasuryState& state, FactChange cha
   const AccountFact& known = change.before->fact;
   if (change.before->status == FactStatus::scheduled) return amend_scheduled(state, change, report, draft);
   if (const std::string what = contradiction(state, known, report); !what.empty()) {
-    if (change.denies_mismatch || !is_cash_fact(known.kind)) return fact_conflict(change.number, known, what);
+    if (change.denies_mismatch || !is_cash_fact(known.kind))
+      return fact_conflict(change.number, known, what, draft.moment().rules);
     report.rate.reset();  // the broker's amount will not match the booked terms, and becomes a drift
   }
   FactRecord& record = change.after;
@@ -244,30 +247,6 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
                   (amount == Money{} ? "." : ". Its amount is a drift (see `tally drift list`)."));
 }
 
-std::optional<FactRefusal> check_reversal(const TreasuryState& state, const ReverseFact& command) {
-  const std::string name = "fact " + std::to_string(command.fact);
-  if (command.by.empty()) return FactRefusal{RuleId("OPERATOR_MISSING"), "the command names no operator"};
-  if (command.reason.empty()) return FactRefusal{RuleId("REASON_MISSING"), "a reversal needs a reason"};
-  if (command.fact == 0 || command.fact > state.facts.count)
-    return FactRefusal{RuleId("UNKNOWN_FACT"), "there is no " + name + " (see `tally fact list`)"};
-  if (state.facts.reversed.find(command.fact)) return FactRefusal{RuleId("FACT_REVERSED"), name + " is already reversed"};
-  const auto record = state.facts.records.find(command.fact);
-  if (record == state.facts.records.end())
-    return FactRefusal{RuleId("FACT_TOO_OLD"), name + " is too old to be reversed. Assign any difference as a drift"};
-  const AccountFact& fact = record->second.fact;
-  const std::uint64_t tax = find_fact(state.facts, fact.product, [&](const FactRecord& other) {
-    return other.fact.kind == FactKind::withholding_tax && taxed_dividend(state, other.fact) == command.fact;
-  });
-  if (tax != 0)
-    return FactRefusal{RuleId("FACT_CONFLICT"), name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
-  const bool moved_positions = (!is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change) || fact.quantity;
-  if (record->second.status != FactStatus::scheduled && moved_positions)
-    return FactRefusal{RuleId("FACT_IRREVERSIBLE"),
-                       name + " changed positions, and cannot be reversed. Correct a split with the " +
-                           "inverse split, and a settlement price by booking it again with the right one"};
-  return std::nullopt;
-}
-
 // Whether the key is known. A retry emits nothing.
 bool repeats_fact_key(const TreasuryState& state, const IdempotencyKey& key, std::uint64_t digest, TreasuryDraft& draft) {
   const auto content = state.facts.keys.find(fingerprint_of(key.text()));
@@ -285,6 +264,7 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   if (repeats_fact_key(state, command.key, digest, draft) || fact_of_report(state.facts, digest)) return;
   if (command.by.empty() && !command.from_broker)
     return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (hold_large_charge(state, command, draft)) return;
 
   std::optional<FactRefusal> refused;
   try {
@@ -295,21 +275,6 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   if (!refused) return draft.review();
   if (command.from_broker) return reject_broker_report(state, command, *refused, draft);
   out(CommandDenied{command.key, refused->rule, refused->reason});
-}
-
-void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
-  TreasuryDraft draft(state, moment, out);
-  const std::uint64_t digest = fingerprint_of("reverse " + std::to_string(command.fact)) | 1U;
-  if (repeats_fact_key(state, command.key, digest, draft)) return;
-  std::optional<FactRefusal> refused = check_reversal(state, command);
-  if (!refused) {
-    const FactRecord& record = state.facts.records.at(command.fact);
-    FactChange change{command.fact, record, record, command.key, command.by, digest};
-    change.after.status = FactStatus::reversed;
-    refused = book_change(state, change, draft);
-  }
-  if (refused) return out(CommandDenied{command.key, refused->rule, refused->reason});
-  draft.review();
 }
 
 }  // namespace tally

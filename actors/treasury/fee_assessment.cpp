@@ -6,6 +6,7 @@
 #include "actors/accounting/shares.hpp"
 #include "actors/proportion.hpp"
 #include "actors/treasury/delayed_fees.hpp"
+#include "actors/treasury/reversal.hpp"
 
 namespace tally {
 namespace {
@@ -47,11 +48,13 @@ class InvestorAssessment {
       equity += payable_of(line.balance);
       line.balance.charged = {};
     }
+    const std::vector<Money> refunds = take_back(equity);
     const bool leaves = has_left(equity);
     for (const FactKind kind : fee_order)
       for (std::size_t i = 0; i < fees_.lines.size(); ++i)
         if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
     for (const FactKind kind : fee_order) book(kind);
+    for (std::size_t i = 0; i < refunds.size(); ++i) fees_.lines[i].balance.charged -= refunds[i];
     return changed_balances();
   }
 
@@ -242,19 +245,54 @@ class InvestorAssessment {
     row_of(kind, investor_, subscription, false).payable += change;
   }
 
+  void transfer_cash(const FeeBalance& balance, FeeSource& source, Money paid) {
+    source.free_cash -= paid;
+    source.equity -= paid;
+    row_of(balance.kind, investor_, source.subscription, false).cash -= paid;
+    row_of(balance.kind, balance.recipient, {}, true).cash += paid;
+    for (FeeLine& line : fees_.lines)
+      if (line.balance.kind == FactKind::provider_share && line.balance.source == source.source)
+        line.balance.high_water_mark -= paid;
+  }
+
   void pay(FeeBalance& balance) {
     for (FeeSource& source : sources_) {
       const Money paid = std::min(balance.due, source.free_cash);
       if (paid == Money{}) continue;
       balance.due -= paid;
-      source.free_cash -= paid;
-      source.equity -= paid;
-      row_of(balance.kind, investor_, source.subscription, false).cash -= paid;
-      row_of(balance.kind, balance.recipient, {}, true).cash += paid;
+      transfer_cash(balance, source, paid);
       move_payable(balance.kind, source.subscription, -std::min(paid, fees_.payables[{balance.kind, source.subscription}]));
-      for (FeeLine& line : fees_.lines)
-        if (line.balance.kind == FactKind::provider_share && line.balance.source == source.source)
-          line.balance.high_water_mark -= paid;
+    }
+  }
+
+  // Takes a reversed booking out of the balances, and adds what is repaid in cash to `equity`. Returns each line's refund.
+  std::vector<Money> take_back(Money& equity) {
+    if (!request_.reversed) return {};
+    const Booking& booking = *request_.reversed;
+    std::vector<Money> refunds, paid;
+    for (const FeeSource& source : sources_) {
+      const auto place = booking.fees_paid.find({investor_, source.subscription});
+      paid.push_back(place == booking.fees_paid.end() ? Money{} : place->second);
+    }
+    for (FeeLine& line : fees_.lines) {
+      FeeBalance& balance = line.balance;
+      const auto fee = booking.fees.find({investor_, balance.kind, balance.source});
+      refunds.push_back(fee == booking.fees.end() ? Money{} : take_back_fee(balance, fee->second, unit_));
+      const Money cash = at_least_zero(refunds.back() - balance.due);
+      balance.due -= refunds.back() - cash;
+      equity += cash;
+      repay(balance, cash, paid);
+    }
+    return refunds;
+  }
+
+  // Each subscription gets back what it has `paid`, and the unallotted cash gets the rest.
+  void repay(const FeeBalance& balance, Money amount, std::vector<Money>& paid) {
+    for (std::size_t i = sources_.size(); i-- > 0 && amount > Money{};) {
+      const Money part = i == 0 ? amount : std::min(amount, paid[i]);
+      amount -= part;
+      paid[i] -= part;
+      transfer_cash(balance, sources_[i], -part);
     }
   }
 
@@ -297,7 +335,7 @@ class InvestorAssessment {
     for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
       if (i < before_.size()) before_[i].balance.charged = {};
       const bool same = i < before_.size() && before_[i].balance == fees_.lines[i].balance && before_[i].outflow == Money{};
-      if (!same || request_.occasion == FeeOccasion::flow) changed.push_back(fees_.lines[i].balance);
+      if (!same || request_.occasion == FeeOccasion::flow || request_.reversed) changed.push_back(fees_.lines[i].balance);
     }
     return changed;
   }

@@ -20,7 +20,8 @@ struct FeeRequest {
   bool collects = false;
   std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
   const TreasuryState* at_close = nullptr;           // the books whose equity is measured, if `effective_at` has passed
-  std::set<InvestorId> doubted{};  // at a day's end, their charges are delayed and their delayed ones keep waiting
+  std::set<InvestorId> doubted{};     // at a day's end, their charges are delayed and their delayed ones keep waiting
+  const Booking* reversed = nullptr;  // its changes of the balances are taken back first
 };
 
 class FeeAssessment {

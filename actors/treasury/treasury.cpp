@@ -7,6 +7,7 @@
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/reversal.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/wording.hpp"
 
@@ -157,6 +158,7 @@ Treasury::State Treasury::shown(State state) {
        {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
     *keys = keys->counted();
   state.imports = state.imports.counted();
+  state.bookings.keys = state.bookings.keys.counted();
   return state;
 }
 
@@ -198,6 +200,7 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, co
   TreasuryDraft draft(state, moment, out);
   draft.note(moved);
   restate_dependents(draft);
+  if (moved.reverses) return correct_after_reversal(moved, draft);
   assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
   if (moved.reason != LedgerReason::deposit) return;
   // Only a payout depends on the fees that were just assessed.
@@ -235,7 +238,11 @@ void Treasury::decide(const State& state, const FillCorrected& corrected, const 
 }
 
 void Treasury::decide(const State& state, const DriftResolved& drift, const Moment& moment, Out<Events>& out) {
-  review_after_change(state, drift, drift.product, {}, moment, out);
+  if (drift.reverses == 0) return review_after_change(state, drift, drift.product, {}, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  draft.note(drift);
+  restate_dependents(draft);
+  correct_after_reversal(drift, draft);
 }
 
 void Treasury::decide(const State& state, const ReconciliationCompleted&, const Moment& moment, Out<Events>& out) {

@@ -30,12 +30,13 @@ struct Treasury {
                         FillCorrected, ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested,
                         ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice,
                         VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted, DeadlineReached, BookFact,
-                        ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied, CommandApproved,
-                        MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
-  using Events = events<BalancesImported, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied,
-                        CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
-                        PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed,
-                        ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed>;
+                        ReverseFact, ReverseBooking, TransferUpdated, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor,
+                        TransferPolicyApplied, CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
+  using Events =
+      events<BalancesImported, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied,
+             CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
+             PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested,
+             DayAccrued, PeriodLedgerRecorded, FeesDelayed, BookingReversed, BookingHeld, BookingReleased>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product.
@@ -56,7 +57,10 @@ struct Treasury {
   static void decide(const State&, const VenuePermissionsReported&, const Moment&, Out<Events>&);
   // facts.cpp
   static void decide(const State&, const BookFact&, const Moment&, Out<Events>&);
+  // reversal.cpp and held_bookings.cpp
   static void decide(const State&, const ReverseFact&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ReverseBooking&, const Moment&, Out<Events>&);
+  static void decide(const State&, const TransferUpdated&, const Moment&, Out<Events>&);
   // calendar.cpp
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
   static void decide(const State&, const ProductDefined&, const Moment&, Out<Events>&);
@@ -100,6 +104,7 @@ struct Treasury {
   static void evolve(State&, const CapitalReleased&);
   static void evolve(State&, const BufferAdjusted&);
   static void evolve(State&, const TransferPolicyApplied&);
+  static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const ClosingMarksAwaited&);
 
@@ -120,6 +125,9 @@ struct Treasury {
   static void evolve(State&, const PositionsSettled&);
   static void evolve(State&, const FeeTermsSet&);
   static void evolve(State&, const FeesAssessed&);
+  static void evolve(State&, const BookingReversed&);
+  static void evolve(State&, const BookingHeld&);
+  static void evolve(State&, const BookingReleased&);
   static void evolve(State&, const PeriodClosed&);
   static void evolve(State&, const InvestorNamed&);
   static void evolve(State&, const DayAccrued&);

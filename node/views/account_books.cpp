@@ -11,7 +11,7 @@ namespace {
 
 void fold(AccountBooks& books, const InvestorLedgerUpdated& moved) {
   InvestorFlows& flows = books.flows[moved.investor];
-  if (moved.reason != LedgerReason::deposit && moved.amount < Money{}) flows.withdrawals -= moved.amount;
+  if (moved.reason != LedgerReason::deposit && (moved.amount < Money{} || moved.reverses)) flows.withdrawals -= moved.amount;
   else flows.deposits += moved.amount;
   books.cash += moved.amount;
 }
@@ -129,7 +129,8 @@ void fold(AccountBooks& books, const PositionsConverted& event) {
   note_split(books.splits, event);
   if (const auto mark = books.marks.find(event.product); mark != books.marks.end()) {
     mark->second.price = price_after_conversion(event, mark->second.price, mark->second.at);
-    if (event.kind == FactKind::spin_off) mark->second.at = std::max(mark->second.at, event.effective_at + 1);
+    if (event.reversal && event.mark != Price{} && mark->second.at <= event.effective_at + 1) mark->second.price = event.mark;
+    if (event.kind == FactKind::spin_off && !event.reversal) mark->second.at = std::max(mark->second.at, event.effective_at + 1);
   }
   if (!event.into.empty())
     books.marks.try_emplace(event.into, MarkCaptured{event.into, event.price, "delivery", event.effective_at, {}});

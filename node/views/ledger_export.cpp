@@ -180,7 +180,7 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
         if constexpr (std::same_as<M, SubscriptionUpdated>) {
           owners.try_emplace(fact.subscription, fact.investor);
         } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
-          const char* other = fact.reason != LedgerReason::deposit && fact.amount < Money{} ? ":Withdrawals" : ":Deposits";
+          const char* other = fact.reason == LedgerReason::withdrawal ? ":Withdrawals" : ":Deposits";
           if (file.wants(fact.investor))
             write_transfer(file, at, std::string(shape::enumerator_name(fact.reason)) + ' ' + std::string(fact.key.text()),
                            "Equity:" + part(fact.investor.text()) + other, cash_of(fact.investor), fact.amount);

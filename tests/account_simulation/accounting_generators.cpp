@@ -2,6 +2,7 @@
 #include "node/statements/closing.hpp"
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/undo_generators.hpp"
 
 namespace tally::account_simulation {
 namespace accounting_steps {
@@ -312,7 +313,7 @@ std::vector<AccountingGenerator> all() {
 const std::vector<AccountingGenerator>& accounting_generators() {
   static const std::vector<AccountingGenerator> rows = [] {
     std::vector<AccountingGenerator> all = accounting_steps::all();
-    for (const auto section : {fact_generators, closing_generators})
+    for (const auto section : {fact_generators, undo_generators, closing_generators})
       for (AccountingGenerator& generator : section()) all.push_back(std::move(generator));
     return all;
   }();

@@ -1,6 +1,7 @@
 // Facts at the broker, and the ways in which the account learns of them: in advance, at the time, late, and twice.
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/undo_generators.hpp"
 
 namespace tally::account_simulation {
 namespace {
@@ -82,6 +83,7 @@ void post_amount(AccountingWorld& world, Random& random) {
   if (!random.chance(25)) return;
   world.broker().book(fact.product, {}, -*fact.broker_amount);
   world.command(ReverseFact{world.next_key(), universe().operator_name, world.oracle().number_of(fact), "refunded"});
+  approve_reversal(world);
   world.oracle().check_reversed(fact);
 }
 

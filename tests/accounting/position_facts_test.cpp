@@ -36,7 +36,7 @@ TEST_CASE("S1: a split keeps the cost basis and the equity, and ends the hold af
   a.price("94.25");
   a.trade("ann", "-500", "94.25");
   CHECK(is_fraction(a.of("ann").realized, 31'110, 7));
-  CHECK(a.reverse(1) == "FACT_IRREVERSIBLE");
+  CHECK(a.reverse(1) == "LATER_BOOKING");
   CHECK(a.reconcile());
   a.check_books();
 }

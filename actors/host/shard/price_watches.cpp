@@ -259,9 +259,12 @@ void PriceWatches::fetch_newest(Product& product) {
 
 void PriceWatches::note_splits(const std::vector<RecentSplit>& splits) {
   for (const RecentSplit& split : splits) {
-    if (std::exchange(splits_[split.product], split) == split) continue;
+    const RecentSplit before = std::exchange(splits_[split.product], split);
+    if (before == split) continue;
     ++round_;
     Product& product = products_[index_of(split.product)];
+    if (product.mark && before.effective_at == split.effective_at && product.mark->at <= split.effective_at)  // it was reversed
+      product.mark->price = price_after_split(product.mark->price, before.old_shares, before.new_shares);
     if (product.mark) convert(*product.mark);
     // A holder may have been set just before this, and valued at the old price.
     for (const Holding& holding : product.holdings) ask_with_next(watchers_[holding.watcher]);

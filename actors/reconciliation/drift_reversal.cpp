@@ -1,0 +1,72 @@
+// The reversal of a drift's assignment: each taker is assigned the opposite, and the drift is open again under a new number.
+#include "actors/reconciliation/requests.hpp"
+
+namespace tally {
+namespace reconciling {
+namespace {
+
+void take_back_shares(const ReconciliationState& state, const BookingReversed& reversed, Time now, Output& out) {
+  const DriftAssignment& drift = *reversed.drift;
+  const ComparedPosition position = drift.kind == DriftKind::position ? state.positions.at(drift.product) : ComparedPosition{};
+  Quantity ours = position.ours;
+  for (std::size_t i = 0; i < drift.shares.size(); ++i) {
+    const AssignedShare& share = drift.shares[i];
+    const std::uint64_t number = state.drift_count + i + 1;
+    const DriftOrigin origin{0, drift.origin.first_at, drift.origin.last_at, {}, {}, {}};
+    out(DriftDetected{number, drift.kind, drift.product, ours, ours - share.quantity, -share.quantity,
+                      playbook_of(state, drift.kind), now, -share.amount, drift.cash_currency,
+                      "the reversal of drift " + std::to_string(drift.first_share + i), origin});
+    ours -= share.quantity;
+    DriftResolved resolved{
+        number, drift.kind, DriftResolution::assigned, drift.product, -share.quantity, drift.price, {}, reversed.reason, 1, now};
+    if (!share.subscription.empty()) resolved.subscription = share.subscription;
+    resolved.investor = share.investor;
+    resolved.amount = -share.amount;
+    resolved.currency = drift.currency;
+    resolved.cash_currency = drift.cash_currency;
+    resolved.base_currency = position.base_currency;
+    resolved.reverses = drift.first_share + i;
+    set_multiplier(resolved, position.multiplier);
+    out(std::move(resolved));
+  }
+}
+
+void reopen_drift(const ReconciliationState& state, const DriftAssignment& drift, Time now, Output& out) {
+  std::uint64_t numbered_up = drift.shares.size();
+  DriftFact fact{drift.origin.first_at, drift.origin.cash, drift.origin.trade, drift.origin.unexplained};
+  if (drift.kind == DriftKind::cash)
+    return take_cash(state, drift.product, drift.amount, drift.currency, drift.cause, fact, numbered_up, now, out);
+  const ComparedPosition& position = state.positions.at(drift.product);
+  Quantity quantity;
+  for (const AssignedShare& share : drift.shares) quantity += share.quantity;
+  const NumberedDrift* open = drift_of(state, DriftKind::position, drift.product);
+  const Quantity ours = position.ours - quantity, difference = quantity + (open ? open->second.difference : Quantity{});
+  restate(state,
+          {DriftKind::position, drift.product, difference, ours, ours + difference, DriftResolution::superseded,
+           "The assignment that caused it was reversed.", drift.cause, fact},
+          numbered_up, now, out);
+  if (!fact.cash || state.balance) return;
+  // An assignment at another price than the broker's has left the difference as a cash drift.
+  const Money left = *fact.cash + notional(drift.price, quantity, position.multiplier);
+  if (abs(left) >= state.minimum_unit)
+    take_cash(state, drift.product, -left, position.currency, "an assignment at another price was reversed", {fact.at},
+              numbered_up, now, out);
+}
+
+}  // namespace
+}  // namespace reconciling
+
+void Reconciliation::decide(const State& state, const BookingReversed& reversed, const Moment& moment, Out<Events>& out) {
+  if (reversed.drift) {
+    reconciling::take_back_shares(state, reversed, moment.now, out);
+    reconciling::reopen_drift(state, *reversed.drift, moment.now, out);
+    if (reversed.drift->kind == DriftKind::position)
+      out(AlertTriggered{RuleId("POSITION_DRIFT"), Severity::critical, std::string(reversed.drift->product.text()),
+                         "The assignment of a position was reversed. Assign it again (see `tally drift list`).", moment.now});
+  }
+  // The mistake may have caused a difference in the balance, which only a comparison ends.
+  if (reversed.drift || (!reversed.investor.empty() && reconciling::cash_drift_of(state, {}, {})))
+    reconciling::ask_at_once(state, "booking reversed", moment, out);
+}
+
+}  // namespace tally

@@ -1,0 +1,122 @@
+// Reversals and large charges that wait for a second operator. Each is validated when it is requested, and again when it is
+// approved.
+#include <algorithm>
+#include <ranges>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/reversal.hpp"
+#include "actors/wording.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace {
+
+constexpr bool is_charge(FactKind kind) {
+  return kind == FactKind::account_charge || kind == FactKind::broker_fee || kind == FactKind::borrow_fee ||
+         kind == FactKind::withholding_tax || kind == FactKind::interest;
+}
+
+// In the account's currency. An amount without an exchange rate is above every limit.
+Money charge_value(const TreasuryState& state, const AccountFact& fact) {
+  const Money amount = abs(fact.broker_amount.value_or(Money{}));
+  if (fact.currency.empty()) return amount;
+  const Price rate = rate_of(state, fact.currency);
+  return rate == Price{} ? boundary::amount_max : in_account_currency(amount, rate);
+}
+
+// A large charge must not pass as several small ones.
+Money small_charges_today(const TreasuryState& state, FactKind kind, Time now) {
+  Money sum;
+  for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
+    if (now - booking.at >= ns_per_day) break;
+    const auto record =
+        booking.id.kind == BookingKind::fact ? state.facts.records.find(booking.id.number) : state.facts.records.end();
+    if (booking.reversed_by || record == state.facts.records.end() || record->second.fact.kind != kind) continue;
+    if (const Money value = charge_value(state, record->second.fact); value <= *state.bookings.approval_above) sum += value;
+  }
+  return sum;
+}
+
+TreasuryState without_second_approval(TreasuryState state) {
+  state.bookings.approval_above.reset();
+  return state;
+}
+
+struct ChargeTrial {
+  std::optional<CommandDenied> denied{};
+  std::optional<AccountFact> recorded{};
+};
+
+ChargeTrial try_charge(const TreasuryState& unguarded, const BookFact& command, const Moment& moment) {
+  std::uint64_t sequence = 0;
+  std::vector<Event> decided;
+  Out<Treasury::Events> out({}, sequence, decided);
+  Treasury::decide(unguarded, command, moment, out);
+  ChargeTrial trial;
+  for (const Event& event : decided) {
+    if (const auto* denied = std::get_if<CommandDenied>(&event.body)) trial.denied = *denied;
+    if (const auto* recorded = std::get_if<FactRecorded>(&event.body); recorded && !trial.recorded)
+      trial.recorded = *recorded->fact;
+  }
+  return trial;
+}
+
+}  // namespace
+
+void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& draft) {
+  if (state.bookings.held.size() >= bookings_held_max)
+    return deny(held.key, "TOO_MANY_TRANSFERS",
+                "too many requests wait for approval. Approve or cancel some first (see `tally transfer list`)", draft);
+  draft(std::move(held));
+}
+
+bool hold_large_charge(const TreasuryState& state, const BookFact& command, TreasuryDraft& draft) {
+  const AccountFact& fact = *command.fact;
+  if (!reverses_any_booking(draft.moment().rules) || !state.bookings.approval_above || command.from_broker ||
+      !is_charge(fact.kind))
+    return false;
+  if (fact.kind == FactKind::interest && fact.broker_amount > Money{} && !fact.investor) return false;
+  if (const auto content = state.bookings.keys.find(fingerprint_of(command.key.text()))) {
+    if (*content != charge_digest(fact))
+      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another booking", draft);
+    return true;
+  }
+  std::optional<AccountFact> recorded = try_charge(without_second_approval(state), command, draft.moment()).recorded;
+  if (!recorded) return false;
+  if (recorded->kind != fact.kind) recorded->broker_amount = fact.broker_amount;  // a tax that joins its dividend
+  const Money value = charge_value(state, *recorded);
+  if (value + small_charges_today(state, fact.kind, draft.now()) <= *state.bookings.approval_above) return false;
+  const std::string title = "the " + fact_title(fact) + " (" + recorded_money_text(-recorded->broker_amount.value_or(Money{})) +
+                            (recorded->currency.empty() ? "" : ' ' + recorded->currency) +
+                            (fact.investor ? ", borne by " + std::string(fact.investor->text()) : ", shared") + ')';
+  hold_booking(
+      state, {command.key, command.by, title, value, draft.now(), {}, {}, fact, command.holders, command.period, command.undated},
+      draft);
+  return true;
+}
+
+void Treasury::decide(const State& state, const TransferUpdated& updated, const Moment& moment, Out<Events>& out) {
+  const Transfer& transfer = updated.transfer;
+  if (transfer.kind < TransferKind::reversal || transfer.command.deposit || transfer.status == TransferStatus::requested) return;
+  const auto held = std::ranges::find(state.bookings.held, transfer.key, &BookingHeld::key);
+  if (held == state.bookings.held.end()) return;
+  BookingReleased released{held->key, transfer.number, {}};
+  if (transfer.status == TransferStatus::approved && held->reverses) {
+    TreasuryDraft draft(state, moment, out);
+    if (const auto refused =
+            reverse_booking({held->key, held->by, held->reverses->kind, held->reverses->number, held->reason}, draft)) {
+      out(CommandDenied{held->key, refused->rule, refused->reason});
+      released.denial = refused->reason;
+    }
+  } else if (transfer.status == TransferStatus::approved) {
+    const TreasuryState unguarded = without_second_approval(state);
+    const BookFact command{held->key, held->by, *held->charge, held->holders, false, {}, held->period, held->undated};
+    if (const auto denied = try_charge(unguarded, command, moment).denied) released.denial = denied->reason;
+    decide(unguarded, command, moment, out);
+  }
+  out(std::move(released));
+}
+
+}  // namespace tally

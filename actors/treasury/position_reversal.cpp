@@ -1,0 +1,102 @@
+#include "actors/treasury/position_reversal.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/fact_validation.hpp"
+
+namespace tally {
+namespace {
+
+bool concerns_a_holder(const BookedRow& row) {
+  return !row.product.empty() && (row.quantity != Quantity{} || row.position_after != Quantity{});
+}
+
+bool builds_on(const Booking& later, const Booking& booking) {
+  const auto same_product = [&](const auto& mark) { return later.marks.contains(mark.first); };
+  const auto same_position = [&](const auto& row) {
+    const auto own = booking.rows.find(row.first);
+    return own != booking.rows.end() && concerns_a_holder(own->second) && own->second.product == row.second.product;
+  };
+  return !later.reversed_by &&
+         (std::ranges::any_of(booking.marks, same_product) || std::ranges::any_of(later.rows, same_position));
+}
+
+}  // namespace
+
+FactRefusal reverse_first(BookingId later, const std::string& why) {
+  const std::string name = booking_name(later);
+  return {RuleId("LATER_BOOKING"), name + ' ' + why + ". Reverse it first with `tally undo " + name + '`'};
+}
+
+std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state, const Booking& booking) {
+  for (const auto& [serial, later] : std::views::reverse(state.bookings.kept)) {
+    if (later.id == booking.id) break;
+    if (builds_on(later, booking)) return reverse_first(later.id, "has changed the same positions since");
+  }
+  for (const auto& [place, row] : booking.rows) {
+    if (!concerns_a_holder(row)) continue;
+    const std::string name(place.second.text());
+    const HeldMarket& market = state.markets.at(row.product);
+    if (state.book_of(place.second).product != row.product && market.terms.base_currency.empty())
+      return FactRefusal{RuleId("TRADED_SINCE"), "subscription " + name + " has moved to another product since " +
+                                                     booking_name(booking.id) +
+                                                     ". Correct a settlement price by booking it again"};
+    const ProductHolder& holder = market.holders.at(place.second);
+    if (holder.position != row.position_after || holder.traded_at != row.traded_after)
+      return FactRefusal{RuleId("TRADED_SINCE"), "subscription " + name + " has traded " + std::string(row.product.text()) +
+                                                     " since " + booking_name(booking.id) +
+                                                     ", so its position cannot be restored. Assign any "
+                                                     "difference to the broker as a drift (see `tally drift list`)"};
+    if (!state.stopped.empty())
+      return FactRefusal{RuleId("ENTITY_STOPPED"), "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
+  }
+  return std::nullopt;
+}
+
+std::optional<FactRefusal> check_position_reversal(const TreasuryState& state, std::uint64_t number) {
+  const Booking* booking = find_booking(state.bookings, {BookingKind::fact, number});
+  const AccountFact& fact = state.facts.records.at(number).fact;
+  if (fact.kind == FactKind::broker_fee && (!booking || fact.into == fact.product))
+    return FactRefusal{
+        RuleId("FACT_IRREVERSIBLE"),
+        "fact " + std::to_string(number) + " is a fee that the broker took in kind. Assign any difference as a drift"};
+  if (!booking)
+    return FactRefusal{RuleId("FACT_TOO_OLD"),
+                       "fact " + std::to_string(number) + " is too old to be reversed. Assign any difference as a drift"};
+  return check_positions_unchanged(state, *booking);
+}
+
+void emit_position_reversal(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
+  const Booking& booking = *find_booking(state.bookings, {BookingKind::fact, number});
+  const AccountFact& fact = state.facts.records.at(number).fact;
+  for (const auto& [product, mark] : booking.marks) {
+    const HeldMarket& market = state.markets.at(product);
+    PositionsConverted event;
+    event.sequence = draft.next_sequence();
+    event.fact = number;
+    event.kind = fact.kind;
+    event.product = product;
+    event.currency = booking.currency;
+    if (fact.kind == FactKind::split) std::tie(event.new_shares, event.old_shares) = std::pair(fact.old_shares, fact.new_shares);
+    event.effective_at = fact.effective_at;
+    event.at = draft.now();
+    const bool has_newer_price = market.priced_at != mark.priced_after || market.price != mark.price_after;
+    event.mark = (has_newer_price ? market.price : mark.price).value_or(Price{});
+    event.price = is_settlement(fact.kind) ? fact.price.value_or(Price{}) : event.mark;
+    event.reversal = true;
+    for (const auto& [place, row] : booking.rows) {
+      if (row.product != product || (state.book_of(place.second).product != product && row.amount == Money{})) continue;
+      const Quantity position = market.holders.at(place.second).position;
+      const WholeUnits cash = whole_units(-row.amount, market.terms.minimum_unit);
+      event.rows.push_back(
+          {place.first, place.second, position, position - row.quantity, {}, {}, cash.whole, cash.residual, -row.fee});
+      event.broker_cash -= row.amount;
+    }
+    draft(std::move(event));
+  }
+  draft.may_cause_shortfall = true;
+}
+
+}  // namespace tally

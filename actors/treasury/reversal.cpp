@@ -1,0 +1,211 @@
+#include "actors/treasury/reversal.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/position_reversal.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+// "ann", or "3 investors"
+std::string investors_text(const std::set<InvestorId>& investors) {
+  return investors.size() == 1 ? std::string(investors.begin()->text()) : std::to_string(investors.size()) + " investors";
+}
+
+// `booking` must not refer into the draft's state.
+void correct_fees(const Booking& booking, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  if (state.fees.balances.empty()) return;
+  FeeRequest request{FeeOccasion::reversal, draft.now()};
+  request.reversed = &booking;
+  FeeAssessment assessment(state, std::move(request));
+  for (const InvestorId investor : investors_in(booking)) assessment.add(investor);
+  assessment.emit(draft);
+}
+
+// The correction joins the month's open accrual, whose sum must stay a whole number of units.
+void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const Money amount = accounting::nearest_unit(accrued, state.minimum_unit);
+  if (amount == Money{}) return;
+  const Money open = accrued_interest(state, investor);
+  const FactHolder holder{investor, {}, {}};
+  emit_cash(state, 0, {FactKind::interest, draft.now()},
+            accounting::row_differences({accounting::unpaid_row(holder, open)}, {accounting::unpaid_row(holder, open - amount)},
+                                        state.minimum_unit),
+            draft);
+}
+
+std::uint64_t fact_reversal_digest(std::uint64_t number) { return fingerprint_of("reverse " + std::to_string(number)) | 1U; }
+
+std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const FactRecord record = state.facts.records.at(command.number);
+  FactChange change{command.number, record, record, command.key, command.by, fact_reversal_digest(command.number)};
+  change.after.status = FactStatus::reversed;
+  if (auto refused = book_change(state, change, draft)) return refused;
+  if (has_moved_positions(record)) emit_position_reversal(state, command.number, draft);
+  return std::nullopt;
+}
+
+BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& command, const Booking& booking, Time now) {
+  BookingReversed reversed{command.key,    command.by, booking.id, booking_title(state, booking.id),
+                           command.reason, booking.at, now};
+  reversed.transfer = booking.transfer;
+  reversed.drift = booking.drift;
+  if (!is_flow(booking.id.kind)) return reversed;
+  reversed.investor = booking.rows.begin()->second.investor;
+  reversed.amount = -booking.rows.begin()->second.amount;
+  return reversed;
+}
+
+// Answers a retry and an incomplete command, and then returns false.
+bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command, TreasuryDraft& draft) {
+  const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
+  const std::uint64_t key = fingerprint_of(command.key.text());
+  const auto of_fact = command.kind == BookingKind::fact ? state.facts.keys.find(key) : std::nullopt;
+  if (const auto content = state.bookings.keys.find(key)) {
+    if (*content != reversal_digest(booking ? booking->id : BookingId{command.kind, command.number}))
+      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another booking", draft);
+  } else if (of_fact) {
+    if (*of_fact != static_cast<std::uint32_t>(fact_reversal_digest(command.number)))
+      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another fact", draft);
+  } else if (command.by.empty()) {
+    deny(command.key, "OPERATOR_MISSING", "the command names no operator", draft);
+  } else if (command.reason.empty()) {
+    deny(command.key, "REASON_MISSING", "a reversal needs a reason", draft);
+  } else {
+    return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::set<InvestorId> investors_in(const Booking& booking) {
+  std::set<InvestorId> investors;
+  for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
+  for (const auto& [scope, fee] : booking.fees) investors.insert(scope.investor);
+  return investors;
+}
+
+std::string booking_title(const TreasuryState& state, BookingId id) {
+  if (id.kind == BookingKind::fact) {
+    const auto record = state.facts.records.find(id.number);
+    return record == state.facts.records.end() ? "an old fact" : fact_title(record->second.fact);
+  }
+  const Booking& booking = *find_booking(state.bookings, id);
+  const std::string investors = investors_text(investors_in(booking));
+  Money amount;
+  Quantity quantity;
+  for (const auto& [place, row] : booking.rows) {
+    amount += row.amount;
+    quantity += row.quantity;
+  }
+  if (is_flow(id.kind)) return recorded_money_text(abs(booking.rows.begin()->second.amount)) + " by " + investors;
+  if (booking.drift && booking.drift->kind == DriftKind::position)
+    return quantity.text() + ' ' + std::string(booking.drift->product.text()) + " at " + booking.drift->price.text() + " to " +
+           investors;
+  if (booking.drift)
+    return recorded_money_text(amount) + (booking.currency.empty() ? "" : ' ' + booking.currency) + " to " + investors;
+  for (const auto& [scope, fee] : booking.fees) amount += fee.charged;
+  return recorded_money_text(amount) + " from " + investors;
+}
+
+Money accrued_interest(const TreasuryState& state, InvestorId investor) {
+  const auto accrual = state.facts.accruals.find({FactKind::interest, {}, {}});
+  if (accrual == state.facts.accruals.end()) return {};
+  const auto own = accrual->second.amounts.find({investor, {}});
+  return own == accrual->second.amounts.end() ? Money{} : own->second;
+}
+
+// A management fee that was charged accrues again. The next assessment computes the accrual of any other fee.
+Money take_back_fee(FeeBalance& balance, const BookedFee& fee, Money unit) {
+  balance.high_water_mark -= fee.high_water_mark;
+  if (balance.kind != FactKind::management_fee) return fee.charged;
+  balance.accrued += fee.charged - fee.accrued;
+  const Money overcharged = -whole_units(std::min(balance.accrued, Money{}), unit).whole;
+  balance.accrued += overcharged;
+  return fee.charged + overcharged;
+}
+
+void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft) {
+  const auto& kept = draft.state().bookings.kept;
+  const auto found = std::ranges::find_if(kept, [&](const auto& one) { return one.second.reversed_by == reversal.key; });
+  if (found == kept.end()) return assess_fees_after_flow(reversal.investor, false, draft);
+  const Booking booking =
+      found->second.id.kind == BookingKind::opening ? with_all_accruals(draft.state(), found->second) : found->second;
+  correct_interest(reversal.investor, booking.interest, draft);
+  correct_fees(booking, draft);
+  draft.may_cause_shortfall = true;
+  draft.review();
+}
+
+// All shares of a drift are in one entry, so they are all booked when the first one is decided.
+void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft) {
+  const Booking* booking = find_booking(draft.state().bookings, {BookingKind::drift, reversal.reverses});
+  if (!booking || booking->drift->first_share != reversal.reverses) return;
+  correct_fees(Booking(*booking), draft);
+  draft.may_cause_shortfall = true;
+  draft.review();
+}
+
+std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  const BookingId id{command.kind, command.number};
+  if (auto refused = check_booking_reversal(state, id)) return refused;
+  const Booking* kept = find_booking(state.bookings, id);
+  const Booking booking = kept ? *kept : Booking{id};
+  BookingReversed reversed = reversal_of(state, command, booking, draft.now());
+  if (id.kind == BookingKind::fact)
+    if (auto refused = reverse_fact(command, draft)) return refused;
+  if (id.kind == BookingKind::opening) emit_opening_reversal(state, booking, draft);
+  draft(std::move(reversed));
+  if (is_flow(id.kind) || booking.drift) return std::nullopt;
+  correct_fees(booking, draft);
+  draft.review();
+  return std::nullopt;
+}
+
+void Treasury::decide(const State& state, const ReverseBooking& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  if (!accepts_reversal(state, command, draft)) return;
+  const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
+  const BookingId id = booking ? booking->id : BookingId{command.kind, command.number};
+  const bool waits = state.bookings.approval_above.has_value();
+  if (const auto refused = waits ? check_booking_reversal(state, id) : reverse_booking(command, draft))
+    return out(CommandDenied{command.key, refused->rule, refused->reason});
+  if (!waits) return;
+  const std::string title =
+      "the reversal of " + booking_name(id) + " (" + booking_title(state, id) + "; reason: " + command.reason + ')';
+  hold_booking(state, {command.key, command.by, title, {}, moment.now, id, command.reason}, draft);
+}
+
+// This command has always reversed a cash fact whatever followed it. If its fees cannot be restored, they stay as they are.
+void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
+  const ReverseBooking reversal{command.key, command.by, BookingKind::fact, command.fact, command.reason};
+  std::optional<FactRefusal> refused = check_fact_record(state, command.fact);
+  const bool moved_positions = !refused && has_moved_positions(state.facts.records.at(command.fact));
+  if (reverses_any_booking(moment.rules) &&
+      (moved_positions || state.bookings.approval_above || !check_booking_reversal(state, {BookingKind::fact, command.fact})))
+    return decide(state, reversal, moment, out);
+
+  TreasuryDraft draft(state, moment, out);
+  if (!accepts_reversal(state, reversal, draft)) return;
+  if (moved_positions)
+    refused = FactRefusal{RuleId("FACT_IRREVERSIBLE"),
+                          "fact " + std::to_string(command.fact) +
+                              " changed positions, and cannot be reversed. Correct a split with the inverse split, and a "
+                              "settlement price by booking it again with the right one"};
+  if (!refused) refused = reverse_fact(reversal, draft);
+  if (refused) return out(CommandDenied{command.key, refused->rule, refused->reason});
+  draft.review();
+}
+
+}  // namespace tally

@@ -1,0 +1,47 @@
+// The treasury's decisions on reversals, and on bookings that wait for a second operator.
+//
+// A reversal is complete or refused. It restores what the booking changed, and the fees and interest that accrued on it since.
+#pragma once
+
+#include "actors/treasury/draft.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+
+constexpr bool reverses_any_booking(std::uint16_t rules) { return rules >= 7; }
+
+std::set<InvestorId> investors_in(const Booking& booking);
+
+// "90,000.00 by ann", "split of SPY"
+std::string booking_title(const TreasuryState& state, BookingId id);
+
+// Why the booking cannot be reversed now (reversal_checks.cpp).
+std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id);
+
+// The part of that check which concerns a fact's record alone.
+std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::uint64_t number);
+bool has_moved_positions(const FactRecord& record);
+
+// opening_reversal.cpp. Every fee and all interest that the investor has accrued stem from the opening balance.
+std::optional<FactRefusal> check_opening_reversal(const TreasuryState& state, const Booking& opening);
+void emit_opening_reversal(const TreasuryState& state, const Booking& opening, TreasuryDraft& draft);
+Booking with_all_accruals(const TreasuryState& state, Booking opening);
+
+// In the account's currency, since the last posting.
+Money accrued_interest(const TreasuryState& state, InvestorId investor);
+
+// Takes a booking's change out of a fee balance. Returns the amount that is no longer charged, in whole units.
+Money take_back_fee(FeeBalance& balance, const BookedFee& fee, Money unit);
+
+// Corrects fees and interest once the investor or the reconciliation has booked a reversal.
+void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft);
+void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft);
+
+// Returns true if it has answered the command, because the charge needs a second operator (held_bookings.cpp).
+bool hold_large_charge(const TreasuryState& state, const BookFact& command, TreasuryDraft& draft);
+void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& draft);
+
+// Validates the reversal, and emits all its events or none.
+std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, TreasuryDraft& draft);
+
+}  // namespace tally

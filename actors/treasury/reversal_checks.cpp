@@ -1,0 +1,182 @@
+// The conditions under which a booking can be reversed.
+#include <algorithm>
+#include <ranges>
+
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/position_reversal.hpp"
+#include "actors/treasury/reversal.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+// Those that still stand, newest first.
+std::vector<const Booking*> bookings_after(const TreasuryState& state, const Booking& booking) {
+  std::vector<const Booking*> later;
+  for (const auto& [serial, other] : std::views::reverse(state.bookings.kept)) {
+    if (other.id == booking.id) break;
+    if (!other.reversed_by) later.push_back(&other);
+  }
+  return later;
+}
+
+const InvestorAccount& account_named(const TreasuryState& state, InvestorId investor) {
+  return state.accounts[state.account_index.at(investor)];
+}
+
+// Without the transfer workflow, only the broker's balance shows it.
+bool has_left_broker(const TreasuryState& state, const Booking& withdrawal) {
+  if (withdrawal.transfer != 0) return withdrawal.sent;
+  return state.bookings.serials.at(withdrawal.id) <= state.bookings.compared &&
+         state.cash_check.withdrawals + state.cash_check.surplus < -withdrawal.rows.begin()->second.amount;
+}
+
+FactRefusal blocked_by(const TreasuryState& state, const Booking& later, const std::string& why) {
+  if (later.id.kind != BookingKind::withdrawal || !has_left_broker(state, later)) return reverse_first(later.id, why);
+  return {RuleId("PAID_OUT"), booking_name(later.id) + ' ' + why +
+                                  ", and has been paid out. Settle the difference with the investor, "
+                                  "and book it as a deposit, a withdrawal or a charge"};
+}
+
+// A deposit or a withdrawal moves equity and the high-water mark alike, so it does not change the fee of a later period.
+std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Booking& booking) {
+  std::map<InvestorId, Money> equities = equity_from(state, booking);
+  for (const Booking* later : bookings_after(state, booking)) {
+    const bool is_withdrawal = later->id.kind == BookingKind::withdrawal;
+    if (!is_withdrawal && later->id.kind != BookingKind::fee) continue;
+    for (const auto& [scope, fee] : later->fees) {
+      const bool moved_mark = fee.charged != Money{} || abs(fee.high_water_mark) >= state.minimum_unit;
+      if (scope.kind == FactKind::management_fee || !moved_mark) continue;
+      const auto own = booking.fees.find(scope);
+      const bool same_mark = own != booking.fees.end() && abs(own->second.high_water_mark) >= state.minimum_unit;
+      const Money equity = equities[scope.investor];
+      const bool measured =
+          is_withdrawal ? abs(equity) >= state.minimum_unit : !is_flow(booking.id.kind) && equity >= state.minimum_unit;
+      if (same_mark || measured)
+        return blocked_by(state, *later,
+                          "has set the high-water mark of " + std::string(scope.investor.text()) + " by figures that include " +
+                              booking_name(booking.id));
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booking& booking) {
+  std::map<InvestorId, Money> equities = equity_from(state, booking), cash;
+  for (const auto& [place, row] : booking.rows) {
+    if (booking.currency.empty()) cash[row.investor] += row.amount;
+    const auto payout = state.payouts.find(row.investor);
+    if (payout != state.payouts.end() && (is_flow(booking.id.kind) || !payout->second.due))
+      return FactRefusal{RuleId("WITHDRAWAL_IN_PROGRESS"),
+                         std::string(row.investor.text()) +
+                             " has a withdrawal under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`"};
+  }
+  for (const Booking* later : bookings_after(state, booking)) {
+    if (later->id.kind != BookingKind::withdrawal) continue;
+    const InvestorId investor = later->rows.begin()->second.investor;
+    const InvestorAccount& account = account_named(state, investor);
+    const bool lacks_equity = equities[investor] > std::max(equity_of(state, state.account_index.at(investor)), Money{});
+    const bool lacks_cash = account.cash >= Money{} && cash[investor] > account.cash + std::max(account.unpaid, Money{});
+    if (lacks_equity || lacks_cash)
+      return blocked_by(state, *later,
+                        "has taken money that " + std::string(investor.text()) + " got from " + booking_name(booking.id));
+  }
+  return std::nullopt;
+}
+
+std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booking& booking) {
+  std::map<InvestorId, Money> repayments;
+  for (const auto& [scope, fee] : booking.fees)
+    for (const FeeLine& line : state.fees.balances.at(scope.investor).lines) {
+      FeeBalance balance = line.balance;
+      if (balance.kind != scope.kind || balance.source != scope.source) continue;
+      if (balance.recipient != fee.recipient || (fee.charged > Money{} && balance.rate > fee.rate))
+        return FactRefusal{RuleId("FEE_TERMS_CHANGED"),
+                           "a fee of " + std::string(scope.investor.text()) +
+                               " has another recipient or a higher rate by now. Restore its terms with `tally fee set` first"};
+      repayments[fee.recipient] += std::max(take_back_fee(balance, fee, state.minimum_unit) - balance.due, Money{});
+    }
+  for (const auto& [recipient, amount] : repayments) {
+    if (amount == Money{}) continue;
+    const Money free = state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_named(state, recipient));
+    if (amount > free)
+      return FactRefusal{RuleId("PAID_OUT"), std::string(recipient.text()) + " must repay fees of " +
+                                                 recorded_money_text(amount) + ", but has only " +
+                                                 recorded_money_text(std::max(free, Money{})) +
+                                                 " of free cash. Deposit or release the rest first"};
+  }
+  return std::nullopt;
+}
+
+// Fees that were paid from the deposit are the investor's own, and do not count as spending it.
+std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
+  const auto& [place, row] = *deposit.rows.begin();
+  const InvestorAccount& account = account_named(state, row.investor);
+  Money free = unallotted_cash(state, account) + account.payable;
+  for (const Booking* later : bookings_after(state, deposit))
+    if (const auto paid = later->fees_paid.find(place); paid != later->fees_paid.end()) free += paid->second;
+  if (free >= row.amount) return std::nullopt;
+  return FactRefusal{RuleId("INSUFFICIENT_CASH"), std::string(row.investor.text()) + " has only " +
+                                                      recorded_money_text(std::max(free, Money{})) + " of the " +
+                                                      recorded_money_text(row.amount) +
+                                                      " as free cash. Release the rest with `tally subscription release` first"};
+}
+
+FactRefusal unknown_booking(const TreasuryState& state, BookingId id) {
+  const auto newest = state.bookings.newest.find(id.kind);
+  if (id.kind == BookingKind::drift)
+    return {RuleId("UNKNOWN_BOOKING"), booking_name(id) + " is not among the recent assignments. `tally undo` lists them"};
+  if (id.number == 0 || newest == state.bookings.newest.end() || id.number > newest->second)
+    return {RuleId("UNKNOWN_BOOKING"), "there is no " + booking_name(id) + ". `tally undo` lists the bookings"};
+  return {RuleId("BOOKING_TOO_OLD"),
+          booking_name(id) + " is too old to be reversed. Book the difference as a deposit, a withdrawal or a charge"};
+}
+
+}  // namespace
+
+bool has_moved_positions(const FactRecord& record) {
+  const AccountFact& fact = record.fact;
+  return record.status != FactStatus::scheduled &&
+         ((!is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change) || fact.quantity);
+}
+
+std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::uint64_t number) {
+  const std::string name = "fact " + std::to_string(number);
+  if (number == 0 || number > state.facts.count)
+    return FactRefusal{RuleId("UNKNOWN_FACT"), "there is no " + name + " (see `tally fact list`)"};
+  if (state.facts.reversed.find(number)) return FactRefusal{RuleId("FACT_REVERSED"), name + " is already reversed"};
+  const auto record = state.facts.records.find(number);
+  if (record == state.facts.records.end())
+    return FactRefusal{RuleId("FACT_TOO_OLD"), name + " is too old to be reversed. Assign any difference as a drift"};
+  const std::uint64_t tax = find_fact(state.facts, record->second.fact.product, [&](const FactRecord& other) {
+    return other.fact.kind == FactKind::withholding_tax && taxed_dividend(state, other.fact) == number;
+  });
+  if (tax == 0) return std::nullopt;
+  return FactRefusal{RuleId("FACT_CONFLICT"), name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
+}
+
+std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id) {
+  const Booking* booking = find_booking(state.bookings, id);
+  if (id.kind == BookingKind::fact) {
+    if (auto refused = check_fact_record(state, id.number)) return refused;
+    if (has_moved_positions(state.facts.records.at(id.number)))
+      if (auto refused = check_position_reversal(state, id.number)) return refused;
+    if (!booking) return std::nullopt;
+  }
+  if (!booking) return unknown_booking(state, id);
+  if (booking->reversed_by) return FactRefusal{RuleId("BOOKING_REVERSED"), booking_name(id) + " is already reversed"};
+  if (id.kind == BookingKind::withdrawal && has_left_broker(state, *booking))
+    return FactRefusal{RuleId("PAID_OUT"), booking_name(id) + " has been sent. If the money comes back, book it as a deposit"};
+  if (id.kind == BookingKind::opening) {
+    if (auto refused = check_opening_reversal(state, *booking)) return refused;
+    return check_payouts(state, *booking);
+  }
+  if (booking->drift)
+    if (auto refused = check_positions_unchanged(state, *booking)) return refused;
+  for (const auto check : {check_payouts, check_later_fees, check_refunds})
+    if (auto refused = check(state, *booking)) return refused;
+  return id.kind == BookingKind::deposit ? check_deposit_is_free(state, *booking) : std::nullopt;
+}
+
+}  // namespace tally
