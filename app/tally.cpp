@@ -23,6 +23,7 @@
 #include "app/commands/stale_notice.hpp"
 #include "app/commands/tape_commands.hpp"
 #include "app/commands/topic_commands.hpp"
+#include "app/commands/undo_command.hpp"
 #include "app/commands/user_commands.hpp"
 #include "app/commands/venue_commands.hpp"
 #include "app/warnings_log.hpp"
@@ -100,6 +101,7 @@ int main(int argc, char** argv) {
   add_transfer_commands(app, line);
   add_fact_commands(app, line);
   add_fee_commands(app, line);
+  add_undo_command(app, line);
   add_period_commands(app, line);
   add_alert_commands(app, line);
   add_order_commands(app, line);
@@ -143,7 +145,7 @@ int main(int argc, char** argv) {
                                      "flatten", "backup"});
   app.list_under("Web console", {"console", "user"});
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
-  app.list_under("Accounting", {"fact", "fee", "transfer", "period", "returns", "gains"});
+  app.list_under("Accounting", {"fact", "fee", "transfer", "undo", "period", "returns", "gains"});
   app.list_under("Risk and operations", {"risk", "reconcile", "drift", "price", "order", "trace", "tree",
                                          "entity", "alert", "notify", "time", "broker", "restore"});
   app.list_under("Strategies and market data",

@@ -118,11 +118,10 @@ void add_fact_import(Command group, CommandLine& line) {
 }
 
 void add_fact_reverse(Command group, CommandLine& line) {
-  Command command =
-      add_account_command(group, "reverse",
-                          "Cancel a scheduled fact, or reverse a booked cash fact. To correct a fact, reverse it and "
-                          "book it again.",
-                          line);
+  Command command = add_account_command(group, "reverse",
+                                        "Cancel a scheduled fact, or reverse a booked one. To correct a fact, reverse it and "
+                                        "book it again.",
+                                        line);
   command.example("tally fact reverse 3 --reason 'wrong amount'");
   struct ReverseOptions {
     std::uint64_t fact = 0;

@@ -3,37 +3,24 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "actors/host/live/time_authority.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/submit.hpp"
 #include "app/noun_count.hpp"
 #include "node/admission/fact_holders.hpp"
+#include "node/answers/account_trial.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/state_after.hpp"
-#include "node/config/profile.hpp"
 #include "node/core/failure.hpp"
-#include "node/core/market_view.hpp"
-#include "node/views/present_prices.hpp"
 
 namespace tally {
 namespace {
 
-// The time that the account's next command would have.
-Time account_time(const Where& where, Time newest_entry, std::span<const MarkCaptured> marks) {
-  const DataDirectory data = data_directory(where);
-  if (auto client = ControlClient::connect(data.socket())) {
-    client->about(where.account);
-    return Time{client->ask({{"op", "time"}}).at("now").to_number<std::int64_t>()};
-  }
-  if (read_profile(profile_file(where.profile, data.path, where.account)).clock == ClockChoice::live) return wall_clock();
-  for (const MarkCaptured& mark : marks) newest_entry = std::max(newest_entry, mark.at);
-  return newest_entry;
-}
-
-void read_fact_outcome(std::span<const Entry> cascade, PreviewedFact& previewed) {
+void read_fact_outcome(const CommandAnswer& answer, PreviewedFact& previewed) {
   FactShares shares;
-  for (const Entry& entry : cascade)
-    for (const Event& event : entry.events) {
+  previewed.questions = answer.notes;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) {
+      if (std::holds_alternative<BookingHeld>(event.body)) previewed.outcome = FactOutcome::approval;
       shares.take(event.body);
       if (const auto* recorded = std::get_if<FactRecorded>(&event.body); recorded && previewed.outcome == FactOutcome::known)
         previewed.outcome = recorded->status == FactStatus::scheduled ? FactOutcome::schedule
@@ -55,7 +42,8 @@ void refuse_denied_facts(std::span<const PreviewedFact> facts) {
 }
 
 void print_fact_preview(std::span<const PreviewedFact> facts) {
-  constexpr const char* outcomes[] = {"new", "scheduled", "confirms a known fact", "already recorded", "DENIED "};
+  constexpr const char* outcomes[] = {
+      "new", "scheduled", "confirms a known fact", "already recorded", "DENIED ", "needs a second operator"};
   Table table({{"LINE", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"DETAILS"}, {"ACCOUNT CASH", true}, {"RESULT"}});
   for (const PreviewedFact& row : facts)
     table.row({std::to_string(row.line), fact_time_text(row.fact.effective_at), fact_kind_text(row.fact.kind),
@@ -63,42 +51,23 @@ void print_fact_preview(std::span<const PreviewedFact> facts) {
                row.broker_cash == Money{} ? "" : money_for_people(row.broker_cash),
                outcomes[static_cast<std::size_t>(row.outcome)] + row.reason});
   table.print(std::cout, on_terminal());
+  for (const PreviewedFact& row : facts)
+    for (const std::string& question : row.questions) std::cout << "Warning, line " << row.line << ": " << question << ".\n";
 }
 
 }  // namespace
 
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,
                                          std::vector<CommandAnswer>* answers) {
-  const OpenedJournal opened = open_journal(line.where);
-  ShardReading reading(*opened.journal, opened.account);
-  const Offset end = opened.journal->committed(opened.account);
-  MarketView market;
-  std::set<ProductId> products;
-  for (const auto& [product, held] : reading.state<Treasury>(opened.account).markets) {
-    market.define(held.terms);
-    products.insert(product);
-  }
-  const std::vector<MarkCaptured> marks = present_prices(opened, line.where, products);
-  for (const MarkCaptured& mark : marks) market.set(mark);
-  const Time now = account_time(line.where, reading.core().now, marks);
-
+  AccountTrial trial(line.where);
   std::vector<PreviewedFact> previewed;
-  std::vector<Entry> unrecorded;
   std::map<std::uint64_t, int> repeats;
   for (const FactRow& row : rows) {
     const std::uint64_t digest = digest_of(row.fact);
     const IdempotencyKey key("import:" + std::to_string(digest) + ':' + std::to_string(++repeats[digest]));
-    BookFact command{key, parsed<OperatorId>(line.by, "--by"), row.fact};
-    complete_fact(command, *opened.journal, opened.account, now, reading, end, unrecorded);
-    std::vector<Message> input;
-    if (previewed.empty()) market.capture(command, input);  // once, because a split converts the prices that are known
-    input.emplace_back(std::move(command));
-    const std::vector<Entry> cascade = reading.try_out(std::move(input), now);
-    read_fact_outcome(cascade, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
-    unrecorded.insert(unrecorded.end(), cascade.begin(), cascade.end());
-    if (!answers) continue;
-    CommandAnswer& answer = answers->emplace_back();
-    for (const Entry& entry : cascade) answer.cascade.push_back(std::make_shared<Entry>(entry));
+    CommandAnswer answer = trial.run(BookFact{key, parsed<OperatorId>(line.by, "--by"), row.fact});
+    read_fact_outcome(answer, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
+    if (answers) answers->push_back(std::move(answer));
   }
   return previewed;
 }

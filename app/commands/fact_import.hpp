@@ -9,8 +9,8 @@
 
 namespace tally {
 
-enum class FactOutcome : std::uint8_t { book, schedule, confirm, known, denied };
-BOOST_DESCRIBE_ENUM(FactOutcome, book, schedule, confirm, known, denied)
+enum class FactOutcome : std::uint8_t { book, schedule, confirm, known, denied, approval };
+BOOST_DESCRIBE_ENUM(FactOutcome, book, schedule, confirm, known, denied, approval)
 
 struct PreviewedFact {
   std::size_t line = 0;
@@ -19,8 +19,9 @@ struct PreviewedFact {
   FactOutcome outcome = FactOutcome::known;
   std::string reason{};  // of a denial
   Money broker_cash{};   // the change that is booked at once
+  std::vector<std::string> questions{};
 };
-BOOST_DESCRIBE_STRUCT(PreviewedFact, (), (line, key, fact, outcome, reason, broker_cash))
+BOOST_DESCRIBE_STRUCT(PreviewedFact, (), (line, key, fact, outcome, reason, broker_cash, questions))
 
 // Runs the facts in order on a copy of the account in memory. Nothing is recorded. `answers`, if given, receives each cascade.
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,

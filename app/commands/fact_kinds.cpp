@@ -4,6 +4,8 @@
 #include <charconv>
 #include <iostream>
 
+#include "actors/treasury/fact_questions.hpp"
+#include "app/commands/confirm_booking.hpp"
 #include "app/commands/fact_import.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
@@ -215,6 +217,7 @@ struct FactOptions {
   std::string date, zone, reference, key;
   bool per_old_share = false;
   bool dry_run = false;
+  bool yes = false;
 };
 
 // A date is the start of that day, unless the kind of fact takes effect at the end.
@@ -328,8 +331,15 @@ void print_fact_dry_run(const CommandLine& line, const AccountFact& fact) {
   }
   if (previewed.outcome == FactOutcome::denied) throw Denied("would be denied " + previewed.reason);
   if (line.json) return;
-  std::cout << "Dry run. Nothing was recorded. The result would be:\n";
-  for (const std::string& text : accounting_lines(BookFact{}, answers.front())) std::cout << text << '\n';
+  print_dry_run({accounting_lines(BookFact{}, answers.front()), previewed.questions});
+}
+
+void confirm_fact(const CommandLine& line, const BookFact& command) {
+  const FactKind kind = command.fact->kind;
+  const bool changes_positions = !is_cash_fact(kind) && kind != FactKind::ticker_change;
+  if (!changes_positions && !may_be_questioned(kind)) return;
+  const BookingPreview preview = preview_booking(line.where, command);
+  if (changes_positions || !preview.questions.empty()) confirm_booking(preview);
 }
 
 void add_fact_command(Command group, const FactCommand& described, CommandLine& line) {
@@ -350,11 +360,14 @@ void add_fact_command(Command group, const FactCommand& described, CommandLine& 
     command.add_flag("--per-old-share", options->per_old_share, "The amount refers to the shares before a split on the same day");
   command.add_option("--reference", options->reference, "The broker's id of the fact");
   command.add_flag("--dry-run", options->dry_run, "Show the allocation, and record nothing");
+  command.add_flag("--yes", options->yes, "Do not ask for confirmation in a terminal");
   add_key(command, line, options->key);
   command.callback([described, options, &line] {
     const AccountFact fact = fact_of_options(line, described, *options);
     if (options->dry_run) return print_fact_dry_run(line, fact);
-    submit_and_print(line, BookFact{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"), fact});
+    const BookFact booking{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"), fact};
+    if (!options->yes && can_confirm(line)) confirm_fact(line, booking);
+    submit_and_print(line, booking);
   });
 }
 

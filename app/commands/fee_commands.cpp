@@ -13,24 +13,41 @@ namespace tally {
 namespace {
 
 struct FeeOptions {
-  std::string management, performance, provider_share, recipient, investor, source, period = "month", key;
+  std::string management, performance, provider_share, recipient, investor, source, period, key;
 };
 
+struct NamedFee {
+  FactKind kind;
+  const std::string& rate;
+  const char* option;
+};
+
+// Without a rate, --to and --period change the fees that exist: the provider's share of --source, or else the manager's.
 void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
-  if (options.provider_share.empty() != options.source.empty())
+  const bool names_rate = !(options.management + options.performance + options.provider_share).empty();
+  if (names_rate && options.provider_share.empty() != options.source.empty())
     throw CommandFailed(exit_usage, "--provider-share and --source must be used together.");
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const FeeRegister& fees = reading.state<Treasury>(opened.account).fees;
+  const InvestorId investor = parsed_if<InvestorId>(options.investor, "--investor").value_or(InvestorId{});
+  const SignalSourceId source = parsed_if<SignalSourceId>(options.source, "--source").value_or(SignalSourceId{});
   SetFeeTerms command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}};
-  const auto add = [&](FactKind kind, const std::string& rate, const char* option) {
-    if (rate.empty()) return;
-    command.terms.push_back(
-        {kind, parsed<Ratio>(rate, option), parsed<InvestorId>(options.recipient, "--to"),
-         parsed_if<InvestorId>(options.investor, "--investor").value_or(InvestorId{}),
-         kind == FactKind::provider_share ? parsed<SignalSourceId>(options.source, "--source") : SignalSourceId{},
-         fee_period_named(options.period).value_or(1)});
-  };
-  add(FactKind::management_fee, options.management, "--management");
-  add(FactKind::performance_fee, options.performance, "--performance");
-  add(FactKind::provider_share, options.provider_share, "--provider-share");
+  for (const NamedFee& fee : {NamedFee{FactKind::management_fee, options.management, "--management"},
+                              NamedFee{FactKind::performance_fee, options.performance, "--performance"},
+                              NamedFee{FactKind::provider_share, options.provider_share, "--provider-share"}}) {
+    const FeeScope scope{investor, fee.kind, fee.kind == FactKind::provider_share ? source : SignalSourceId{}};
+    const FeeTerms* present = fee_terms_of(fees, scope);
+    const bool changes_others = present && scope.source == source && !(options.recipient + options.period).empty();
+    if (names_rate ? fee.rate.empty() : !changes_others) continue;
+    if (!present && options.recipient.empty()) throw CommandFailed(exit_usage, "--to is required for a new fee.");
+    FeeTerms terms = present ? *present : FeeTerms{fee.kind, {}, {}, {}, scope.source};
+    terms.investor = investor;
+    terms.rate = parsed_if<Ratio>(fee.rate, fee.option).value_or(terms.rate);
+    terms.recipient = parsed_if<InvestorId>(options.recipient, "--to").value_or(terms.recipient);
+    terms.period_months = fee_period_named(options.period).value_or(terms.period_months);
+    command.terms.push_back(terms);
+  }
   if (command.terms.empty()) throw CommandFailed(exit_usage, "pass --management, --performance or --provider-share.");
   submit_and_print(line, command);
 }
@@ -67,7 +84,7 @@ void add_fee_set(Command group, CommandLine& line) {
   Command command = add_account_command(
       group, "set",
       "Set a management fee, a performance fee or a signal provider's share. Fees that have accrued are first charged under the "
-      "old terms. A rate of 0 ends a fee. Fees that you omit are unchanged.",
+      "old terms. A rate of 0 ends a fee. Fees and terms that you omit are unchanged.",
       line);
   command.example("tally fee set --management 0.02 --performance 0.2 --to manager --period quarter")
       .example("tally fee set --performance 0.1 --investor ann --to manager")
@@ -79,14 +96,15 @@ void add_fee_set(Command group, CommandLine& line) {
   command.add_option("--provider-share", options->provider_share,
                      "Fraction of the gain from one signal source, above its high-water mark");
   command.add_option("--source", options->source, "Signal source of --provider-share");
-  command.add_option("--to", options->recipient, "Investor who receives the fee. A new name is added to the account.").required();
+  command.add_option("--to", options->recipient,
+                     "Investor who receives the fee (default: unchanged). A new name is added to the account.");
   command.add_option("--investor", options->investor,
                      "Apply the terms to this investor only (default: all who have no terms of their own)");
   command
       .add_option("--period", options->period,
-                  "Calendar period at whose end the fee is charged. With manual, only `tally fee charge` does.")
-      .one_of({"month", "quarter", "half-year", "year", "manual"})
-      .shows_default();
+                  "Calendar period at whose end the fee is charged (default: unchanged, or month for a new fee). With manual, "
+                  "only `tally fee charge` does.")
+      .one_of({"month", "quarter", "half-year", "year", "manual"});
   add_key(command, line, options->key);
   command.callback([options, &line] { set_fee_terms(line, *options); });
 }

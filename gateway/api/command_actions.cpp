@@ -8,6 +8,8 @@
 #include "files/time_text.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
+#include "node/answers/account_trial.hpp"
+#include "node/core/fresh_key.hpp"
 
 namespace tally {
 namespace {
@@ -29,6 +31,13 @@ struct FactToBook {
   std::optional<std::string> zone;  // default: the account's
 };
 BOOST_DESCRIBE_STRUCT(FactToBook, (), (fact, date, pay_date, from_date, zone))
+
+struct BookingToReverse {
+  std::string kind;  // a BookingKind
+  std::uint64_t number = 0;
+  std::string reason;
+};
+BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason))
 
 bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
   mirrors.require_loaded(account);
@@ -117,7 +126,7 @@ Time time_of_fact_date(const std::string& text, const char* field, FactKind kind
   }
 }
 
-HttpAnswer book_dated_fact(RequestContext& context) {
+Message dated_fact(const RequestContext& context, const std::string& key) {
   auto asked = parse_body<FactToBook>(context);
   if (!asked.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
   const Symbol account = account_in(context);
@@ -125,13 +134,40 @@ HttpAnswer book_dated_fact(RequestContext& context) {
   const std::string zone = asked.zone.value_or(context.mirrors.with(
       account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Treasury>(account).time_zone; }));
   asked.fact.get_object()["effective_at"] = 0;
-  Message booking =
-      command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, context.request.idempotency_key);
+  Message booking = command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, key);
   AccountFact& fact = *std::get<BookFact>(booking).fact;
   fact.effective_at = time_of_fact_date(asked.date, "date", fact.kind, zone);
   if (asked.pay_date) fact.pay_at = time_of_fact_date(*asked.pay_date, "pay_date", FactKind::dividend, zone);
   if (asked.from_date) fact.period_from = time_of_fact_date(*asked.from_date, "from_date", FactKind::dividend, zone);
-  return submit(context, account, std::move(booking));
+  return booking;
+}
+
+Message named_reversal(const RequestContext& context, const std::string& key) {
+  const auto asked = parse_body<BookingToReverse>(context);
+  return command_in(
+      json::object{{"message", "ReverseBooking"}, {"kind", asked.kind}, {"number", asked.number}, {"reason", asked.reason}},
+      context.who.name, key);
+}
+
+template <auto Read>
+HttpAnswer submit_booking(RequestContext& context) {
+  const Message booking = Read(context, context.request.idempotency_key);
+  return submit(context, account_in(context), booking);
+}
+
+// A preview rebuilds the account. Only one runs at a time, so that a halt always finds a free worker.
+HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
+  static std::mutex running;
+  const std::unique_lock turn(running, std::try_to_lock);
+  if (!turn) throw TryAgain("another preview is being prepared. Try again in a moment");
+  BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_in(context).text())}, booking);
+  std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
+  return json_response(preview);
+}
+
+template <auto Read>
+HttpAnswer try_booking(RequestContext& context) {
+  return preview_answer(context, Read(context, std::string(fresh_key().text())));
 }
 
 bool tracks_transfers(Mirrors& mirrors, Symbol account) {
@@ -185,7 +221,13 @@ std::vector<Action> command_actions() {
       {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)", Access::some,
        type_of<DepositAnnounced>(), nullptr, announce_deposit},
       {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
-       type_of<FactToBook>(), type_of<CommandTold>(), book_dated_fact},
+       type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<dated_fact>},
+      {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",
+       Access::operators, type_of<FactToBook>(), type_of<BookingPreview>(), try_booking<dated_fact>},
+      {"POST", "/v1/accounts/{account}/reversals", "Reverse a booking of any kind", Access::operators,
+       type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<named_reversal>},
+      {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
+       type_of<BookingToReverse>(), type_of<BookingPreview>(), try_booking<named_reversal>},
   };
 }
 

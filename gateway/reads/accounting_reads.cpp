@@ -11,6 +11,7 @@
 #include "gateway/reads/reader_text.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/views/position_mismatches.hpp"
+#include "node/views/recent_bookings.hpp"
 
 namespace tally {
 namespace {
@@ -84,6 +85,15 @@ Keyed<FactListRow> listed_facts(QueryContext& query) {
     rows.push_back({std::to_string(number),
                     {number, recorded.status, *recorded.fact, fact_details_text(*recorded.fact), recorded.by, recorded.at}});
   }
+  return rows;
+}
+
+Keyed<RecentBooking> listed_reversible(QueryContext& query) {
+  Keyed<RecentBooking> rows;
+  const TreasuryState& treasury = query.account.states().state<Treasury>(query.account.account());
+  for (const RecentBooking& row :
+       recent_bookings(treasury, query.named.given("kind").value_or(""), query.investor().value_or("")))
+    rows.emplace_back(joined_key(shape::enumerator_name(row.kind), std::to_string(row.number)), row);
   return rows;
 }
 
@@ -220,6 +230,10 @@ std::vector<Read> accounting_reads() {
       read_of<FactListRow>("facts", "Dividends, splits, charges and other facts, newest first", Visibility::by_nobody_else, true,
                            listed_facts,
                            {{"product", "Filter by product"}, {"status", "scheduled, booked, confirmed or reversed"}})
+          .limited(),
+      read_of<RecentBooking>("reversible", "Recent bookings that an operator can name in a reversal, newest first",
+                             Visibility::by_nobody_else, true, listed_reversible,
+                             {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
           .limited(),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
       read_of<FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true, listed_fee_balances,

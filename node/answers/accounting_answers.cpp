@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/transfers/transfer_steps.hpp"
+#include "actors/treasury/booking_folds.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 #include "messages/shape.hpp"
@@ -20,7 +21,7 @@ std::string id_text(const auto& id) { return std::string(id.text()); }
 
 std::string fact_share_line(const FactShare& share, const std::string& currency) {
   std::string text = "  " + (share.subscription.empty() ? id_text(share.investor) : id_text(share.subscription)) + ':';
-  if (share.position != Quantity{}) text += " position " + share.position.text();
+  if (share.position != Quantity{} || share.position_change != Quantity{}) text += " position " + share.position.text();
   if (share.position_change != Quantity{}) text += " -> " + (share.position + share.position_change).text();
   if (share.delivered != Quantity{}) text += ", " + share.delivered.text() + " delivered to " + id_text(share.receiver);
   if (share.amount == Money{} && share.unpaid == Money{}) return text;
@@ -44,7 +45,9 @@ void add_fact_lines(const FactRecorded& recorded, const CommandAnswer& answer, A
     for (const Event& event : entry->events)
       if (fact_number_of(event.body) == recorded.number) shares.take(event.body);
   std::vector<FactShare> rows = shares.rows();
-  std::erase_if(rows, [](const FactShare& share) { return share.position == Quantity{} && share.amount == Money{}; });
+  std::erase_if(rows, [](const FactShare& share) {
+    return share.position == Quantity{} && share.position_change == Quantity{} && share.amount == Money{};
+  });
   if (rows.empty() && recorded.status == FactStatus::booked && fact.kind != FactKind::ticker_change)
     lines.emplace_back("Nobody held a position at that time, so nothing was allocated");
   if (!rows.empty() && recorded.status != FactStatus::booked) lines.emplace_back("Changes:");
@@ -61,6 +64,11 @@ void add_charged_fees(const FeesAssessed& assessed, AnswerLines& lines) {
   std::size_t count = 0;
   for (const FeeBalance& fee : assessed.rows) {
     if (fee.charged == Money{} || ++count > answer_rows_max) continue;
+    if (fee.charged < Money{}) {
+      lines.push_back(id_text(fee.recipient) + " refunds a " + fact_kind_text(fee.kind) + " of " +
+                      money_for_people(-fee.charged) + " to " + id_text(fee.investor));
+      continue;
+    }
     lines.push_back(id_text(fee.investor) + " is charged a " + fact_kind_text(fee.kind) + " of " + money_for_people(fee.charged) +
                     " for " + id_text(fee.recipient) +
                     (fee.due > Money{} ? " (" + money_for_people(fee.due) + " stays payable until cash is free)" : ""));
@@ -81,6 +89,14 @@ void add_transfer_lines(const Transfer& transfer, AnswerLines& lines) {
   if (transfer.expires_at)
     lines.push_back("Nothing is done until it is approved. The request expires at " + iso_time(*transfer.expires_at));
   if (const std::string next = transfer_next_step(transfer); !next.empty()) lines.push_back("Next step: " + next);
+}
+
+void add_reversal_lines(const BookingReversed& reversed, AnswerLines& lines) {
+  if (reversed.booking.kind == BookingKind::fact) return;
+  lines.push_back("Reversed " + booking_name(reversed.booking) + ": " + reversed.title);
+  if (reversed.drift) lines.emplace_back("The drift is open again under a new number. See tally drift list");
+  if (reversed.booking.kind == BookingKind::fee)
+    lines.emplace_back("The fees have accrued again, and are charged when their period next ends");
 }
 
 std::string group_line(const GroupUpdated& group) {
@@ -164,6 +180,7 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
       if (const auto* recorded = std::get_if<FactRecorded>(&body)) facts[recorded->number] = recorded;
       if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
+      if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
       if (const auto* group = std::get_if<GroupUpdated>(&body)) lines.push_back(group_line(*group));
       if (const auto* set = std::get_if<FeeTermsSet>(&body))
         for (const FeeTerms& terms : set->terms) lines.push_back("From now on: " + fee_terms_text(terms));
@@ -171,7 +188,8 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
   for (const auto& [number, recorded] : facts) add_fact_lines(*recorded, answer, lines);
   for (const auto& [number, transfer] : transfers) add_transfer_lines(*transfer, lines);
   if (!is_fact) return lines;
-  if (facts.empty()) lines.emplace_back("This is already recorded, so nothing was changed. See tally fact list");
+  if (facts.empty() && transfers.empty())
+    lines.emplace_back("This is already recorded, so nothing was changed. See tally fact list");
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* alert = std::get_if<AlertTriggered>(&event.body))

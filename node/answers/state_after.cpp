@@ -183,7 +183,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
-          moved && std::holds_alternative<AdvanceTransfer>(message))
+          moved && (moved->reverses || std::holds_alternative<AdvanceTransfer>(message)))
         investor = moved->investor;
   if (investor)
     for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));

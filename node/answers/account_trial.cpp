@@ -1,0 +1,68 @@
+#include "node/answers/account_trial.hpp"
+
+#include <boost/json.hpp>
+
+#include "actors/host/live/time_authority.hpp"
+#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "node/admission/fact_holders.hpp"
+#include "node/answers/accounting_answers.hpp"
+#include "node/answers/command_result.hpp"
+#include "node/config/profile.hpp"
+#include "node/views/present_prices.hpp"
+
+namespace tally {
+namespace {
+
+// The time that the account's next command would have.
+Time account_time(const Where& where, Time newest_entry, std::span<const MarkCaptured> marks) {
+  const DataDirectory data = data_directory(where);
+  if (auto client = ControlClient::connect(data.socket())) {
+    client->about(where.account);
+    return Time{client->ask({{"op", "time"}}).at("now").to_number<std::int64_t>()};
+  }
+  if (read_profile(profile_file(where.profile, data.path, where.account)).clock == ClockChoice::live) return wall_clock();
+  for (const MarkCaptured& mark : marks) newest_entry = std::max(newest_entry, mark.at);
+  return newest_entry;
+}
+
+}  // namespace
+
+AccountTrial::AccountTrial(const Where& where)
+    : opened_(open_journal(where)),
+      reading_(*opened_.journal, opened_.account),
+      end_(opened_.journal->committed(opened_.account)) {
+  std::set<ProductId> products;
+  for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) {
+    market_.define(held.terms);
+    products.insert(product);
+  }
+  const std::vector<MarkCaptured> marks = present_prices(opened_, where, products);
+  for (const MarkCaptured& mark : marks) market_.set(mark);
+  now_ = account_time(where, reading_.core().now, marks);
+}
+
+CommandAnswer AccountTrial::run(Message command) {
+  CommandAnswer answer;
+  if (auto* booking = std::get_if<BookFact>(&command)) {
+    complete_fact(*booking, *opened_.journal, opened_.account, now_, reading_, end_, unrecorded_);
+    answer.notes =
+        questions_about(reading_.state<Treasury>(opened_.account), *booking->fact, market_.mark(booking->fact->product));
+  }
+  std::vector<Message> input;
+  if (unrecorded_.empty()) market_.capture(command, input);  // once, because a split converts the prices that are known
+  input.push_back(std::move(command));
+  for (const Entry& entry : reading_.try_out(std::move(input), now_)) {
+    unrecorded_.push_back(entry);
+    answer.cascade.push_back(std::make_shared<Entry>(entry));
+  }
+  return answer;
+}
+
+BookingPreview preview_booking(const Where& where, const Message& command) {
+  const CommandAnswer answer = AccountTrial(where).run(command);
+  require_booked(answer, command);
+  return {accounting_lines(command, answer), answer.notes};
+}
+
+}  // namespace tally

@@ -1,0 +1,23 @@
+#include "node/views/recent_bookings.hpp"
+
+#include <algorithm>
+#include <ranges>
+
+#include "actors/treasury/reversal.hpp"
+#include "messages/shape.hpp"
+
+namespace tally {
+
+std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::string_view kind, std::string_view investor) {
+  std::vector<RecentBooking> rows;
+  const auto is_named = [&](InvestorId one) { return one.text() == investor; };
+  for (const auto& [serial, booking] : std::views::reverse(treasury.bookings.kept)) {
+    if (!kind.empty() && kind != shape::enumerator_name(booking.id.kind)) continue;
+    if (!investor.empty() && std::ranges::none_of(investors_in(booking), is_named)) continue;
+    rows.push_back({booking.id.kind, booking.id.number, booking.at, booking_title(treasury, booking.id), booking.key,
+                    booking.reversed_by.has_value()});
+  }
+  return rows;
+}
+
+}  // namespace tally

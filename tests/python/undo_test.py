@@ -1,0 +1,105 @@
+"""`tally undo`, previews and `fee set`, through the command line and the API of a running node."""
+
+import json
+import os
+import pty
+import shlex
+import subprocess
+
+import console_api_test
+from statements_test import Account
+from support import TALLY, main
+
+
+class Undo(Account):
+    serve, request, ok, read = (getattr(console_api_test.Api, name) for name in ("serve", "request", "ok", "read"))
+
+    def setUp(self):
+        super().setUp()
+        self.open()
+        self.bar("2026-03-27", SPY=100)
+
+    def say(self, command):
+        return self.do(*shlex.split(command))
+
+    def in_terminal(self, command, answer):
+        ours, theirs = pty.openpty()
+        self.addCleanup(os.close, ours)
+        self.addCleanup(os.close, theirs)
+        os.write(ours, answer.encode() + b"\n")
+        finished = subprocess.run([TALLY, *shlex.split(command), "--data", "data"], cwd=self.folder, stdin=theirs, stdout=theirs,
+                                  stderr=theirs, timeout=120)
+        os.write(theirs, b"END")
+        printed = b""
+        while not printed.endswith(b"END"):
+            printed += os.read(ours, 4096)
+        return finished.returncode, printed.decode()
+
+    def test_a_deposit_to_the_wrong_investor_leaves_no_fee_and_no_return(self):
+        self.say("fee set --performance 0.2 --to manager --period year")
+        self.invest("ann", 10000)
+        self.bar("2026-03-28", SPY=80)
+        self.say("investor deposit ann 9000")
+        self.bar("2026-03-29", SPY=90)
+        self.assertRegex(self.say("undo --investor ann"), r"deposit +2 .* booked +9,000.00 by ann")
+        self.assertIn("--reason is required", self.refused("undo", "deposit", "2"))
+        self.assertIn("Reversed deposit 2", self.say("undo deposit 2 --dry-run"))
+        self.say("undo deposit 2 --reason 'from Bob' --key once")
+        self.assertIn("already processed", self.say("undo deposit 2 --reason 'from Bob' --key once"))
+        self.bar("2026-03-30", SPY=100)
+        self.say("fee charge")
+        self.assertEqual(self.summary("ann", "2026-03"), {"deposits": 10000, "closing_equity": 10000})
+        self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
+
+    def test_a_closed_statement_stays_and_the_next_shows_the_correction(self):
+        self.invest("ann", 10000)
+        self.say("investor deposit ann 500")
+        self.say("investor withdraw ann 200")
+        self.say("fact cash-offer SPY 54")
+        self.bar("2026-04-02")
+        self.say("period close 2026-03")
+        sealed = self.say("statement ann --period 2026-03 --format csv")
+        self.say("undo fact 1 --reason 'wrong product'")
+        self.say("undo withdrawal 1 --reason 'not wanted'")
+        self.bar("2026-04-03")
+        self.assertEqual(self.say("statement ann --period 2026-03 --format csv"), sealed)
+        self.assertEqual(self.summary("ann", "2026-04"),
+                         {"opening_equity": 5700, "withdrawals": 200, "realized_pnl": 4600, "closing_equity": 10500})
+        self.assertAlmostEqual(float(self.returns("2026")["ann"]["time_weighted"]), 0)
+        self.assertEqual(self.rows("gains", "ann", "--year", 2026), [])
+        self.say("reconcile")
+
+    def test_a_mistyped_split_is_questioned_in_a_terminal_a_script_and_the_api(self):
+        self.invest("ann", 5700)
+        self.bar("2026-03-30", SPY=10)
+        wrong = "fact split SPY 1:10 --date 2026-03-30"
+        code, printed = self.in_terminal(wrong, "no")
+        self.assertEqual(code, 1)
+        self.assertRegex(printed, "(?s)position 57 -> 5,.*went from 100 to 10.*not confirmed")
+        self.serve("ada", "aud")
+        body = {"fact": {"kind": "split", "product": "SPY", "new_shares": 1, "old_shares": 10}, "date": "2026-03-30"}
+        self.assertIn("went from 100 to 10", self.ok("ada", "facts/preview", body))
+        self.assertIn("went from 100 to 10", self.say(wrong))
+        self.assertEqual(self.read("aud", "reversible")[0]["title"], "split of SPY")
+        reversal = {"kind": "fact", "number": "1", "reason": "mistyped"}
+        self.assertIn("position 5 -> 57", self.ok("ada", "reversals/preview", reversal))
+        self.assertEqual(self.request("aud", "reversals", reversal)[0], 403)
+        self.ok("ada", "reversals", reversal)
+        code, printed = self.in_terminal("fact split SPY 10:1 --date 2026-03-30", "yes")
+        self.assertEqual((code, "Warning" in printed), (0, False), printed)
+        self.bar("2026-03-31")
+        self.assertEqual(self.summary("ann", "2026-03"), {"deposits": 5700, "closing_equity": 5700})
+
+    def test_fee_set_keeps_the_terms_that_it_does_not_name(self):
+        self.say("investor deposit ann 100")
+        self.assertIn("--to is required", self.refused("fee", "set", "--performance", "0.2"))
+        self.say("fee set --performance 0.2 --to manager --period year")
+        self.say("fee set --performance 0.15")
+        self.say("fee set --period quarter --investor ann")
+        terms = json.loads(self.say("fee list --json"))["terms"]
+        self.assertEqual([(one["rate"], one["recipient"], one["period_months"]) for one in terms],
+                         [("0.15", "manager", 12), ("0.15", "manager", 3)])
+
+
+if __name__ == "__main__":
+    main()
