@@ -10,6 +10,7 @@ export type Outcome = { said: string[]; remarks: string[] };
 export function CommandDialog({
   title,
   summary,
+  preview,
   confirm,
   done,
   request,
@@ -19,6 +20,7 @@ export function CommandDialog({
 }: {
   title: string;
   summary: ReactNode; // nothing while the fields are incomplete
+  preview?: ReactNode;
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
   request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget'>;
@@ -42,7 +44,7 @@ export function CommandDialog({
           </button>
         </div>
       ) : (
-        <ConfirmedForm summary={summary} confirm={confirm} send={send} request={request}>
+        <ConfirmedForm summary={summary} preview={preview} confirm={confirm} send={send} request={request}>
           {children}
         </ConfirmedForm>
       )}

@@ -5,12 +5,14 @@ import { Refused } from './shown';
 
 export function ConfirmedForm({
   summary,
+  preview,
   confirm,
   send,
   request,
   children,
 }: {
   summary: ReactNode; // exactly what will be sent; nothing while the fields are incomplete
+  preview?: ReactNode; // shown below the summary
   confirm: string; // the label of the second step's button
   send: () => void;
   request: { busy: boolean; problem: Problem | undefined; forget: () => void };
@@ -44,7 +46,7 @@ export function ConfirmedForm({
       <p ref={question} className="summary" tabIndex={-1}>
         {summary}
       </p>
-      {request.problem && <Refused problem={request.problem} />}
+      {request.problem ? <Refused problem={request.problem} /> : preview}
       <div className="row">
         <button type="button" onClick={back} disabled={request.busy}>
           Back

@@ -1,9 +1,10 @@
 // Dividends, splits, charges and settlements: the register, each one's allocation, and the dialogs that book and reverse them.
 import { useState } from 'react';
 import type { FactKind, FactListRow, FactToBook } from '../api';
-import { below, command, useAsk } from '../ask';
+import { below, useAsk } from '../ask';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
+import { Preview } from '../parts/booking_preview';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { NumberField } from '../parts/number_field';
 import { Paged, usePaged } from '../parts/paged';
@@ -13,6 +14,7 @@ import { moment, utc_day, zone_name } from '../time';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
+import { ReverseBooking } from './undo';
 
 const title_of = ({ fact }: FactListRow): string => `${kind_title(fact.kind)}${fact.product && ` of ${fact.product}`}`;
 
@@ -61,8 +63,6 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const [reversing, set_reversing] = useState(false);
-  const [reason, set_reason] = useState('');
-  const reverse = useAsk((key, why: string) => command({ message: 'ReverseFact', fact: Number(row.number), reason: why }, key));
   const verb = row.status === 'scheduled' ? 'Cancel' : 'Reverse';
   return (
     <>
@@ -81,22 +81,11 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
       </p>
       <Bookings of={{ fact: row.number }} empty="It has no recent allocation. See tally fact show for older ones." />
       {reversing && (
-        <CommandDialog
-          title={`${verb} fact ${row.number}`}
-          summary={reason.trim() && `${verb} fact ${row.number} (${title_of(row)})?`}
-          confirm="Confirm"
-          request={reverse}
-          send={() => void reverse.run(reason.trim())}
-          close={() => {
-            reverse.forget();
-            set_reversing(false);
-          }}
-        >
-          <TextField value={reason} set={set_reason}>
-            Reason
-          </TextField>
-          <p className="muted">A reversal books the opposite amounts. A booked split or settlement cannot be reversed.</p>
-        </CommandDialog>
+        <ReverseBooking
+          of={{ kind: 'fact', number: row.number, title: title_of(row) }}
+          verb={verb}
+          close={() => set_reversing(false)}
+        />
       )}
     </>
   );
@@ -122,6 +111,7 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
     <CommandDialog
       title="Book income, a charge or a corporate action"
       summary={request && `Book this ${kind_title(kind).toLowerCase()}? ${given.join('. ')}.`}
+      preview={request && <Preview path="/facts/preview" body={request} />}
       confirm="Confirm booking"
       request={book}
       send={() => request && void book.run(request)}

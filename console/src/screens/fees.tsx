@@ -136,15 +136,19 @@ function useInvestorChoices(none: string): [string, string][] {
 
 function SetFee({ close }: { close: () => void }): JSX.Element {
   const [kind, set_kind] = useState<FactKind>('management_fee');
-  const [recipient, set_recipient] = useState('');
+  const [typed_recipient, set_recipient] = useState<string>();
   const [investor, set_investor] = useState('');
   const [typed_source, set_source] = useState('');
-  const [period_months, set_period] = useState('1');
+  const [chosen_period, set_period] = useState<string>();
   const rate = usePercentage('', 'not negative');
   const payers = useInvestorChoices('All investors without their own terms');
   const sources = useWatch('subscriptions').rows.map((row) => row.source);
   const set = useAsk((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
   const source = kind === 'provider_share' ? typed_source.trim() : '';
+  const of_kind = useWatch('fees/terms').rows.filter((row) => row.kind === kind && row.source === source);
+  const present = of_kind.find((row) => row.investor === investor) ?? of_kind.find((row) => !row.investor);
+  const recipient = typed_recipient ?? present?.recipient ?? '';
+  const period_months = chosen_period ?? present?.period_months ?? '1';
   const complete = recipient.trim() !== '' && (kind !== 'provider_share' || source !== '');
   const terms = complete &&
     rate.value && { kind, rate: rate.value, recipient: recipient.trim(), investor, source, period_months };

@@ -12,6 +12,7 @@ import { capitalized, sentence } from '../rules';
 import { moment } from '../time';
 import { status_text, steps_of, type Step } from '../transfer_steps';
 import { useWatch } from '../watch';
+import { RecentBookings } from './undo';
 
 export function Transfers(): JSX.Element {
   const me = useMe();
@@ -34,6 +35,7 @@ export function Transfers(): JSX.Element {
       <Paged of={transfers} empty="No transfers yet.">
         {({ rows }) => <TransferList rows={rows} />}
       </Paged>
+      <RecentBookings />
     </>
   );
 }
@@ -59,8 +61,8 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
         'No second approval is needed.'
       ) : (
         <>
-          A second operator must approve withdrawals above <Money of={approval_above} /> in 24 hours, new payees, and changes to
-          fees, leverage and this policy.
+          A second operator must approve withdrawals and charges above <Money of={approval_above} /> in 24 hours, new payees,
+          reversals, and changes to fees, leverage and this policy.
         </>
       )}
     </>

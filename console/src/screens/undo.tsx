@@ -1,0 +1,67 @@
+// The recent bookings of all kinds, and the dialog that reverses one.
+import { useState } from 'react';
+import type { BookingKind, RecentBooking } from '../api';
+import { below, useAsk } from '../ask';
+import { operates, useMe } from '../me';
+import { Preview } from '../parts/booking_preview';
+import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { Paged, usePaged } from '../parts/paged';
+import { Table } from '../parts/table';
+import { useRoute } from '../route';
+import { capitalized } from '../rules';
+import { day } from '../time';
+
+export function RecentBookings(): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const bookings = usePaged('reversible', {}, 20);
+  const [chosen, set_chosen] = useState<RecentBooking>();
+  const action = (row: RecentBooking) =>
+    row.reversed ? 'Reversed' : operates(me) && !at && <button onClick={() => set_chosen(row)}>Undo…</button>;
+  return (
+    <section>
+      <h2>Recent bookings</h2>
+      <Paged of={bookings} empty="There are no bookings yet.">
+        {({ rows, all }) => (
+          <Table
+            label="Recent bookings"
+            rows={rows}
+            all={all}
+            id={(row) => `${row.kind} ${row.number}`}
+            columns={[
+              { head: 'Date', cell: (row) => day(row.at), wide: true },
+              { head: 'Booking', cell: (row) => `${capitalized(row.kind)} ${row.number}` },
+              { head: 'Details', cell: (row) => row.title, grow: true },
+              { head: 'Reversal', cell: action },
+            ]}
+          />
+        )}
+      </Paged>
+      {chosen && <ReverseBooking of={chosen} close={() => set_chosen(undefined)} />}
+    </section>
+  );
+}
+
+type Props = { of: { kind: BookingKind; number: string; title: string }; verb?: string; close: () => void };
+
+export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', close }: Props): JSX.Element {
+  const [reason, set_reason] = useState('');
+  const reverse = useAsk((key, sent: object) => below<Outcome>('/reversals', sent, key));
+  const body = { kind, number, reason: reason.trim() };
+  return (
+    <CommandDialog
+      title={`${verb} ${kind} ${number}`}
+      summary={body.reason && `${verb} ${kind} ${number} (${title})?`}
+      preview={<Preview path="/reversals/preview" body={body} />}
+      confirm="Confirm"
+      request={reverse}
+      send={() => void reverse.run(body)}
+      close={close}
+    >
+      <TextField value={reason} set={set_reason}>
+        Reason
+      </TextField>
+      <p className="muted">A reversal restores positions, lots and fees. Closed statements do not change.</p>
+    </CommandDialog>
+  );
+}
