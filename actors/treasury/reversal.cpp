@@ -8,6 +8,7 @@
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/position_reversal.hpp"
+#include "actors/treasury/restatement.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -168,6 +169,7 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   if (id.kind == BookingKind::opening) emit_opening_reversal(state, booking, draft);
   draft(std::move(reversed));
   if (is_flow(id.kind) || booking.drift) return std::nullopt;
+  restate_dependents(draft);
   correct_fees(booking, draft);
   draft.review();
   return std::nullopt;

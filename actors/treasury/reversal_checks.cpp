@@ -109,13 +109,16 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
   return std::nullopt;
 }
 
-// Fees that were paid from the deposit are the investor's own, and do not count as spending it.
+// Fees and charges that were paid from the deposit do not count as spending it.
 std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, const Booking& deposit) {
   const auto& [place, row] = *deposit.rows.begin();
   const InvestorAccount& account = account_named(state, row.investor);
   Money free = unallotted_cash(state, account) + account.payable;
-  for (const Booking* later : bookings_after(state, deposit))
+  for (const Booking* later : bookings_after(state, deposit)) {
+    if (const auto cost = later->rows.find(place); cost != later->rows.end() && later->id.kind == BookingKind::fact)
+      free -= std::min(cost->second.amount, Money{});
     if (const auto paid = later->fees_paid.find(place); paid != later->fees_paid.end()) free += paid->second;
+  }
   if (free >= row.amount) return std::nullopt;
   return FactRefusal{RuleId("INSUFFICIENT_CASH"), std::string(row.investor.text()) + " has only " +
                                                       recorded_money_text(std::max(free, Money{})) + " of the " +

@@ -34,7 +34,7 @@ BOOST_DESCRIBE_STRUCT(FactToBook, (), (fact, date, pay_date, from_date, zone))
 
 struct BookingToReverse {
   std::string kind;  // a BookingKind
-  std::uint64_t number = 0;
+  std::uint32_t number = 0;
   std::string reason;
 };
 BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason))

@@ -4,6 +4,8 @@
 
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "node/admission/complete_command.hpp"
 #include "node/admission/entry_window.hpp"
 #include "node/admission/fact_holders.hpp"
@@ -51,6 +53,12 @@ std::string refusal_by_state(Message& command, AdmissionContext& context) {
   }
   if (std::string why = refusal_by_stopped_entity(command, context); !why.empty()) return why;
   return refusal_by_valuation(command, context);
+}
+
+void question_fact(const AccountFact& fact, AdmissionContext& context) {
+  if (!context.journal || !context.market || !may_be_questioned(fact.kind)) return;
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  std::ranges::move(questions_about(treasury, fact, context.market->mark(fact.product)), std::back_inserter(context.notes));
 }
 
 }  // namespace
@@ -106,6 +114,7 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
   if (context.journal) complete_command(command, context);
   fit_to_format(command, context);
   if (fact) complete_fact(*fact, context);
+  if (fact) question_fact(*fact->fact, context);
   if (!context.can_record(command)) return AdmissionRefusal{not_yet_refusal};
   return std::nullopt;
 }

@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 
 #include "actors/host/live/time_authority.hpp"
-#include "actors/treasury/fact_questions.hpp"
+#include "node/core/failure.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "node/admission/fact_holders.hpp"
+#include "node/admission/admit.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/config/profile.hpp"
@@ -43,12 +43,16 @@ AccountTrial::AccountTrial(const Where& where)
 }
 
 CommandAnswer AccountTrial::run(Message command) {
-  CommandAnswer answer;
-  if (auto* booking = std::get_if<BookFact>(&command)) {
-    complete_fact(*booking, *opened_.journal, opened_.account, now_, reading_, end_, unrecorded_);
-    answer.notes =
-        questions_about(reading_.state<Treasury>(opened_.account), *booking->fact, market_.mark(booking->fact->product));
-  }
+  AdmissionContext context{.journal = opened_.journal.get(),
+                           .account = opened_.account,
+                           .now = now_,
+                           .market = &market_,
+                           .machine = wall_clock(),
+                           .end = end_,
+                           .unrecorded = unrecorded_,
+                           .entities = &reading_};
+  if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
+  CommandAnswer answer{{}, {}, std::move(context.notes)};
   std::vector<Message> input;
   if (unrecorded_.empty()) market_.capture(command, input);  // once, because a split converts the prices that are known
   input.push_back(std::move(command));

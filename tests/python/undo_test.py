@@ -81,7 +81,7 @@ class Undo(Account):
         self.assertIn("went from 100 to 10", self.ok("ada", "facts/preview", body))
         self.assertIn("went from 100 to 10", self.say(wrong))
         self.assertEqual(self.read("aud", "reversible")[0]["title"], "split of SPY")
-        reversal = {"kind": "fact", "number": "1", "reason": "mistyped"}
+        reversal = {"kind": "fact", "number": 1, "reason": "mistyped"}
         self.assertIn("position 5 -> 57", self.ok("ada", "reversals/preview", reversal))
         self.assertEqual(self.request("aud", "reversals", reversal)[0], 403)
         self.ok("ada", "reversals", reversal)

@@ -47,7 +47,7 @@ type Props = { of: { kind: BookingKind; number: string; title: string }; verb?: 
 export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', close }: Props): JSX.Element {
   const [reason, set_reason] = useState('');
   const reverse = useAsk((key, sent: object) => below<Outcome>('/reversals', sent, key));
-  const body = { kind, number, reason: reason.trim() };
+  const body = { kind, number: Number(number), reason: reason.trim() };
   return (
     <CommandDialog
       title={`${verb} ${kind} ${number}`}
