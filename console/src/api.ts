@@ -57,9 +57,11 @@ export interface AccountStatus {
   prices_at?: Instant;
   halted: boolean;
   problems: StatusProblem[];
+  mode?: string;
   catch_up?: CatchUpHealth;
   strategies?: StrategyCondition[];
   mismatches?: MismatchCounts;
+  tasks?: StatusProblem[];
 }
 
 export interface AccountsHere {
@@ -117,6 +119,13 @@ export interface AuditRow {
   cursor: string;
 }
 
+export type BookingKind = "deposit" | "withdrawal" | "fact" | "drift" | "fee" | "opening";
+
+export interface BookingPreview {
+  lines: string[];
+  questions: string[];
+}
+
 export interface BookingRow {
   offset: Whole;
   number: number;
@@ -135,6 +144,21 @@ export interface BookingRow {
   unpaid: Decimal;
   tax: Decimal;
   cursor: string;
+}
+
+export interface BookingToReverse {
+  kind: string;
+  number: number;
+  reason: string;
+}
+
+export interface BrokerConfirmation {
+  reason: string;
+}
+
+export interface BrokerModeChange {
+  live: boolean;
+  reason: string;
 }
 
 export interface CandleChart {
@@ -195,6 +219,7 @@ export interface ClosedRow {
 export interface ClosedSeal {
   seal: PeriodSeal;
   repeated: boolean;
+  warning: string;
 }
 
 export interface ClusterNodeRow {
@@ -320,7 +345,7 @@ export interface EventRow {
   cursor: string;
 }
 
-export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting";
+export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting" | "opening_balance";
 
 export interface FactListRow {
   number: Whole;
@@ -517,6 +542,19 @@ export interface IntentTrace {
   stages: TraceStage[];
 }
 
+export interface InvestorClosingResult {
+  key: string;
+  investor: string;
+  closed: boolean;
+  pending: string;
+  paid: Decimal;
+  remaining: Decimal;
+  currency: string;
+  minimum_unit: Decimal;
+  transfer: Whole;
+  period: string;
+}
+
 export interface InvestorReturns {
   investor: string;
   name: string;
@@ -540,6 +578,10 @@ export interface InvestorRow {
   income: Decimal;
   receivable: Decimal;
   payable: Decimal;
+}
+
+export interface InvestorToClose {
+  investor: string;
 }
 
 export interface KindAmount {
@@ -603,6 +645,59 @@ export interface OpenAlertRow {
   text: string;
   at: Instant;
   count: Whole;
+}
+
+export interface OpeningBalance {
+  investor: string;
+  equity: Decimal;
+  high_water_mark: Decimal;
+  holdings: OpeningHolding[];
+}
+
+export interface OpeningComparison {
+  name: string;
+  is_cash: boolean;
+  books: Decimal;
+  broker?: Decimal;
+  differs: boolean;
+}
+
+export interface OpeningHolding {
+  subscription: string;
+  product: string;
+  currency: string;
+  lots: OpeningLot[];
+  price: Decimal;
+  market_value: Decimal;
+  foreign_value: Decimal;
+  capital: Decimal;
+}
+
+export interface OpeningLot {
+  quantity: Decimal;
+  cost: Decimal;
+  opened_at: Instant;
+}
+
+export interface OpeningPreview {
+  currency: string;
+  minimum_unit: Decimal;
+  investors: OpeningBalance[];
+  comparison: OpeningComparison[];
+  differs: boolean;
+  repeated: boolean;
+  booked: boolean;
+}
+
+export interface OpeningTable {
+  rows: unknown;
+  dry_run?: boolean;
+  allow_difference?: boolean;
+}
+
+export interface OrderResolution {
+  order: string;
+  reason: string;
 }
 
 export interface OrderRow {
@@ -682,6 +777,8 @@ export interface PeriodReturns {
   time_weighted?: Decimal;
   money_weighted?: Decimal;
   money_weighted_annualized?: Decimal;
+  corrections: Decimal;
+  booked_later: Decimal;
 }
 
 export interface PeriodSeal {
@@ -765,6 +862,15 @@ export interface RearmAsked {
 export interface RearmTold {
   scope: string;
   remarks: string[];
+}
+
+export interface RecentBooking {
+  kind: BookingKind;
+  number: Whole;
+  at: Instant;
+  title: string;
+  key: string;
+  reversed: boolean;
 }
 
 export interface RestartRow {
@@ -935,6 +1041,7 @@ export interface StatusProblem {
   severity: Severity;
   text: string;
   since?: Instant;
+  remedy?: string;
 }
 
 export interface StopAsked {
@@ -1083,7 +1190,7 @@ export interface TraceStage {
   records: TraceRecord[];
 }
 
-export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy";
+export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge";
 
 export interface TransferPolicy {
   enabled: boolean;
@@ -1147,6 +1254,7 @@ export interface Reads {
   "models": unknown[];
   "strategies/{strategy}": StrategySource;
   "facts": FactListRow[];
+  "reversible": RecentBooking[];
   "fees/terms": FeeTerms[];
   "fees/balances": FeeBalance[];
   "transfers": TransferRow[];
