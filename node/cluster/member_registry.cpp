@@ -248,10 +248,15 @@ void MemberRegistry::revoke_removed() {
 void MemberRegistry::maintain() {
   if (!book_.certified() || is_removed(book_.self())) return;
   const MemberList list = access_.list();
-  bool unsent = false;
-  for (const NodeId peer : calls_.reachable()) unsent |= std::exchange(version_sent_[peer], list.version) != list.version;
   std::erase_if(version_sent_, [this](const auto& sent) { return !calls_.reaches(sent.first); });
-  if (unsent) calls_.tell_all({{"op", "members"}, {"list", member_list_text(list)}});
+  for (const NodeId peer : calls_.reachable()) {
+    try {
+      if (version_sent_[peer] != list.version) calls_.ask(peer, {{"op", "members"}, {"list", member_list_text(list)}});
+      version_sent_[peer] = list.version;
+    } catch (const Failure& failure) {
+      spdlog::debug("cannot send the member list to {}: {}", id_text(peer), failure.what());
+    }
+  }
 
   if (!in_force() || Clock::now() < report_due_) return;
   const auto submit = [this](const char* change, const ListedMember& member) {
