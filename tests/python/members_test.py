@@ -142,6 +142,35 @@ class Members(MachinesTest):
             committed = {row["name"]: row["committed"] for row in self.ask("b", "shards")["shards"]}
             self.assertGreaterEqual(committed["demo"], written)
 
+    def play(self, day, price):
+        self.write("bar.csv", f"date,open,high,low,close,volume\n{day},{price},{price},{price},{price},1000000\n")
+        self.tally("venue", "bars", "--to", self.venue_at, "--bars", "SPY=bar.csv", "--timeframe", "1d")
+        self.eventually(lambda: f'"{price}"' in json.dumps(self.ask("a", "prices")))
+
+    def reconcile(self):
+        self.eventually(lambda: self.run_tally("reconcile", "--data", "a/data").returncode == 0)
+
+    def test_a_period_is_sealed_at_a_follower_and_never_without_the_prices_of_its_venue(self):
+        self.start_cluster()
+        self.lead("a")
+        self.play("2026-03-02", 100)
+        self.on("b", "subscription add ann --investor ann --source s --product SPY --capital 1000 --risk 0.05 --leverage 1")
+        self.reconcile()
+        self.on("b", "signal send --source s --product SPY --direction long --stop 0.1")
+        self.reconcile()
+        for day, price in (("2026-03-03", 101), ("2026-03-31", 110), ("2026-04-02", 120)):
+            self.play(day, price)
+        self.reconcile()
+        self.kill(self.venue)
+        self.assertIn("venue", self.on("b", "period close 2026-03 --allow-stale", 4))
+        self.start_venue()
+        self.reconcile()
+        self.on("b", "period close 2026-03 --out march")
+        self.assertTrue(list(self.home("b").glob("march/ann/*.proof.json")))
+        returns = self.on("b", "returns --period 2026-03 --json")
+        self.kill(self.venue)
+        self.assertEqual(self.on("c", "returns --period 2026-03 --json --current"), returns)
+
 
 if __name__ == "__main__":
     main()
