@@ -1,4 +1,4 @@
-// Takes back the positions that a fact has changed, both for an operator's reversal and for booking the fact again.
+// Takes back the positions that a fact has changed.
 #pragma once
 
 #include "actors/treasury/draft.hpp"

@@ -50,9 +50,7 @@ std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryD
   const FactRecord record = state.facts.records.at(command.number);
   FactChange change{command.number, record, record, command.key, command.by, fact_reversal_digest(command.number)};
   change.after.status = FactStatus::reversed;
-  if (auto refused = book_change(state, change, draft)) return refused;
-  if (has_moved_positions(record)) emit_position_reversal(state, command.number, draft);
-  return std::nullopt;
+  return book_change(state, change, draft);
 }
 
 BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& command, const Booking& booking, Time now) {
@@ -166,8 +164,9 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   BookingReversed reversed = reversal_of(state, command, booking, draft.now());
   if (id.kind == BookingKind::fact)
     if (auto refused = reverse_fact(command, draft)) return refused;
+  draft(std::move(reversed));  // statements date the rows that follow by it
+  if (!booking.marks.empty()) emit_position_reversal(state, id.number, draft);
   if (id.kind == BookingKind::opening) emit_opening_reversal(state, booking, draft);
-  draft(std::move(reversed));
   if (is_flow(id.kind) || booking.drift) return std::nullopt;
   restate_dependents(draft);
   correct_fees(booking, draft);

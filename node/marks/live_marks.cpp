@@ -29,6 +29,7 @@ ProductId product_traded_in(const Message& event) {
   if (const auto* resolved = std::get_if<DriftResolved>(&event)) return resolved->product;
   if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->product;
   const auto* converted = std::get_if<PositionsConverted>(&event);
+  if (converted && converted->reversal) return converted->product;
   return converted ? converted->into : ProductId{};
 }
 

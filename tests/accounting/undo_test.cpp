@@ -271,3 +271,39 @@ TEST_CASE("A split against the price or the broker is questioned, and so is a hu
   CHECK(questions(a.dividend("0.5")) == 1);
   CHECK(questions(a.dividend("0.6")) == 0);
 }
+
+TEST_CASE("An undone opening balance leaves nothing, and the corrected one starts afresh") {
+  UndoAccount a;
+  const bool has_fees = GENERATE(false, true);
+  if (has_fees) a.set_fees();
+  a.mark("100");
+  OpeningRow row{InvestorId("ann"), money("5000"), {}, a.product, Quantity::whole(300), Price::whole(40), Time{ns_per_day}};
+  row.high_water_mark = money("90000");
+  REQUIRE(a.submit(ImportBalances{a.key(), a.ada, {row}}).empty());
+  a.mark("110");
+  a.days(2);
+  a.deposit("ann", 10);
+  CHECK(a.undo(Kind::opening, 1) == "LATER_BOOKING");
+  REQUIRE(a.undo(Kind::deposit, 1).empty());
+  REQUIRE(a.undo(Kind::opening, 1).empty());
+  CHECK(a.figures() == (has_fees ? "0\n0\n0 due 0\n0 due 0\n" : "0\n0 due 0\n"));
+  a.mark("110");
+  row.quantity = Quantity::whole(30);
+  row.high_water_mark.reset();
+  REQUIRE(a.submit(ImportBalances{a.key(), a.ada, {row}}).empty());
+  CHECK(a.equity("ann") == money("8300"));
+  CHECK(a.treasury().fees.balances.at(row.investor).lines.back().balance.high_water_mark == money("8300"));
+  a.check_books();
+}
+
+TEST_CASE("Undoing a split allocates the dividend after it again") {
+  UndoAccount a;
+  a.hold({{"ann", "57"}, {"cy", "-14"}});
+  REQUIRE(a.book(a.split(10, 1)).empty());
+  a.days(GENERATE(0, 2));
+  REQUIRE(a.book(a.dividend("1")).empty());
+  REQUIRE(a.undo(Kind::fact, 1).empty());
+  CHECK(a.got("ann", FactKind::dividend) == money("57"));
+  CHECK(a.got("cy", FactKind::dividend) == money("-14"));
+  a.check_books();
+}

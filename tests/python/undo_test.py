@@ -80,6 +80,9 @@ class Undo(Account):
         body = {"fact": {"kind": "split", "product": "SPY", "new_shares": 1, "old_shares": 10}, "date": "2026-03-30"}
         self.assertIn("went from 100 to 10", self.ok("ada", "facts/preview", body))
         self.assertIn("went from 100 to 10", self.say(wrong))
+        self.bar("2026-04-01")
+        self.say("period close 2026-03 --allow-stale")
+        sealed = self.say("statement ann --period 2026-03 --format csv")
         self.assertEqual(self.read("aud", "reversible")[0]["title"], "split of SPY")
         reversal = {"kind": "fact", "number": 1, "reason": "mistyped"}
         self.assertIn("position 5 -> 57", self.ok("ada", "reversals/preview", reversal))
@@ -87,8 +90,10 @@ class Undo(Account):
         self.ok("ada", "reversals", reversal)
         code, printed = self.in_terminal("fact split SPY 10:1 --date 2026-03-30", "yes")
         self.assertEqual((code, "Warning" in printed), (0, False), printed)
-        self.bar("2026-03-31")
-        self.assertEqual(self.summary("ann", "2026-03"), {"deposits": 5700, "closing_equity": 5700})
+        self.bar("2026-04-02")
+        self.assertEqual(self.say("statement ann --period 2026-03 --format csv"), sealed)
+        self.assertEqual(self.summary("ann", "2026"), {"deposits": 5700, "closing_equity": 5700})
+        self.assertAlmostEqual(float(self.returns("2026-04")["ann"]["time_weighted"]), 0)
 
     def test_fee_set_keeps_the_terms_that_it_does_not_name(self):
         self.say("investor deposit ann 100")

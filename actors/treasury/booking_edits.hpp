@@ -1,0 +1,22 @@
+// The operations by which folds change the booking register. They keep its index, its row count and its bounds.
+#pragma once
+
+#include "actors/treasury/state.hpp"
+
+namespace tally {
+
+// Both return null if it is not kept.
+Booking* booking_with_serial(BookingRegister& bookings, std::uint64_t serial);
+Booking* kept_booking(BookingRegister& bookings, BookingId id);
+
+// A number of zero stands for the next one of its kind.
+Booking& add_booking(BookingRegister& bookings, BookingId id, IdempotencyKey key, Time at);
+
+BookedRow& booked_row(BookingRegister& bookings, Booking& booking, const CashPlace& place);
+BookedFee& booked_fee(BookingRegister& bookings, Booking& booking, const FeeBalance& balance);
+
+// booking_fees.cpp
+void note_interest_day(TreasuryState& state, Time day_end);
+void note_fee_payments(TreasuryState& state, const CashAttributed& cash);
+
+}  // namespace tally
