@@ -48,6 +48,12 @@ LotDelivery delivery_of(const PositionsConverted& event, const ConvertedRow& row
   return delivery;
 }
 
+// The gain from before an import is not the subscription's P&L.
+Money& result_of(State& state, const PositionsConverted& event) {
+  if (event.kind != FactKind::opening_balance) return state.realized;
+  return event.currency.empty() ? state.income : state.foreign_income;
+}
+
 // A delivery does not name its fact. Deliveries are reversed newest first, so the last checkpoint is the right one.
 constexpr std::string_view delivery_prefix = "delivery:";
 
@@ -64,7 +70,7 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
   const auto& kept = state.lot_checkpoints;
   if (fill.quantity != Quantity{} && !kept.empty() && kept.back().booking.text().starts_with(delivery_prefix))
     fill.execution = kept.back().booking;
-  state.realized += restore_lots(state, state.lots, fill);
+  result_of(state, event) += restore_lots(state, state.lots, fill);
   if (state.dust == state.position && state.dust != Quantity{}) state.dust = mine.after;
   state.position = mine.after;
   const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
@@ -130,8 +136,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   wishes::note_position(state, side, std::nullopt);
   if (!mine.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, mine, conversion));
   state.buffer += add_cash(state, event.currency, mine.cash, mine.residual);
-  Money& income = event.currency.empty() ? state.income : state.foreign_income;
-  (event.kind == FactKind::opening_balance ? income : state.realized) += conversion.realized;
+  wishes::result_of(state, event) += conversion.realized;
   state.fees += mine.fee;
 }
 

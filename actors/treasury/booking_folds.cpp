@@ -94,19 +94,19 @@ void note_booking(TreasuryState& state, const DriftDetected& found) {
                                              found.cause,  found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}})};
 }
 
-// A drift that several subscriptions take is superseded under the command's key, and its shares follow under the same key.
+// A drift that several subscriptions take is superseded under the command's key, and its shares follow without a key.
 void note_booking(TreasuryState& state, const DriftResolved& resolved) {
   BookingRegister& bookings = state.bookings;
   auto open = bookings.open_drifts.extract(resolved.drift);
-  if (!open || resolved.key.empty() || resolved.reverses != 0) return;
+  if (!open || resolved.reverses != 0) return;
   const bool is_assigned = resolved.resolution == DriftResolution::assigned;
   if (is_assigned && !resolved.investor) return;  // rules 1 did not record the investor
   Booking* booking = booking_with_serial(bookings, bookings.count);
-  if (!booking || !booking->drift || booking->key != resolved.key || booking->at != resolved.at) {
+  if (!resolved.key.empty()) {
     booking = &add_booking(bookings, {BookingKind::drift, resolved.drift}, resolved.key, resolved.at);
     booking->drift = std::move(open.mapped());
   }
-  if (!is_assigned) return;
+  if (!is_assigned || !booking || !booking->drift) return;
   DriftAssignment& drift = *booking->drift;
   const CashPlace place{*resolved.investor, resolved.subscription.value_or(SubscriptionId{})};
   if (drift.shares.empty()) drift.first_share = resolved.drift;

@@ -5,6 +5,7 @@
 #include "actors/proportion.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/holdings.hpp"
 
 namespace tally {
 namespace {
@@ -130,11 +131,18 @@ class OpeningPlanner {
     return {};
   }
 
+  // The holding of an import that was reversed is used again.
+  bool is_taken(SubscriptionId name, InvestorId investor, ProductId product) const {
+    if (!state_.subscription_index.contains(name)) return false;
+    const SubscriptionBook& book = state_.book_of(name);
+    return book.source != delivery_source() || book.product != product || state_.accounts[book.investor].investor != investor;
+  }
+
   SubscriptionId name_outside_strategies(InvestorId investor, ProductId product) {
     const std::pair owner(investor, product);
     std::string name = std::string(investor.text()) + '.' + std::string(product.text());
     for (;; name = "opening-" + std::to_string(fingerprint_of(name) % 1'000'000'000'000)) {
-      if (name.size() > Symbol::length_max || state_.subscription_index.contains(SubscriptionId(name))) continue;
+      if (name.size() > Symbol::length_max || is_taken(SubscriptionId(name), investor, product)) continue;
       if (new_names_.try_emplace(name, owner).first->second == owner) return SubscriptionId(name);
     }
   }

@@ -113,7 +113,7 @@ void fold(AccountBooks& books, const CashAttributed& event) {
 void fold_opening_lots(AccountBooks& books, const PositionsConverted& event) {
   const ConvertedRow& row = event.rows.at(0);
   Money& earlier = books.income[{row.investor, row.subscription}][{LineKind::gains_before_import, event.currency}];
-  earlier += row.cash;
+  earlier = event.reversal ? Money{} : earlier + row.cash;
   for (const OpeningLot& lot : event.lots) earlier += lot.cost;
   if (MarkCaptured& mark = books.marks[event.product]; mark.price != event.mark)
     mark = {event.product, event.mark, "opening balance", event.effective_at, {}};

@@ -72,8 +72,8 @@ TEST_CASE("Undoing a fact restores positions, lots and equity, and the product t
   CHECK(a.undo(Kind::fact, 1) == "FACT_REVERSED");
   CHECK(a.reconcile());
   a.price("100");
-  a.signal("bob", 1);
-  CHECK(a.of("bob").position > Quantity::whole(9));
+  a.signal("bob", -1);
+  CHECK(a.of("bob").position < Quantity{});
   a.check_books();
 }
 

@@ -95,6 +95,22 @@ class Undo(Account):
         self.assertEqual(self.summary("ann", "2026"), {"deposits": 5700, "closing_equity": 5700})
         self.assertAlmostEqual(float(self.returns("2026-04")["ann"]["time_weighted"]), 0)
 
+    def test_an_import_is_undone_and_repeated(self):
+        def import_shares(quantity):
+            self.write("opening.csv", f"investor,cash,product,quantity,cost,date\nann,1000,SPY,{quantity},40,2021-02-01\n")
+            self.say("investor import opening.csv --yes --allow-difference")
+
+        import_shares(300)
+        self.bar("2026-03-28", SPY=110)
+        self.assertIn("Reversed opening 1: 31,000.00 by ann", self.say("undo opening 1 --reason 'one zero too many'"))
+        import_shares(30)
+        self.bar("2026-03-29")
+        self.assertEqual([(row["subscription"], row["position"]) for row in json.loads(self.say("subscription list --json"))],
+                         [("ann.SPY", "30")])
+        self.assertEqual(self.summary("ann", "2026-03")["closing_equity"], 4300)
+        self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
+        self.say("statement")
+
     def test_fee_set_keeps_the_terms_that_it_does_not_name(self):
         self.say("investor deposit ann 100")
         self.assertIn("--to is required", self.refused("fee", "set", "--performance", "0.2"))
