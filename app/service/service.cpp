@@ -65,6 +65,7 @@ std::shared_ptr<void> Service::supervise(Host host) {
   threads->alerts = repeat_every(service_configure_every, [this, &kept] {
     raise_alerts(kept);
     for_each_account(kept, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
+    for_each_account(kept, [&](Symbol account) { archive_bars(kept, account); });
   });
   return threads;
 }
@@ -98,6 +99,7 @@ void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& jo
 std::shared_ptr<void> Service::attach(AccountNode& node, ControlServer::Operations& operations) {
   BrokerSupervisor& broker = service_of(node.account()).broker();
   add_service_operations(operations, node, broker);
+  operations["archived_bars"] = std::bind_front(archived_bars, ServiceDirectory(data_, node.account()));
   operations["health"] = [this, of_account = operations.at("health")](const boost::json::object& request) {
     NodeHealth health = health_in(of_account(request));
     report(health);
@@ -178,6 +180,23 @@ void Service::raise_alerts(const Host& host) {
           spdlog::debug("cannot record {} yet: {}", problem.code, failure.what());
         }
       }
+}
+
+void Service::archive_bars(const Host& host, Symbol account) {
+  std::unique_lock lock(mutex_);
+  const std::vector<ProcessHealth> processes = reports_[account].processes;
+  lock.unlock();
+  const auto broker = std::ranges::find(processes, "broker", &ProcessHealth::name);
+  if (broker == processes.end() || !host.journal->accepts_commands()) return;
+  BarArchiver& archiver = archivers_.try_emplace(account, data_, account).first->second;
+  try {
+    if (broker->pid != 0) archiver.copy_from_broker(static_cast<int>(broker->pid));
+    else if (!host.leads(account)) archiver.copy_from_leader(host.operations.at("archived_bars"));
+  } catch (const TapeUnavailable& error) {
+    spdlog::debug("cannot archive the broker's bars yet: {}", error.what());
+  } catch (const Failure& error) {
+    spdlog::debug("cannot archive the leader's bars yet: {}", error.what());
+  }
 }
 
 std::string Service::unready(Symbol account) const {

@@ -1,8 +1,10 @@
 // The child processes of one tallyd: the console, and those that its accounts' profiles name. One thread compares them with the
-// configuration in force, so a changed file or key needs no notification. Another raises an alert for each lasting problem.
+// configuration in force, so a changed file or key needs no notification. Another raises an alert for each lasting problem,
+// and does whatever else may wait for another process.
 #pragma once
 
 #include "app/service/account_service.hpp"
+#include "app/service/bar_archiver.hpp"
 
 namespace tally {
 
@@ -40,11 +42,13 @@ class Service final : public ServiceHooks {
   void plan_console(ConsoleHabits settings, bool wanted);
   void update(const Host& host);
   void raise_alerts(const Host& host);
+  void archive_bars(const Host& host, Symbol account);
 
   const DataDirectory data_;
-  mutable std::mutex mutex_;  // of the two maps
+  mutable std::mutex mutex_;  // of the next two
   std::map<Symbol, AccountService> accounts_;
   std::map<Symbol, ServiceReport> reports_;  // the console's has an empty name
+  std::map<Symbol, BarArchiver> archivers_;
   std::map<std::string, Problem> problems_;
   std::optional<PortReservation> console_port_;
   SupervisedProcess console_{"the console", {}};

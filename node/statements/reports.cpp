@@ -5,11 +5,14 @@
 #include "node/statements/period_ledger.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
+#include "node/views/archived_bars.hpp"
 
 namespace tally {
 
 ReportSource report_source(const OpenedJournal& opened, const Where& where) {
   ReportSource source{opened.journal.get(), opened.account};
+  source.bars = open_bar_archive(where, opened.account);
+  if (source.bars) return source;
   if (!opened.venue.empty()) {
     source.bars = std::make_shared<JournalBarTape>(opened.journal, opened.venue);
     return source;

@@ -7,6 +7,7 @@
 #include "node/core/shard_names.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
+#include "node/views/archived_bars.hpp"
 
 namespace tally {
 namespace {
@@ -66,6 +67,7 @@ std::vector<MarkCaptured> present_prices(const OpenedJournal& opened, const Wher
     std::erase_if(*seen, [&](const MarkCaptured& mark) { return !products.contains(mark.product); });
     return std::move(*seen);
   }
+  if (const auto archive = open_bar_archive(where, opened.account)) return last_prices(*archive, products);
   if (!opened.venue.empty()) {
     JournalBarTape tape(opened.journal, opened.venue);
     return last_prices(tape, products);

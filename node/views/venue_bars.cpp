@@ -1,10 +1,11 @@
 #include "node/views/venue_bars.hpp"
 
 #include "node/core/failure.hpp"
-#include "node/config/read_service_settings.hpp"
+#include "node/config/profile.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
+#include "node/views/archived_bars.hpp"
 #include "persistence/entry_mark.hpp"
 
 namespace tally {
@@ -16,13 +17,14 @@ VenueBars::VenueBars(VenueBars&&) noexcept = default;
 std::filesystem::path VenueBars::journal_directory() const { return data_directory(where_).journal(); }
 
 BarTape& VenueBars::upto_now(const OpenedJournal& opened) {
+  here_ = open_bar_archive(where_, opened.account);
+  if (here_) return *here_;
   if (!opened.venue.empty()) {
     here_ = std::make_unique<JournalBarTape>(opened.journal, opened.venue);
     return *here_;
   }
   if (!there_) {
-    Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
-    locate_service(profile, data_directory(where_));
+    const Profile profile = read_profile(profile_file(where_.profile, data_directory(where_).path, where_.account));
     if (profile.venue_reach.address.empty())
       throw NotFound(
           "no bars are available: this data directory has no built-in venue. Set venue.address in the profile to read them from "

@@ -148,6 +148,7 @@ class Cluster(ServiceTest):
         self.signal("long")
         self.eventually(lambda: self.events("order.fill"))
         first = self.await_broker()
+        began = self.eventually(lambda: self.archived(first))[0]
         self.do(f"cluster transfer --to {min(set('abc') - {first})}")
         second = self.await_broker()
         self.reconcile()
@@ -159,6 +160,17 @@ class Cluster(ServiceTest):
         self.await_broker()
         self.reconcile()
         self.assertEqual((len(self.events("order.fill")), self.events("system.drift")), (2, []))
+        with open(self.folder / second / "service/demo/bars.index", "ab") as torn:
+            torn.write(b"\xff" * 13)
+        self.boot(second)
+        newest = self.archived(first)[-1]
+        self.eventually(lambda: all({began, newest} <= set(self.archived(name)) for name in "abc"))
+
+    def archived(self, name):
+        time.sleep(0.3)
+        rows = self.tally("table", "price_1m_history", "--json", "--data", name).splitlines()
+        self.assertEqual(len(rows), len(set(rows)))
+        return rows
 
     def test_a_new_leader_finds_a_missed_stop_on_its_tape(self):
         self.write("s.yaml", STRATEGY.replace("sma(close, 300) / 2", "100").replace("0.1}", "0.1, exits: {stop: 0.05}}"))
