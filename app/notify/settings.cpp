@@ -17,21 +17,21 @@ void read_optional_setting(YamlSection& section, const char* key, T& value) {
   if (section.has(key)) value = section.value<T>(key);
 }
 
-NotifyDestination read_destination(YamlSection& section, const std::filesystem::path& home) {
+NotifyDestination read_destination(YamlSection& section, bool replicated) {
   NotifyDestination destination{section.value<std::string>("name")};
   read_optional_setting(section, "webhook", destination.webhook);
+  if (replicated && !destination.webhook.empty())
+    section.refuse("webhook", "would be stored in the journal and in backups. Put the URL in a private file, and set webhookFile");
   if (section.has("webhookFile")) {
     if (!destination.webhook.empty()) section.refuse("webhookFile", "cannot be combined with `webhook`");
     const auto file = section.value<std::string>("webhookFile");
     try {
-      std::istringstream(read_key_file(home / file)) >> destination.webhook;
+      std::istringstream(replicated ? file : read_key_file(file)) >> destination.webhook;
     } catch (const std::runtime_error& error) {
       section.refuse("webhookFile", error.what());
     }
   }
   read_optional_setting(section, "command", destination.command);
-  if (auto& command = destination.command; home != "." && !command.empty() && command[0].find('/') != std::string::npos)
-    command[0] = (home / command[0]).string();
   read_optional_setting(section, "json", destination.json);
   read_optional_setting(section, "severity", destination.severity);
   read_optional_setting(section, "investor", destination.investor);
@@ -61,7 +61,7 @@ std::string problem_of(const NotifyDestination& destination) {
   return find_executable("curl").empty() ? "is a webhook, which needs curl. Install it with: apt install curl" : "";
 }
 
-NotifySettings read_notify_settings(const std::filesystem::path& file, const std::filesystem::path& home) {
+NotifySettings read_notify_settings(const std::filesystem::path& file, bool replicated) {
   YamlSection root(file.string(), "", yaml_root(yaml_text_of(file), file.string()));
   NotifySettings settings;
   read_optional_setting(root, "cursor", settings.cursor);
@@ -74,11 +74,12 @@ NotifySettings read_notify_settings(const std::filesystem::path& file, const std
   read_interval(root, "timeoutSeconds", 1, settings.intervals.timeout_seconds);
   std::set<std::string> names;
   for (YamlSection& section : root.list("destinations")) {
-    NotifyDestination destination = read_destination(section, home);
+    NotifyDestination destination = read_destination(section, replicated);
     if (destination.name.empty() || !is_cursor_name(settings.cursor + '.' + destination.name))
       section.refuse("name", "must be a short name of letters, digits, '-', '_' or '.'");
     if (!names.insert(destination.name).second) section.refuse("name", "is used by another destination");
-    if (const std::string problem = problem_of(destination); !problem.empty())
+    const bool has_one_target = destination.webhook.empty() != destination.command.empty();
+    if (const std::string problem = replicated && has_one_target ? "" : problem_of(destination); !problem.empty())
       section.refuse("name", "'" + destination.name + "' " + problem);
     settings.destinations.push_back(std::move(destination));
   }

@@ -36,8 +36,8 @@ struct NotifySettings {
 };
 
 // Throws ProfileError.
-// Relative paths in the file start at `home`.
-NotifySettings read_notify_settings(const std::filesystem::path& file, const std::filesystem::path& home = ".");
+// `replicated` validates a file for other nodes: it ignores this machine's files and programs, and refuses a URL in the file.
+NotifySettings read_notify_settings(const std::filesystem::path& file, bool replicated = false);
 
 // Why the destination cannot be used; empty if it can.
 std::string problem_of(const NotifyDestination& destination);

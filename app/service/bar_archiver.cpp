@@ -42,7 +42,8 @@ void BarArchiver::copy_from_broker(int pid) {
 void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader) {
   Time after = archive_.recorded_through();
   for (int pieces = 0; pieces < archive_pieces_per_call; ++pieces) {
-    const boost::json::object page = ask_leader({{"op", "archived_bars"}, {"account", account_.text()}, {"wait_for_leader", false}, {"after", after.ns}});
+    const boost::json::object page =
+        ask_leader({{"op", "archived_bars"}, {"account", account_.text()}, {"wait_for_leader", false}, {"after", after.ns}});
     std::vector<EntryPtr> entries;
     for (const boost::json::value& text : page.at("entries").as_array())
       entries.push_back(std::make_shared<const Entry>(read_entry(from_hex(text.as_string()).value())));

@@ -10,7 +10,8 @@ namespace tally {
 
 class BarArchiver {
  public:
-  BarArchiver(const DataDirectory& data, Symbol account) : data_(data), account_(account), archive_(ServiceDirectory(data, account).path, {}) {}
+  BarArchiver(const DataDirectory& data, Symbol account)
+      : data_(data), account_(account), archive_(ServiceDirectory(data, account).path, {}) {}
 
   // Each call copies a bounded amount. They throw TapeUnavailable and Failure if the source is down.
   void copy_from_broker(int pid);

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "actors/key_fingerprints.hpp"
+#include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "messages/json.hpp"
 #include "messages/json_codec.hpp"
@@ -79,7 +80,9 @@ void validate_service_broker(const DataDirectory& data, const Profile& profile) 
   broker_kind(config.broker);
   fix_sessions_of(config);
   if (config.broker == "binance") read_binance_settings(config.settings);
-  if (config.broker == "external") read_external_settings(config, KeyFileUse::ignore);
+  YamlSection section = config.settings;
+  if (config.broker == "external" && (!section.has("adapter") || is_adapter_installed(section.value<std::string>("adapter"))))
+    read_external_settings(config, KeyFileUse::ignore);
 }
 
 BrokerSetup inspect_broker(const DataDirectory& data, const Profile& profile) {

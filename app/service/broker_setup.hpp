@@ -11,7 +11,7 @@ namespace tally {
 // Its relative paths start at the data directory, and it listens on the profile's venue address.
 BrokerConfig service_broker_config(const DataDirectory& data, const Profile& profile);
 
-// Checks the configuration, but not the keys, which differ between nodes.
+// Checks the configuration, but not the keys or the adapter, which differ between nodes.
 void validate_service_broker(const DataDirectory& data, const Profile& profile);
 
 struct BrokerSetup {

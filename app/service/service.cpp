@@ -6,7 +6,6 @@
 
 #include "app/notify/settings.hpp"
 #include "app/service/service_operations.hpp"
-#include "files/yaml_document.hpp"
 #include "gateway/console/console.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/feed_config.hpp"
@@ -78,15 +77,7 @@ AccountService& Service::service_of(Symbol account) {
 void Service::validate(const Profile& profile) const {
   validate_service_broker(data_, profile);
   for (const auto& [feed, file] : profile.service.feed_files) read_feed_config(data_.path / file);
-  if (profile.service.notifier_file.empty()) return;
-  const std::filesystem::path file = data_.path / profile.service.notifier_file;
-  for (const YamlSection& destination :
-       YamlSection(file.string(), "", yaml_root(yaml_text_of(file), file.string())).list("destinations"))
-    if (destination.has("webhook"))
-      destination.refuse(
-          "webhook",
-          "would be stored in the journal and in backups. Put the URL in a private file, and name that with webhookFile");
-  read_notify_settings(file, data_.path);
+  if (!profile.service.notifier_file.empty()) read_notify_settings(data_.path / profile.service.notifier_file, true);
 }
 
 void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) {
@@ -190,8 +181,10 @@ void Service::archive_bars(const Host& host, Symbol account) {
   if (broker == processes.end() || !host.journal->accepts_commands()) return;
   BarArchiver& archiver = archivers_.try_emplace(account, data_, account).first->second;
   try {
-    if (broker->pid != 0) archiver.copy_from_broker(static_cast<int>(broker->pid));
-    else if (!host.leads(account)) archiver.copy_from_leader(host.operations.at("archived_bars"));
+    if (broker->pid != 0)
+      archiver.copy_from_broker(static_cast<int>(broker->pid));
+    else if (!host.leads(account))
+      archiver.copy_from_leader(host.operations.at("archived_bars"));
   } catch (const TapeUnavailable& error) {
     spdlog::debug("cannot archive the broker's bars yet: {}", error.what());
   } catch (const Failure& error) {

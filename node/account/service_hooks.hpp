@@ -17,8 +17,8 @@ struct Profile;
 struct Where;
 
 // The operations that attach() adds. A cluster node forwards them to the account's leader.
-inline constexpr std::array service_operation_names{"broker_status", "broker_mode", "broker_confirm", "broker_amend",
-                                                    "service_alert", "archived_bars"};
+inline constexpr std::array service_operation_names{"broker_status", "broker_mode",   "broker_confirm",
+                                                    "broker_amend",  "service_alert", "archived_bars"};
 
 class ServiceHooks {
  public:

@@ -16,7 +16,8 @@ using ArchivePosition = std::uint64_t;
 
 ArchivePosition end_of_archived(std::ifstream& index, Offset entry) {
   ArchivePosition end = 0;
-  if (entry > 0) index.seekg(static_cast<std::streamoff>((entry - 1) * sizeof end)).read(reinterpret_cast<char*>(&end), sizeof end);
+  if (entry > 0)
+    index.seekg(static_cast<std::streamoff>((entry - 1) * sizeof end)).read(reinterpret_cast<char*>(&end), sizeof end);
   return end;
 }
 
@@ -107,8 +108,10 @@ Offset offset_after(BarTape& tape, Time time) {
   for (Offset step = 1; low < high; step = std::min(2 * step, high)) {
     const Offset probe = high - std::min(step, (high - low + 1) / 2);
     const BarTape::Piece piece = tape.read(probe);
-    if (!piece.entries.empty() && piece.entries.front()->recorded_at <= time) low = probe + 1;
-    else high = probe;
+    if (!piece.entries.empty() && piece.entries.front()->recorded_at <= time)
+      low = probe + 1;
+    else
+      high = probe;
   }
   return low;
 }

@@ -1,8 +1,8 @@
 // A node's copy of the bars that an account has received from all its successive broker processes. Charts, tables and the
 // scoreboard read it, so they work on every node and reach back beyond a failover. No order depends on it.
 //
-// The file `bars` holds entries as checked rows, and `bars.index` the position at which each one ends, in 8 bytes. Neither is synced.
-// The writer drops a damaged end, and readers skip any other damaged entry. Entry::recorded_at rises strictly.
+// The file `bars` holds entries as checked rows, and `bars.index` the position at which each one ends, in 8 bytes. Neither is
+// synced. The writer drops a damaged end, and readers skip any other damaged entry. Entry::recorded_at rises strictly.
 #pragma once
 
 #include <filesystem>
@@ -14,7 +14,8 @@ namespace tally {
 class BarArchive final : public BarTape {
  public:
   // A directory without an archive counts as an empty one.
-  BarArchive(const std::filesystem::path& directory, Symbol venue) : bars_(directory / "bars"), index_(directory / "bars.index"), venue_(venue) {}
+  BarArchive(const std::filesystem::path& directory, Symbol venue)
+      : bars_(directory / "bars"), index_(directory / "bars.index"), venue_(venue) {}
 
   Symbol shard() const override { return venue_; }
   std::optional<Offset> end() override;
