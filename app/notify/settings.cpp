@@ -21,7 +21,8 @@ NotifyDestination read_destination(YamlSection& section, bool replicated) {
   NotifyDestination destination{section.value<std::string>("name")};
   read_optional_setting(section, "webhook", destination.webhook);
   if (replicated && !destination.webhook.empty())
-    section.refuse("webhook", "would be stored in the journal and in backups. Put the URL in a private file, and set webhookFile");
+    section.refuse("webhook",
+                   "would be stored in the journal and in backups. Put the URL in a private file, and set webhookFile");
   if (section.has("webhookFile")) {
     if (!destination.webhook.empty()) section.refuse("webhookFile", "cannot be combined with `webhook`");
     const auto file = section.value<std::string>("webhookFile");

@@ -29,6 +29,7 @@ void BrokerAuthorization::follow(const Journal& journal, Symbol account) {
 }
 
 bool BrokerAuthorization::is_unconfirmed_copy(const Journal& journal, Symbol account) const {
+  if (journal.end(account) == 0) return false;  // a new account has no generation yet
   const std::uint64_t generation = journal.generation(account);
   if (assignment) return assignment->generation != generation;
   return journal.later_generation(account) != 0 || (first_generation != 0 && first_generation != generation);
