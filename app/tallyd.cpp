@@ -25,15 +25,12 @@
 #include "node/config/rehearsal_guard.hpp"
 #include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
-#include "node/feeds/feed_view.hpp"
+#include "app/standalone_node.hpp"
 #include "node/storage/journal_scrubber.hpp"
 #include "node/access/node_access.hpp"
-#include "node/operations/node_operations.hpp"
+#include "node/access/standalone_ports.hpp"
+#include "node/account/account_node.hpp"
 #include "node/storage/directory_lock.hpp"
-#include "node/topics/topic_files.hpp"
-#include "node/topics/topic_operations.hpp"
-#include "node/topics/topic_access.hpp"
-#include "node/topics/topic_server.hpp"
 #include "persistence/private_directory.hpp"
 
 namespace {
@@ -70,20 +67,6 @@ sigset_t block_signals() {
 
 MetricsEndpoint::Health health_of(const ControlServer::Operations& operations) {
   return [operation = operations.at("health")] { return health_in(operation({})); };
-}
-
-std::unique_ptr<RetryingMetricsServer> serve_metrics(AccountNode& node, const FeedFollowers& feeds, const JournalScrubber& check,
-                                                     MetricsEndpoint::Health health) {
-  const MonitoringSettings& settings = node.profile().monitoring;
-  if (!settings.serves_metrics()) return nullptr;
-  auto sources = MetricsEndpoint::of_account(node.shared_journal(), {node.account(), node.venue()}, settings.top_symbols,
-                                             [&node] { return node.time().now(); }, [&node] { return node.market().marks(); },
-                                             node.profile().lateness.monitor_ns);
-  sources.push_back([&feeds] { return feed_metrics(feeds); });
-  sources.push_back([&check] { return check.metrics(); });
-  return std::make_unique<RetryingMetricsServer>(settings.listen, std::move(sources), [&](const std::string& why) {
-    node.record("METRICS_MISSING", Severity::warning, settings.listen, why);
-  }, std::move(health));
 }
 
 constexpr std::size_t top_symbols = 10;   // of each account, in a cluster
@@ -176,30 +159,21 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   log_to(data.log());
   const sigset_t signals = block_signals();
   Service service(data);
-  const auto node = start_node_in_turn(where, "tallyd", service);
-  const pthread_t self = pthread_self();
-  const FeedFollowers feeds = follow_feeds(*node);
-  ControlServer::Operations operations = node_operations(*node, [self] { pthread_kill(self, SIGTERM); });
-  operations["feeds"] = [&feeds](const boost::json::object&) { return feeds_json(feeds); };
-  const auto attached = service.attach(*node, operations);
-  CursorKeeper cursors(cursors_file(data));
-  add_topic_operations(operations, node->journal(), cursors);
-  operations["cluster_create"] = cluster_conversion(data, [self] { pthread_kill(self, SIGTERM); });
-  const TopicServer topics(topics_socket(data), node->journal(), cursors, topic_settings(node->profile()));
-  const MetricsEndpoint::Health health = health_of(operations);
-  ControlServer control(data.socket(), operations);
+  const auto stop = [self = pthread_self()] { pthread_kill(self, SIGTERM); };
+  StandaloneNode node(standalone_ports(where), service, stop);
+  ControlServer::Operations operations = node.operations();
+  operations["cluster_create"] = cluster_conversion(data, stop);
+  const ControlServer control(data.socket(), operations);
   turn.reset();
-  const JournalScrubber check(node->shared_journal(), [&node](const JournalDamaged& damage) {
-    node->record("LOG_DAMAGED", Severity::critical, std::string(damage.shard.text()), damage.what());
-  });
-  const auto metrics = serve_metrics(*node, feeds, check, health);
-  const auto children = service.supervise({node->name(), node->shared_journal(),
-                                           [account = node->account()] { return std::vector{account}; },
-                                           [](Symbol) { return true; }, operations});
-  spdlog::info("account {} runs in {} (venue shard {}, socket {})", node->account().text(), data.path.string(),
-               node->venue().text(), data.socket().string());
+  const Symbol account = node.account().account();
+  const auto children = service.supervise({node.account().name(), node.account().shared_journal(),
+                                           [account] { return std::vector{account}; }, [](Symbol) { return true; }, operations});
+  spdlog::info("account {} runs in {} (venue shard {}, socket {})", account.text(), data.path.string(),
+               node.account().venue().text(), data.socket().string());
+  const timespec interval{0, 100 * ns_per_ms};
   int signal = 0;
-  sigwait(&signals, &signal);
+  while ((signal = sigtimedwait(&signals, nullptr, &interval)) < 0) node.configuration().serve();
+  node.configuration().stop();
   spdlog::info("stopping on signal: {}", strsignal(signal));
   return exit_done;
 }

@@ -15,7 +15,7 @@
 #include "app/exit_code.hpp"
 #include "node/access/node_access.hpp"
 #include "node/storage/own_journal.hpp"
-#include "node/config/profile.hpp"
+#include "node/config/profile_in_force.hpp"
 #include "node/topics/topic_files.hpp"
 #include "node/users/user_log.hpp"
 #include "persistence/atomic_file.hpp"
@@ -62,8 +62,13 @@ std::uint64_t reserve_of(const DataDirectory& data) {
   std::vector<fs::path> profiles{data.profile()};
   for (const Symbol account : accounts_kept(data)) profiles.push_back(data.account_profile(account));
   std::uint64_t megabytes = 0;
-  for (const fs::path& profile : profiles)
-    if (fs::exists(profile)) megabytes = std::max(megabytes, read_profile(profile).storage.disk_reserve_mb);
+  for (const fs::path& profile : profiles) {
+    try {
+      if (fs::exists(profile)) megabytes = std::max(megabytes, read_profile(profile).storage.disk_reserve_mb);
+    } catch (const ProfileError&) {  // an invalid edit must not prevent a backup
+      megabytes = std::max(megabytes, StorageSettings{}.disk_reserve_mb);
+    }
+  }
   return megabytes << 20;
 }
 
@@ -159,6 +164,11 @@ BackupReport verified(const fs::path& journal, const Committed& at_least) {
   return report;
 }
 
+// They tell a restored node which parts of a profile are edits.
+fs::path baselines_in_backup(const DataDirectory& data, Symbol account) {
+  return ConfigDirectory(data, account).profile_baselines().lexically_relative(fs::absolute(data.path));
+}
+
 std::string note_of(const Committed& committed) {
   json::object shards;
   for (const auto& [shard, offset] : committed) shards[shard.text()] = offset;
@@ -191,6 +201,7 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
     const Committed committed = has_room_to_flush(data.journal()) ? copy_checkpoint(data, staged.path(), files)
                                                                   : copy_in_place(data, staged.path(), files);
     take(data.profile());
+    for (const auto& [shard, offset] : committed) take(data.path / baselines_in_backup(data, shard));
     // In this order, a migration or an archiving that runs meanwhile loses nothing.
     for (const fs::path& file : {legacy_people_file(data), user_log_file(data), login_archive_file(data)}) take(file);
     for (const Symbol account : accounts_kept(data)) take(data.account_profile(account));

@@ -1,5 +1,6 @@
 // An account that no node can host: a failure that lies in the account must not go round the cluster for ever.
 #include "app/drill/fault_lists.hpp"
+#include "node/config/profile_in_force.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally::drill {
@@ -13,17 +14,18 @@ std::size_t count_in(const std::string& text, std::string_view wanted) {
   return count;
 }
 
-// Every node's profile of the account says what none of them can do. The leader falls; the next one cannot host, hands over, and
+// No node can unpack the account's configuration. The leader falls; the next one cannot host, hands over, and
 // the one after that says that it is the same thing again.
 void make_unhostable(Scene& scene, FaultSeen& seen) {
-  seen.what = "no node can read the account's profile, and the leader is killed";
+  seen.what = "no node can unpack the account's configuration, and the leader is killed";
   seen.takes_leader = true;
   DrillNode& killed = scene.leading();   // afterwards no node says so: it cannot say which account it has
   const Symbol account = scene.world.profile().account.account.symbol();
-  std::map<std::string, std::string> profiles;
+  const auto versions = [&](const DrillNode& node) { return ConfigDirectory(node.data, account).versions(); };
   for (const DrillNode& node : scene.world.nodes()) {
-    profiles[node.name] = read_file(node.data.account_profile(account));
-    write_file_atomically(node.data.account_profile(account), "venue: [this is no profile\n");
+    watch_until(scene, parked_within_ms, [&] { return std::filesystem::exists(ConfigDirectory(node.data, account).current()); });
+    std::filesystem::remove_all(versions(node));
+    write_file_atomically(versions(node), "this is no directory\n");
   }
   seen.at = scene.now();
   kill_node(killed, seen);
@@ -46,7 +48,7 @@ void make_unhostable(Scene& scene, FaultSeen& seen) {
   seen.what += was_parked ? "; the second node to fail parked the account" : "";
   for (DrillNode& node : scene.world.nodes()) {
     if (node.process->running()) node.process->stop(10'000);
-    write_file_atomically(node.data.account_profile(account), profiles.at(node.name));
+    std::filesystem::remove(versions(node));
   }
   for (DrillNode& node : scene.world.nodes()) scene.world.start_node(node);   // as a person does after mending it
   seen.healed = seen.service_from = scene.now();

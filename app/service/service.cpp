@@ -11,6 +11,7 @@
 #include "node/config/feed_config.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"
+#include "node/external/broker_products.hpp"
 
 namespace tally {
 namespace {
@@ -78,6 +79,10 @@ void Service::validate(const Profile& profile) const {
   validate_service_broker(data_, profile);
   for (const auto& [feed, file] : profile.service.feed_files) read_feed_config(data_.path / file);
   if (!profile.service.notifier_file.empty()) read_notify_settings(data_.path / profile.service.notifier_file, true);
+}
+
+std::string Service::complete_products(const std::string& profile, const std::string& broker_file) const {
+  return with_broker_products(profile, broker_file, std::filesystem::absolute(data_.path));
 }
 
 void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) {

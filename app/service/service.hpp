@@ -26,6 +26,7 @@ class Service final : public ServiceHooks {
   [[nodiscard]] std::shared_ptr<void> supervise(Host host);
 
   void validate(const Profile& profile) const override;
+  std::string complete_products(const std::string& profile, const std::string& broker_file) const override;
   void prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) override;
   std::shared_ptr<void> attach(AccountNode& node, ControlServer::Operations& operations) override;
   std::string unready(Symbol account) const override;

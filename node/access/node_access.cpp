@@ -9,10 +9,10 @@
 #include "actors/host/live/shifted_clock.hpp"
 #include "messages/json_for_peers.hpp"
 #include "node/access/stale_reads.hpp"
+#include "node/access/standalone_ports.hpp"
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/account/account_node.hpp"
-#include "node/account/service_hooks.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/control/control_client.hpp"
@@ -179,24 +179,12 @@ DataDirectory data_directory(const Where& where) {
   }
 }
 
-static std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name, ServiceHooks& service) {
+namespace {
+
+template <class Start>
+auto with_start_failures(Start start) {
   try {
-    // The directory is chosen first, so that its copy of the profile takes precedence over the default even without --data.
-    const DataDirectory data = data_directory(where);
-    const std::filesystem::path file = profile_file(where.profile, data.path, where.account);
-    Profile profile = read_profile(file);
-    refuse_cluster_directory(data);
-    if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
-      spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),
-                   profile.account.account.text(), file.string());
-    make_directory(data);
-    auto journal = open_own_journal(data, profile.storage.disk_reserve_mb << 20);
-    chosen_account({profile.account.account.symbol()}, where.account);
-    service.prepare(profile, journal);
-    auto node = std::make_unique<AccountNode>(std::move(profile), std::move(journal), name);
-    keep_profile(data, file);
-    spdlog::info("using the limits, products and venue in {}", file.string());   // the kept one, where none was named
-    return node;
+    return start();
   } catch (const ProfileError& error) {
     throw BadRequest(error.what());
   } catch (const std::filesystem::filesystem_error& error) {
@@ -204,13 +192,55 @@ static std::unique_ptr<AccountNode> start_node(const Where& where, const std::st
   }
 }
 
-std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name) {
-  ServiceHooks no_children;
-  return start_node(where, name, no_children);
+// A command alone gives an account no bundle, unless the account was set up for tallyd's child processes. It cannot validate
+// their files, so it leaves their edits, and a notifier's file that may hold a secret, to tallyd.
+AccountConfiguration::Ports open_standalone(const Where& where) {
+  // The directory is chosen first, so that its copy of the profile takes precedence over the default even without --data.
+  const DataDirectory data = data_directory(where);
+  const std::filesystem::path file = profile_file(where.profile, data.path, where.account);
+  const Profile profile = read_profile(file);
+  refuse_cluster_directory(data);
+  if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
+    spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),
+                 profile.account.account.text(), file.string());
+  make_directory(data);
+  AccountConfiguration::Ports ports{data, profile.account.account.symbol(),
+                                    open_own_journal(data, profile.storage.disk_reserve_mb << 20)};
+  const auto accounts = accounts_in(*ports.journal);
+  const bool lost_its_copy = !where.profile && !std::filesystem::exists(data.profile()) && accounts.size() == 1;
+  if (lost_its_copy) ports.account = accounts.front();
+  else spdlog::info("using the limits, products and venue in {}", file.string());   // the kept one, where none was named
+  chosen_account({ports.account}, where.account);
+  ports.named_profile = where.profile;
+  const bool has_service = profile.service != ServiceSettings{};
+  ports.may_record = [records = has_service && profile.service.notifier_file.empty()] { return records; };
+  ports.starts_with_edits = !has_service;
+  return ports;
 }
 
-std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name, ServiceHooks& service) {
-  return patiently([&] { return start_node(where, name, service); });
+}  // namespace
+
+AccountConfiguration::Ports standalone_ports(const Where& where) {
+  auto ports = with_start_failures([&] { return patiently([&] { return open_standalone(where); }); });
+  ports.may_record = nullptr;
+  ports.starts_with_edits = true;
+  return ports;
+}
+
+void start_standalone(AccountConfiguration& configuration) {
+  with_start_failures([&] { configuration.start(); });
+}
+
+std::unique_ptr<AccountNode> start_node(const Where& where, const std::string& name) {
+  auto ports = with_start_failures([&] { return open_standalone(where); });
+  std::unique_ptr<AccountNode> node;
+  ports.build = [&, journal = ports.journal](Profile profile) -> AccountNode& {
+    return *(node = std::make_unique<AccountNode>(std::move(profile), journal, name));
+  };
+  ports.tear_down = [&] { node.reset(); };
+  AccountConfiguration configuration(std::move(ports));
+  start_standalone(configuration);
+  return node;
 }
 
 std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name) {

@@ -14,7 +14,6 @@ class AccountNode;
 class Journal;
 struct NodeHealth;
 struct Profile;
-struct Where;
 
 // The operations that attach() adds. A cluster node forwards them to the account's leader.
 inline constexpr std::array service_operation_names{"broker_status", "broker_mode",   "broker_confirm",
@@ -28,6 +27,8 @@ class ServiceHooks {
 
   // Throws ProfileError if a file that the profile's `service` section names is invalid.
   virtual void validate(const Profile&) const {}
+  // Returns the text of a profile with the lots, ticks and multipliers that it leaves to the broker. Throws ProfileError.
+  virtual std::string complete_products(const std::string& profile, const std::string& /*broker_file*/) const { return profile; }
   // Completes the profile from which an AccountNode is about to be built, and starts its broker process.
   virtual void prepare(Profile&, const std::shared_ptr<const Journal>&, const Format& = {}) {}
   // The account runs here until the result is destroyed, which must happen before the node's end.
@@ -38,8 +39,5 @@ class ServiceHooks {
   // Adds this node's child processes and their problems.
   virtual void report(NodeHealth&) const {}
 };
-
-// As in node/access/node_access.hpp, for a node with child processes.
-std::unique_ptr<AccountNode> start_node_in_turn(const Where& where, const std::string& name, ServiceHooks& service);
 
 }  // namespace tally

@@ -8,6 +8,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "files/time_text.hpp"
 #include "node/account/service_hooks.hpp"
+#include "node/bundle/account_configuration.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"
@@ -53,6 +54,7 @@ NodeHealth ClusterHealth::own_report() const {
   for (const Symbol name : accounts_.names()) {
     AccountHealth& account = health.accounts.emplace_back();
     account.account = name.text();
+    if (const auto hosted = accounts_.find(name)) hosted->configuration().report_to(health);
     const auto replica = journal_.replica(name);
     account.age_ms = replica_age_ms(replica);
     if (const auto hosted = accounts_.find(name); hosted && account.current() && replica->leader == book_.self()) {

@@ -8,6 +8,7 @@
 
 #include "messages/json.hpp"
 #include "node/cluster/broker_files.hpp"
+#include "node/bundle/account_configuration.hpp"
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/current_reading.hpp"
 #include "node/cluster/hosted_account.hpp"
@@ -168,6 +169,7 @@ std::shared_ptr<HostedAccount> ClusterNode::host(Symbol account) {
   here.unfit = [this, account] { return fitness_.unfit(account); };
   here.declines = [this, account](NodeId peer) { return fitness_.declines(peer, account); };
   here.service = service_;
+  here.to_leader = [this, account](const json::object& request) { return leaders_.run(account, text_at(request, "op"), request); };
   here.successor = [this](Symbol shard) { return fitness_.successor(shard); };
   here.tell_others = [this](const json::object& words) { calls_.tell_all(words); };
   here.format = [this] { return directory_.format(); };
@@ -424,8 +426,11 @@ ControlServer::Operations ClusterNode::operations() {
     };
   };
   ControlServer::Operations operations;
-  for (const char* name : {"submit", "show", "strategy_switch", "strategy_reload", "model_adopt", "model_switch",
-                           "model_rollback", "fail", "drill", "note"})
+  for (const char* name : configuration_operations)
+    operations[name] = [this](const json::object& request) {
+      return accounts_.find(accounts_.chosen(request))->configuration().run(request);
+    };
+  for (const char* name : {"submit", "show", "strategy_switch", "model_switch", "model_rollback", "fail", "drill", "note"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.run(accounts_.chosen(request), name, request);
     };

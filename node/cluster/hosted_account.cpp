@@ -8,6 +8,8 @@
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
 #include "node/account/service_hooks.hpp"
+#include "node/bundle/account_configuration.hpp"
+#include "node/cluster/account_directory.hpp"
 #include "node/cluster/common_format.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/feeds/feed_view.hpp"
@@ -48,7 +50,23 @@ TryAgain no_leader(Symbol shard) {
 }
 
 HostedAccount::HostedAccount(Symbol account, Surroundings surroundings) : account_(account), here_(std::move(surroundings)) {
+  configuration_ = make_configuration();
+  configuration_->start_watching();
   thread_ = std::thread([this] { live(); });
+}
+
+std::shared_ptr<AccountConfiguration> HostedAccount::make_configuration() {
+  AccountConfiguration::Ports ports{here_.data, account_, here_.journal};
+  ports.build = std::bind_front(&HostedAccount::build, this);
+  ports.tear_down = [this] { tear_down(); };
+  ports.wake = [this] { here_.leaderships.wake(account_); };
+  ports.may_record = [this] { return here_.format() >= BundleRecorded::about.since; };
+  ports.has_entries = here_.runs;
+  ports.service = here_.service.get();
+  ports.to_leader = here_.to_leader;
+  ports.node = here_.node;
+  std::tie(ports.founding.text, ports.founding.at) = founding_profile(*here_.journal, account_);
+  return std::make_shared<AccountConfiguration>(std::move(ports));
 }
 
 HostedAccount::~HostedAccount() {
@@ -59,6 +77,7 @@ HostedAccount::~HostedAccount() {
 void HostedAccount::begin_end() {
   ending_ = true;
   here_.leaderships.wake(account_);
+  configuration_->stop_watching();
 }
 
 void HostedAccount::live() {
@@ -68,6 +87,7 @@ void HostedAccount::live() {
     try {
       hand_over_unfit();
       follow_leadership();
+      serve_configuration();
       stand_by();
     } catch (const std::exception& error) {
       spdlog::error("{}: {}", account_.text(), error.what());
@@ -127,6 +147,33 @@ void HostedAccount::follow_leadership() {
 
 void HostedAccount::start_hosting(std::uint64_t term) {
   const auto began = steady_clock::now();
+  try {
+    configuration_->start();
+  } catch (...) {
+    tear_down();
+    throw;
+  }
+  const auto elapsed = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
+  spdlog::info("{}: hosted in term {} after {} ms", account_.text(), term, elapsed.count());
+  record_failures(*hosting_);
+  hosted_at_ = steady_clock::now();
+}
+
+// A change may replace the account within one term.
+void HostedAccount::serve_configuration() {
+  if (!hosting_) return;
+  try {
+    configuration_->serve();
+  } catch (...) {
+    stop_hosting();
+    throw;
+  }
+  finish_building();
+}
+
+AccountNode& HostedAccount::build(Profile profile) {
+  const std::uint64_t term = tried_;
+  if (leading() != term) throw no_leader(account_);
   auto hosting = std::make_shared<Hosting>();
   hosting->term = term;
   ActingRight right;
@@ -136,12 +183,6 @@ void HostedAccount::start_hosting(std::uint64_t term) {
   hosting->format = format_for_start(*here_.journal, account_, here_.format());
   right.format = [format = hosting->format] { return format; };
   right.among_others = true;
-  const auto file = here_.data.account_profile(account_);
-  Profile profile = read_profile(file);
-  if (profile.account.account.symbol() != account_)
-    throw BadRequest(file.string() + " is the profile of another account, '" + std::string(profile.account.account.text()) + "'");
-  if (profile.venue_reach.address.empty())
-    throw BadRequest("an account in a cluster needs an external venue. Set venue.address in " + file.string());
   here_.service->prepare(profile, here_.journal, right.format);
   hosting->spreads = profile.cluster.spread;
   hosting->node = std::make_unique<AccountNode>(std::move(profile), here_.journal, here_.node, std::move(right));
@@ -163,16 +204,20 @@ void HostedAccount::start_hosting(std::uint64_t term) {
     throw_if_not_recorded(node.record(rule, Severity::warning, text_at(request, "node"), text_at(request, "text")));
     return json::object{};
   };
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(steady_clock::now() - began);
-  spdlog::info("{}: hosted in term {} after {} ms", account_.text(), term, took.count());
-  record_failures(*hosting);
-  hosted_at_ = steady_clock::now();
+  configuration_->annotate(hosting->operations);
   std::unique_lock lock(mutex_);
   hosting_ = std::move(hosting);
   closing_ = false;
+  return *hosting_->node;
 }
 
 void HostedAccount::stop_hosting() {
+  configuration_->stop();
+  tear_down();
+  finish_building();
+}
+
+void HostedAccount::tear_down() {
   std::shared_ptr<Hosting> ended;
   closing_ = true;
   {
@@ -181,7 +226,6 @@ void HostedAccount::stop_hosting() {
     building_ = true;
   }
   ended.reset();
-  finish_building();
 }
 
 void HostedAccount::finish_building() {
@@ -237,7 +281,9 @@ void HostedAccount::stand_by() {
 // ---- answering ----
 
 json::object HostedAccount::run(const std::string& name, const json::object& request) {
+  if (name == "config_read") return configuration_->run_as_leader(request);
   refuse_parked();
+  if (name == "config_propose") return configuration_->run_as_leader(request);
   if (closing_) throw no_leader(account_);
   std::shared_lock lock(mutex_);
   if (!hosting_ || hosting_->format < here_.format()) throw no_leader(account_);

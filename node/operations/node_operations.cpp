@@ -86,7 +86,7 @@ json::object tree(AccountNode& node, const json::object& request) {
 }
 
 StrategyRunner& strategies_of(AccountNode& node) {
-  if (!node.strategies()) throw NotFound("the node's profile lists no strategies. Add one under strategies, then restart tallyd");
+  if (!node.strategies()) throw NotFound("the node's profile lists no strategies. Add one under strategies, then run tally config apply");
   return *node.strategies();
 }
 

@@ -152,6 +152,7 @@ TEST_CASE("When the leader is killed while a model advises, the next one goes on
   cluster.show(std::span(bars).first(300));
   const std::string fallen = cluster.leader();
   REQUIRE_FALSE(fallen.empty());
+  std::filesystem::remove_all(cluster.models());  // the next leader has the model from the journal
   cluster.kill(fallen);
   cluster.show(std::span(bars).subspan(300));
   REQUIRE(eventually([&] { return cluster.judged(bars.back()); }));

@@ -3,6 +3,7 @@
 
 #include <future>
 
+#include "node/config/profile_in_force.hpp"
 #include "tests/cluster/fleet.hpp"
 #include "tests/places.hpp"
 
@@ -158,19 +159,22 @@ TEST_CASE("A node that is about to stop hosts nothing that is handed to it, and 
   other.get();
 }
 
-TEST_CASE("An account whose profile cannot be used holds up no other") {
+TEST_CASE("An account whose configuration cannot be unpacked holds up no other") {
   spdlog::set_level(spdlog::level::off);
   Fleet fleet({"one", "two"});
   fleet.lead("one", fleet[0], "a");
   fleet.lead("two", fleet[0], "a");
-  for (const auto& node : fleet.nodes())
-    write_file_atomically(node->data().account_profile(Symbol("two")), "account: nonsense\n");
+  for (const auto& node : fleet.nodes()) {
+    const ConfigDirectory unpacked(node->data(), Symbol("two"));
+    REQUIRE(eventually([&] { return std::filesystem::exists(unpacked.profile_baselines()); }));
+    std::filesystem::remove_all(unpacked.versions());
+    write_file_atomically(unpacked.versions(), "this is no directory\n");
+  }
   fleet[0].fall();
   fleet[0].start();
   fleet[1].ask(Fleet::deposit("one", "d"));
   CHECK(fleet[1].refusal(Fleet::deposit("two", "d")).starts_with("NO_LEADER: 'two' has no leader at the moment"));
-  write_file_atomically(fleet[1].data().account_profile(Symbol("two")),
-                        fleet.profile("two"));  // put right by hand, where it runs
+  std::filesystem::remove(ConfigDirectory(fleet[1].data(), Symbol("two")).versions());  // put right by hand, where it runs
   fleet.lead("two", fleet[1], "b");
   fleet[2].ask(Fleet::deposit("two", "d"));
 }

@@ -50,7 +50,7 @@ std::string entity_folder(const std::string& path) {
 const std::vector<std::string> node_layers{
     "core", "control", "config", "models", "storage", "users", "venue", "programs", "strategies", "admission", "paper",
     "indicator_tables",
-    "marks", "account", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster",
+    "marks", "account", "bundle", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster",
     "answers", "broker", "external"};
 
 // The position in `order` of the folder that `path` begins with; -1 if it is not listed.

@@ -1,0 +1,196 @@
+#include "node/bundle/bundle_checks.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "actors/subscription/wishes.hpp"
+#include "node/account/profile_commands.hpp"
+#include "node/account/profile_guard.hpp"
+#include "node/bundle/local_files.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "node/strategies/strategy_file_source.hpp"
+#include "node/strategies/strategy_watch.hpp"
+
+namespace tally {
+namespace {
+
+strategy::ProgramPtr load_bound_strategy(const StrategySetting& setting) {
+  try {
+    strategy::ProgramPtr program = StrategyWatch(setting.file, setting.parameters, setting.bind).program();
+    for (const std::string& role : program->definition.roles)
+      if (std::ranges::count(setting.bind, role, &StrategyBinding::role) == 0)
+        throw ProfileError(fmt::format("{}: role '{}' is not bound to a product. Add it under bind", setting.file, role));
+    for (const ContractBinding& binding : setting.contracts)
+      if (!binding.is_option()) contract_rule_of(binding);
+    return program;
+  } catch (const StrategyFileError& error) {
+    std::string lines;
+    for (const FileMistake& mistake : error.found) lines.append(lines.empty() ? "" : "\n").append(error.text(mistake));
+    throw ProfileError(lines);
+  } catch (const std::exception& error) {
+    throw ProfileError(error.what());
+  }
+}
+
+// Everything that makes a node run a command, or read a file of its own disk, with a description as its key.
+std::map<std::string, std::string> protected_settings(const Bundle& bundle) {
+  using enum BundleFileKind;
+  std::map<std::string, std::string> settings;
+  for (const auto& [name, item] : bundle.items) {
+    // A file with another extension could be imported by a program in the same folder.
+    const bool is_inert = name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json") || name.ends_with(".csv");
+    if (item.file.kind == program || item.file.kind == service || !item.content || (!is_inert && item.file.kind != model))
+      settings[name] = item.file.hash;
+    if (!item.has_keys()) continue;
+    for (const auto& [path, value] : yaml_values(*item.content)) {
+      const std::string key = yaml_path_text(path);
+      const bool is_absolute = value.starts_with('/') || value.starts_with("\"/");
+      if (item.file.kind == profile ? path.front() == "service" || is_local_key(key)
+                                    : path.front() == "program" || (path.front() == "calendar" && is_absolute))
+        settings[fmt::format("{} in {}", key, name)] = value;
+    }
+  }
+  for (const StrategySetting& setting : read_profile_text(bundle.profile(), bundled_profile).strategies)
+    for (const ContractBinding& binding : setting.contracts)
+      for (const auto& file : {binding.files.chain, binding.files.underlying, binding.files.open_interest, binding.files.trades})
+        if (binding.is_option() && !file.empty()) settings[file.string()] = "";
+  return settings;
+}
+
+void check_held_roles(const LoggedStrategy& running, const strategy::Program& next, const StrategySetting& setting) {
+  const auto product_of = [](const std::vector<StrategyBinding>& bindings, const std::string& role) {
+    const auto found = std::ranges::find(bindings, role, &StrategyBinding::role);
+    return found == bindings.end() ? ProductId{} : found->product;
+  };
+  const std::vector<std::string>& roles = next.definition.roles;
+  for (const auto& [role, direction] : running.held) {
+    const ProductId held = product_of(running.version.bindings, role);
+    if (direction.value == 0 || held.empty()) continue;
+    const auto kept = std::ranges::find(roles, role);
+    const bool has_rules = kept != roles.end() && next.roles[static_cast<std::size_t>(kept - roles.begin())].judged;
+    if (!has_rules || product_of(setting.bind, role) != held)
+      throw Denied(fmt::format("POSITION_OPEN: {}: role '{}' is not flat, and the new version {}. Wait for its exit",
+                               setting.source->name, role, has_rules ? "binds it to another product" : "has no rules for it"));
+  }
+}
+
+}  // namespace
+
+void check_bundle_size(const Bundle& bundle) {
+  std::size_t bytes = 0;
+  for (const auto& [name, item] : bundle.items) bytes += item.file.size;
+  if (bundle.items.size() > bundle_files_max || bytes > bundle_bytes_max)
+    throw ProfileError(
+        fmt::format("the configuration has {} files and {} MiB, but the limits are {} files and {} MiB. Remove some",
+                    bundle.items.size(), bytes >> 20, bundle_files_max, bundle_bytes_max >> 20));
+}
+
+std::vector<strategy::ProgramPtr> load_strategies(const Profile& profile) {
+  std::vector<strategy::ProgramPtr> programs;
+  std::map<SignalSourceId, std::string> files;
+  for (const StrategySetting& setting : profile.strategies) {
+    const SignalSourceId name = programs.emplace_back(load_bound_strategy(setting))->definition.strategy;
+    if (!files.emplace(name, setting.file).second)
+      throw ProfileError(fmt::format("{}: strategy '{}' is already loaded from {}", setting.file, name.text(), files[name]));
+  }
+  return programs;
+}
+
+void start_changed_programs(const CheckedBundle& next, const BundleLog& log) {
+  for (std::size_t i = 0; i < next.strategies.size(); ++i) {
+    const StrategySetting& setting = next.profile.strategies[i];
+    const strategy::Program& program = *next.strategies[i];
+    if (!program.extensions.program || is_recorded_version(program, setting, log)) continue;
+    const auto evaluator = evaluator_factory(setting)(program);
+    if (const auto failure = evaluator ? evaluator->start({}) : "its files changed while they were being loaded")
+      throw ProfileError(setting.source->name + ": the program does not start: " + *failure);
+  }
+}
+
+void check_api_change(const Bundle& before, const Bundle& after) {
+  for (const auto& [name, item] : after.items)
+    if (!item.content && !before.find(name))
+      throw BadRequest("the configuration names " + name + ". Add that file to the request");
+  std::map<std::string, std::string> different;
+  std::ranges::set_symmetric_difference(protected_settings(before), protected_settings(after),
+                                        std::inserter(different, different.end()));
+  if (!different.empty())
+    throw Denied("COMMAND_LINE_ONLY: the API cannot change " + different.begin()->first +
+                 ". To change programs, commands, paths or addresses, run tally config apply on a node");
+}
+
+void check_needs_no_restart(const Profile& before, const Profile& after) {
+  if (before.storage.disk_reserve_mb != after.storage.disk_reserve_mb)
+    throw Denied(
+        "RESTART_NEEDED: storage.diskReserveMb cannot change while the node runs. Edit the profile in the data directory, and "
+        "restart tallyd");
+}
+
+void check_open_positions(const Bundle& before, const CheckedBundle& next, const BundleLog& log, const Journal& journal) {
+  const Symbol account = next.profile.account.account.symbol();
+  if (before.empty() || before.profile() != next.bundle.profile()) {
+    const StartingPoint point = starting_point(journal, account);
+    try {
+      refuse_change_of_what_is_held(journal, account, point, account_configuration(next.profile, point));
+    } catch (const ProfileError& error) {
+      throw Denied(std::string("POSITION_OPEN: ") + error.what());
+    }
+  }
+  std::set<std::string, std::less<>> removed;
+  for (const auto& [name, item] : before.items) removed.insert(strategy_name_in(item));
+  removed.erase("");
+  for (std::size_t i = 0; i < next.strategies.size(); ++i) {
+    const SignalSourceId name = next.strategies[i]->definition.strategy;
+    removed.erase(std::string(name.text()));
+    if (const auto running = log.strategies.find(name); running != log.strategies.end())
+      check_held_roles(running->second, *next.strategies[i], next.profile.strategies[i]);
+  }
+  if (removed.empty()) return;
+  ShardReading(journal, account).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (removed.contains(state.source.text()) && (state.position != Quantity{} || wishes::works(state) || state.pending))
+      throw Denied(
+          fmt::format("POSITION_OPEN: strategy '{0}' cannot be removed, because {1} has a position or an order in {2}. "
+                      "Run tally flatten --source {0} first",
+                      state.source.text(), key.text(), state.product.text()));
+  });
+}
+
+bool is_recorded_version(const strategy::Program& program, const StrategySetting& setting, const BundleLog& log) {
+  const auto recorded = log.strategies.find(program.definition.strategy);
+  return recorded != log.strategies.end() && is_version_of(recorded->second.version, program, setting.bind);
+}
+
+std::string strategy_name_in(const BundleItem& item) {
+  if (item.file.kind != BundleFileKind::strategy || !item.has_keys()) return "";
+  const YAML::Node name = YAML::Load(*item.content)["strategy"];
+  return name ? name.Scalar() : "";
+}
+
+bool needs_reload(const std::vector<BundleChange>& changes) {
+  static const std::set<std::string> commanded{"limits", "tradepicker", "budgets", "fees", "transfers"};
+  return std::ranges::any_of(changes, [](const BundleChange& change) {
+    if (change.file != bundled_profile) return change.key == "strategy";
+    return change.key.empty() ? !change.before : !commanded.contains(change.key.substr(0, change.key.find_first_of(".[")));
+  });
+}
+
+std::string with_known_products(const std::string& profile, const std::string& before) {
+  const Profile next = read_profile_text(profile, bundled_profile);
+  if (next.incomplete_products.empty()) return profile;
+  std::set<std::string> items;
+  for (const ProductId product : next.incomplete_products) items.insert('[' + std::string(product.text()) + ']');
+  std::vector<YamlChange> known = yaml_changes(profile, before);
+  std::erase_if(known, [](const YamlChange& change) { return change.path.size() < 3 || change.path[0] != "products"; });
+  for (const YamlChange& change : known)
+    if (change.path[2] == "symbol" || (change.path[2] == "margin" && !change.after)) items.erase(change.path[1]);
+  std::erase_if(known, [&](const YamlChange& change) {
+    const std::string& key = change.path[2];
+    return change.before || !items.contains(change.path[1]) ||
+           (key != "lot" && key != "tick" && key != "multiplier" && key != "margin");
+  });
+  return with_yaml_changes(profile, known);
+}
+
+}  // namespace tally
