@@ -8,6 +8,7 @@
 #include "app/commands/allocate_command.hpp"
 #include "app/commands/backtest_command.hpp"
 #include "app/commands/backup_commands.hpp"
+#include "app/commands/config_commands.hpp"
 #include "app/commands/broker_commands.hpp"
 #include "app/commands/certs_commands.hpp"
 #include "app/commands/cluster_commands.hpp"
@@ -92,6 +93,7 @@ int main(int argc, char** argv) {
   line.by = user();
   line.where.on_stale = [&line](const std::vector<StaleRead>& reads) { report_stale_reads(reads, line.json); };
   add_init_command(app, line);
+  add_config_commands(app, line);
   add_job_commands(app, line);
   add_scenario_commands(app, line);
   add_signal_commands(app, line);
@@ -146,7 +148,7 @@ int main(int argc, char** argv) {
   app.list_under("Web console", {"console", "user"});
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "transfer", "undo", "period", "returns", "gains"});
-  app.list_under("Risk and operations", {"risk", "reconcile", "drift", "price", "order", "trace", "tree",
+  app.list_under("Risk and operations", {"config", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
                                          "entity", "alert", "notify", "time", "broker", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",

@@ -1,5 +1,5 @@
 # Default profile: one account on a simulated venue, all on this machine. See docs/configuration.md.
-# If a key is unknown, or a required key is missing, the node does not start and reports the line and column.
+# Only the account's name and currency, the products and the risk limits have no default. An unknown key is an error.
 # Prices, quantities, ratios and money are exact decimals. `none` leaves a limit unset.
 # An unset limit DENIES every entry that it applies to.
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "gateway/api/config_actions.hpp"
 #include "gateway/reads/paging.hpp"
 #include "gateway/reads/target.hpp"
 
@@ -12,7 +13,7 @@ const std::vector<Action>& actions() {
   static const std::vector<Action> all = [] {
     std::vector<Action> rows;
     for (auto part : {people_actions, audit_actions, command_actions, webhook_actions, stop_actions, node_actions, run_actions,
-                      report_actions, lifecycle_actions, chart_actions})
+                      report_actions, lifecycle_actions, config_actions, chart_actions})
       for (Action& action : part()) rows.push_back(std::move(action));
     return rows;
   }();

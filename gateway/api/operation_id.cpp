@@ -30,6 +30,7 @@ const std::map<std::string, const char*>& chosen_operation_ids() {
       {"POST ~/broker/mode", "setBrokerMode"},
       {"POST ~/broker/resolutions", "resolveOrder"},
       {"POST ~/commands", "submitCommand"},
+      {"POST ~/config", "changeConfig"},
       {"POST ~/deposits", "announceDeposit"},
       {"POST ~/facts", "bookFact"},
       {"POST ~/facts/preview", "previewFact"},

@@ -28,7 +28,13 @@ T value_of(const boost::json::value& value, const std::string& path) {
     return static_cast<T>(value.get_int64());
   } else if constexpr (AnyOptional<T>)
     return value_of<typename T::value_type>(value, path);
-  else {
+  else if constexpr (Sequence<T>) {
+    if (!value.is_array()) throw BadRequest(path + ": expected an array");
+    T items;
+    for (const boost::json::value& item : value.get_array())
+      items.push_back(value_of<typename T::value_type>(item, path + '[' + std::to_string(items.size()) + ']'));
+    return items;
+  } else {
     static_assert(Described<T>, "not a type that the API takes");
     if (!value.is_object()) throw BadRequest(path + ": expected a JSON object");
     const boost::json::object& object = value.get_object();

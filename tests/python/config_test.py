@@ -1,0 +1,321 @@
+"""The configuration bundle: tally config, edits of local files, the API, backups and clusters."""
+
+import http.client
+import json
+import os
+import shutil
+import socket
+
+from service_rig import ServiceTest
+from support import ProgramTest, free_port, main
+
+PROFILE = """account: {account: demo, currency: USD}
+storage: {diskReserveMb: 1}
+products:
+  - {product: SPY, lot: 1, tick: 0.01}
+  - {product: GLD, lot: 1, tick: 0.01}
+tradepicker: {maxOpenPositions: 3}
+limits: {positionMax: 1000, orderQuantityMax: 1000, orderNotionalMax: 100000, grossNotionalMax: 100000,
+         leverageMax: 2, drawdownMax: 0.9, dailyLossMax: 9000}
+"""
+RULES = """strategy: rules
+universe: [main]
+timeframes: {anchor: 1m}
+rules:
+  main: {long: close > 50, stop_loss_ratio: 0.1}
+"""
+PROGRAM = """strategy: program
+universe: [main]
+timeframes: {anchor: 1m}
+program: {run: [python3, -m, tallystick, mine.py], files: [mine.py], lookback: 2}
+"""
+CODE = "from tallystick import long\ndef decide(bars, parameters, state):\n    return long(stop=0.1)\n"
+WITH_RULES = "strategies:\n  - {file: rules.yaml, bind: {main: SPY}}\n"
+WITH_BOTH = WITH_RULES + "  - {file: program.yaml, bind: {main: SPY}}\n"
+
+
+class ConfigTest(ProgramTest):
+    data = "data"
+
+    def do(self, command, data=None):
+        return self.tally(*command.split(), "--data", data or self.data)
+
+    def refusal(self, command):
+        finished = self.run_tally(*command.split(), "--data", self.data)
+        self.assertNotEqual(finished.returncode, 0, finished.stdout)
+        return finished.stderr + finished.stdout
+
+    def ask(self, op, data=None, **fields):
+        with socket.socket(socket.AF_UNIX) as control, control.makefile() as responses:
+            control.connect(str(self.folder / (data or self.data) / "node.sock"))
+            control.sendall(json.dumps({"op": op, **fields}).encode() + b"\n")
+            return json.loads(responses.readline())
+
+    def read(self, name):
+        return (self.folder / name).read_text()
+
+    def edit(self, name, old, new):
+        self.assertIn(old, self.read(name))
+        self.write(name, self.read(name).replace(old, new))
+
+    def limits(self):
+        limits = self.ask("state", shard="demo", entity="risk_authority/demo")["state"]["limits"]
+        return int(limits["daily_loss_max"]), int(limits["leverage_max"])
+
+    def history(self):
+        return self.ask("config_read", history=True).get("result", {}).get("rows", [])
+
+    def problems(self):
+        return {row["code"]: row["text"] for row in self.ask("health")["problems"]}
+
+    def strategies(self):
+        return {row["strategy"]: row["version"] for row in self.ask("strategies").get("strategies", [])}
+
+    def apply(self, text, options=""):
+        self.write("next.yaml", text)
+        return self.do("config apply next.yaml " + options)
+
+
+class SingleNode(ConfigTest):
+    def begin(self, more=""):
+        for name, text in {"rules.yaml": RULES, "program.yaml": PROGRAM, "mine.py": CODE, "first.yaml": PROFILE + more}.items():
+            self.write(name, text)
+        self.node = self.start_node("data", "--profile", "first.yaml")
+
+    def restart(self, *arguments):
+        self.kill(self.node)
+        self.node = self.start_node("data", *arguments)
+
+    def enter(self, source):
+        self.do("investor deposit ann 10000")
+        self.do(f"subscription add s --investor ann --source {source} --product SPY --capital 10000 --risk 0.02 --leverage 1")
+        rows = "".join(f"2024-01-02T10:0{minute}:00Z,100,100,100,100,9999\n" for minute in range(5))
+        self.write("bars.csv", "time,open,high,low,close,volume\n" + rows)
+        self.do("play --bars SPY=bars.csv")
+        self.eventually(lambda: self.events("order.fill", self.data))
+
+    def test_a_change_is_shown_recorded_applied_and_rolled_back_while_the_node_runs(self):
+        self.begin()
+        lower = PROFILE.replace("9000", "500")
+        self.assertIn("limits.dailyLossMax 9000 -> 500", self.apply(lower, "--dry-run"))
+        self.assertEqual(self.limits(), (9000, 2))
+        for _ in range(2):
+            self.assertIn("Version 2 is in force", self.apply(lower, "--by ada --reason tighter --key k"))
+        self.assertEqual(self.limits(), (500, 2))
+        self.assertEqual(self.read("data/profile.yaml"), lower)
+        self.assertIn("by ada: tighter", self.do("config history"))
+        self.assertIn("KEY_REUSED", self.refusal("config rollback 1 --key k"))
+
+        self.assertIn("reloads the account", self.apply(lower + WITH_RULES))
+        self.assertEqual(self.strategies(), {"rules": 1})
+        self.do("config rollback 1")
+        self.assertEqual((self.limits(), self.strategies(), self.problems()), ((9000, 2), {}, {}))
+        self.kill(self.node)
+        self.assertIn("Version 5", self.apply(lower))
+        self.assertIn("dailyLossMax: 500", self.do("config show"))
+        self.do("replay --verify")
+
+    def test_a_refused_change_changes_nothing(self):
+        self.begin(WITH_RULES)
+        self.enter("rules")
+        lower = PROFILE.replace("9000", "500")
+        self.write("mine.py", "def decide(:")
+        for text, cause in ((lower, "strategy 'rules' cannot be removed"),
+                            ((lower + WITH_RULES).replace("SPY", "QQQ"), "omits SPY"),
+                            (lower + WITH_RULES.replace("SPY", "GLD"), "role 'main' is not flat"),
+                            (lower + WITH_RULES + "colour: red", "next.yaml:11:1: colour is not a known key"),
+                            (lower + WITH_BOTH, "the program does not start"),
+                            (lower + WITH_BOTH.replace("program", "absent"), " absent.yaml:1:1: cannot be read"),
+                            (lower.replace("demo", "other") + WITH_RULES, "cannot be renamed"),
+                            (lower.replace("Mb: 1", "Mb: 2") + WITH_RULES, "RESTART_NEEDED")):
+            with self.subTest(cause):
+                self.write("next.yaml", text)
+                self.assertIn(cause, self.refusal("config apply next.yaml"))
+                self.assertEqual((self.limits(), len(self.history()), self.strategies()), ((9000, 2), 1, {"rules": 1}))
+
+    def test_only_edited_keys_apply_and_an_old_file_overrides_nothing(self):
+        self.begin()
+        self.apply(PROFILE.replace("9000", "500"))
+        self.edit("first.yaml", "leverageMax: 2", "leverageMax: 3")
+        self.assertIn("leverageMax", self.eventually(self.problems)["CONFIG_EDIT_PENDING"])
+        self.restart("--profile", "first.yaml")
+        self.assertEqual(self.limits(), (500, 3))
+
+        shutil.copy(self.folder / "first.yaml", self.folder / "data/profile.yaml")
+        self.restart()
+        self.assertEqual(self.limits(), (500, 3))
+        self.assertIn("dailyLossMax", self.problems()["CONFIG_FILE_OLD"])
+        self.do("config apply")
+        self.assertEqual(self.problems(), {})
+
+        self.edit("data/profile.yaml", "Max: 500", "Max: 700")
+        os.utime(self.folder / "data/profile.yaml", (1, 1))
+        self.assertIn("Nothing to change", self.do("config apply"))
+        (self.folder / "data/profile.yaml").unlink()
+        self.restart()
+        self.assertEqual(self.limits(), (500, 3))
+
+    def test_a_refused_edit_is_in_the_status_until_it_is_corrected(self):
+        self.begin(WITH_RULES)
+        for file, old, wrong, right in (("rules.yaml", "close >", "clsoe >", "open >"),
+                                        ("data/profile.yaml", "leverageMax", "levrageMax", "leverageMax")):
+            self.edit(file, old, wrong)
+            self.eventually(self.problems)
+            self.assertIn(wrong.split()[0], self.refusal("status"))
+            self.edit(file, wrong, right)
+            self.eventually(lambda: not self.problems())
+        self.assertEqual(self.strategies(), {"rules": 2})
+
+    def test_a_higher_fee_holds_back_the_whole_change_until_another_operator_approves(self):
+        policy = "transfers: {approvalAbove: 100}\n"
+        self.begin(policy)
+        self.do("investor deposit manager 100")
+        dearer = PROFILE.replace("9000", "500") + policy + "fees: [{to: manager, management: 0.02}]\n"
+        self.do(f"transfer cancel {json.loads(self.apply(dearer, '--by ada --json'))['transfer']}")
+        self.eventually(lambda: self.history()[0]["status"] == "dropped")
+        request = json.loads(self.apply(dearer, "--by ada --json"))["transfer"]
+        self.refusal(f"transfer approve {request} --by ada")
+        self.assertIn("APPROVAL_PENDING", self.refusal("config apply next.yaml --by bob"))
+        self.restart()
+        self.assertEqual(self.limits(), (9000, 2))
+        self.assertNotIn("management", self.do("fee list --json"))
+        self.do(f"transfer approve {request} --by bob")
+        self.eventually(lambda: self.history()[0]["status"] == "applied")
+        self.assertEqual((self.limits(), self.history()[0]["approved_by"]), ((500, 2), "bob"))
+        self.assertIn("management", self.do("fee list --json"))
+
+    def test_the_api_changes_rules_and_limits_but_no_program(self):
+        self.begin(WITH_BOTH)
+        self.write("password", "correct horse battery staple")
+        self.do("user add ada --role operator --password-file password")
+        headers = {"Authorization": "Bearer " + self.do("user token ada --description test").strip()}
+        port = free_port()
+        self.start("tally", "console", "--data", "data", "--listen", f"127.0.0.1:{port}")
+
+        def call(path="", **body):
+            connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+            self.addCleanup(connection.close)
+            try:
+                connection.request("POST" if body else "GET", "/v1/accounts/demo/config" + path,
+                                   json.dumps(body) if body else None, headers)
+            except ConnectionRefusedError:
+                return {}
+            return json.load(connection.getresponse())
+
+        def change(name, text, base=1):
+            return json.dumps(call(base=base, files=[{"name": name, "text": text}]))
+
+        self.eventually(lambda: call().get("version"))
+        for name, text in (("mine.py", CODE + "# more\n"), ("program.yaml", PROGRAM.replace("python3", "python")),
+                           ("profile.yaml", PROFILE + WITH_BOTH + "service: {console: true}")):
+            self.assertIn("COMMAND_LINE_ONLY", change(name, text))
+        self.assertIn("Add that file", change("profile.yaml", PROFILE + WITH_BOTH.replace("rules", "first")))
+        self.assertIn("applied", change("rules.yaml", RULES.replace("50", "60")))
+        self.assertIn("CONFIG_CHANGED", change("rules.yaml", RULES))
+        self.assertEqual([(row["by"], row["origin"]) for row in call("/history")["rows"]], [("ada", "api"), ("profile", "file")])
+        self.assertIn("Ignored", self.do("config apply first.yaml"))
+
+        self.edit("rules.yaml", "0.1", "0.2")
+        self.write("mine.py", CODE + "# more\n")
+        self.do("strategy reload")
+        self.assertRegex(self.do("config show rules.yaml"), r"close > 60.*0\.2")
+        self.assertIn("COMMAND_LINE_ONLY", json.dumps(call(base=call()["version"], rollback=1)))
+
+    def test_a_backup_is_all_that_a_new_machine_needs(self):
+        self.begin(WITH_BOTH)
+        self.apply(PROFILE.replace("9000", "500") + WITH_BOTH)
+        self.do("backup --to saved")
+        self.kill(self.node)
+        for name in ("rules.yaml", "program.yaml", "mine.py"):
+            (self.folder / name).unlink()
+        self.data = "new"
+        self.do("restore --from saved")
+        self.start_node("new", "--profile", "first.yaml")
+        self.assertEqual((self.limits(), self.strategies()), ((500, 2), {"rules": 1, "program": 1}))
+        self.enter("program")
+        self.do("config show --export out")
+        self.edit("out/mine.py", "0.1", "0.2")
+        self.assertIn("mine.py: changed", self.do("config apply out/profile.yaml"))
+        self.eventually(lambda: self.strategies()["program"] == 2)
+
+
+class Cluster(ConfigTest):
+    data = "a"
+
+    def begin(self, more="", knows=None):
+        self.venue, *addresses = (f"127.0.0.1:{free_port()}" for _ in range(3))
+        self.profile = f"{PROFILE}venue: {{address: '{self.venue}'}}\ncluster: {{spread: false}}\n{more}"
+        self.write("first.yaml", self.profile)
+        self.start("tally", "venue", "run", "--data", "venue", "--profile", "first.yaml", "--listen", self.venue)
+        self.do(f"cluster init --name a --listen {addresses[0]} --profile first.yaml")
+        self.do(f"cluster join --name b --listen {addresses[1]} --via {addresses[0]}", "b")
+        self.write("a/rules.yaml", RULES)
+        self.nodes = {name: self.boot(name, knows) for name in "ab"}
+
+    def boot(self, name, knows):
+        if knows:
+            self.write(f"{name}/cluster.json", json.dumps({**json.loads(self.read(f"{name}/cluster.json")), "knows": knows}))
+        return self.start_node(name)
+
+    def lead(self, name):
+        self.eventually(lambda: self.ask("cluster_transfer", to=name)["ok"] and self.ask("time")["ok"]
+                        and self.ask("health")["accounts"][0]["leader"] == name)
+
+    def test_every_node_has_the_configuration_and_can_change_it(self):
+        self.begin(WITH_RULES)
+        self.lead("b")
+        self.eventually(lambda: self.strategies() == {"rules": 1})
+        self.apply(self.profile.replace("9000", "500").replace("GLD", "QQQ"))
+        self.assertEqual((self.limits(), self.ask("health")["accounts"][0]["leader"]), ((500, 2), "b"))
+        self.eventually(lambda: "QQQ" in self.read("b/accounts/demo.yaml"))
+        self.edit("a/rules.yaml", "50", "60")
+        self.eventually(lambda: self.strategies() == {"rules": 2})
+
+        self.edit("a/accounts/demo.yaml", "leverageMax: 2", "leverageMax: 3")
+        self.edit("a/accounts/demo.yaml", "Mb: 1", "Mb: 2")
+        self.lead("a")
+        self.eventually(lambda: "leverageMax: 3" in self.read("b/accounts/demo.yaml"))
+        self.assertEqual(["Mb: 2" in self.read(f"{name}/accounts/demo.yaml") for name in "ab"], [True, False])
+        self.write("b/accounts/demo.yaml", "limits: [")
+        self.lead("b")
+        self.assertEqual(self.limits(), (500, 3))
+        self.assertIn("Node b", self.eventually(lambda: self.problems().get("CONFIG_EDIT_REFUSED")))
+
+    def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_founding_profile(self):
+        self.begin(knows=6)
+        self.lead("b")
+        self.edit("a/accounts/demo.yaml", "9000", "500")
+        self.lead("a")
+        self.lead("b")
+        self.assertEqual(self.limits(), (500, 2))
+        self.assertIn("NOT_YET", self.refusal("config apply"))
+        (self.folder / "a/accounts/demo.yaml").rename(self.folder / "right.yaml")  # so that either node is outdated
+        for name in "ab":
+            self.kill(self.nodes[name])
+            self.boot(name, 7)
+        self.eventually(lambda: "no configuration version" in self.ask("config_read").get("error", ""))
+        self.lead("b")
+        self.assertEqual((self.limits(), self.history()), ((500, 2), []))
+        self.eventually(lambda: "CONFIG_NOT_SHARED" in self.problems())
+        (self.folder / "right.yaml").rename(self.folder / "a/accounts/demo.yaml")
+        self.eventually(lambda: "dailyLossMax: 500" in self.read("b/accounts/demo.yaml") and not self.problems())
+        self.assertEqual((self.limits(), len(self.history())), ((500, 2), 1))
+
+
+class Broker(ServiceTest):
+    def test_a_product_is_named_once_and_the_broker_supplies_its_lot_and_tick(self):
+        self.configure("{broker: broker.yaml}")
+        self.edit("profile.yaml", ", lot: 1, tick: 0.01, multiplier: 1", "")
+        self.write("broker.yaml", "broker: external\nexternal:" + (self.folder / "broker.yaml").read_text().split("external:")[1])
+        self.start_single()
+        self.assertIn("tick: 0.01", (self.folder / "a/profile.yaml").read_text())
+        self.assertIn("Nothing to change", self.do("config apply profile.yaml"))
+        self.edit("profile.yaml", "clock: live", "clock: live\ndedupe: {ttlDays: 9}")
+        self.assertIn("reloads", self.do("config apply profile.yaml"))
+        self.subscribe()
+        self.signal(1)
+        self.eventually(lambda: self.events("order.fill"))
+
+
+if __name__ == "__main__":
+    main()
