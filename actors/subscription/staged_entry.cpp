@@ -60,8 +60,10 @@ bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   return true;
 }
 
-SlotStatus slot_status(const State& state) {
+SlotStatus slot_status(const State& state, const Moment& moment) {
   if (works(state)) {
+    // After a split or a settlement, the quantity of an open exit no longer matches the position.
+    if (moment.rules >= 7 && !opens(*state.intent) && (state.ended || unwanted(state))) return SlotStatus::exiting;
     const bool stays = opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
     return stays ? SlotStatus::held : SlotStatus::exiting;
   }
@@ -73,7 +75,7 @@ SlotStatus slot_status(const State& state) {
 }
 
 void report_slot(const State& state, const Moment& moment, Outlet& out) {
-  const SlotStatus status = slot_status(state);
+  const SlotStatus status = slot_status(state, moment);
   if (status == state.slot->status) return;
   const Price rate = state.foreign ? state.foreign->rate : Price{};
   out(SlotUpdated{state.investor, SubscriptionId(moment.self), state.slot->number + 1, status, state.price, rate});

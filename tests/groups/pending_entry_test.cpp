@@ -55,12 +55,12 @@ struct EntryAccount : MultiProductAccount {
     submit(AddSubscription{key(), SubscriptionId("bob"), bob, SignalSourceId(of_source), ProductId("A"), Money::whole(5'000),
                            terms()});
   }
-  void split_in_two() {
-    AccountFact split{FactKind::split, rig.now, ProductId("A")};
+  void split_in_two(const char* product = "A") {
+    AccountFact split{FactKind::split, rig.now, ProductId(product)};
     split.new_shares = 2;
     split.old_shares = 1;
-    REQUIRE(book(split).empty());
-    price("A", "50");
+    rig.submit(BookFact{key(), ada, split});
+    price(product, "50");
   }
   ClientOrderId take_order() {
     const OrderCommanded order = rig.last<OrderCommanded>();
@@ -481,7 +481,23 @@ TEST_CASE("A group whose only slot holds a product without prices goes on when t
   CHECK(account.alerts("GROUP_EXIT_UNFILLED") == 1);
   AccountFact delisting{FactKind::delisting, account.rig.now, ProductId("B")};
   delisting.price = Price::whole(80);
+  account.rig.market[delisting.product].mark = *delisting.price;  // the broker lists only products with a market
   REQUIRE(account.book(delisting).empty());
   account.wait_seconds(2);
   CHECK(account.position("g.C") == "80");
+}
+
+TEST_CASE("A split during a group's exit does not cost the waiting entry its slot") {
+  EntryAccount account;
+  account.add_group();
+  account.signal("B", 1);
+  account.wait_seconds(2);
+  account.unfilled = {"B"};
+  account.signal("B", 0);
+  account.signal("C", 1);
+  account.wait_seconds(2);
+  account.split_in_two("B");
+  account.unfilled.clear();
+  account.wait_seconds(2);
+  CHECK(account.position("g.C") == "100");
 }
