@@ -10,7 +10,7 @@ from typing import Callable, Iterator, NamedTuple
 
 from .broker import MockBroker
 from .clock import MINUTE, SECOND
-from .plan import RehearsalError
+from .plan import Json, RehearsalError
 from .stack import Stack
 
 Durations = Iterator[int]
@@ -139,18 +139,21 @@ def return_503(stack: Stack, random: Random) -> Durations:
     return return_429(stack, random, "outage")
 
 
+def command(stack: Stack, message: str, **fields: object) -> list[Json]:
+    return stack.submit({"message": message, "key": uuid.uuid4().hex, "by": "rehearsal", **fields})
+
+
 def halt(stack: Stack, random: Random) -> Durations:
     """If it names one investor, the others' shares of an open order are sent again."""
-    investor = random.choice(list(stack.broker.plan.deposits)) if random.random() < 0.5 else ""
-    if all(row.investor != investor for row in stack.broker.plan.subscriptions.values()):
-        investor = ""
-    scope = {"scope": {"kind": "investor", "name": investor}} if investor else {}
-    stack.submit({"message": "HaltTrading", "key": f"halt-{stack.broker.clock.now()}", "by": "rehearsal", "reason": "drill",
-                  **scope})
+    investor = random.choice(list(stack.broker.plan.subscriptions.values())).investor
+    scope = {"scope": {"kind": "investor", "name": investor}} if random.random() < 0.5 else {}
+    command(stack, "HaltTrading", reason="drill", **scope)
     stack.is_halted = True
     settle_held_order(stack, random)
     yield random.choice([20 * SECOND, stack.broker.plan.bar_length, 3 * stack.broker.plan.bar_length])
-    stack.operate("resume", "--reason", "drill", *(["--investor", investor] if investor else []))
+    for event in command(stack, "RequestRearm", reason="drill", **scope):
+        if event["message"] == "RearmRequested":
+            command(stack, "ConfirmRearm", request=event["request"])
     stack.is_halted = False
 
 
@@ -161,7 +164,7 @@ def halt_and_enter_late(stack: Stack, random: Random) -> Durations:
     for row in stack.request("mismatches")["mismatches"]:
         if row["status"] == "missed" and row["source_direction"]:
             name = row["subscription"]
-            stack.submit({"message": "EnterLate", "key": uuid.uuid4().hex, "by": "rehearsal", "subscription": name})
+            command(stack, "EnterLate", subscription=name)
             if row["rule"] in HALT_RULES and row in stack.request("mismatches")["mismatches"]:
                 raise RehearsalError(f"the late entry of {name} changed nothing")
 

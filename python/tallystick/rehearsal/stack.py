@@ -112,11 +112,14 @@ class Stack:
         assert self._control and self.node.running
         return self._control.request(operation, **fields)
 
-    def submit(self, command: Json) -> None:
-        for entry in self.request("submit", producer="rehearsal", message=command)["cascade"]:
-            for event in entry["events"]:
-                if event["body"]["message"] == "CommandDenied":
-                    raise RehearsalError(f"the account denied {command['message']}: {event['body']['reason']}")
+    def submit(self, command: Json) -> list[Json]:
+        """Returns the events that follow from it."""
+        cascade = self.request("submit", producer="rehearsal", message=command)["cascade"]
+        events = [event["body"] for entry in cascade for event in entry["events"]]
+        for event in events:
+            if event["message"] == "CommandDenied":
+                raise RehearsalError(f"the account denied {command['message']}: {event['reason']}")
+        return events
 
     def operate(self, *arguments: str, data: Path | None = None) -> str:
         """Runs an operator's command."""
