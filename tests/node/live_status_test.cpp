@@ -4,6 +4,9 @@
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/problem_tracker.hpp"
+#include "node/operations/usual_pauses.hpp"
+#include "node/venue/journal_bar_tape.hpp"
+#include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;
@@ -187,4 +190,46 @@ TEST_CASE("Each local day gets the last close, and a late bar makes its day due 
   closes.take(bar_until(moment(2), ns_per_day, 102));
   CHECK(record() == std::pair(moment(2, 5), Price::whole(102)));
   CHECK(closes.next_day_end() == moment(3, 5));
+}
+
+TEST_CASE("Without market hours or history, a pause is usual if the recorded bars show it in both previous weeks") {
+  const auto codes_after = [](int last_day, Time now) {
+    WatchedAccount a;
+    const Symbol venue("venue/fix");
+    const auto journal = std::make_shared<MemoryJournal>();
+    for (int day = 0; day <= last_day; ++day) {
+      if (day % 7 > 4 || day == 9) continue;  // weekends and one holiday
+      Entry entry;
+      entry.offset = journal->end(venue) + 1;
+      entry.events.push_back({{}, 0, bar_until(moment(day + 1))});
+      journal->append(venue, entry);
+    }
+    a.market.show(bar_until(moment(last_day + 1)), {}, "bar");
+    a.seen.now = now;
+    JournalBarTape tape(journal, venue);
+    UsualPauses pauses;
+    for (int check = 0; check < 3; ++check) a.seen.usual_pauses = pauses.under_way(tape, a.seen);
+    return a.codes();
+  };
+  CHECK(codes_after(18, moment(21, 23)).empty());
+  CHECK(codes_after(18, moment(22, 1)) == "STRATEGY_STALLED PRICES_STALE");
+  CHECK(codes_after(15, moment(17, 1)) == "STRATEGY_STALLED PRICES_STALE");
+}
+
+TEST_CASE("A subscription is idle if its strategy lacks its product, or if another source could have been meant") {
+  const WatchedAccount a;
+  const HeardSources heard;
+  const auto is_idle = [&](const char* source, const char* product, bool has_strategy, bool has_unheeded_signal = false) {
+    FollowedSources followed;
+    followed.followers[{SignalSourceId(source), ProductId(product)}] = SubscriptionId("ann");
+    if (has_unheeded_signal) followed.unheeded.insert(spy);
+    return !idle_subscription_problems(followed, heard, has_strategy ? a.seen.strategies : std::vector<StrategyProgress>{})
+                .empty();
+  };
+  CHECK_FALSE(is_idle("trend", "SPY", true));
+  CHECK_FALSE(is_idle("trend", "SPY-2024-03-15", true));
+  CHECK(is_idle("trend", "QQQ", true));
+  CHECK(is_idle("trned", "SPY", true));
+  CHECK_FALSE(is_idle("webhook", "SPY", false));
+  CHECK(is_idle("webhook", "SPY", false, true));
 }
