@@ -132,6 +132,8 @@ class OrderRecovery(ExternalTest):
         self.eventually(lambda: time.time_ns() > deadline + 3e9)
         self.requests.clear()
         self.eventually(lambda: self.requests.count(("GET", "/orders", {"tag": lost["tag"]})) > 2)
+        self.await_clean_books()  # the strategies of other products wait for this
+        self.assertEqual(self.status()["stuck"], [])
         self.assertNotIn(lost["tag"], json.dumps(self.events("order.rejected")))
         self.intercept = lambda path, query: None
         self.assertNotEqual(self.fill()["tag"], lost["tag"])

@@ -113,6 +113,7 @@ void Orders::restore(const DeskOrder& from, const std::string& symbol, Time now)
   order.command = from.command;
   order.symbol = symbol;
   order.accepted = !from.venue_order.empty();
+  order.sent_elsewhere = from.sent_elsewhere;
   order.look_at = now;
   std::vector<std::string> names{std::string(from.command.order.text())};
   for (const std::string& name : from.names)
@@ -417,7 +418,9 @@ void Orders::look_at_all(Time now) {
 bool Orders::unsettled(Time now) const {
   constexpr std::int64_t usual_ns = 2 * ns_per_s;
   return std::ranges::any_of(orders_, [&](const auto& one) {
-    if (one.second.alarmed && one.second.parts.back().state == Part::State::sent) return false;
+    // After a failover the strategies wait for the account's state, so another machine's order in doubt must not hold it back.
+    const bool stays_in_doubt = one.second.sent_elsewhere && !one.second.accepted && !one.second.unseen;
+    if ((one.second.alarmed || stays_in_doubt) && one.second.parts.back().state == Part::State::sent) return false;
     return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
                                        const bool sent =
                                            part.state == Part::State::sent && (part.doubted || now - part.sent_at > usual_ns);

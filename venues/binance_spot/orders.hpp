@@ -98,6 +98,7 @@ class Orders {
     std::vector<Part> parts;  // newest last
     bool accepted = false;
     bool alarmed = false;
+    bool sent_elsewhere = false;
     bool unseen = false;  // events may have been lost since it was last looked at
     bool cancel_wanted = false;
     std::string cancel_refusal;

@@ -138,7 +138,8 @@ void Session::answer_survey(bool complete, Time now) {
   report.open_orders = orders_.open(now);
   for (const DeskOrder& order : desk_.open_orders()) {
     const bool listed = std::ranges::count(report.open_orders, order.command.order, &ExecutionReported::order) > 0;
-    if (!listed && now - order.command.commanded_at >= order_in_flight_ns) leave_in_doubt(report, order.command);
+    if (!listed && (order.sent_elsewhere || now - order.command.commanded_at >= order_in_flight_ns))
+      leave_in_doubt(report, order.command);
   }
   for (const OrderSeen& order : done.strangers) {
     ExecutionReported& open = report.open_orders.emplace_back();
