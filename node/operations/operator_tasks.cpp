@@ -9,6 +9,11 @@
 namespace tally {
 namespace {
 
+// Alerts whose cause the status checks, although remedies.hpp does not know their rule.
+constexpr std::string_view other_checked_rules[] = {"ORDER_UNKNOWN",  "FORCED_FLAT_UNFILLED", "STILL_IN_DOUBT",
+                                                    "ENTITY_STOPPED", "NEGATIVE_EQUITY",      "NODE_NOT_READY",
+                                                    "PROCESS_DOWN",   "CONFIRMATION_NEEDED",  "SUBSCRIPTION_IDLE"};
+
 // Keeps the first task of each code, and counts the others.
 class TaskList {
  public:
@@ -82,7 +87,7 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
     const auto lists = [&](const auto& rows) { return std::ranges::count(rows, rule, &HealthProblem::code) > 0; };
     if (lists(health.problems) || lists(health.tasks)) continue;
     // If the status checks this condition itself, the alert adds nothing. Any other cause may still be present.
-    const bool is_checked = !remedy_for(rule, "").empty();
+    const bool is_checked = !remedy_for(rule, "").empty() || std::ranges::count(other_checked_rules, rule) > 0;
     tasks.add(rule, is_checked ? "info" : "warning", key.second, "An earlier alert is not acknowledged: " + group.newest.text,
               "When you have dealt with it, run `tally alert ack " + rule + "`.");
   }
