@@ -12,8 +12,6 @@ from ..rehearsal.adapter import MockAdapter
 from ..rehearsal.processes import short_path
 from .exchange import STRATEGIES, Exchange
 
-ORDER_WINDOW_MS = 2000  # shorter than the default, because a drill waits twice this long for each order in doubt
-
 # Both strategies enter when the price rises, and exit only by a stop-loss below the entry. A new leader must know that entry.
 FILES = {
     "rules.yaml": """\
@@ -63,5 +61,5 @@ def served(exchange: Exchange, directory: Path) -> Iterator[None]:
         with short_path(directory / socket) as address:
             command = [*relay, address.replace("/self/", f"/{os.getpid()}/")]  # valid in every working directory
             (directory / "mock.yaml").write_text(json.dumps({"broker": "external", "venue": "mock", "external": {
-                "command": command, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s", "orderWindowMs": ORDER_WINDOW_MS}}))
+                "command": command, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s"}}))
             yield

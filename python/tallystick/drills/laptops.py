@@ -41,7 +41,8 @@ class Laptop:
                                   cwd=self.disk.parent, stdin=subprocess.DEVNULL, capture_output=True, text=True,
                                   timeout=TIMEOUT_SECONDS)
         if finished.returncode != 0:
-            raise DrillFailure(f"tally {' '.join(arguments[:2])} failed on {self.name}: {finished.stderr.strip()}")
+            output = (finished.stderr or finished.stdout).strip()
+            raise DrillFailure(f"tally {' '.join(arguments[:2])} failed on {self.name}: {output}")
         return json.loads(finished.stdout or "null")
 
     def health(self) -> Json | None:

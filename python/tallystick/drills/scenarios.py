@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from typing import Callable
 
 from ..rehearsal.clock import SECOND
+from ..rehearsal.plan import Json
 from ..rehearsal.processes import send_signal
 from .checks import check_books, check_orders, check_settings, settings_at
 from .exchange import ENTRY_PRICE, STOP_PRICE, STRATEGIES, Exchange
@@ -74,7 +75,7 @@ class Drill:
         # The first day's limits must not come back with a new leader or a new machine.
         profile = self.cluster.directory / "changed.yaml"
         first = self.cluster.laptops[0]
-        profile.write_text((first.disk / "data/profile.yaml").read_text().replace("drawdownMax: 0.2", "drawdownMax: 0.15"))
+        profile.write_text(first.tally("config", "show")["profile"].replace("drawdownMax: 0.2", "drawdownMax: 0.15"))
         first.tally("config", "apply", profile.name, "--yes")
         self.cluster.settle()
         self.random.choice(self.cluster.running()).tally("risk", "set", "dailyLossMax=2500")
@@ -124,11 +125,19 @@ class Drill:
 
     def _settle_doubt(self, failover: Failover) -> None:
         """Returns when the new leader has drawn its conclusion, which is the worst moment for the old order to arrive."""
-        if self.exchange.rules.late_orders:
-            return self._require_flat()
+        def is_stuck() -> bool:
+            return "PRODUCT_STUCK" in str(self.cluster.problems())
+
         operator = self.random.choice(self.cluster.running())
-        self.cluster.wait("the status to show the stuck product", lambda: "PRODUCT_STUCK" in str(self.cluster.problems()), 0.25)
-        alert = self.cluster.wait("the alert ORDER_UNKNOWN", lambda: next(
+        late_orders = self.exchange.rules.late_orders
+        if late_orders == "unique_id" and failover.order == "entry":  # it is sent again only if the strategy still wants it
+            self.cluster.wait("a decision on the entry", lambda: is_stuck() or not self.cluster.problems(), 0.5)
+            if not is_stuck():
+                return self._require_flat()
+        elif late_orders:
+            return self._require_flat()
+        self.cluster.wait("the status to show the stuck product", is_stuck, 0.5)
+        alert: Json = self.cluster.wait("the alert ORDER_UNKNOWN", lambda: next(
             (row for row in operator.tally("alert", "list") if row["rule"] == "ORDER_UNKNOWN"), None), 0.5)
         operator.tally("alert", "ack", "ORDER_UNKNOWN")
         self.report("  An alert reports the order in doubt.")
@@ -159,5 +168,6 @@ class Drill:
     def _check_books(self) -> None:
         for laptop in self.cluster.running():
             check_books(laptop.name, laptop.tally("statement"), self.exchange.cash)
+        self.cluster.running()[-1].tally("status")
         self.report(f"No order was doubled, and no setting changed. The books of all nodes match the broker's "
                     f"{self.exchange.cash:,.2f} USD.")
