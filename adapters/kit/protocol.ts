@@ -194,6 +194,7 @@ export interface Fact {
   per_unit?: string;
   tax?: string;
   pay_time?: string;
+  period_start?: string;
   fill_id?: string;
   order_id?: string;
   new_shares?: string;
