@@ -166,6 +166,10 @@ void record_fact(FactRegister& facts, const FactRecorded& recorded) {
   if (recorded.status == FactStatus::reversed) {
     facts.reversed.add(number, 0);
     facts.open.erase(number);
+    facts.newest_period = {};
+    for (const auto& [other, kept] : facts.records)
+      if (kept.period && kept.status != FactStatus::reversed)
+        facts.newest_period = std::max(facts.newest_period, kept.period->to);
     return drop_old_facts(facts);
   }
   if (recorded.digest != 0) remember_report(facts, recorded.digest, number);

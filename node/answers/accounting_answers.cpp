@@ -173,11 +173,13 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
   AnswerLines lines;
   std::map<std::uint64_t, const FactRecorded*> facts;  // the last record of each
   std::map<std::uint64_t, const Transfer*> transfers;
+  std::set<std::uint64_t> allocated;
   const bool is_fact = std::holds_alternative<BookFact>(command) || std::holds_alternative<ReverseFact>(command);
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events) {
       const Message& body = event.body;
       if (const auto* recorded = std::get_if<FactRecorded>(&body)) facts[recorded->number] = recorded;
+      if (const auto* again = std::get_if<FactAllocated>(&body)) allocated.insert(again->fact);
       if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
       if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
@@ -186,6 +188,10 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
         for (const FeeTerms& terms : set->terms) lines.push_back("From now on: " + fee_terms_text(terms));
     }
   for (const auto& [number, recorded] : facts) add_fact_lines(*recorded, answer, lines);
+  for (const std::uint64_t number : allocated)
+    if (!facts.contains(number))
+      lines.push_back("Fact " + std::to_string(number) + " depends on this, and was allocated again (see tally fact show " +
+                      std::to_string(number) + ')');
   for (const auto& [number, transfer] : transfers) add_transfer_lines(*transfer, lines);
   if (!is_fact) return lines;
   if (facts.empty() && transfers.empty())
