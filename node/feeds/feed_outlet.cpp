@@ -135,7 +135,11 @@ Outcome FeedOutlet::show_elsewhere(std::span<const BarObserved> bars, std::span<
   // Not settled: an account that is no longer led here never is.
   const Offset end = venue.end();
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(answer_seconds);
-  while (!node_.judged_up_to(end) && node_.may_act() && std::chrono::steady_clock::now() < until)
+  const auto has_arrived = [&] {  // strategies hold their signals until a backlog ends, so it must not wait for them
+    const bool in_backlog = node_.profile().clock == ClockChoice::live && !node_.tape().is_caught_up(UINT64_MAX);
+    return in_backlog ? node_.tape().end() >= end : node_.judged_up_to(end);
+  };
+  while (!has_arrived() && node_.may_act() && std::chrono::steady_clock::now() < until)
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
   return {true, {}, 0, {}};
 }

@@ -168,7 +168,7 @@ class Cluster(ServiceTest):
 
     def archived(self, name):
         time.sleep(0.3)
-        rows = self.tally("table", "price_1m_history", "--json", "--data", name).splitlines()
+        rows = [bar["ts"] for bar in json.loads(self.tally("table", "price_1m_history", "--json", "--data", name))]
         self.assertEqual(len(rows), len(set(rows)))
         return rows
 
