@@ -73,8 +73,8 @@ void EquityHistory::fold(const Entry& entry) {
   now_ = at;
   books_.offset = entry.offset;
   for (const Event& event : entry.events) fold(event.body);
-  for (Book* book : assessed_deposits_) book->period.revalue_deposit(prices_);
-  assessed_deposits_.clear();
+  for (Book* book : assessed_flows_) book->period.revalue_flow(prices_);
+  assessed_flows_.clear();
 }
 
 void EquityHistory::fold(const Message& event) {
@@ -92,7 +92,7 @@ void EquityHistory::fold(const Message& event) {
   } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
     for (const FeeBalance& row : assessed->rows)
       if (Book& book = book_of(row.investor); book.period.add_assessment(row, assessed->occasion, now_))
-        assessed_deposits_.push_back(&book);
+        assessed_flows_.push_back(&book);
   } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     Book& book = book_of(shortfall->investor);
     close_flows(book);

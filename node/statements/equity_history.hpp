@@ -70,7 +70,7 @@ class EquityHistory {
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;
   std::vector<ProductId> products_;
-  std::vector<Book*> assessed_deposits_;  // in the present entry
+  std::vector<Book*> assessed_flows_;  // in the present entry
   std::map<SignalSourceId, StrategyVersionAdopted> strategies_;
 
   Time now_;         // of the last entry; zero until the account has a clock

@@ -50,9 +50,10 @@ std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, M
   if (!change.reversal && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
   const Time at = change.reprices ? filled_at_ : mistake_at_;
   EarnedAmount undone{change.cash + notional(prices_.price(change.product).price, change.quantity, multiplier), at, at};
+  if (change.kind != FactKind::split) return undone;
+  if (prices_.price(change.product).at <= change.at) return std::nullopt;  // the price was converted with the shares
   // ValuationPrices already converts the prices for a split that is reversed later, except in closed periods.
-  if (change.cause == ChangeCause::position_fact && change.kind == FactKind::split)
-    undone.until = books_.periods.empty() ? Time{INT64_MIN} : books_.periods.back().closed.seal.to;
+  if (prices_.expects_splits()) undone.until = books_.periods.empty() ? Time{INT64_MIN} : books_.periods.back().closed.seal.to;
   return undone;
 }
 

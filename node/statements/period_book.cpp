@@ -64,9 +64,10 @@ Money PeriodBook::net_equity(const ValuationPrices& prices) const {
 
 void PeriodBook::add_flow(Time at, const InvestorLedgerUpdated& moved, const ValuationPrices& prices) {
   const bool reverses = moved.reverses && undo_flow(moved);
-  awaits_assessment = moved.amount > Money{} && !reverses;
-  if (awaits_assessment) closed_at.reset();
-  CashFlow flow{at, awaits_assessment ? net_equity(prices) : portfolio.value(prices).equity(), moved.amount, moved.at};
+  const bool deposits = moved.amount > Money{} && !reverses;
+  awaits_assessment = !reverses;
+  if (deposits) closed_at.reset();
+  CashFlow flow{at, deposits ? net_equity(prices) : portfolio.value(prices).equity(), moved.amount, moved.at};
   if (closed_at) flow.role = FlowRole::last;
   if (reverses) {
     flow.role = FlowRole::reversal;
@@ -98,9 +99,7 @@ bool PeriodBook::add_assessment(const FeeBalance& row, FeeOccasion occasion, Tim
   return std::exchange(awaits_assessment, false) && occasion == FeeOccasion::flow && flows.back().at == at;
 }
 
-void PeriodBook::revalue_deposit(const ValuationPrices& prices) {
-  flows.back().equity = net_equity(prices) - flows.back().amount;
-}
+void PeriodBook::revalue_flow(const ValuationPrices& prices) { flows.back().equity = net_equity(prices) - flows.back().amount; }
 
 int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
   if (change.row && change.row->earned) performance_fee.high_water_mark += change.row->amount();

@@ -36,7 +36,7 @@ struct PeriodBook {
   PeriodBound end;
   FeeBalance performance_fee{};
   std::vector<FeeBalance> fees;    // of every kind, as last assessed
-  bool awaits_assessment = false;  // of its last deposit
+  bool awaits_assessment = false;  // of its last flow
   std::optional<Time> flat_since;  // none: it has a position, or never had one
   std::optional<Time> closed_at;   // none: never closed, or deposited since
   EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
@@ -56,10 +56,11 @@ struct PeriodBook {
   void add_flow(Time at, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
   // Takes the reversed flow out of the returns. Returns false if it is not listed.
   bool undo_flow(const InvestorLedgerUpdated& reversal);
-  // Returns true if it assesses the deposit that was just booked. Call revalue_deposit() at the end of that entry.
+  // Returns true if it assesses the flow that was just booked. Call revalue_flow() at the end of that entry.
   bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
-  // The treasury accrues fees just after a deposit. They belong to the time before it, or else a large deposit would dilute them.
-  void revalue_deposit(const ValuationPrices& prices);
+  // The treasury assesses fees just after a flow. They belong to the time before it. Otherwise a large deposit would dilute them,
+  // and their rounding would be measured against the remainder of a withdrawal.
+  void revalue_flow(const ValuationPrices& prices);
   // Returns what Portfolio::apply returns.
   int add_change(const LedgerChange& change, Multiplier multiplier);
   // Call it before the amount is booked. Returns false if no valuation has changed.

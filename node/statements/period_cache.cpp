@@ -4,6 +4,7 @@
 
 #include "node/statements/period_ledger.hpp"
 #include "node/storage/cached_fold.hpp"
+#include "persistence/sha256.hpp"
 
 namespace tally {
 namespace {
@@ -26,24 +27,65 @@ struct StateAtClose {
 BOOST_DESCRIBE_STRUCT(StateAtClose, (),
                       (books, lots, investors, account, held, shortfalls, now, year_from, next_entry, pulled, tape))
 
-std::string close_cache_name(std::size_t number, const ClosedPeriod& period, const std::string& time_zone) {
-  std::string name = "close" + std::to_string(number % cached_closes_max) + "/1/" + period.closed.seal.root + time_zone;
-  kept_fold::add_layout<StateAtClose>(name);
-  return name;
-}
+// A node accepts cache rows of a limited size from its readers. Row 0 has the size and hash of the state, and the others its
+// parts.
+class CachedClose {
+ public:
+  CachedClose(const ReportSource& source, std::size_t number, const ClosedPeriod& period, const std::string& time_zone)
+      : source_(source),
+        slot_(number % cached_closes_max),
+        offset_(period.command),
+        version_("/1/" + period.closed.seal.root + time_zone) {
+    kept_fold::add_layout<StateAtClose>(version_);
+  }
+
+  std::optional<StateAtClose> read() const {
+    const auto head = kept_fold::find(*source_.journal, source_.account, row_name(0));
+    if (!head) return std::nullopt;
+    const auto [size, hash] = read_state<Head>(head->state);
+    Bytes bytes;
+    for (std::size_t at = 0; at < size; at += part_bytes) {
+      const auto part = kept_fold::find(*source_.journal, source_.account, row_name(1 + at / part_bytes));
+      if (!part) return std::nullopt;
+      bytes.insert(bytes.end(), part->state.begin(), part->state.end());
+    }
+    return state_hash(bytes) == hash ? std::optional(read_state<StateAtClose>(bytes)) : std::nullopt;
+  }
+
+  void write(const StateAtClose& state) const {
+    const Bytes bytes = store_state(state);
+    for (std::size_t at = 0; at < bytes.size(); at += part_bytes) {
+      const auto part = std::span(bytes).subspan(at, std::min(part_bytes, bytes.size() - at));
+      kept_fold::keep(*source_.journal, source_.account, row_name(1 + at / part_bytes), {offset_, {part.begin(), part.end()}});
+    }
+    kept_fold::keep(*source_.journal, source_.account, row_name(0),
+                    {offset_, store_state(Head(bytes.size(), state_hash(bytes)))});
+  }
+
+ private:
+  using Head = std::pair<std::uint64_t, std::uint64_t>;
+  static constexpr std::size_t part_bytes = 300'000;
+
+  std::string row_name(std::size_t row) const { return "close" + std::to_string(slot_) + '.' + std::to_string(row) + version_; }
+
+  const ReportSource& source_;
+  std::size_t slot_;
+  Offset offset_;
+  std::string version_;
+};
 
 }  // namespace
 
 bool PeriodLedger::resume_from(std::size_t number) {
   const ClosedPeriod& period = earlier_[number];
-  const auto row = kept_fold::find(*source_.journal, source_.account, close_cache_name(number, period, seal_.time_zone));
-  if (!row) return false;
-  StateAtClose state;
+  std::optional<StateAtClose> cached;
   try {
-    state = read_state<StateAtClose>(row->state);
+    cached = CachedClose(source_, number, period, seal_.time_zone).read();
   } catch (const StoredError&) {  // written by another version
     return false;
   }
+  if (!cached) return false;
+  StateAtClose& state = *cached;
   books_ = std::move(state.books);
   lots_.restore(state.lots);
   investors_ = {state.investors.begin(), state.investors.end()};
@@ -65,8 +107,7 @@ void PeriodLedger::cache_close(std::size_t number) {
   const StateAtClose state{
       books_,      lots_.state(), {investors_.begin(), investors_.end()},      account_, held_, shortfalls_, now_, year_from_,
       next_entry_, pulled_,       prices_.tape_position(period.closed.seal.to)};
-  kept_fold::keep(*source_.journal, source_.account, close_cache_name(number, period, seal_.time_zone),
-                  {period.command, store_state(state)});
+  CachedClose(source_, number, period, seal_.time_zone).write(state);
 }
 
 }  // namespace tally

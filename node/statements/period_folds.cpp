@@ -35,6 +35,7 @@ StatementPosting posting_of(Time at, LineKind line, ProductId product, std::stri
 
 void PeriodLedger::fold(const Message& event) {
   books_.fold(event);
+  prices_.pass_split(event);
   late_.begin(event);
   lots_.fold(event);
   late_.finish(account_);
@@ -62,19 +63,20 @@ void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     PeriodBook& book = investors_[row.investor];
     if (has_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
-    if (book.add_assessment(row, assessed.occasion, now_)) assessed_deposits_.push_back(&book);
+    if (book.add_assessment(row, assessed.occasion, now_)) assessed_flows_.push_back(&book);
   }
 }
 
-void PeriodLedger::revalue_deposits() {
-  for (PeriodBook* book : assessed_deposits_) book->revalue_deposit(prices_);
-  assessed_deposits_.clear();
+void PeriodLedger::revalue_flows() {
+  for (PeriodBook* book : assessed_flows_) book->revalue_flow(prices_);
+  assessed_flows_.clear();
 }
 
 void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
   PeriodBook& book = investors_[flow.investor];
   for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, flow, prices_);
+  if (is_first_layout() && flow.amount < Money{}) book.awaits_assessment = false;
   if (!shortfalls_.insolvent.empty()) shortfalls_.flows[flow.investor] += flow.amount;
   if (!has_details(flow.investor)) return;
   const bool withdrawal = flow.reason != LedgerReason::deposit && (flow.amount < Money{} || flow.reverses);

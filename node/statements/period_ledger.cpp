@@ -56,27 +56,6 @@ std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const st
   return prices;
 }
 
-// An entry matters only if it follows a close, so earlier splits get entry 0.
-SplitBookings split_bookings(const ReportSource& source, const AccountBooks& index, Offset first_close) {
-  std::map<ProductId, SplitHistory> later;
-  std::map<ProductId, std::vector<Offset>> entries;
-  read_entries_while(source, first_close + 1, index.splits.empty() ? 0 : index.offset, [&](const Entry& entry) {
-    for (const Event& event : entry.events)
-      if (const auto* converted = std::get_if<PositionsConverted>(&event.body)) {
-        note_split(later, *converted);
-        entries[converted->product].resize(later[converted->product].size(), entry.offset);
-      }
-    return true;
-  });
-  SplitBookings bookings;
-  for (const auto& [product, history] : index.splits) {
-    std::vector<Offset>& booked = entries[product];
-    booked.insert(booked.begin(), history.size() - booked.size(), 0);
-    for (std::size_t i = 0; i < history.size(); ++i) bookings[product].emplace_back(history[i], booked[i]);
-  }
-  return bookings;
-}
-
 PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
   const ReportPeriod period = resolve_period(index, request.period);
   return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, statement_layout, request.note, {}};
@@ -142,7 +121,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   opened_ = seal_.from <= start_;
   next_boundary_ = boundary_after(start_);
   if (!is_first_layout()) start_from_last_close();
-  prices_.expect_splits(split_bookings(source, index, horizon_at(now_ + 1)));
+  if (!index.splits.empty()) prices_.expect_splits(*source.journal, source.account, next_entry_);
   if (!closed_) prices_.read_closing_marks(*source.journal, source.account);
   read_journal();
   finish();
@@ -197,7 +176,7 @@ void PeriodLedger::read_journal() {
     books_.offset = entry.offset;
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
-    revalue_deposits();
+    revalue_flows();
     next_entry_ = entry.offset + 1;
     return true;
   });

@@ -87,7 +87,7 @@ class PeriodLedger {
   void add_curve_points(Time at);
   void fold(const Message& event);
   void fold_assessment(const FeesAssessed& assessed);
-  void revalue_deposits();
+  void revalue_flows();
   void fold_flow(const InvestorLedgerUpdated& flow);
   void fold_shortfall(const ShortfallUpdated& shortfall);
   void fold_change(const LedgerChange& change);
@@ -132,7 +132,7 @@ class PeriodLedger {
   Offset next_entry_ = 1;
   bool opened_ = false;
   std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
-  std::vector<PeriodBook*> assessed_deposits_;       // in the present entry
+  std::vector<PeriodBook*> assessed_flows_;          // in the present entry
   std::vector<ValuationPrice> used_bars_;
 };
 

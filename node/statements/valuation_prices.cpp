@@ -2,9 +2,18 @@
 
 #include "market/boundary/possible.hpp"
 #include "node/core/market_view.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "node/storage/closing_marks.hpp"
 
 namespace tally {
+namespace {
+
+const PositionsConverted* split_in(const Message& event) {
+  const auto* converted = std::get_if<PositionsConverted>(&event);
+  return converted && converted->kind == FactKind::split && converted->new_shares != converted->old_shares ? converted : nullptr;
+}
+
+}  // namespace
 
 ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape)
     : books_(books), recorded_(std::move(recorded)) {
@@ -98,13 +107,27 @@ std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vec
   return newer;
 }
 
+void ValuationPrices::expect_splits(const Journal& journal, Symbol account, Offset from) {
+  splits_ = folded<SplitBookings>(journal, account, "split-bookings/1", [](SplitBookings& all, const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const PositionsConverted* split = split_in(event.body))
+        all[split->product].emplace_back(BookedSplit{split->effective_at, split->new_shares, split->old_shares}, entry.offset);
+  });
+  for (auto& [product, bookings] : splits_)
+    std::erase_if(bookings, [from](const auto& booking) { return booking.second < from; });
+}
+
+void ValuationPrices::pass_split(const Message& event) {
+  if (const PositionsConverted* split = split_in(event))
+    if (auto& bookings = splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
+}
+
 DatedPrice ValuationPrices::price(ProductId product) const {
   DatedPrice newest = newest_price(product);
   const auto all = splits_.find(product);
   if (all == splits_.end()) return newest;
-  const auto booked = books_.splits.find(product);
-  for (std::size_t i = booked == books_.splits.end() ? 0 : booked->second.size(); i < all->second.size(); ++i)
-    if (const auto& [split, entry] = all->second[i]; entry <= horizon_ && newest.at > split.effective_at)
+  for (const auto& [split, entry] : all->second)
+    if (entry <= horizon_ && newest.at > split.effective_at)
       newest.price = price_after_split(newest.price, split.old_shares, split.new_shares);
   return newest;
 }

@@ -15,7 +15,7 @@ struct DatedPrice {
   Time at;
 };
 
-// The entry that booked each split of a product, in the order of AccountBooks::splits.
+// The entry that booked each split of a product, oldest first. A reversal is a split with the inverse ratio.
 using SplitBookings = std::map<ProductId, std::vector<std::pair<BookedSplit, Offset>>>;
 
 class ValuationPrices {
@@ -45,7 +45,9 @@ class ValuationPrices {
 
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
   // booked up to the horizon count, because a closed period cannot know the others.
-  void expect_splits(SplitBookings splits) { splits_ = std::move(splits); }
+  void expect_splits(const Journal& journal, Symbol account, Offset from);
+  bool expects_splits() const { return !splits_.empty(); }
+  void pass_split(const Message& event);  // call it for each event that the books take
   void set_horizon(Offset horizon) { horizon_ = horizon; }
 
   DatedPrice price(ProductId product) const;
@@ -62,7 +64,7 @@ class ValuationPrices {
   std::size_t replayed_ = 0;
   std::map<ProductId, DatedPrice> applied_;  // not adjusted for splits
 
-  SplitBookings splits_;
+  SplitBookings splits_;  // that the books have not taken yet
   Offset horizon_ = 0;
 
   BarTape* tape_ = nullptr;

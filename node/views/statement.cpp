@@ -113,17 +113,28 @@ void add_ceilings(InvestorStatement& investor, const Investor::State& state) {
       line.ceiling = holding->second.ceiling;
 }
 
+// The investor's own prices are those of their last withdrawal.
+Money currency_reserve_at_marks(const Investor::State& state, const AccountBooks& books) {
+  Investor::State marked;
+  for (const auto& [subscription, holding] : state.holdings) {
+    if (!holding.stake.foreign) continue;
+    see_rate(marked.holdings.emplace(subscription, holding).first->second.stake, books.rate_of(holding.currency));
+    if (books.marks.contains(holding.product)) marked.marks[holding.product] = books.marks.at(holding.product).price;
+  }
+  return currency_reserve(marked);
+}
+
 // A hold that the broker's response ends only delays a payout, so it is shown only while one waits.
 void add_solvency(InvestorStatement& investor, const Investor::State& state, const InvestorSolvency& solvency,
-                  const std::optional<PayoutHold>& hold, Money minimum_unit) {
+                  const std::optional<PayoutHold>& hold, const AccountBooks& books) {
   investor.shortfall = solvency.shortfall();
   investor.held_back = solvency.held_back();
   investor.shortfall_share = solvency.shortfall_share;
   if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
   const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
   if (!hold || only_delays)
-    investor.withdrawable =
-        withdrawable(state, minimum_unit, investor.virtual_capital - investor.held_back - currency_reserve(state));
+    investor.withdrawable = withdrawable(state, books.account.minimum_unit,
+                                         investor.virtual_capital - investor.held_back - currency_reserve_at_marks(state, books));
   if (!hold || (only_delays && !state.withdrawal)) return;
   investor.withdrawal_hold = hold->rule.text();
   investor.withdrawal_hold_reason = hold->reason;
@@ -156,9 +167,9 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     add_ceilings(investor, state);
     const auto index = treasury.account_index.find(investor.investor);
     if (index == treasury.account_index.end())  // the treasury has not seen the first deposit yet
-      add_solvency(investor, state, {}, std::nullopt, books.account.minimum_unit);
+      add_solvency(investor, state, {}, std::nullopt, books);
     else
-      add_solvency(investor, state, solvency[index->second], payout_hold(treasury, index->second), books.account.minimum_unit);
+      add_solvency(investor, state, solvency[index->second], payout_hold(treasury, index->second), books);
   });
   // Who never paid in and holds nothing was only asked about.
   std::erase_if(investors, [](const auto& pair) {

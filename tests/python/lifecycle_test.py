@@ -142,13 +142,13 @@ class Closing(Fund):
         self.open()
         result = self.close("ann")
         self.assertEqual((result["paid"], result["remaining"]), ("10780", "100"))
-        self.assertEqual(self.investors()["manager"]["unallotted"], "220")
+        self.assertEqual(self.investors()["manager"]["unallotted"], "219.99")  # two charges, each rounded down
         self.trade("ann-1", "long")
         self.bar("2026-03-10")
         self.run_line("transfer policy --approval-above 50")
-        self.assertEqual(self.close("ann", "again")["paid"], "100")
+        self.assertEqual(self.close("ann", "again")["paid"], "100.01")
         self.assertIn("APPROVAL_NEEDED", str(self.events("system.alert")))
-        self.assertEqual(self.equity(), {"ann": 0, "bob": 5440, "manager": 330})
+        self.assertEqual(self.equity(), {"ann": 0, "bob": 5440, "manager": Decimal("329.99")})
         self.assertEqual(self.rate("ann", "all"), 8.8)
 
     def test_no_withdrawal_leaves_a_currency_debt(self):
@@ -205,7 +205,8 @@ class LateAmounts(Fund):
         self.bar("2026-03-30", SPY=100)
         self.invest("ann", 10000)
         self.run_line("investor deposit ann 90000")
-        self.run_line("fact delisting SPY")
+        self.run_line("fact split SPY 5:4")
+        self.bar("2026-03-31")
         self.bar("2026-04-01")
         self.run_line("period close 2026-03")
         self.run_line("undo fact 1 --reason mistake")
@@ -213,8 +214,9 @@ class LateAmounts(Fund):
         self.run_line("undo deposit 2 --reason mistake")
         self.assertEqual([self.rate("ann", period) for period in ("2026-04", "all")], [10, 10])
         self.assertEqual(self.summary("ann", "2026-04")["deposits"], -90000)
-        self.assertRegex(self.run_line("statement ann --period 2026-04"), "(?s)delisting reversed.*Deposit of 2026-03-30 reversed")
+        self.assertRegex(self.run_line("statement ann --period 2026-04"), "(?s)split reversed.*Deposit of 2026-03-30 reversed")
         self.assertEqual(self.rows("gains", "--year", 2026), [])
+        self.run_line("period export 2026-03 --out sealed")
 
 
 class Statements(Fund):

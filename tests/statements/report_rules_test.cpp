@@ -44,8 +44,9 @@ PeriodStatement sample_statement() {
   statement.closing = Money::whole(1'100);
   for (int line = 0; line <= static_cast<int>(LineKind::rounding); ++line) {
     const auto kind = static_cast<LineKind>(line);
-    statement.lines.push_back(
-        {title_of(kind).section, std::string(key_of(kind)), std::string(title_of(kind).label), Money::whole(line)});
+    if (kind == LineKind::gains_before_import) continue;  // came with layout 2
+    statement.lines.push_back({title_of(kind).section, std::string(key_of(kind)), std::string(title_of(kind).label),
+                               Money::whole(std::ssize(statement.lines))});
   }
   statement.high_water_mark = statement.closing;
   statement.period_return.time_weighted = Ratio::parse("0.1");
@@ -174,5 +175,5 @@ TEST_CASE("The files of each statement layout never change") {
   statement.postings.push_back({statement.from, "withdrawals", "Withdrawal", {}, "USD", Money::whole(-5)});
   for (const FeeStep step : {FeeStep::daily, FeeStep::accrued_before, FeeStep::charged, FeeStep::accrued, FeeStep::corrected})
     statement.fees.push_back({FactKind::management_fee, {}, "boss", Ratio::parse("0.02"), step, -one_cent, Money::whole(9), 31});
-  CHECK(digest() == "LAYOUT2");
+  CHECK(digest() == "682f18add4b09bb639a607b39796aec646a7ddfe50bd91d2a30cc9ad0119cbc8");
 }
