@@ -76,6 +76,7 @@ std::string cause_of_rule(RuleId rule) {
       {"FUNDS_HELD_BACK", "part of your equity is held back. Your statement shows how much you can withdraw"},
       {"PRICE_JUMP", "a price jumped as in a stock split, and the broker or an operator must confirm the position first"},
       {"RECONCILIATION_PENDING", "the account is being reconciled with the broker"},
+      {"CURRENCY_DEBT", "a debt in another currency must be repaid first. An immediate withdrawal does that"},
       {"FEES_ACCRUED", "accrued fees must be paid first. Your statement shows how much you can withdraw"},
       // Transfers
       {"TRANSFERS_OFF", "the account does not track announced deposits"},

@@ -137,6 +137,8 @@ TEST_CASE(
                  "exercise",
                  "assignment",
                  "fees checked",
+                 "opening balances checked",
+                 "closed investor checked",
                  "entry retried",
                  "withdrawal approved by a second operator",
                  "NO_FREE_SLOT",

@@ -313,7 +313,7 @@ std::vector<AccountingGenerator> all() {
 const std::vector<AccountingGenerator>& accounting_generators() {
   static const std::vector<AccountingGenerator> rows = [] {
     std::vector<AccountingGenerator> all = accounting_steps::all();
-    for (const auto section : {fact_generators, undo_generators, closing_generators})
+    for (const auto section : {fact_generators, undo_generators, closing_generators, lifecycle_generators})
       for (AccountingGenerator& generator : section()) all.push_back(std::move(generator));
     return all;
   }();

@@ -205,6 +205,10 @@ void AccountingOracle::check_conversion(const AccountFact& fact, const Converted
 
 void AccountingOracle::take_conversion(const PositionsConverted& converted, Time at) {
   constexpr std::string_view invariant = "a conversion reaches every holder";
+  if (converted.kind == FactKind::opening_balance) {  // lifecycle_generators.cpp compares it with the table
+    const ConvertedRow& row = converted.rows.at(0);
+    return move(row.subscription, converted.product, row.after - row.before, row.cash, at);
+  }
   const bool is_fee = converted.kind == FactKind::broker_fee;
   const AccountFact fact = is_fee ? AccountFact{converted.kind, at} : fact_of(converted.product, converted.effective_at);
   auto& [mark, marked_at] = marks_.at(converted.product);

@@ -311,6 +311,11 @@ void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
   if (paid_in_cash < -one_cent)
     violate("nobody withdraws a receivable, or more than their equity", transfer.investor, "was paid", -transfer.amount,
             "and is left with", paid_in_cash);
+  Money debts;
+  for (const auto& [id, holding] : oracle_.subscriptions())
+    if (holding.investor == transfer.investor && holding.position == Quantity{}) debts -= std::min(holding.euros, Money{});
+  if (transfer.amount < Money{} && paid_in_cash + one_cent < oracle_.in_dollars(debts))
+    violate("no withdrawal leaves a currency debt to the others", transfer.investor, "owes", debts, "and keeps", paid_in_cash);
   const auto request = needs_approval_.find(transfer.key);
   if (request == needs_approval_.end()) return;
   for (const auto& [number, known] : transfers_)

@@ -112,6 +112,7 @@ struct AccountingGenerator {
 const std::vector<AccountingGenerator>& accounting_generators();
 std::vector<AccountingGenerator> fact_generators();
 std::vector<AccountingGenerator> closing_generators();
+std::vector<AccountingGenerator> lifecycle_generators();
 
 // Lets the broker settle or exercise each contract when it expires.
 void schedule_expiries(AccountingWorld& world);

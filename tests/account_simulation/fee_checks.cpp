@@ -26,6 +26,9 @@ void FeeChecks::take(const Message& event) {
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && has_terms() && flow->investor != recipient())
     take_flow(*flow);
   if (const auto* cash = std::get_if<CashAttributed>(&event); cash && has_terms()) take_rows(*cash);
+  const auto* closed = std::get_if<InvestorClosed>(&event);
+  if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
+    check_charge(closed->investor, payers_.at(closed->investor));
 }
 
 // Other terms end the period, and a loss that is carried forward stays.
