@@ -85,6 +85,15 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
   return std::nullopt;
 }
 
+// A recipient who lacks cash only because of charges or earlier refunds does not block a reversal.
+bool may_have_spent(const TreasuryState& state, InvestorId recipient, const Booking& booking) {
+  const auto is_own_withdrawal = [&](const Booking* later) {
+    return later->id.kind == BookingKind::withdrawal && later->rows.contains({recipient, {}});
+  };
+  return state.payouts.contains(recipient) || !account_named(state, recipient).subscriptions.empty() ||
+         std::ranges::any_of(bookings_after(state, booking), is_own_withdrawal);
+}
+
 std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> repayments;
   for (const auto& [scope, fee] : booking.fees)
@@ -98,7 +107,7 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
       repayments[fee.recipient] += std::max(take_back_fee(balance, fee, state.minimum_unit) - balance.due, Money{});
     }
   for (const auto& [recipient, amount] : repayments) {
-    if (amount == Money{}) continue;
+    if (amount == Money{} || !may_have_spent(state, recipient, booking)) continue;
     const Money free = state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_named(state, recipient));
     if (amount > free)
       return FactRefusal{RuleId("PAID_OUT"), std::string(recipient.text()) + " must repay fees of " +

@@ -29,7 +29,7 @@ std::string transfer_details(const Transfer& transfer) {
   const GuardedCommand& command = transfer.command;
   std::string text;
   const auto add = [&](const std::string& part) { text += part.empty() ? "" : (text.empty() ? "" : "; ") + part; };
-  if (transfer.kind > TransferKind::withdrawal && !command.fees) add(transfer_text(transfer));
+  if (transfer.kind > TransferKind::withdrawal && transfer.reference.empty() && !command.fees) add(transfer_text(transfer));
   if (command.fees)
     for (const FeeTerms& terms : command.fees->terms) add(fee_terms_text(terms));
   if (const auto& drift = command.drift) {
