@@ -58,9 +58,9 @@ class AccountCopy {
 };
 
 AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random) {
-  AccountFact fact{random.one_of(std::array{FactKind::split, FactKind::split, FactKind::delisting, FactKind::cash_offer,
-                                            FactKind::spin_off, FactKind::share_exchange, FactKind::dividend}),
-                   now, book.product};
+  static constexpr std::array kinds{FactKind::split,    FactKind::split,          FactKind::delisting, FactKind::cash_offer,
+                                    FactKind::spin_off, FactKind::share_exchange, FactKind::dividend};
+  AccountFact fact{random.one_of(kinds), now, book.product};
   if (fact.kind == FactKind::dividend) fact.per_unit = Money::parse("3.2175");
   if (fact.kind == FactKind::cash_offer) fact.price = Price::parse("61.37");
   if (!has_share_ratio(fact.kind)) return fact;
