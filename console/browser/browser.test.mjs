@@ -164,6 +164,16 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   await confirm(page, { 'Amount that arrived': '690' });
   assert.equal((deposits() - before).toFixed(2), '690.00');
 
+  const booking = page.locator('tr', { hasText: '690.00 by bob' });
+  await booking.getByRole('button', { name: 'Undo…' }).click();
+  await page.locator('dialog').getByLabel('Reason').fill('wrong investor');
+  await page.getByRole('button', { name: 'Review…' }).click();
+  await page.getByRole('list', { name: 'Preview' }).getByText('Reversed deposit').waitFor();
+  assert.notEqual(deposits(), before);
+  await page.getByRole('button', { name: 'Confirm', exact: true }).click();
+  await page.locator('dialog [role=status] > button.main').click();
+  assert.equal(deposits(), before);
+
   await investor.getByRole('link', { name: 'My statements' }).click();
   const [statement] = await Promise.all([investor.waitForEvent('popup'), investor.getByRole('link', { name: 'Statement', exact: true }).click()]);
   await statement.getByText('Closing equity').first().waitFor();
