@@ -9,11 +9,11 @@ std::string live_profile_text(const std::string& paper, const std::string& name,
                               const std::filesystem::path& data_directory) {
   const ServiceSettings service = read_profile_text(paper, name).service;
   std::string text = with_yaml_value(paper, {"clock"}, "live");
-  text = with_yaml_value(text, {"account", "account"}, yaml_scalar(broker.account.text()));
-  text = with_yaml_value(text, {"venue", "venue"}, yaml_scalar(broker.venue.text()));
-  text = with_yaml_value(text, {"storage", "dataDirectory"}, yaml_scalar(data_directory.string()));
+  text = with_yaml_value(text, {"account", "account"}, std::string(broker.account.text()));
+  text = with_yaml_value(text, {"venue", "venue"}, std::string(broker.venue.text()));
+  text = with_yaml_value(text, {"storage", "dataDirectory"}, data_directory.string());
   text = service.runs_broker() ? with_yaml_value(text, {"service", "broker"}, "broker.yaml")
-                               : with_yaml_value(text, {"venue", "address"}, yaml_scalar(broker.listen));
+                               : with_yaml_value(text, {"venue", "address"}, broker.listen);
   if (!service.synthetic_bars.empty()) text = with_yaml_value(text, {"service", "syntheticBars"}, std::nullopt);
   const Profile live = read_profile_text(text, name + " (changed for the broker)");
   if (live.clock != ClockChoice::live || live.account.account != broker.account || live.venue.venue != broker.venue ||
