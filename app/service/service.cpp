@@ -67,7 +67,12 @@ std::shared_ptr<void> Service::supervise(Host host) {
     for_each_account(kept, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
     for_each_account(kept, [&](Symbol account) { archive_bars(kept, account); });
   });
-  return threads;
+  return {nullptr, [this, threads](void*) {
+            threads->alerts = {};
+            threads->processes = {};
+            console_.plan(std::nullopt);
+            console_.await_replacement();
+          }};
 }
 
 AccountService& Service::service_of(Symbol account) {

@@ -21,8 +21,8 @@ class Service final : public ServiceHooks {
 
   explicit Service(DataDirectory data) : data_(std::move(data)) {}
 
-  // Supervises until the result is destroyed, which must happen before the node's end. The processes end with this object, so
-  // that the node can finish the requests that are in flight.
+  // Supervises until the result is destroyed, which must happen before the node's end. The console ends then. The others end with
+  // this object, so that the node can finish the requests that are in flight.
   [[nodiscard]] std::shared_ptr<void> supervise(Host host);
 
   void validate(const Profile& profile) const override;
