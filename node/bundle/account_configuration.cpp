@@ -112,7 +112,8 @@ void AccountConfiguration::activate(const Bundle& bundle) {
 
 void AccountConfiguration::start() {
   try {
-    if (in_cluster()) ports_.journal->wait_committed(ports_.account, ports_.journal->end(ports_.account));
+    if (const Offset end = ports_.journal->end(ports_.account); in_cluster() && ports_.journal->committed(ports_.account) < end)
+      ports_.journal->wait_committed(ports_.account, end);
     Lock lock(mutex_);
     leads_ = true;
     const auto [base, log] = current();
