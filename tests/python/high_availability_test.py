@@ -41,7 +41,8 @@ class Manual(MachinesTest, ExternalTest):
         self.reconcile(machine)
         self.eventually(lambda: self.ask(machine, "prices").get("prices"))
         self.on(machine, f"signal send --source s --product SPY --direction {direction} --stop 0.1")
-        self.eventually(lambda: (self.broker.stocks["SPY"] > 0) == (direction == "long"))
+        order, = self.eventually(lambda: [order for order in self.broker.orders if order["state"] == "working"])
+        self.broker.control("fill", client_id=order["tag"], quantity=order["size"], price="100")
 
     def test_a_running_node_becomes_a_cluster_and_survives_the_theft_of_its_first_laptop(self):
         self.token = ""
@@ -71,7 +72,7 @@ class Manual(MachinesTest, ExternalTest):
             self.await_voters("bcd")
             self.lead("d")
             self.trade("d", "flat")
-        self.assertEqual(len(self.broker.orders), 2)
+        self.assertEqual((len(self.broker.orders), self.broker.stocks["SPY"]), (2, 0))
         self.assertEqual([node.poll() for node in self.nodes.values()], [None] * 3)
 
 
