@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/tables/split_history.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "node/admission/position_history.hpp"
@@ -18,7 +19,9 @@ class CostPeriodReader {
   void take(const Entry& entry) {
     for (const Event& event : entry.events) {
       follow(event.body);
-      for_each_mark(event.body, [this](const PeriodMark& mark) { see(mark); });
+      for_each_mark(event.body, [&](const PeriodMark& mark) {
+        see(std::holds_alternative<ClosingMarksRecorded>(event.body) ? mark : as_quoted(mark));
+      });
       for_each_ledger_change(event.body, [this](const LedgerChange& change) {
         if (change.cause == ChangeCause::fill || change.delivery) see({change.product, change.at, change.price});
       });
@@ -43,6 +46,7 @@ class CostPeriodReader {
  private:
   void follow(const Message& event) {
     ledger_.fold(event);
+    if (const auto* converted = std::get_if<PositionsConverted>(&event)) note_split(splits_, *converted);
     if (const auto* recorded = std::get_if<FactRecorded>(&event);
         recorded && pay_dates_[recorded->number] != accounting::paid_when_booked)
       pay_dates_[recorded->number] = recorded->fact->pay_at;
@@ -56,18 +60,27 @@ class CostPeriodReader {
       day_end_ = set->at;
   }
 
+  // If the host captures a price from before the newest booked split, it converts the price and keeps its time.
+  PeriodMark as_quoted(PeriodMark mark) {
+    if (const SplitHistory& booked = splits_[mark.product]; !booked.empty() && mark.at <= booked.back().effective_at)
+      mark.price = price_after_split(mark.price, booked.back().old_shares, booked.back().new_shares);
+    return mark;
+  }
+
   // A bar that closes at the end of a day belongs to that day.
   void see(PeriodMark mark) {
     if (mark.at > period_.to || (!fact_.product.empty() && mark.product != fact_.product)) return;
     PeriodMark& known = marks_.try_emplace({period_day_of(period_, mark.at + -1), mark.product}, mark).first->second;
     if (mark.rate == Price{}) mark.rate = known.rate;
-    if (mark.at >= known.at) known = mark;
+    if (mark.at == known.at) known.rate = mark.rate;
+    if (mark.at > known.at) known = mark;
   }
 
   const AccountFact& fact_;
   const CostPeriod& period_;
   PeriodChangeSums sums_;
   LedgerPositions ledger_;
+  std::map<ProductId, SplitHistory> splits_;
   std::map<std::uint64_t, std::optional<Time>> pay_dates_;
   Time day_end_;
   std::set<Time> waiting_;

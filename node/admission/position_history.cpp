@@ -70,6 +70,10 @@ PositionHistory position_history(AdmissionContext& context, ProductId product, T
     for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) {
       trail.take(entry, event->body);
       for_each_mark(event->body, std::cref(see));
+      const auto* split = std::get_if<PositionsConverted>(&event->body);  // the host has converted the marks that follow it
+      if (split && split->kind == FactKind::split && split->product == product && history.mark &&
+          history.mark->at <= split->effective_at)
+        history.mark.reset();
     }
     return entry.at + (history.mark ? venue_clock_lead_ns : past_mark_age_max_ns) >= since;
   });

@@ -28,14 +28,16 @@ void check_yearly_export(const ReportSource& source, const AccountingOracle& ora
       violate("the yearly export agrees with the oracle", investor, "has", sum, "instead of", oracle.equity(investor));
 }
 
-// After a single deposit, the return needs no valuation in between.
-void check_simple_returns(const ReportSource& source, const AccountingOracle& oracle, const InvestorTransfers& transfers) {
+// After a single deposit, the return needs no valuation in between. It is undefined if equity has been negative.
+void check_simple_returns(const ReportSource& source, const AccountingOracle& oracle, const InvestorTransfers& transfers,
+                          const std::set<InvestorId>& insolvent) {
   for_each_statement(source, "2024", [&](const PeriodStatement& statement) {
     const auto own = transfers.find(statement.investor);
     if (own == transfers.end() || own->second.size() != 1 || own->second.front() <= Money{}) return;
+    if (!statement.inception_return.time_weighted && insolvent.contains(statement.investor)) return;
     const long double expected = approximately(oracle.equity(statement.investor)) / approximately(own->second.front()) - 1;
     const Ratio shown = statement.inception_return.time_weighted.value_or(Ratio::whole(-1));
-    if (expected > -1 && std::abs(approximately(shown) - expected) > 1e-5L)
+    if (std::abs(approximately(shown) - expected) > 1e-5L)
       violate("the returns agree with the oracle", statement.investor, "has", shown, "instead of", std::to_string(expected));
   });
 }
@@ -56,13 +58,16 @@ void check_compared_books(const ReportSource& source, const AccountingOracle& or
 void check_reports(const Journal& journal, const AccountingOracle& oracle, const AccountingBroker& broker) {
   const ReportSource source{&journal, universe().account.symbol()};
   InvestorTransfers transfers;
+  std::set<InvestorId> insolvent;
   for_each_entry(journal, source.account, 1, journal.end(source.account), [&](const Entry& entry) {
-    for (const Event& event : entry.events)
+    for (const Event& event : entry.events) {
+      if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event.body)) insolvent.insert(shortfall->investor);
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
         transfers[moved->investor].push_back(moved->amount);
+    }
   });
   check_yearly_export(source, oracle, transfers);
-  check_simple_returns(source, oracle, transfers);
+  check_simple_returns(source, oracle, transfers, insolvent);
   check_compared_books(source, oracle, broker);
 }
 
