@@ -14,6 +14,19 @@ namespace {
 constexpr std::chrono::milliseconds health_check_interval{500};
 constexpr int refresh_pause_factor = 30;  // reading the account's state takes about 3 % of a core at most
 
+// A strategy is behind for a moment whenever a bar arrives. That is no catch-up, and must not fail the status.
+std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
+  constexpr int samples_max = 15;
+  constexpr std::chrono::milliseconds sample_interval{20};
+  for (int sample = 1;; ++sample) {
+    std::vector<StrategyProgress> progress = runner.progress();
+    if (sample == samples_max ||
+        std::ranges::count(progress, StrategyProgress::State::catching_up, &StrategyProgress::state) == 0)
+      return progress;
+    std::this_thread::sleep_for(sample_interval);
+  }
+}
+
 }  // namespace
 
 HealthMonitor::HealthMonitor(AccountNode& node)
@@ -80,7 +93,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (!recorded_strategies_) recorded_strategies_ = starting_point(node_.journal(), node_.account()).strategies;
   seen.former_strategies = *recorded_strategies_;
   if (const StrategyRunner* runner = node_.strategies()) {
-    seen.strategies = runner->progress();
+    seen.strategies = seen.live_clock && health_.catch_up.step.empty() ? lasting_progress(*runner) : runner->progress();
     for (const SignalSourceId name : runner->names()) seen.former_strategies.erase(name);
   }
   refresh_condition();
