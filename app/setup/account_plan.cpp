@@ -3,6 +3,8 @@
 #include <numeric>
 #include <sstream>
 
+#include "files/time_text.hpp"
+#include "files/wall_time.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 
@@ -40,10 +42,13 @@ void write_plan_products(const AccountPlan& plan, std::ostream& out) {
   out << "\nstrategies:\n";
   for (const ChosenStrategy& strategy : plan.strategies) {
     out << "  - {file: " << plan_scalar(strategy.file) << ", bind: {";
+    const StrategyBinding& first = strategy.bind.front();
+    const bool is_list = strategy.bind.size() > 1 && first.role == strategy.bind.back().role;
+    if (is_list) out << plan_scalar(first.role) << ": [";
     for (const StrategyBinding& bound : strategy.bind)
-      out << (&bound == &strategy.bind.front() ? "" : ", ") << plan_scalar(bound.role) << ": "
+      out << (&bound == &first ? "" : ", ") << (is_list ? "" : plan_scalar(bound.role) + ": ")
           << plan_scalar(bound.product.text());
-    out << "}}\n";
+    out << (is_list ? "]}}\n" : "}}\n");
   }
 }
 
@@ -94,12 +99,14 @@ std::vector<AddSubscription> first_subscriptions(const AccountPlan& plan, Money 
 
 std::string sole_owner_table(const AccountPlan& plan) {
   std::ostringstream out;
-  out << "investor,cash,product,quantity,cost,price\n" << plan.investor.text() << ',' << plan.survey.cash.text() << ",,,,\n";
+  out << "investor,cash,product,quantity,cost,price,date\n"
+      << plan.investor.text() << ',' << plan.survey.cash.text() << ",,,,,\n";
   for (const auto& [product, holding] : plan.survey.holdings) {
     if (!holding.price)
       throw BadRequest("the broker reports no price for " + std::string(product.text()) + ". Name a table that has one");
     out << plan.investor.text() << ",," << product.text() << ',' << holding.quantity.text() << ','
-        << holding.entry_price.value_or(*holding.price).text() << ',' << holding.price->text() << '\n';
+        << holding.entry_price.value_or(*holding.price).text() << ',' << holding.price->text() << ',' << iso_date(wall_time())
+        << '\n';
   }
   return out.str();
 }

@@ -93,13 +93,10 @@ class AccountSetup {
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
       ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", example}, given,
           [&](const std::string& choice) {
-            std::vector<ChosenStrategy> all = plan_.strategies;
-            for (ChosenStrategy& strategy : choose_strategy(choice, plan_.products)) {
-              if (std::ranges::count(all, strategy.name, &ChosenStrategy::name) > 0)
-                throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
-              all.push_back(std::move(strategy));
-            }
-            plan_.strategies = std::move(all);
+            ChosenStrategy strategy = choose_strategy(choice, plan_.products);
+            if (std::ranges::count(plan_.strategies, strategy.name, &ChosenStrategy::name) > 0)
+              throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
+            plan_.strategies.push_back(std::move(strategy));
           });
   }
 

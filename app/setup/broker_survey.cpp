@@ -38,6 +38,8 @@ void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quo
       holding.price = adapter_wire::WireObject(quote).decimal<Price>("price");
     }
     const Multiplier multiplier = Multiplier::of(row->instrument->multiplier.value_or(Ratio::whole(1)));
+    if (row->instrument->margin_rate && holding.price && holding.entry_price)  // opening cash includes the unrealized P&L
+      survey.cash += notional(*holding.price - *holding.entry_price, holding.quantity, multiplier);
     survey.holdings_value += abs(notional(holding.price.value_or(Price{}), holding.quantity, multiplier));
   }
 }
@@ -56,7 +58,7 @@ BrokerSurvey survey_broker(const BrokerConfig& config) try {
   return survey;
 } catch (const AdapterError& error) {
   throw Failure("cannot read the account at " + std::string(config.venue.text()) + ": " + error.what() +
-                ". Check the network and the keys. A paper account has keys of its own");
+                ". Fix the connection or the keys, and run `tally init` again");
 }
 
 }  // namespace tally

@@ -28,15 +28,9 @@ std::vector<std::string> chosen_product_names(const std::string& list, const std
   return names;
 }
 
-// Keeps the comments and the layout.
-std::string with_strategy_name(std::string text, const std::string& name) {
-  const YAML::Node old = yaml_root(text, name)["strategy"];
-  return text.replace(text.find(old.Scalar(), static_cast<std::size_t>(old.Mark().pos)), old.Scalar().size(), name);
-}
-
 }  // namespace
 
-std::vector<ChosenStrategy> choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products) {
+ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products) {
   const std::size_t equals = std::filesystem::exists(choice) ? std::string::npos : choice.rfind('=');
   const std::string named = choice.substr(0, equals);
   const std::filesystem::path file =
@@ -49,22 +43,18 @@ std::vector<ChosenStrategy> choose_strategy(const std::string& choice, const std
     throw BadRequest("cannot find " + code->run.front() +
                      ". Install it, or give `run` its absolute path, because the strategy is copied");
   const std::filesystem::path folder = "strategies";
-  std::map<std::string, std::string> shared;
+  ChosenStrategy chosen{
+      std::string(program->definition.strategy.text()), (folder / file.filename()).string(), {}, {}, program->anchor_ns};
+  chosen.files[chosen.file] = text;
   for (const std::string& input : inputs) {
     const auto relative = std::filesystem::path(input).lexically_relative(program->directory).lexically_normal();
     if (relative.empty() || *relative.begin() == "..")
       throw BadRequest(input + " cannot be copied with the strategy. Move it into the strategy's folder");
-    shared[(folder / relative).string()] = read_file(input);
+    chosen.files[(folder / relative).string()] = read_file(input);
   }
-  std::vector<ChosenStrategy> chosen;
   const auto names = chosen_product_names(equals == std::string::npos ? "" : choice.substr(equals + 1), products);
-  for (const backtest::Assignment& run : backtest::assignments_of(program->definition, names, false, "--product")) {
-    std::string leaf = run.name + ".yaml";
-    std::ranges::replace(leaf, '/', '-');
-    ChosenStrategy& one = chosen.emplace_back(ChosenStrategy{run.name, (folder / leaf).string(), shared, {}, program->anchor_ns});
-    one.files[one.file] = run.renamed ? with_strategy_name(text, run.name) : text;
-    for (const auto& [role, product] : run.bind) one.bind.push_back({role, ProductId(product)});
-  }
+  for (const backtest::Assignment& run : backtest::assignments_of(program->definition, names, true, "--product"))
+    for (const auto& [role, product] : run.bind) chosen.bind.push_back({role, ProductId(product)});
   return chosen;
 }
 

@@ -12,12 +12,11 @@ struct ChosenStrategy {
   std::string name{};
   std::string file{};                          // relative to the data directory
   std::map<std::string, std::string> files{};  // the contents of that file and of those that it names
-  std::vector<StrategyBinding> bind{};
+  std::vector<StrategyBinding> bind{};         // a single role can have several products
   std::int64_t bar_ns = 0;
 };
 
-// `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. A strategy with one role gets a renamed copy
-// for each of several products. Throws std::runtime_error.
-std::vector<ChosenStrategy> choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products);
+// `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.
+ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products);
 
 }  // namespace tally

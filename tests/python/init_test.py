@@ -1,6 +1,7 @@
 """`tally init` and `tally status`, on synthetic prices and against the mock broker."""
 
 import json
+import re
 from decimal import Decimal
 from unittest import mock
 
@@ -32,15 +33,17 @@ class WithoutBroker(InitTest):
         self.assertEqual(self.run_tally("status").returncode, 5)
         self.start_node("data")
         await_status(self)
-        self.assertRegex(self.tally("status"), r"(?s)main, paper trading.*\(leader\).*connected.*DEMO \d.*quickstart: running")
+        screen = r"(?s)main, paper trading.*\(leader\).*connected.*DEMO \d.*quickstart: running.*No problems"
+        self.eventually(lambda: re.search(screen, self.run_tally("status").stdout))
         self.tally("transfer", "policy", "--approval-above", 100)
         for _ in range(2):
             self.run_tally("investor", "withdraw", "me", 500)
         await_status(self, "APPROVAL_PENDING")
-        self.eventually(lambda: "(and 1 more)\n    -> Run `tally transfer approve 1`" in self.tally("status"))
+        self.eventually(lambda: "(and 1 more)\n    -> Run `tally transfer approve 2`" in self.run_tally("status").stdout)
+        self.eventually(lambda: self.run_tally("status").returncode == 0)
         self.eventually(lambda: "filled" in self.tally("order", "list"))
         self.tally("halt")
-        halted = self.eventually(lambda: (ended := self.run_tally("status")).returncode and ended)
+        halted = self.eventually(lambda: "HALTED" in (ended := self.run_tally("status")).stdout and ended)
         self.assertEqual(halted.returncode, 6)
         self.assertRegex(halted.stdout, r"TRADING_HALTED.*\n.*tally risk resume")
         self.assert_refused("", 4, "already holds an account")
@@ -55,7 +58,7 @@ class WithoutBroker(InitTest):
                 self.assertEqual(self.run_tally("init", "--yes").returncode, 4)
                 self.kill(terminal.process)
         terminal.answer(("", "1000"))
-        terminal.expect("ann follows crossing-B on B with 500 USD")
+        terminal.expect("ann follows crossing on B with 500 USD")
         self.assertEqual(self.investors()["ann"]["virtual_capital"], "3000")
         self.assertRegex(self.tally("risk", "show"), r"dailyLossMax +90\b")
 

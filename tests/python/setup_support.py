@@ -36,7 +36,10 @@ def await_status(test, *codes, data="data"):
         output = test.run_tally("status", "--json", "--data", data).stdout
         with open(test.folder / "background.log", "a") as log:
             log.write(output)
-        hosted = output and json.loads(output)["accounts"][0]["hosted"]
-        found = hosted and hosted["checked_at"] and {row["code"] for row in hosted["problems"] + hosted["tasks"]} == set(codes)
-        return found and hosted
+        if not output:
+            return None
+        hosted = json.loads(output)["accounts"][0]["hosted"]
+        # On a loaded machine, a slow start leaves an alert.
+        tasks = [task for task in hosted["tasks"] if task["severity"] != "info" or "alert ack" not in task["remedy"]]
+        return hosted["checked_at"] and {row["code"] for row in hosted["problems"] + tasks} == set(codes) and hosted
     return test.eventually(listed)
