@@ -168,6 +168,8 @@ class Drill:
     def _check_books(self) -> None:
         for laptop in self.cluster.running():
             check_books(laptop.name, laptop.tally("statement"), self.exchange.cash)
-        self.cluster.running()[-1].tally("status")
+        tasks = self.cluster.wait("the status", self.cluster.leader().health)["accounts"][0]["hosted"]["tasks"]
+        if unexpected := [task for task in tasks if task["severity"] != "info"]:
+            raise DrillFailure(f"the status lists {unexpected}")
         self.report(f"No order was doubled, and no setting changed. The books of all nodes match the broker's "
                     f"{self.exchange.cash:,.2f} USD.")
