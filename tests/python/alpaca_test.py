@@ -64,9 +64,11 @@ class Alpaca(BrokerTest):
         statuses = []
         for command in re.findall(r"(?m)^ *\$ (.*)", (ROOT / "docs/live-trading.md").read_text()):
             program, *words = shlex.split(command)
+            if "real" in words:
+                self.mock("go_live")
             if program == "tallyd":
                 self.start(program, *words[:-1])
-                self.eventually(lambda: self.run_tally("status", *words[:-1]).stdout)
+                self.eventually(lambda: "alpaca, connected" in self.run_tally("status", *words[:-1]).stdout)
             elif program != "tally":
                 subprocess.run([program, *words], cwd=self.folder, check=True)
             elif words[0] == "status":

@@ -9,7 +9,6 @@ import { credentials, MockStreams } from "./streams.js";
 import { failure, fillActivity, type MockActivity, uuid, wireActivity, wireAsset, wireOrder, wirePosition } from "./wire.js";
 
 const price = "100";
-const tradingHost = "/paper-api.alpaca.markets";
 const dataHost = "/data.alpaca.markets";
 
 export class MockAlpaca implements MockBroker {
@@ -23,6 +22,7 @@ export class MockAlpaca implements MockBroker {
   readonly requests: string[] = [];
   /** The number of requests that the rate limit still allows. */
   remaining = 199;
+  tradingHost = "/paper-api.alpaca.markets";
   private readonly shortSales = new Set<string>();
 
   constructor(private readonly symbols: string[]) {
@@ -49,7 +49,7 @@ export class MockAlpaca implements MockBroker {
   }
 
   isNewOrder({ method, path }: MockRequest): boolean {
-    return method === "POST" && path === `${tradingHost}/v2/orders`;
+    return method === "POST" && path === `${this.tradingHost}/v2/orders`;
   }
 
   refusal(fault: "reject" | "rate_limit"): MockResponse {
@@ -63,13 +63,13 @@ export class MockAlpaca implements MockBroker {
     const known = headers["apca-api-key-id"] === credentials.keyId && headers["apca-api-secret-key"] === credentials.secret;
     const query = new URLSearchParams(request.query);
     if (known && path.startsWith(dataHost)) return this.respondWithData(path.slice(dataHost.length), query);
-    if (!known || !path.startsWith(tradingHost)) return failure(401, 40110000, "request is not authorized");
+    if (!known || !path.startsWith(this.tradingHost)) return failure(401, 40110000, "request is not authorized");
     if (
       request.checksClientId &&
       this.account.orders.some((order) => order.client_id === JSON.parse(request.body).client_order_id)
     )
       return failure(422, 40010001, "client_order_id must be unique");
-    const response = this.respondToTrading(`${method} ${path.slice(tradingHost.length)}`, query, request.body);
+    const response = this.respondToTrading(`${method} ${path.slice(this.tradingHost.length)}`, query, request.body);
     return { ...response, headers: this.rateLimit(this.remaining) };
   }
 

@@ -36,6 +36,11 @@ export function createMock() {
     ...server.controls(),
     post: (activity: Omit<MockActivity, "id" | "date">) => post(activity),
 
+    /** From now on, the keys are those of a live account. */
+    go_live() {
+      server.broker.tradingHost = "/api.alpaca.markets";
+    },
+
     /** A regulatory fee for the trades of one day. */
     fee({ kind, amount, date = today() }: { kind: "REG" | "TAF" | "CAT"; amount: string; date?: string }) {
       post(
