@@ -47,7 +47,7 @@ class ServiceTest(ExternalTest):
         for name in "bc":
             self.tally("cluster", "join", "--data", name, "--name", name, "--listen", addresses[name], "--via", addresses["a"])
         for name in "abc":
-            self.install(name, "broker.yaml", "adapter.py", *(["keys.yaml"] if name in ready else []))
+            self.install(name, "adapter.py", *(["keys.yaml"] if name in ready else []))
             self.boot(name)
 
         def all_vote():

@@ -42,6 +42,13 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
         self.eventually(lambda: all(row["pid"] and row["restarts"] for row in self.ask("health")["processes"]))
         tree = {row["name"]: row["restarts"] for row in json.loads(self.do("tree --json"))["tree"] if row["level"] == "process"}
         self.assertEqual(tree, dict.fromkeys(("broker", "console", "feed.f", "notifier"), 1))
+        children = set(children_of(self.nodes["a"]))
+        broker = self.processes("broker")["tallyd"]["pid"]
+        self.edit("a/broker.yaml", "pollMs: 300", "pollMs: 400")
+        self.do("config apply --yes")
+        self.eventually(lambda: self.processes("broker")["tallyd"]["pid"] not in (0, broker))
+        self.await_broker()
+        self.assertEqual(children - set(children_of(self.nodes["a"])), {broker})
         children = children_of(self.nodes["a"])
         self.lose("a")
         self.eventually(lambda: not any(contents(f"/proc/{child}/cmdline") for child in children))
@@ -71,7 +78,7 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
             self.lose(original)
             self.tally("restore", "--from", f"{original}.backup", "--data", copy)
             self.assertEqual(list((self.folder / copy).rglob("keys.yaml")), [])
-            self.install(copy, "broker.yaml", "adapter.py", "keys.yaml")
+            self.install(copy)
             self.boot(copy)
             self.eventually(lambda: self.problems("CONFIRMATION_NEEDED"))
             self.assertEqual(self.processes("broker")["tallyd"]["pid"], 0)
