@@ -6,10 +6,9 @@
 
 #include "messages/formats.hpp"
 #include "messages/orders.hpp"
+#include "actors/venue_operator.hpp"
 
 namespace tally {
-
-inline const OperatorId venue_as_operator("venue");  // CorrectFill::by of a revision that the venue reported
 
 // A fill by who names it.
 struct FillRef {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "actors/transfers/transfer_keys.hpp"
+#include "actors/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"

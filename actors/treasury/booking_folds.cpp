@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/netting_book/correction.hpp"
+#include "actors/venue_operator.hpp"
 #include "actors/treasury/booking_edits.hpp"
-#include "actors/transfers/transfer_keys.hpp"
+#include "actors/transfer_keys.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/treasury.hpp"
 
