@@ -47,8 +47,11 @@ std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, M
     if (const auto& flat = investor.flat_since; flat && has_withdrawn_since(investor, *flat)) at = std::min(at, *flat);
     return EarnedAmount{change.cash, at, at};
   }
-  if (!change.reversal && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
-  const Time at = change.reprices ? filled_at_ : mistake_at_;
+  // The closed period has valued the old shares at the new price.
+  const bool is_missed_split =
+      change.kind == FactKind::split && !books_.periods.empty() && change.at < books_.periods.back().closed.seal.to;
+  if (!change.reversal && !is_missed_split && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
+  const Time at = change.reprices ? filled_at_ : change.reversal ? mistake_at_ : change.at;
   EarnedAmount undone{change.cash + notional(prices_.price(change.product).price, change.quantity, multiplier), at, at};
   if (change.kind != FactKind::split) return undone;
   if (prices_.price(change.product).at <= change.at) return std::nullopt;  // the price was converted with the shares
