@@ -80,6 +80,8 @@ class Drill:
         self.cluster.settle()
         self.random.choice(self.cluster.running()).tally("risk", "set", "dailyLossMax=2500")
         self._settings = settings_at(self.cluster.leader())
+        if not {"0.15", "2500"} <= set(map(str, self._settings["risk limits"].values())):
+            raise DrillFailure(f"the changed limits are not in force: {self._settings['risk limits']}")
         self.report("Three laptops run a YAML and a Python strategy against the mock broker.")
 
     def _lead_from(self, candidates: list[Laptop]) -> Laptop:
