@@ -164,7 +164,9 @@ void PaperAccount::open(ProductId product, Time now) {
 
 void PaperAccount::command(Message message, Time now) {
   AdmissionContext context{.account = account_.symbol(), .now = now, .minimum_unit = state_.minimum_unit};
-  context.positions = [this](ProductId product) { return history_of(product); };
+  // A fact of this instant may have been undated, and then includes the trades of this instant.
+  if (const auto* booking = std::get_if<BookFact>(&message); booking && booking->fact->effective_at < now)
+    context.positions = [this](ProductId product) { return history_of(product); };
   if (!admit(message, context)) pair_.submit(std::move(message), now, paper_producer);
 }
 
