@@ -112,8 +112,7 @@ void AccountConfiguration::activate(const Bundle& bundle) {
 
 void AccountConfiguration::start() {
   try {
-    if (const Offset end = ports_.journal->end(ports_.account); in_cluster() && ports_.journal->committed(ports_.account) < end)
-      ports_.journal->wait_committed(ports_.account, end);
+    if (in_cluster()) ports_.journal->take_over(ports_.account);  // the previous leader's last version is committed then
     Lock lock(mutex_);
     leads_ = true;
     const auto [base, log] = current();

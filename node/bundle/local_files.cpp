@@ -81,6 +81,12 @@ LocalFiles::LocalFiles(DataDirectory data, Symbol account, std::string node, std
   } catch (const std::exception& error) {
     spdlog::warn("ignoring the damaged baselines in {}: {}", directory.path.string(), error.what());
   }
+  try {
+    if (named_ && fs::exists(kept_profile())) read_profile(kept_profile());
+  } catch (const ProfileError& error) {  // a start with --profile repairs the copy
+    spdlog::warn("replacing an invalid profile: {}", error.what());
+    profiles_["kept"] = read_if_there(kept_profile()).value_or("");
+  }
 }
 
 void LocalFiles::save() const {
@@ -165,13 +171,8 @@ std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log,
   if (const auto kept = read_if_there(kept_profile())) {
     edit.profiles["kept"] = *kept;
     const Baseline trust = profiles_.contains("kept") ? Baseline::rewritten : Baseline::assumed;
-    try {
-      if (*kept != kept_baseline(base))
-        text = merged(read(kept_profile()), kept_profile(), kept_baseline(base), trust, text, log, edit);
-    } catch (const ProfileError& error) {
-      if (!named_ || !fs::exists(*named_)) throw;
-      edit.ignored[bundled_profile] = error.what();  // a start with --profile repairs the copy
-    }
+    if (*kept != kept_baseline(base))
+      text = merged(read(kept_profile()), kept_profile(), kept_baseline(base), trust, text, log, edit);
   }
   if (named_ && fs::exists(*named_)) {
     const BundleItem item = read(*named_);
@@ -198,7 +199,8 @@ std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const 
   if (baseline == files_.end()) {
     if (log.has_listed(item->file) || !last || modification_time(path) < last->at) return std::nullopt;
     edit.files.erase(key);
-    edit.ignored[file.name] = path.string() + " is new on this node, and differs from the version in force";
+    edit.ignored[file.name] =
+        path.string() + " is new on this node, and differs from the version in force. If it is outdated, delete it";
     return std::nullopt;
   }
   if (item->has_keys() && in_force->has_keys() && BundleItem::of(file.name, file.kind, baseline->second).has_keys())
