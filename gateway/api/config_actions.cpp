@@ -16,9 +16,9 @@ struct ConfigFileText {
 BOOST_DESCRIBE_STRUCT(ConfigFileText, (), (name, text))
 
 struct ConfigChangeRequest {
-  std::uint64_t base = 0;                              // the version in force when the user began
+  std::string base{};                                  // the version in force when the user began
   std::optional<std::vector<ConfigFileText>> files{};  // those that change
-  std::optional<std::uint64_t> rollback{};
+  std::optional<std::string> rollback{};
   std::optional<std::string> reason{};
   std::optional<bool> dry_run{};
 };
@@ -30,6 +30,13 @@ HttpAnswer config_answer(RequestContext& context, const json::object& request) {
 }
 
 std::uint64_t config_version_in(const RequestContext& context) { return context.named.number("version", 0, INT32_MAX); }
+
+// The API writes 64-bit numbers as strings.
+std::uint64_t config_version_of(const std::string& field, const std::string& digits) {
+  Named value;
+  value.set(field, digits);
+  return value.number(field, 0, INT32_MAX);
+}
 
 HttpAnswer config_listing(RequestContext& context) {
   return config_answer<ConfigListing>(context, {{"op", "config_read"}, {"version", config_version_in(context)}});
@@ -51,11 +58,11 @@ HttpAnswer config_change(RequestContext& context) {
   json::object request{{"op", "config_apply"},
                        {"from_api", true},
                        {"by", context.who.name},
-                       {"base", body.base},
+                       {"base", config_version_of("base", body.base)},
                        {"reason", body.reason.value_or("")}};
   if (!context.request.idempotency_key.empty()) request["key"] = context.request.idempotency_key;
   if (body.dry_run.value_or(false)) request["dry_run"] = true;
-  if (body.rollback) request["rollback"] = *body.rollback;
+  if (body.rollback) request["rollback"] = config_version_of("rollback", *body.rollback);
   if (body.files) {
     json::object& files = request["files"].emplace_object();
     for (const ConfigFileText& file : *body.files) files[bundle_name(file.name)] = file.text;

@@ -202,8 +202,8 @@ class SingleNode(ConfigTest):
                 return {}
             return json.load(connection.getresponse())
 
-        def change(name, text, base=1):
-            return json.dumps(call(base=base, files=[{"name": name, "text": text}]))
+        def change(name, text):
+            return json.dumps(call(base="1", files=[{"name": name, "text": text}]))
 
         self.eventually(lambda: call().get("version"))
         for name, text in (("mine.py", CODE + "# more\n"), ("program.yaml", PROGRAM.replace("python3", "python")),
@@ -219,7 +219,7 @@ class SingleNode(ConfigTest):
         self.write("mine.py", CODE + "# more\n")
         self.do("strategy reload")
         self.assertRegex(self.do("config show rules.yaml"), r"close > 60.*0\.2")
-        self.assertIn("COMMAND_LINE_ONLY", json.dumps(call(base=call()["version"], rollback=1)))
+        self.assertIn("COMMAND_LINE_ONLY", json.dumps(call(base=call()["version"], rollback="1")))
 
     def test_a_backup_is_all_that_a_new_machine_needs(self):
         self.begin(WITH_BOTH)
