@@ -313,8 +313,8 @@ class Broker(ServiceTest):
         self.edit("profile.yaml", "clock: live", "clock: live\ndedupe: {ttlDays: 9}")
         self.assertIn("reloads", self.do("config apply profile.yaml"))
         self.subscribe()
-        self.signal(1)
-        self.eventually(lambda: self.events("order.fill"))
+        self.signal("long")
+        self.eventually(lambda: self.broker.orders)
 
 
 if __name__ == "__main__":
