@@ -5,6 +5,7 @@ if(BUILDS_node)
     "strategies/*.cpp paper/*.cpp indicator_tables/*.cpp"
     "admission/*.cpp account/*.cpp access/*.cpp views/*.cpp"
     "-O1 cluster/*.cpp certificates/*.cpp config/*.cpp"
+    "-O1 bundle/*.cpp"
     "history/*.cpp"
     "-O1 external/*.cpp users/*.cpp statements/*.cpp answers/*.cpp"
     "*/*.cpp")
