@@ -24,6 +24,12 @@ bool has_withdrawn_since(const PeriodBook& investor, Time at) {
   return !investor.flows.empty() && investor.flows.back().at >= at && investor.flows.back().invested() < Money{};
 }
 
+// Until a late split is booked, the treasury values old shares at new prices, and may record a shortfall that never existed.
+void drop_false_shortfalls(PeriodBook& investor, Time split_at, Money correction) {
+  for (auto flow = investor.flows.rbegin(); flow != investor.flows.rend() && flow->at >= split_at; ++flow)
+    if (flow->amount == Money{} && flow->equity + correction >= Money{}) flow->role = FlowRole::mistake;
+}
+
 }  // namespace
 
 void LateAmounts::begin(const Message& event) {
@@ -63,6 +69,10 @@ std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, M
 void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
   if (change.row && change.kind == FactKind::provider_share && !change.row->earned)
     return restate_provider_share(change.row->amount(), investor, prices_);
+  if (change.kind == FactKind::split && change.quantity > Quantity{}) {
+    const Money value = notional(prices_.price(change.product).price, change.quantity, multiplier);
+    drop_false_shortfalls(investor, change.at, in_account_currency(value, prices_.rate(std::string(change.currency))));
+  }
   auto earned = earned_by(change, multiplier, investor);
   if (!earned || earned->amount == Money{}) return;
   earned->amount = in_account_currency(earned->amount, prices_.rate(std::string(change.currency)));

@@ -200,6 +200,15 @@ class LateAmounts(Fund):
         self.run_line("period export 2026-03 --out again")
         self.assertEqual(self.files("again"), self.files("sealed"))
 
+    def test_a_shortfall_that_a_late_split_explains_leaves_the_return_defined(self):
+        self.open()
+        self.bar("2026-03-02", SPY=10)
+        self.invest("cy", 1000, "short")
+        self.bar("2026-03-04", SPY=90)
+        self.assertIn("NEGATIVE_EQUITY", str(self.events("system.alert")))
+        self.run_line("fact split SPY 1:10 --date 2026-03-04")
+        self.assertEqual(self.rate("cy", "all"), 10)
+
     def test_reversals_are_listed_and_leave_returns_and_gains_as_they_were(self):
         self.open()
         self.bar("2026-03-30", SPY=100)
