@@ -58,9 +58,10 @@ std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, M
       change.kind == FactKind::split && !books_.periods.empty() && change.at < books_.periods.back().closed.seal.to;
   if (!change.reversal && !is_missed_split && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
   const Time at = change.reprices ? filled_at_ : change.reversal ? mistake_at_ : change.at;
-  EarnedAmount undone{change.cash + notional(prices_.price(change.product).price, change.quantity, multiplier), at, at};
+  const DatedPrice mark = prices_.price_at_bound_after(change.product, at);
+  EarnedAmount undone{change.cash + notional(mark.price, change.quantity, multiplier), at, at};
   if (change.kind != FactKind::split) return undone;
-  if (prices_.price(change.product).at <= change.at) return std::nullopt;  // the price was converted with the shares
+  if (mark.at <= change.at) return std::nullopt;  // the price was converted with the shares
   // ValuationPrices already converts the prices for a split that is reversed later, except in closed periods.
   if (prices_.expects_splits()) undone.until = books_.periods.empty() ? Time{INT64_MIN} : books_.periods.back().closed.seal.to;
   return undone;

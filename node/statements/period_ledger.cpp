@@ -230,6 +230,7 @@ void PeriodLedger::cross(Time at) {
   if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
   now_ = at;
   update_prices(at, bound || at == year_start(seal_.from, zone_));
+  if (bound || is_closed_end(at)) prices_.keep_bound(at);
   const auto restart = [&](PeriodBound PeriodBook::*start) {
     account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
     for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size(), at};

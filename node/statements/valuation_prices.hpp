@@ -50,6 +50,10 @@ class ValuationPrices {
   void pass_split(const Message& event);  // call it for each event that the books take
   void set_horizon(Offset horizon) { horizon_ = horizon; }
 
+  // A corrected position is valued as the last period's end valued it, if that is after `at`, and otherwise at the present price.
+  void keep_bound(Time at);
+  DatedPrice price_at_bound_after(ProductId product, Time at) const;
+
   DatedPrice price(ProductId product) const;
   DatedPrice dated_rate(const std::string& currency) const;  // zero if none is known
   Price rate(const std::string& currency) const { return currency.empty() ? Price::whole(1) : dated_rate(currency).price; }
@@ -66,6 +70,8 @@ class ValuationPrices {
 
   SplitBookings splits_;  // that the books have not taken yet
   Offset horizon_ = 0;
+  Time bound_at_;
+  std::map<ProductId, DatedPrice> bound_prices_;
 
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
