@@ -108,7 +108,8 @@ class OpeningPlanner {
     Money cost = notional(row.cost, row.quantity, multiplier);
     if (row.total_cost) cost = row.quantity < Quantity{} ? -*row.total_cost : *row.total_cost;
     holding.lots.push_back({row.quantity, cost, row.opened_at});
-    holding.price = recent_price(state_, row.product, now_).value_or(prices_[row.product]);
+    const std::optional<Price> mark = recent_price(state_, row.product, now_);
+    holding.price = mark ? *mark : prices_.at(row.product);
     holding.market_value = notional(holding.price, opening_position(holding), multiplier);
     if (std::max(abs(cost), abs(holding.market_value)) > boundary::amount_max) decimal_text::overflow("a lot");
     return {};
@@ -155,11 +156,16 @@ class OpeningPlanner {
     return holdings.emplace_back(OpeningHolding{name, product, state_.markets.at(product).terms.currency});
   }
 
-  // Returns what the holding adds to the equity. The broker's cash balance already includes the P&L of a margined position.
+  // Returns what the holding adds to the equity. The cash already includes the P&L of a margined position, up to the table's
+  // price.
   Money value(OpeningHolding& holding) const {
     std::ranges::stable_sort(holding.lots, {}, &OpeningLot::opened_at);
     const Price rate = holding.currency.empty() ? Price::whole(1) : rate_of(state_, holding.currency);
-    const Money own = holding.foreign_value + (state_.markets.at(holding.product).terms.margin ? Money{} : holding.market_value);
+    Money own = holding.foreign_value + holding.market_value;
+    if (const HeldMarket& market = state_.markets.at(holding.product); market.terms.margin) {
+      const auto settled = prices_.find(holding.product);
+      own -= notional(settled == prices_.end() ? holding.price : settled->second, opening_position(holding), market.multiplier);
+    }
     if (!holding.currency.empty()) holding.foreign_value = own;
     const bool exists = state_.subscription_index.contains(holding.subscription);
     const Ratio leverage = exists ? state_.book_of(holding.subscription).leverage_max : Ratio::whole(1);

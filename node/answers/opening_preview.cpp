@@ -41,6 +41,19 @@ BrokerHoldings reported_holdings(const ReconciliationState& compared) {
   return broker;
 }
 
+// The broker's cash includes the P&L of a margined position only up to its settlement or entry price.
+void require_reference_prices(const ReconciliationState& compared, const TreasuryState& treasury,
+                              const std::vector<OpeningRow>& rows) {
+  std::map<ProductId, std::optional<Price>> used;
+  for (const OpeningRow& row : rows)
+    if (!row.product.empty() && (row.price || !used.contains(row.product)))
+      used[row.product] = row.price ? row.price : treasury.markets.at(row.product).price;
+  for (const auto& [product, price] : used)
+    if (const ComparedPosition& held = compared.positions.at(product); held.margined && held.reference && held.reference != price)
+      throw Denied("the broker's cash balance values " + std::string(product.text()) + " at " + held.reference->text() +
+                   ". Nothing was imported. Give that price in the column `price`");
+}
+
 // As the broker counts them: it takes no notional for a margined position.
 BrokerHoldings holdings_after_import(const ReconciliationState& compared, const std::vector<OpeningRow>& rows) {
   BrokerHoldings books{{}, {{"", compared.cash}}};
@@ -98,6 +111,7 @@ OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, 
   if (plan.refusal) throw Denied("denied " + std::string(plan.refusal->rule.text()) + ": " + plan.refusal->reason);
   preview.investors = std::move(plan.balances);
   const ReconciliationState& compared = reading.state<Reconciliation>(node.account());
+  if (reported) require_reference_prices(compared, treasury, command.rows);
   if (reported) broker = reported_holdings(compared);
   preview.comparison = compare_opening(compared, holdings_after_import(compared, command.rows), std::move(broker));
   preview.differs = std::ranges::any_of(preview.comparison, &OpeningComparison::differs);

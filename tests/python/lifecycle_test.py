@@ -87,6 +87,12 @@ class OpeningBalances(Fund):
         self.run_line("reconcile")
         self.run_line("replay --verify")
 
+    def test_a_future_adds_only_its_gain_since_the_brokers_settlement(self):
+        self.open("products:\n  - {product: SPY, lot: 1, tick: 0.01, multiplier: 50, margin: {fraction: 0.1}}\n")
+        self.bar("2026-03-02", SPY=200)
+        self.import_table("investor,cash,product,quantity,cost,date,price\nann,5000,SPY,2,150,2026-02-02,198\n")
+        self.assertEqual((self.equity(), self.rate("ann", "all")), ({"ann": 5200}, 0))
+
     def test_one_bad_row_books_nothing(self):
         self.open()
         self.bar("2026-03-02", SPY=200)
@@ -218,8 +224,8 @@ class LateAmounts(Fund):
         self.bar("2026-03-31")
         self.bar("2026-04-01")
         self.run_line("period close 2026-03")
-        self.run_line("undo fact 1 --reason mistake")
         self.bar("2026-04-02", SPY=110)
+        self.run_line("undo fact 1 --reason mistake")
         self.run_line("undo deposit 2 --reason mistake")
         self.assertEqual([self.rate("ann", period) for period in ("2026-04", "all")], [10, 10])
         self.assertEqual(self.summary("ann", "2026-04")["deposits"], -90000)
@@ -238,7 +244,8 @@ class Statements(Fund):
         self.do("investor", "name", "boss", "North Capital")
         for day, price in (("03-02", 140), ("03-03", 190), ("03-31", 230), ("04-01", 230)):
             self.bar("2026-" + day, SPY=price)
-        self.assertIn("earlier months are still open (2026-02)", self.run_tally(*"period close 2026-03 --data data".split()).stderr)
+        self.assertIn("earlier months are still open (2026-02)",
+                      self.run_tally(*"period close 2026-03 --data data".split()).stderr)
         march = self.json("statement ann --period 2026-03")
         shares = [Decimal(self.json(f"statement {name} --period 2026-03")["held_back"]) for name in ("ann", "boss")]
         self.assertEqual(sum(shares), 300)
