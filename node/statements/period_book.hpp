@@ -26,7 +26,7 @@ struct PeriodBound {
   Money late{};   // belongs before it, and was booked after it
   Money later{};  // the part of `late` that was booked after the report's end
 };
-BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late))
+BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late, later))
 
 struct PeriodBook {
   Portfolio portfolio;

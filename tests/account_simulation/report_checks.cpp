@@ -30,6 +30,10 @@ void check_yearly_export(const ReportSource& source, const AccountingOracle& ora
   });
   for (const auto& [investor, amounts] : transfers)
     for (const Money amount : amounts) explained[investor] += amount;
+  for_each_statement(source, "2024", [&](const PeriodStatement& statement) {  // an opening balance includes its old gains
+    for (const StatementLine& line : statement.lines)
+      if (line.key == "gains_before_import") explained[statement.investor] += line.amount;
+  });
   for (const auto& [id, holding] : oracle.subscriptions())
     if (holding.position != Quantity{} || holding.product == euro_share) explained.erase(holding.investor);
   for (const auto& [investor, sum] : explained)
