@@ -24,7 +24,7 @@ constexpr KnownColumn opening_columns[] = {
 constexpr std::string_view opening_needs[] = {"investor cash", "investor product"};
 const TableKind opening_table{"opening balances", opening_columns, opening_needs};
 
-std::string opening_text(const TableFile& table, const char* name) {
+std::string opening_text(const TableFile& table, std::string_view name) {
   const auto column = table.column(name);
   return column ? std::string(table.cell(*column)) : std::string();
 }
@@ -74,6 +74,8 @@ std::vector<OpeningRow> read_opening_file(const std::filesystem::path& file, con
   const Zone local = options.file_zone.empty() ? zone : Zone(options.file_zone);
   std::vector<OpeningRow> rows;
   while (table.next()) {
+    const auto is_blank = [&](const KnownColumn& known) { return opening_text(table, known.name).empty(); };
+    if (std::ranges::all_of(opening_columns, is_blank)) continue;
     if (rows.size() == opening_rows_max)
       table.fail(InputProblem::out_of_range,
                  "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");

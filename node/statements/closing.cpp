@@ -7,6 +7,7 @@
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "node/storage/closing_marks.hpp"
 #include "node/statements/merkle_tree.hpp"
 #include "node/statements/period_ledger.hpp"
@@ -162,6 +163,16 @@ ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std
   return source;
 }
 
+// Every node of a cluster must be able to rebuild the files. All of them know layout 2 once rules 7 are in force.
+std::uint16_t layout_for_seal(const ReportSource& source) {
+  const auto rules =
+      folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
+        for (const Event& event : entry.events)
+          if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
+      });
+  return rules >= 7 ? statement_layout : std::uint16_t{1};
+}
+
 }  // namespace
 
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
@@ -174,7 +185,7 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   const AccountBooks index = account_books(*source.journal, source.account, {});
   require_next_period(index, resolve_period(index, period));
   const ReportSource sealed = source_for_seal(source, index, period);
-  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, options.note});
+  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, options.note, layout_for_seal(source)});
   if (!options.allow_stale) {
     require_current_prices(index, ledger);
     require_closing_marks(source, ledger);

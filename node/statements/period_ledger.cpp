@@ -58,7 +58,7 @@ std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const st
 
 PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
   const ReportPeriod period = resolve_period(index, request.period);
-  return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, statement_layout, request.note, {}};
+  return {period.label, account_zone(index).name(), period.from, period.to, 0, {}, request.layout, request.note, {}};
 }
 
 }  // namespace

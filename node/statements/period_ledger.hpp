@@ -25,8 +25,9 @@ enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
 struct PeriodRequest {
   std::string_view period;
   LedgerPurpose purpose = LedgerPurpose::statements;
-  std::optional<InvestorId> only{};  // whose trades and daily equity are kept; none: everybody's
-  std::string note{};                // for closing
+  std::optional<InvestorId> only{};         // whose trades and daily equity are kept; none: everybody's
+  std::string note{};                       // for closing
+  std::uint16_t layout = statement_layout;  // unless the period is closed
 };
 
 // The period that `text` names, with the bounds of the closed periods that it touches.

@@ -55,11 +55,14 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
 }
 
 void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, const Zone& zone) {
-  const std::int64_t last_day = zone.day_number(returns.to.ns);
+  Time end = returns.to;  // or the day on which the investor was closed
+  for (auto flow = flows.rbegin(); flow != flows.rend() && flow->role == FlowRole::last; ++flow) end = flow->at;
+  const std::int64_t last_day = zone.day_number(end.ns);
   const auto days = static_cast<double>(last_day - zone.day_number(returns.from.ns));
   std::vector<InvestedAmount> amounts{{money_as_double(returns.opening), 1}, {-money_as_double(returns.closing), 0}};
   for (const CashFlow& flow : flows) {
-    const auto remaining = static_cast<double>(last_day - zone.day_number(flow.at.ns));
+    const auto remaining =
+        static_cast<double>(last_day - zone.day_number(flow.role == FlowRole::last ? std::min(flow.at, end).ns : flow.at.ns));
     const double within_one_day = flow.amount > Money{} ? 1 : 0;
     amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : within_one_day});
   }

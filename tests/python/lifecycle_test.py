@@ -101,7 +101,7 @@ class OpeningBalances(Fund):
                            ("bob,,SPY,-1,1,2024-01-02", "long and short"), ("cy,1,,5", "needs a product")):
             self.assertIn(cause, self.refused("investor", "import", self.write("opening.csv", OPENING + row + "\n"), "--yes"))
         self.assertIn("--yes", self.refused("investor", "import", self.write("opening.csv", OPENING)))
-        self.assertIn("70,000.00", self.import_table(OPENING, "--dry-run"))
+        self.assertIn("70,000.00", self.import_table(OPENING + ",,,,,,\n", "--dry-run"))
         self.assertEqual(self.equity(), {})
 
     def test_the_table_must_agree_with_the_broker(self):
@@ -156,6 +156,7 @@ class Closing(Fund):
         self.assertIn("APPROVAL_NEEDED", str(self.events("system.alert")))
         self.assertEqual(self.equity(), {"ann": 0, "bob": 5440, "manager": Decimal("329.99")})
         self.assertEqual(self.rate("ann", "all"), 8.8)
+        self.assertEqual(self.returns("all")["ann"]["money_weighted"], "0.088001")
 
     def test_no_withdrawal_leaves_a_currency_debt(self):
         self.open(FOREIGN_PRODUCTS, IN_EUROS)

@@ -21,7 +21,11 @@ TEST_CASE("A period report starts from the last close, and equals one that reads
   record("2026-01-05", {AccountConfigured{AccountId(account), {}, "USD", one_cent}});
   for (int i = 0; i < 1'200; ++i) record("2026-01-05", std::vector<Message>(10, deposit));  // more than one cache row
   const ReportSource source{&journal, account};
+  record("2026-01-06", {ShardStarted{"node", "test", {}, 0, 6}});
+  CHECK(prepare_close(source, "2026-01").seal.layout == 1);  // an older node may have to read it
+  record("2026-01-07", {ShardStarted{"node", "test", {}, 0, 7}});
   const ClosePeriod close = prepare_close(source, "2026-01");
+  CHECK(close.seal.layout == 2);
   record("2026-02-02", {close});
   record("2026-02-02", {PeriodClosed{close.key, close.by, close.seal, {}}});
   record("2026-02-03", {deposit});
