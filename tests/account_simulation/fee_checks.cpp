@@ -23,6 +23,9 @@ FeeChecks::Terms FeeChecks::terms_of(InvestorId investor) const {
 
 void FeeChecks::take(const Message& event) {
   if (const auto* set = std::get_if<FeeTermsSet>(&event)) take_terms(*set);
+  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_ = awaited->day_end;
+  if (std::holds_alternative<DayAccrued>(event))
+    for (auto& [investor, payer] : payers_) payer.waiting_day = 0;
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && has_terms() && flow->investor != recipient())
     take_flow(*flow);
   if (const auto* cash = std::get_if<CashAttributed>(&event); cash && has_terms()) take_rows(*cash);
@@ -78,6 +81,8 @@ void FeeChecks::take_flow(const InvestorLedgerUpdated& flow) {
   const long double part = std::min(-amount / (gross_equity(flow.investor, payer) - accrued), 1.0L);
   payer.performance_charged += part * accrued;
   payer.high_water_mark *= 1 - part;
+  payer.management_expected -= part * payer.waiting_day;  // that day is assessed on the equity that remains
+  payer.waiting_day *= 1 - part;
   ++payer.roundings;
 }
 
@@ -92,6 +97,7 @@ void FeeChecks::end_day(Time midnight) {
     const long double equity = gross_equity(investor, payer) + payer.management_booked - payer.management_charged;
     const long double fee = std::max(equity, 0.0L) * terms.management_rate / 365;
     payer.management_expected += fee;
+    payer.waiting_day = midnight == awaited_ ? fee : 0;
     payer.largest_day = std::max(payer.largest_day, fee);
   }
 }

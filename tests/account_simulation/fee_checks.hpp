@@ -33,6 +33,7 @@ class FeeChecks {
     long double management_expected = 0;
     long double management_charged = 0;
     long double largest_day = 0;  // of the management fee
+    long double waiting_day = 0;  // the management fee of a day that waits for its closing marks
     int roundings = 1;
     std::optional<long double> closing_gain{};  // at `month_end_`, while that day's own accruals may still arrive
   };
@@ -50,6 +51,7 @@ class FeeChecks {
   std::map<InvestorId, Payer> payers_;
   std::map<InvestorId, Terms> terms_;  // the empty name has the default
   Time month_end_;
+  Time awaited_;  // the end of the last day that waited
 };
 
 }  // namespace tally::account_simulation
