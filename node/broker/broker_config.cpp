@@ -59,7 +59,8 @@ void add_profile_products(const Profile& profile, std::vector<BrokerProduct>& pr
     auto listed = std::ranges::find(products, defined.product, [](const BrokerProduct& one) { return one.defined.product; });
     if (listed == products.end()) {
       const auto symbol = profile.symbols.find(defined.product);
-      listed = products.insert(listed, {defined, symbol == profile.symbols.end() ? std::string(defined.product.text()) : symbol->second});
+      listed = products.insert(listed,
+                               {defined, symbol == profile.symbols.end() ? std::string(defined.product.text()) : symbol->second});
     }
     listed->lacks_margin = !defined.margin;
   }
