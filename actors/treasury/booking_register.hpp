@@ -69,9 +69,12 @@ struct Booking {
   std::uint64_t transfer = 0;
   bool sent = false;  // an operator has ordered the withdrawal at the broker
   std::optional<IdempotencyKey> reversed_by{};
+  // Of the fees of a period's end: the part of an investor's gain that an earlier booking had caused.
+  std::map<std::pair<BookingId, InvestorId>, Money> gain_parts{};
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
-                      (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by))
+                      (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
+                       gain_parts))
 
 // A serial number orders the bookings of all kinds.
 struct BookingRegister {
@@ -79,7 +82,7 @@ struct BookingRegister {
   std::map<std::uint64_t, Booking> kept{};  // by serial number
   std::map<BookingId, std::uint64_t> serials{};
   std::map<BookingKind, std::uint64_t> newest{};     // the highest number of each kind
-  std::uint64_t rows = 0;                            // rows and fees in `kept`
+  std::uint64_t rows = 0;                            // rows, fees and gain parts in `kept`
   std::uint64_t compared = 0;                        // `count` when the broker last reported its balance
   std::uint64_t assessing = 0;                       // the booking that the next fee payments belong to
   std::map<InvestorId, std::uint64_t> unassessed{};  // withdrawals whose fee assessment follows

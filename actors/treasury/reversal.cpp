@@ -160,7 +160,7 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   const BookingId id{command.kind, command.number};
   if (auto refused = check_booking_reversal(state, id)) return refused;
   const Booking* kept = find_booking(state.bookings, id);
-  const Booking booking = kept ? *kept : Booking{id};
+  const Booking booking = kept ? restate_later_fees(state, *kept).booking : Booking{id};
   BookingReversed reversed = reversal_of(state, command, booking, draft.now());
   if (id.kind == BookingKind::fact)
     if (auto refused = reverse_fact(command, draft)) return refused;
@@ -188,13 +188,16 @@ void Treasury::decide(const State& state, const ReverseBooking& command, const M
   hold_booking(state, {command.key, command.by, title, {}, moment.now, id, command.reason}, draft);
 }
 
-// This command has always reversed a cash fact whatever followed it. If its fees cannot be restored, they stay as they are.
+// This command has always reversed a cash fact whatever followed it. Fees that were charged since stay as they are.
 void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
   const ReverseBooking reversal{command.key, command.by, BookingKind::fact, command.fact, command.reason};
   std::optional<FactRefusal> refused = check_fact_record(state, command.fact);
   const bool moved_positions = !refused && has_moved_positions(state.facts.records.at(command.fact));
+  const BookingId id{BookingKind::fact, command.fact};
+  const Booking* booking = find_booking(state.bookings, id);
+  const bool was_charged_on = booking && !restate_later_fees(state, *booking).charges.empty();
   if (reverses_any_booking(moment.rules) &&
-      (moved_positions || state.bookings.approval_above || !check_booking_reversal(state, {BookingKind::fact, command.fact})))
+      (moved_positions || state.bookings.approval_above || (!was_charged_on && !check_booking_reversal(state, id))))
     return decide(state, reversal, moment, out);
 
   TreasuryDraft draft(state, moment, out);

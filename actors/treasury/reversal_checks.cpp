@@ -40,6 +40,7 @@ FactRefusal blocked_by(const TreasuryState& state, const Booking& later, const s
 }
 
 // A deposit or a withdrawal moves equity and the high-water mark alike, so it does not change the fee of a later period.
+// A performance fee that knows the booking's part of its gain is restated by the reversal.
 std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> equities = equity_from(state, booking);
   for (const Booking* later : bookings_after(state, booking)) {
@@ -48,6 +49,7 @@ std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Bo
     for (const auto& [scope, fee] : later->fees) {
       const bool moved_mark = fee.charged != Money{} || abs(fee.high_water_mark) >= state.minimum_unit;
       if (scope.kind == FactKind::management_fee || !moved_mark) continue;
+      if (scope.kind == FactKind::performance_fee && later->gain_parts.contains({booking.id, scope.investor})) continue;
       const auto own = booking.fees.find(scope);
       const bool same_mark = own != booking.fees.end() && abs(own->second.high_water_mark) >= state.minimum_unit;
       const Money equity = equities[scope.investor];
@@ -186,8 +188,9 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
   }
   if (booking->drift)
     if (auto refused = check_positions_unchanged(state, *booking)) return refused;
-  for (const auto check : {check_payouts, check_later_fees, check_refunds})
+  for (const auto check : {check_payouts, check_later_fees})
     if (auto refused = check(state, *booking)) return refused;
+  if (auto refused = check_refunds(state, restate_later_fees(state, *booking).booking)) return refused;
   return id.kind == BookingKind::deposit ? check_deposit_is_free(state, *booking) : std::nullopt;
 }
 
