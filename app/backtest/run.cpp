@@ -9,11 +9,18 @@
 #include "node/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/programs/child_evaluator.hpp"
+#include "persistence/memory_journal.hpp"
 
 namespace tally::backtest {
 namespace {
 
 constexpr const char* source = "backtest:bars";
+
+// Other facts need no history, because a backtest books them on time.
+bool covers_a_period(const AccountFact& fact) {
+  return fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee ||
+         (fact.kind == FactKind::account_charge && fact.period_from);
+}
 
 }  // namespace
 
@@ -140,7 +147,9 @@ void Run::submit(Message message, const std::string& what) {
 
 // A run without a part of its setup would look like a strategy that does not trade, and one without a fact would be wrong.
 void Run::submit_or_throw(Message message, Time now, const std::string& denied) {
-  AdmissionContext context{.now = now, .minimum_unit = config_.profile.account.minimum_unit};  // its facts are never late
+  AdmissionContext context{nullptr, config_.profile.account.account.symbol(), now, config_.profile.account.minimum_unit};
+  if (const auto* booking = std::get_if<BookFact>(&message); booking && covers_a_period(*booking->fact))
+    context.journal = history_.get();
   if (is_command(message))
     if (const auto refused = admit(message, context)) throw ProfileError(denied + ": " + refused->text);
   checks_denials_ = true;
@@ -206,7 +215,10 @@ EngineHooks Run::hooks() {
   if (!config_.facts.empty() || !config_.signals.empty())
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};
   if (!config_.rates.empty()) hooks.rate_of = [this](ProductId product) { return rate_of(config_.product(product)->currency); };
+  if (config_.investors.size() > 1 && std::ranges::any_of(config_.facts, covers_a_period, &ScheduledFact::fact))
+    history_ = std::make_unique<MemoryJournal>(MemoryJournal::Keep::bytes);
   hooks.sink = [this](Symbol shard, const Entry& entry) {
+    if (history_ && shard == config_.profile.account.account.symbol()) history_->append(shard, entry);
     record_.entry(shard, entry);
     if (shard == config_.profile.account.account.symbol())
       for (const Event& event : entry.events) note(event);
@@ -221,7 +233,7 @@ EngineHooks Run::hooks() {
   hooks.liquidated = [this](Time now) { halt(now); };
   hooks.stop = listeners_.stop ? listeners_.stop : [] { return false; };
   open_desk(hooks);
-  if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && config_.books.empty())
+  if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && !history_ && config_.books.empty())
     hooks.fill = [this](const Entry& entry) { record_.entry(config_.profile.account.account.symbol(), entry); };
   if (hooks.fill) hooks.keeper = {listeners_.journal, listeners_.rows};
   if (config_.books.empty()) return hooks;

@@ -12,6 +12,7 @@
 #include "app/backtest/warm_up.hpp"
 #include "node/core/market_view.hpp"
 #include "node/strategies/contract_roller.hpp"
+#include "persistence/journal.hpp"
 
 namespace tally::backtest {
 
@@ -95,6 +96,7 @@ class Run {
   fast_path::IntentRows speech_;
   std::optional<BookFeed> books_;
   std::optional<ContractRoller> desk_;   // where a role trades contracts
+  std::unique_ptr<Journal> history_;     // of the account, only if several investors share an amount for a period
   Engine engine_;
 };
 

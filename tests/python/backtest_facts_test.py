@@ -36,6 +36,13 @@ class Facts(BacktestTest):
         self.assertEqual((result["equity"], result["fees"]), (10068, "0"))
         self.assertIn("withholding tax", (self.folder / "out/report.html").read_text())
 
+    def test_a_borrow_fee_goes_to_an_investor_who_has_since_covered(self):
+        self.hold([100] * 3 + [99] * 5, [(2, "X,borrow_fee,,,-7")], "short: close == 100, flat: close == 99")
+        self.write("facts.csv", f"{HEADER}{DAYS[6]},X,borrow_fee,,,-7,,,,\n")
+        settings = (self.folder / "run.yaml").read_text()
+        self.write("run.yaml", settings.replace("investors: [", "investors: [{investor: bob, deposit: 500}, "))
+        self.assertEqual(self.backtest()["income"], {"borrow_fee": -7})
+
     def test_a_round_trip_continues_through_a_split(self):
         result = self.hold([100] * 5 + [50, 50, 55, 55, 55], [(5, "X,split,2,1"), (6, "X,dividend,,,0.5")],
                            "long: close == 100, flat: close == 55")
