@@ -14,7 +14,9 @@ constexpr Time ex_date{19'723 * ns_per_day};
 }  // namespace
 
 TEST_CASE("A split waits for the bar that it ends, and no order in old shares follows it") {
-  adapter_wire::WireFact split;
+  adapter_wire::WireFact split, cash_in_lieu;
+  split.kind = "split";
+  cash_in_lieu.kind = "cash_in_lieu";
   split.fact.effective_at = ex_date;
   SplitGuard guard;
   OrderCommanded order;
@@ -24,9 +26,10 @@ TEST_CASE("A split waits for the bar that it ends, and no order in old shares fo
 
   CHECK_FALSE(guard.admit(share, split, ex_date));
   CHECK(guard.is_in_old_shares(order, {}));
+  CHECK_FALSE(guard.admit(share, cash_in_lieu, ex_date));
   CHECK(guard.take_due(ex_date + ns_per_s).empty());
   const Time reported = ex_date + SplitGuard::last_bar_wait_ns;
-  CHECK(guard.take_due(reported).size() == 1);
+  CHECK(guard.take_due(reported).size() == 2);
   CHECK(guard.admit(share, split, reported));
 
   order.commanded_at = reported + ns_per_ms;  // while the report is on its way
