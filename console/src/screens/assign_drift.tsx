@@ -59,7 +59,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const summary = complete && (
     <>
       Book <strong>{difference}</strong>
-      {!is_cash && ` at a price of ${price.value}`} to {bearers}? An assignment changes investors’ balances and cannot be undone.
+      {!is_cash && ` at a price of ${price.value}`} to {bearers}? An assignment changes investors’ balances.
     </>
   );
   return (

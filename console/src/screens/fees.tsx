@@ -195,7 +195,7 @@ function ChargeFees({ close }: { close: () => void }): JSX.Element {
   return (
     <CommandDialog
       title="Charge accrued fees"
-      summary={`End the fee period now, and charge the accrued fees of ${investor || 'all investors'}? This cannot be undone.`}
+      summary={`End the fee period now, and charge the accrued fees of ${investor || 'all investors'}?`}
       confirm="Confirm charge"
       request={charge}
       send={() => void charge.run(investor)}
