@@ -59,8 +59,8 @@ void add_fee_step(PeriodBook& book, const FeeBalance& row, const FeesAssessed& a
       is_management && assessed.occasion == FeeOccasion::day_end && exact > Money{})
     return add_management_day(book.fee_steps, row, exact, cost);
   if (cost == Money{}) return;
-  book.fee_steps.push_back(is_management || cost < Money{} ? fee_step(row, FeeStep::corrected, cost)
-                                                           : charge_on_gain(before, row, unit));
+  const bool corrects = is_management || cost < Money{} || assessed.occasion == FeeOccasion::reversal;
+  book.fee_steps.push_back(corrects ? fee_step(row, FeeStep::corrected, cost) : charge_on_gain(before, row, unit));
   book.fee_steps.back().at = assessed.effective_at + (assessed.occasion == FeeOccasion::day_end ? -1 : 0);
 }
 

@@ -69,6 +69,26 @@ class Undo(Account):
         self.assertEqual(self.rows("gains", "ann", "--year", 2026), [])
         self.say("reconcile")
 
+    def test_mistakes_that_outlast_a_fee_period_leave_the_same_figures_as_none(self):
+        self.say("fee set --management 0.0365 --performance 0.2 --to manager")
+        for investor in ("ann", "bob", "cy"):
+            self.invest(investor, 10000)
+            self.say(f"investor deposit {investor} 100")
+        self.bar("2026-03-28", SPY=120)
+        self.say("investor deposit ann 90000")
+        self.say("investor withdraw bob 90")
+        self.say("fact dividend SPY 20 --pay-date 2026-04-30")
+        self.bar("2026-03-30")
+        self.bar("2026-04-03", SPY=105)
+        for booking in ("fact 1", "deposit 7", "withdrawal 1"):
+            self.say(f"undo {booking} --reason mistyped")
+        march = 1.01 + 4 * 1.21
+        march += 0.2 * (2000 - march)
+        april = 2 * (12100 - march) / 10000
+        for investor in ("ann", "bob", "cy"):
+            self.assertAlmostEqual(float(self.summary(investor, "2026")["closing_equity"]), 10600 - march - april, delta=0.03)
+            self.assertNotRegex(self.say(f"statement {investor}"), r"free cash +-")
+
     def test_a_mistyped_split_is_questioned_in_a_terminal_a_script_and_the_api(self):
         self.invest("ann", 5700)
         self.bar("2026-03-30", SPY=10)
