@@ -4,6 +4,7 @@
 
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/nearest_name.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "strategy/engine/contract_role.hpp"
 
@@ -15,6 +16,13 @@ bool may_signal_in(const StrategyProgress& strategy, ProductId product) {
   return strategy.products.empty() || std::ranges::any_of(strategy.products, [&](const StrategyProgress::Product& bound) {
            return bound.product == product || strategy::is_contract_of(bound.product, product);
          });
+}
+
+bool resembles_a_strategy(SignalSourceId source, const std::vector<StrategyProgress>& strategies) {
+  return std::ranges::any_of(strategies, [&](const StrategyProgress& running) {
+    const std::string_view written = source.text(), known = running.strategy.text();
+    return 2 * letters_between(written, known) <= std::max(written.size(), known.size());
+  });
 }
 
 HealthProblem idle_problem(SubscriptionId subscription, const std::string& cause, const std::string& remedy) {
@@ -51,7 +59,7 @@ std::vector<HealthProblem> idle_subscription_problems(const FollowedSources& fol
       if (may_signal_in(*own, product)) continue;
       const std::string cause = std::string("strategy ").append(source.text()).append(" is not bound to ").append(product.text());
       problems.push_back(idle_problem(subscription, cause, "Add the product under the strategy's `bind` in the profile"));
-    } else if (!strategies.empty() || followed.unheeded.contains(product)) {
+    } else if (resembles_a_strategy(source, strategies) || followed.unheeded.contains(product)) {
       if (const std::string cause = heard.doubt(source); !cause.empty())
         problems.push_back(idle_problem(subscription, cause, "If that is an outside source, let it send a flat signal"));
     }

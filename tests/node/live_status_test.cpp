@@ -230,6 +230,6 @@ TEST_CASE("A subscription is idle if its strategy lacks its product, or if anoth
   CHECK_FALSE(is_idle("trend", "SPY-2024-03-15", true));
   CHECK(is_idle("trend", "QQQ", true));
   CHECK(is_idle("trned", "SPY", true));
-  CHECK_FALSE(is_idle("webhook", "SPY", false));
+  CHECK_FALSE(is_idle("webhook", "SPY", true));
   CHECK(is_idle("webhook", "SPY", false, true));
 }
