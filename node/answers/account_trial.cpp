@@ -26,6 +26,16 @@ Time account_time(const Where& where, Time newest_entry, std::span<const MarkCap
   return newest_entry;
 }
 
+// A simulated second operator's approval of the request in `answer`, if there is one.
+std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* step = std::get_if<TransferUpdated>(&event.body);
+          step && step->transfer.status == TransferStatus::requested)
+        return AdvanceTransfer{IdempotencyKey("preview-approval"), OperatorId("preview-approver"), step->transfer.number};
+  return std::nullopt;
+}
+
 }  // namespace
 
 AccountTrial::AccountTrial(const Where& where)
@@ -64,9 +74,13 @@ CommandAnswer AccountTrial::run(Message command) {
 }
 
 BookingPreview preview_booking(const Where& where, const Message& command) {
-  const CommandAnswer answer = AccountTrial(where).run(command);
+  AccountTrial trial(where);
+  const CommandAnswer answer = trial.run(command);
   require_booked(answer, command);
-  return {accounting_lines(command, answer), answer.notes};
+  const std::optional<AdvanceTransfer> approval = trial_approval(answer);
+  BookingPreview preview{accounting_lines(command, approval ? trial.run(*approval) : answer), answer.notes};
+  if (approval) preview.lines.insert(preview.lines.begin(), "This needs a second operator. After their approval:");
+  return preview;
 }
 
 }  // namespace tally

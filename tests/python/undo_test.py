@@ -115,6 +115,13 @@ class Undo(Account):
         self.assertEqual(self.summary("ann", "2026"), {"deposits": 5700, "closing_equity": 5700})
         self.assertAlmostEqual(float(self.returns("2026-04")["ann"]["time_weighted"]), 0)
 
+    def test_the_preview_of_a_reversal_that_needs_approval_shows_its_result(self):
+        self.invest("ann", 1000)
+        self.say("fact delisting SPY")
+        self.say("transfer policy --approval-above 100")
+        self.assertRegex(self.say("undo fact 1 --dry-run"), "(?s)needs a second operator.*position 0 -> 10")
+        self.assertRegex(self.say("undo"), r"fact +1 .* booked")
+
     def test_an_import_is_undone_and_repeated(self):
         def import_shares(quantity):
             self.write("opening.csv", f"investor,cash,product,quantity,cost,date\nann,1000,SPY,{quantity},40,2021-02-01\n")
