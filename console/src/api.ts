@@ -161,6 +161,27 @@ export interface BrokerModeChange {
   reason: string;
 }
 
+export interface BundleChange {
+  file: string;
+  key: string;
+  before?: string;
+  after?: string;
+}
+
+export interface BundleFile {
+  name: string;
+  kind: BundleFileKind;
+  hash: string;
+  size: Whole;
+  executable: boolean;
+}
+
+export type BundleFileKind = "profile" | "strategy" | "data" | "model" | "program" | "service";
+
+export type BundleOrigin = "file" | "command_line" | "api";
+
+export type BundleStatus = "applied" | "requested" | "dropped";
+
 export interface CandleChart {
   candles: ChartCandle[];
   indicators: string[];
@@ -238,10 +259,65 @@ export interface CommandTold {
   entries: unknown[];
 }
 
+export interface ConfigChangeRequest {
+  base: string;
+  files?: ConfigFileText[];
+  rollback?: string;
+  reason?: string;
+  dry_run?: boolean;
+}
+
+export interface ConfigFileContent {
+  file: BundleFile;
+  base64: string;
+}
+
+export interface ConfigFileText {
+  name: string;
+  text: string;
+}
+
+export interface ConfigHistory {
+  rows: ConfigVersion[];
+}
+
+export interface ConfigListing {
+  version: Whole;
+  by: string;
+  at: Instant;
+  profile: string;
+  files: BundleFile[];
+}
+
 export interface ConfigOffered {
   name: string;
   what: string;
   text: string;
+}
+
+export type ConfigOutcome = "unchanged" | "valid" | "applied" | "requested";
+
+export interface ConfigResult {
+  outcome: ConfigOutcome;
+  version: Whole;
+  changes: BundleChange[];
+  reloads: boolean;
+  needs_approval: boolean;
+  transfer: Whole;
+  notes: string[];
+}
+
+export interface ConfigVersion {
+  version: Whole;
+  status: BundleStatus;
+  at: Instant;
+  by: string;
+  origin: BundleOrigin;
+  node: string;
+  reason: string;
+  transfer: Whole;
+  approved_by: string;
+  changes: BundleChange[];
 }
 
 export interface ConsoleStatus {
