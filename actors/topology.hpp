@@ -362,6 +362,7 @@ using AccountTopology = Topology<
         decides<InvestorOpened, Treasury, keys::of_account>,
         decides<CloseInvestor, Investor, keys::of_investor>,
         decides<InvestorClosingStarted, Subscription, keys::to_listed_subscriptions>,
+        folds<InvestorClosingStarted, Transfers, keys::of_account>,
         decides<SubscriptionExited, Investor, keys::of_investor>,
         decides<InvestorClosed, Treasury, keys::of_account>,
         // fees and periods

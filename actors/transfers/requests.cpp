@@ -99,7 +99,8 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
     TransferSteps(state, moment, out).close(*transfer, TransferStatus::failed, held.reason);
 }
 
-// A loss limit withdraws without a request. Its money is collected at once, and needs any approval before it is sent.
+// A loss limit or a closing withdraws without a request. Its money is collected at once, and needs any approval before it is
+// sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
   if (!requested && (!state.policy.enabled || settled.paid == Money{})) return;
@@ -108,6 +109,8 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
   transfer.key = settled.key;
   transfer.amount = settled.paid;
+  const auto closing = state.closings.find(settled.investor);
+  if (closing != state.closings.end() && closing->second.first == settled.key) transfer.requested_by = closing->second.second;
   transfer.status = TransferStatus::collected;
   if (!requested) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.record(transfer);

@@ -53,6 +53,10 @@ void Transfers::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.investor) note_transfer_party(state, *resolved.investor);
 }
 
+void Transfers::evolve(State& state, const InvestorClosingStarted& closing) {
+  state.closings[closing.investor] = {closing.key, closing.by};
+}
+
 void Transfers::evolve(State& state, const TransferUpdated& updated) {
   const Transfer& transfer = updated.transfer;
   const bool is_new = transfer.number > state.transfers;

@@ -13,6 +13,7 @@
 
 #include "actors/entity.hpp"
 #include "actors/key_fingerprints.hpp"
+#include "messages/lifecycle.hpp"
 
 namespace tally {
 
@@ -39,15 +40,17 @@ struct TransfersState {
   std::uint64_t steps = 0;
   std::uint64_t policies_applied = 0;
   KeyFingerprints answered;
+  std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};  // the newest of each investor, and its requester
 
   const Transfer* find(std::uint64_t number) const;
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
-                      (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered))
+                      (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
+                       closings))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 1;
+  static constexpr int reducer_version = 2;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested
@@ -56,9 +59,10 @@ struct Transfers {
   static constexpr std::size_t payees_max = 16;
   static constexpr std::int64_t expiry_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-  using Inputs = inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested,
-                        ApprovedWithdrawalDenied, PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated,
-                        CashAttributed, DriftResolved, DeadlineReached, BookingHeld, BookingReleased, BookingReversed>;
+  using Inputs =
+      inputs<SetTransferPolicy, AnnounceDeposit, AdvanceTransfer, CancelTransfer, ApprovalRequested, ApprovedWithdrawalDenied,
+             PayoutHeld, WithdrawalSettled, InvestorLedgerUpdated, SubscriptionUpdated, CashAttributed, DriftResolved,
+             DeadlineReached, BookingHeld, BookingReleased, BookingReversed, InvestorClosingStarted>;
   using Events = events<TransferUpdated, TransferPolicyApplied, CommandApproved, DeadlineSet, CommandDenied, AlertTriggered>;
   using State = TransfersState;
 
@@ -81,6 +85,7 @@ struct Transfers {
   static void evolve(State&, const SubscriptionUpdated&);
   static void evolve(State&, const CashAttributed&);
   static void evolve(State&, const DriftResolved&);
+  static void evolve(State&, const InvestorClosingStarted&);
 
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const TransferPolicyApplied&);

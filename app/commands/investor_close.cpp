@@ -20,7 +20,9 @@ struct InvestorCloseOptions {
 void print_investor_closed(const InvestorClosingResult& result) {
   const auto shown = [&](Money amount) { return money_text(amount, result.minimum_unit) + ' ' + result.currency; };
   std::cout << "Closed " << result.investor.text() << ". The payout is " << shown(result.paid) << ".\n";
-  if (result.transfer != 0) std::cout << "It is tracked as transfer " << result.transfer << " (see `tally transfer list`).\n";
+  if (result.transfer != 0)
+    std::cout << "It is tracked as transfer " << result.transfer
+              << ". Before you send it, check in `tally transfer list` whether a second operator must approve it.\n";
   if (result.remaining >= result.minimum_unit)
     std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
               << result.investor.text() << "`). Run this command again to pay it out later.\n";
