@@ -284,22 +284,24 @@ class InvestorAssessment {
       repay(balance, cash, paid);
     }
     if (booking.id.kind == BookingKind::deposit)
-      for (std::size_t i = fees_.lines.size(); i-- > 0;) equity += cover_overdraft(fees_.lines[i].balance, refunds[i]);
+      for (std::size_t i = fees_.lines.size(); i-- > 0;) equity += cover_overdraft(fees_.lines[i].balance);
     return refunds;
   }
 
   // Unallotted cash, with the payments of this assessment.
   Money cash_of(InvestorId investor) const {
     const auto index = state_.account_index.find(investor);
-    Money cash = index == state_.account_index.end() ? Money{} : state_.accounts[index->second].cash;
+    if (index == state_.account_index.end()) return {};
+    const InvestorAccount& account = state_.accounts[index->second];
+    Money cash = unallotted_cash(state_, account) + account.payable;
     for (const auto& [key, row] : rows_)
       if (row.investor == investor && row.subscription.empty()) cash += row.cash;
     return cash;
   }
 
   // A fee that was paid from a reversed deposit is due again, as far as its recipient still has the cash. Returns that amount.
-  Money cover_overdraft(FeeBalance& balance, Money refunded) {
-    Money paid = -balance.due - refunded;
+  Money cover_overdraft(FeeBalance& balance) {
+    Money paid = -balance.due;
     for (const auto& [serial, booking] : state_.bookings.kept)
       if (const auto fee = booking.fees.find({investor_, balance.kind, balance.source});
           fee != booking.fees.end() && !booking.reversed_by && fee->second.recipient == balance.recipient)

@@ -72,8 +72,8 @@ class Undo(Account):
     def test_mistakes_that_outlast_a_fee_period_leave_the_same_figures_as_none(self):
         self.say("fee set --management 0.0365 --performance 0.2 --to manager")
         for investor in ("ann", "bob", "cy"):
-            self.invest(investor, 10000)
-            self.say(f"investor deposit {investor} 100")
+            self.invest(investor, 10005)
+            self.say(f"investor deposit {investor} 95")
         self.bar("2026-03-28", SPY=120)
         self.say("investor deposit ann 90000")
         self.say("investor withdraw bob 90")
