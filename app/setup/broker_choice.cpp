@@ -98,6 +98,8 @@ void BrokerChoice::load_file(const std::filesystem::path& file) {
         word = (folder / word).lexically_normal().string();
     file_["external"]["command"] = command;
   }
+  file_.SetStyle(YAML::EmitterStyle::Block);  // so that a user can append a key
+  file_["external"].SetStyle(YAML::EmitterStyle::Block);
   for (const char* key : {"venue", "account", "listen", "dataDirectory", "products"}) file_.remove(key);
 }
 
