@@ -37,7 +37,7 @@ std::string node_roles_text(const NodeHealth& health, const AccountHealth& accou
     const std::string role = !node.reachable ? "UNREACHABLE" : replica == account.replicas.end() ? "unknown" : replica->role;
     text.append(text.empty() ? "" : ", ").append(node.name).append(" (").append(role).append(")");
   }
-  return text;
+  return health.nodes.size() == 2 ? text + ". Failover needs a third node: see `tally cluster invite`" : text;
 }
 
 void print_account_summary(const NodeHealth& health, const AccountHealth& account) {
@@ -81,7 +81,9 @@ bool has_something_wrong(const AccountHealth& account) {
 }
 
 void print_node_health(CommandLine& line) {
-  ControlClient node = running_node(data_directory(line.where), "nothing is traded here. Start tallyd");
+  const DataDirectory data = data_directory(line.where);
+  ControlClient node = running_node(data, !data.has_journal() ? "it holds no account. Run `tally init`, or pass --data"
+                                                              : "nothing is traded here. Start tallyd");
   NodeHealth health = health_in(node.ask({{"op", "health"}}));
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });

@@ -132,7 +132,8 @@ class AccountSetup {
         });
     if (plan_.cash < available)
       std::cerr << "The other " << (available - plan_.cash).text()
-                << " at the broker is a reconciliation break until you record its owners with `tally investor deposit`.\n";
+                << " at the broker is a reconciliation break. Record its owners with `tally investor deposit`, and run `tally "
+                   "reconcile`.\n";
   }
 
   void ask_for_opening_balances() {

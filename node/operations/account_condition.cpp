@@ -7,6 +7,7 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/shape.hpp"
+#include "node/core/risk_text.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/views/position_mismatches.hpp"
 
@@ -15,6 +16,12 @@ namespace {
 
 void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& problems) {
   if (!risk.armed) problems.push_back({"NOT_RECONCILED", "warning", std::string(not_reconciled_text)});
+  std::string missing;
+  for (const auto& [limit, value] : limits_as_text(risk.limits, PickerKey::account))
+    if (value == "none") missing.append(missing.empty() ? "" : ", ").append(limit);
+  if (!missing.empty())
+    problems.push_back(
+        {"LIMIT_MISSING", "warning", "Every entry is denied, because these risk limits are not set: " + missing + '.'});
   const auto add_halt = [&](const TradingScope& scope, const Halt& halt) {
     problems.push_back({"TRADING_HALTED", "critical", halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope)});
   };

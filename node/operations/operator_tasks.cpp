@@ -10,9 +10,9 @@ namespace tally {
 namespace {
 
 // Alerts whose cause the status checks, although remedies.hpp does not know their rule.
-constexpr std::string_view other_checked_rules[] = {"ORDER_UNKNOWN",  "FORCED_FLAT_UNFILLED", "STILL_IN_DOUBT",
-                                                    "ENTITY_STOPPED", "NEGATIVE_EQUITY",      "NODE_NOT_READY",
-                                                    "PROCESS_DOWN",   "CONFIRMATION_NEEDED",  "SUBSCRIPTION_IDLE"};
+constexpr std::string_view other_checked_rules[] = {
+    "ORDER_UNKNOWN",   "STRATEGY_FAILED", "FORCED_FLAT_UNFILLED", "STILL_IN_DOUBT",      "ENTITY_STOPPED",
+    "NEGATIVE_EQUITY", "NODE_NOT_READY",  "PROCESS_DOWN",         "CONFIRMATION_NEEDED", "SUBSCRIPTION_IDLE"};
 
 // Keeps the first task of each code, and counts the others.
 class TaskList {
@@ -62,7 +62,8 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
                 "A cash difference of " + drift.amount.text() + ' ' +
                     (drift.currency.empty() ? treasury.currency : drift.currency) +
                     " with the broker belongs to no investor yet.",
-                remedy_for("DRIFT_OPEN", ""));
+                "If it is a deposit, record it once with `tally investor deposit`, and run `tally reconcile`. Otherwise see "
+                "`tally drift list`.");
   for (const auto& [investor, payout] : treasury.payouts)
     if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }

@@ -22,6 +22,7 @@ struct ProblemAlert {
 constexpr ProblemAlert problem_alerts[] = {
     {"BROKER_DISCONNECTED", "BROKER_RECONNECTED", "The broker is connected again."},
     {"PRICES_STALE", "PRICES_CURRENT", "All prices are current again."},
+    {"LIMIT_MISSING", "LIMITS_SET", "All risk limits are set."},
     {"STRATEGY_PAUSED", "STRATEGY_RECOVERED", "The strategy is no longer paused."},
     {"STRATEGY_STALLED", "STRATEGY_RECOVERED", "The strategy is no longer stalled."},
     {"STRATEGY_MISSING", "STRATEGY_RECOVERED", "No position follows the missing strategy any more."},

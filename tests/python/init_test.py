@@ -29,6 +29,7 @@ class InitTest(ProgramTest):
 
 class WithoutBroker(InitTest):
     def test_the_defaults_trade_and_the_status_follows_the_operator(self):
+        self.assertIn("tally init", self.run_tally("status").stderr)
         self.init()
         self.assertEqual(self.run_tally("status").returncode, 5)
         self.start_node("data")
@@ -102,6 +103,9 @@ class WithBroker(InitTest):
         self.tally("investor", "deposit", "bob", 40000)
         self.tally("reconcile")
         await_status(self)
+        self.tally("risk", "set", "grossNotionalMax=none")
+        await_status(self, "LIMIT_MISSING")
+        self.assertIn("\nexternal:\n", (self.folder / "data/broker.yaml").read_text())
         holders = [file for file in (self.folder / "data").rglob("*") if file.is_file() and b"key-of-the-mock" in contents(file)]
         self.assertEqual([(file.name, file.stat().st_mode & 0o777) for file in holders], [("broker.key", 0o600)])
 
