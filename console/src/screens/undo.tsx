@@ -9,7 +9,7 @@ import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized } from '../rules';
-import { day } from '../time';
+import { day, ms_of } from '../time';
 
 export function RecentBookings(): JSX.Element {
   const me = useMe();
@@ -25,7 +25,7 @@ export function RecentBookings(): JSX.Element {
         {({ rows, all }) => (
           <Table
             label="Recent bookings"
-            rows={rows}
+            rows={[...rows].sort((a, b) => ms_of(b.at) - ms_of(a.at) || Number(b.number) - Number(a.number))}
             all={all}
             id={(row) => `${row.kind} ${row.number}`}
             columns={[
