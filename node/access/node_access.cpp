@@ -192,13 +192,27 @@ auto with_start_failures(Start start) {
   }
 }
 
+// An account with a `service` section must come back after a reboot, even if its copy of the profile has an invalid edit.
+Profile starting_profile(const DataDirectory& data, const std::filesystem::path& file) {
+  try {
+    return read_profile(file);
+  } catch (const ProfileError&) {
+    std::error_code missing;
+    for (const auto& account : std::filesystem::directory_iterator(data.path / "config", missing)) {
+      if (file != data.profile() || !std::filesystem::exists(account.path() / "current")) continue;
+      if (Profile in_force = unpacked_profile(account.path() / "current"); in_force.service != ServiceSettings{}) return in_force;
+    }
+    throw;
+  }
+}
+
 // A command alone gives an account no bundle, unless the account was set up for tallyd's child processes. It cannot validate
 // their files, so it leaves their edits, and a notifier's file that may hold a secret, to tallyd.
 AccountConfiguration::Ports open_standalone(const Where& where) {
   // The directory is chosen first, so that its copy of the profile takes precedence over the default even without --data.
   const DataDirectory data = data_directory(where);
   const std::filesystem::path file = profile_file(where.profile, data.path, where.account);
-  const Profile profile = read_profile(file);
+  const Profile profile = starting_profile(data, file);
   refuse_cluster_directory(data);
   if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
     spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),

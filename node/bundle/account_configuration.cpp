@@ -124,7 +124,8 @@ void AccountConfiguration::start() {
       activate(base);
     } else if (!start_with_edits([](const BundleFile&) { return true; }, true)) {
       // An invalid edit of a strategy must not hold back an edit of the profile.
-      if (!start_with_edits(is_settings_file, in_cluster())) activate(base);
+      const bool has_service = read_profile_text(base.profile(), bundled_profile).service != ServiceSettings{};
+      if (!start_with_edits(is_settings_file, in_cluster() || has_service)) activate(base);
     }
     record_start();
     lock.lock();
@@ -150,7 +151,7 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
     if (edit.bundle.files() != base.files()) {
       const CheckedBundle next = checked(edit.bundle, base);
       edit.bundle = next.bundle;
-      if (is_checked) check_open_positions(base, next, log, *ports_.journal);
+      if (is_checked || next.profile.service.runs_broker()) check_open_positions(base, next, log, *ports_.journal);
       if (is_checked) start_changed_programs(next, log);
     }
     is_valid = true;
@@ -160,7 +161,7 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
     const Lock lock(mutex_);
     folder_.publish(local_.with_local_keys(base));
     if (!is_checked || (is_valid && (!in_cluster() || edit.bundle.files() == base.files()))) throw;
-    if (in_cluster()) spdlog::warn("{}: starting without a local edit: {}", ports_.account.text(), error.what());
+    spdlog::info("{}: a local edit did not pass its checks: {}", ports_.account.text(), error.what());
     return false;
   }
   const Lock lock(mutex_);

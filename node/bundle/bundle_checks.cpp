@@ -76,6 +76,50 @@ void check_held_roles(const LoggedStrategy& running, const strategy::Program& ne
   }
 }
 
+bool is_in_market(const Subscription::State& state) {
+  return state.position != Quantity{} || wishes::works(state) || state.pending;
+}
+
+// A broker process may move between venue.address and service.broker, because the positions stay at the same broker.
+std::string order_destination(const Profile& profile) {
+  const char* kind = profile.venue_reach.address.empty() ? "the node's own simulated exchange"
+                     : profile.service.simulated_broker  ? "the simulated broker"
+                                                         : "the venue";
+  return fmt::format("{} '{}'", kind, profile.venue.venue.text());
+}
+
+// The keys of the broker's file that say which broker it is; empty if there is no such file.
+std::string broker_identity(const Bundle& bundle) {
+  const BundleItem* file = bundle.find(bundle_name(read_profile_text(bundle.profile(), bundled_profile).service.broker_file));
+  if (!file || !file->has_keys()) return "";
+  auto values = yaml_values(*file->content);
+  std::string identity = values[{"broker"}];
+  for (const YamlPath& path : {YamlPath{"external", "adapter"}, YamlPath{"external", "settings", "exchange"}})
+    if (values.contains(path)) identity.append(" ").append(values[path]);
+  return identity;
+}
+
+void check_same_venue(const Bundle& before, const CheckedBundle& next, const Journal& journal) {
+  std::string from = order_destination(read_profile_text(before.profile(), bundled_profile)),
+              to = order_destination(next.profile);
+  if (from == to) {
+    from = broker_identity(before);
+    to = broker_identity(next.bundle);
+  }
+  if (from == to || from.empty() || to.empty()) return;
+  const Symbol account = next.profile.account.account.symbol();
+  if ((next.profile.service.simulated_broker || next.profile.venue_reach.address.empty()) &&
+      starting_point(journal, account).trades.real)
+    throw Denied(
+        "REAL_MONEY: this account has real trades, so its venue cannot be simulated. Create a paper account with tally init");
+  ShardReading(journal, account).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (is_in_market(state))
+      throw Denied(fmt::format(
+          "POSITION_OPEN: orders would go to {} instead of {}, but {} has a position or an order there. Run tally flatten first",
+          to, from, key.text()));
+  });
+}
+
 }  // namespace
 
 void check_bundle_size(const Bundle& bundle) {
@@ -130,6 +174,7 @@ void check_needs_no_restart(const Profile& before, const Profile& after) {
 
 void check_open_positions(const Bundle& before, const CheckedBundle& next, const BundleLog& log, const Journal& journal) {
   const Symbol account = next.profile.account.account.symbol();
+  if (!before.empty()) check_same_venue(before, next, journal);
   if (before.empty() || before.profile() != next.bundle.profile()) {
     const StartingPoint point = starting_point(journal, account);
     try {
@@ -149,7 +194,7 @@ void check_open_positions(const Bundle& before, const CheckedBundle& next, const
   }
   if (removed.empty()) return;
   ShardReading(journal, account).for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
-    if (removed.contains(state.source.text()) && (state.position != Quantity{} || wishes::works(state) || state.pending))
+    if (removed.contains(state.source.text()) && is_in_market(state))
       throw Denied(
           fmt::format("POSITION_OPEN: strategy '{0}' cannot be removed, because {1} has a position or an order in {2}. "
                       "Run tally flatten --source {0} first",

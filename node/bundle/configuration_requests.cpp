@@ -8,6 +8,7 @@
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
+#include "node/core/risk_text.hpp"
 #include "node/models/model_files.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -36,6 +37,20 @@ Bundle with_models_of(const Bundle& base, Bundle bundle) {
   for (const auto& [name, item] : base.items)
     if (item.file.kind == BundleFileKind::model) bundle.put(item);
   return bundle;
+}
+
+void add_change_warnings(const DataDirectory& data, const Bundle& base, const Bundle& next, std::vector<std::string>& notes) {
+  for (const auto& [limit, value] : limits_as_text(read_profile_text(next.profile(), bundled_profile).limits, PickerKey::account))
+    if (value == "none")
+      notes.push_back(fmt::format("Warning: the profile does not set {}. An unset limit denies every entry.", limit));
+  for (const auto& [name, item] : next.items) {
+    const BundleItem* before = base.find(name);
+    if (name == bundled_profile || !before || before->file == item.file) continue;
+    const std::filesystem::path path = local_file(data, name);
+    if (const auto local = BundleItem::read(path, name, item.file.kind); local && local->file.hash != item.file.hash)
+      notes.push_back(fmt::format("Note: {} is not rewritten, and differs from the new version. See tally config show {}",
+                                  path.string(), name));
+  }
 }
 
 BundleRecorded signed_by_requester(BundleRecorded record, const json::object& request) {
@@ -126,12 +141,16 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
   } else {
     local_.take_local_keys(base);
     edit = local_.edit(base, log, [](const BundleFile&) { return true; });
+    if (const auto old = edit.ignored.find(bundled_profile); old != edit.ignored.end())
+      throw Denied("CONFIG_FILE_OLD: " + old->second +
+                   ". To use them, name that file: tally config apply FILE. Otherwise undo the edit, or delete the file");
     proposal.bundle = edit.bundle;
     for (const auto& [name, why] : std::exchange(edit.ignored, {})) notes.push_back("Ignored: " + why);
   }
   lock.unlock();
 
   ConfigResult result = send(proposal, base);
+  if (result.outcome != ConfigOutcome::unchanged) add_change_warnings(ports_.data, base, proposal.bundle, notes);
   result.notes = std::move(notes);
   if (proposal.dry_run) return result;
   lock.lock();

@@ -176,7 +176,8 @@ void AccountConfiguration::report(const std::string& subject, const char* code, 
 }
 
 void AccountConfiguration::report_refused(const std::string& name, const std::string& why) {
-  const bool blocks_start = name == bundled_profile && !in_cluster();
+  const bool blocks_start =
+      name == bundled_profile && !in_cluster() && read_profile_text(bundle_.profile(), name).service == ServiceSettings{};
   report(name, edit_refused, why,
          blocks_start ? "Correct the file before the next start of tallyd, which would fail."
                       : "Correct the file, or undo the edit.");
@@ -186,7 +187,7 @@ void AccountConfiguration::report_refused(const std::string& name, const std::st
 void AccountConfiguration::report_ignored(const LocalEdit& edit) {
   for (const auto& [name, why] : edit.ignored)
     report("ignored " + name, "CONFIG_FILE_OLD", why,
-           "To keep the version in force, run tally config apply on that node. To change it, run tally config apply FILE.");
+           "To use these values, run tally config apply FILE. Otherwise undo the edit, and run tally config apply on that node.");
 }
 
 void AccountConfiguration::report_to(NodeHealth& health) const {

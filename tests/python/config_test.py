@@ -98,6 +98,7 @@ class SingleNode(ConfigTest):
         self.begin()
         lower = PROFILE.replace("9000", "500")
         self.assertIn("limits.dailyLossMax 9000 -> 500", self.apply(lower, "--dry-run"))
+        self.assertIn("does not set leverageMax", self.apply(PROFILE.replace("leverageMax: 2,", ""), "--dry-run"))
         self.assertEqual(self.limits(), (9000, 2))
         for _ in range(2):
             self.assertIn("Version 2 is in force", self.apply(lower, "--by ada --reason tighter --key k"))
@@ -124,6 +125,7 @@ class SingleNode(ConfigTest):
                             ((lower + WITH_RULES).replace("SPY", "QQQ"), "omits SPY"),
                             (lower + WITH_RULES.replace("SPY", "GLD"), "role 'main' is not flat"),
                             (lower + WITH_RULES + "colour: red", "next.yaml:11:1: colour is not a known key"),
+                            (lower + WITH_RULES + "venue: {venue: other}", "orders would go to"),
                             (lower + WITH_BOTH, "the program does not start"),
                             (lower + WITH_BOTH.replace("program", "absent"), " absent.yaml:1:1: cannot be read"),
                             (lower.replace("demo", "other") + WITH_RULES, "cannot be renamed"),
@@ -150,7 +152,7 @@ class SingleNode(ConfigTest):
 
         self.edit("data/profile.yaml", "Max: 500", "Max: 700")
         os.utime(self.folder / "data/profile.yaml", (1, 1))
-        self.assertIn("Nothing to change", self.do("config apply"))
+        self.assertIn("CONFIG_FILE_OLD", self.refusal("config apply"))
         (self.folder / "data/profile.yaml").unlink()
         self.restart()
         self.assertEqual(self.limits(), (500, 3))
@@ -210,7 +212,7 @@ class SingleNode(ConfigTest):
                            ("profile.yaml", PROFILE + WITH_BOTH + "service: {console: true}")):
             self.assertIn("COMMAND_LINE_ONLY", change(name, text))
         self.assertIn("Add that file", change("profile.yaml", PROFILE + WITH_BOTH.replace("rules", "first")))
-        self.assertIn("applied", change("rules.yaml", RULES.replace("50", "60")))
+        self.assertIn("rules.yaml is not rewritten", change("rules.yaml", RULES.replace("50", "60")))
         self.assertIn("CONFIG_CHANGED", change("rules.yaml", RULES))
         self.assertEqual([(row["by"], row["origin"]) for row in call("/history")["rows"]], [("ada", "api"), ("profile", "file")])
         self.assertIn("Ignored", self.do("config apply first.yaml"))
@@ -315,6 +317,13 @@ class Broker(ServiceTest):
         self.subscribe()
         self.signal("long")
         self.eventually(lambda: self.broker.orders)
+
+        for old, new, cause in (("broker.yaml", "simulated", "POSITION_OPEN"), ("clock:", "clok:", "clock")):
+            self.edit("a/profile.yaml", old, new)
+            self.lose("a")
+            self.boot("a")
+            self.assertIn("broker: broker.yaml", self.do("config show"))
+            self.assertIn(cause, self.attempt("config apply").stderr)
 
 
 if __name__ == "__main__":
