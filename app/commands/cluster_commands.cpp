@@ -290,6 +290,10 @@ void recover(const CommandLine& line, bool sure) {
                         "voters. Pass --yes only if a majority of the nodes will never return.");
   if (ControlClient::connect(data.socket()))
     throw CommandFailed(exit_busy, "a node is running on " + data.path.string() + ". Stop it first.");
+  if (const auto settings = read_cluster_settings(data))
+    if (const ClusterMember* own = settings->find(replication::node_identity(data.journal())); own && own->gone)
+      throw CommandFailed(exit_refused, "this node was removed from the cluster. Recover from a member. If no member is left, "
+                                        "run `tally backup` here and restore that backup.");
   json::array rows;
   Table table({{"SHARD"}, {"KEPT", true}, {"KNOWN COMMITTED", true}, {"GENERATION", true}});
   for (const replication::RecoveredShard& shard : replication::recover_alone(data.journal())) {

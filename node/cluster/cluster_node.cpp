@@ -75,6 +75,17 @@ void attempt_quietly(Does does) {
   }
 }
 
+// A removed node must not look like the survivor of a lost majority, whose remedy would start a second copy of the account.
+NodeHealth as_removed(NodeHealth health) {
+  for (AccountHealth& account : health.accounts) {
+    account.leader.clear();
+    account.leader_detail = "Node " + health.node + " was removed from the cluster, and the other nodes may still be trading.";
+    account.hosted.problems = {{"REMOVED", "critical", account.leader_detail, health.node, 0,
+                                "Stop tallyd here. To add this machine again, join with an empty data directory."}};
+  }
+  return health;
+}
+
 bool all_meant(const json::object& request) {
   const json::value* all = request.if_contains("all");
   return all && all->is_bool() && all->get_bool();
@@ -444,7 +455,7 @@ ControlServer::Operations ClusterNode::operations() {
     };
   operations["health"] = [this](const json::object& request) {
     if (request.contains("console")) health_.announce_console(text_at(request, "console"));
-    return health_json(health_.report());
+    return health_json(members_.is_removed(book_.self()) ? as_removed(health_.own_report()) : health_.report());
   };
   operations["current"] = [this](const json::object& request) { return current(request); };
   operations["users_sync"] = [this](const json::object&) { return users_.sync(); };

@@ -74,6 +74,9 @@ class Members(MachinesTest):
         self.await_log("a", "runs no account")
         for command in ("investor deposit zed 7", "statement --current", "cluster invite", "cluster remove b"):
             self.assertIn("REMOVED", self.on("a", command, 4))
+        status = self.on("a", "status", None)
+        self.assertIn("REMOVED", status)
+        self.assertNotIn("recover", status)
         self.on("a", "statement bob", 5)
         self.lose("a")
 
@@ -116,6 +119,8 @@ class Members(MachinesTest):
         self.await_voters("bc")
         self.on("c", "investor deposit bob 5")
         self.on("d", "statement bob", 5)
+        self.lose("a")
+        self.assertIn("was removed", self.on("a", "cluster recover --yes", 4))
 
     def test_a_recovered_node_invites_and_the_old_majority_stops(self):
         self.start_cluster()
