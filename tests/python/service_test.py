@@ -105,6 +105,15 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
         self.do("group change pool --capital 5000")
         self.assertIn("tallyd runs the broker process", self.attempt("broker check").stdout)
 
+    def test_the_broker_process_follows_a_renamed_venue(self):
+        self.edit("broker.yaml", "venue: example\n", "")
+        self.configure("{broker: broker.yaml}")
+        self.start_single()
+        self.await_broker()
+        self.edit("a/profile.yaml", "venue: example", "venue: renamed")
+        self.do("config apply --yes")
+        self.eventually(lambda: (status := self.status()).get("connected") and status["venue"] == "renamed")
+
     def test_a_contradictory_section_is_refused(self):
         for service, remedy in {"{broker: broker.yaml, syntheticBars: 1s}": "broker: simulated",
                                 "{broker: simulated, syntheticBars: 7s}": "divide an hour",
