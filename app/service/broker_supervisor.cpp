@@ -15,6 +15,7 @@ namespace {
 constexpr std::uint16_t format_with_order_deadlines = 7;
 constexpr std::chrono::minutes broker_failure_remembered{5};
 constexpr std::chrono::seconds broker_silence_max{10};
+constexpr std::chrono::seconds broker_first_connection_max{15};
 
 }  // namespace
 
@@ -77,7 +78,8 @@ BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
   if (const auto process = process_.status(); process.is_failing() && process.pid == 0) {
     failure_ = "the broker process keeps failing: " + process.last_failure;
     failed_at_ = Clock::now();
-  } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_remembered) {
+  } else if ((node_ && node_->venue_connected() && first_connection_.is_made && first_connection_.pid == process.pid) ||
+             Clock::now() - failed_at_ > broker_failure_remembered) {
     failure_.clear();
   }
   Condition now = condition(journal);
@@ -156,6 +158,30 @@ void BrokerSupervisor::restart_if_hung() {
   } catch (const Unreachable&) {
     process_.kill_unresponsive(pid);
   }
+}
+
+void BrokerSupervisor::check_first_connection() {
+  const int pid = process_.status().pid;
+  std::unique_lock lock(mutex_);
+  if (pid != first_connection_.pid) {
+    // A single node has no successor, and a FIX session is rightly down outside its hours.
+    const bool is_exempt = !format_ || setup_.kind == "fix";
+    first_connection_ = {pid, Clock::now(), is_exempt};
+  }
+  if (pid == 0 || first_connection_.is_made) return;
+  lock.unlock();
+  std::optional<BrokerStatus> running;
+  try {
+    running = standing_of_running(directory_.broker());
+  } catch (const Unreachable&) {
+    return;  // see restart_if_hung()
+  }
+  if (!running || process_.status().pid != pid) return;
+  lock.lock();
+  first_connection_.is_made = running->connected;
+  if (running->connected || Clock::now() - first_connection_.since < broker_first_connection_max) return;
+  failure_ = "it cannot connect to the broker: " + running->why;
+  failed_at_ = Clock::now();
 }
 
 void BrokerSupervisor::require_broker() const {

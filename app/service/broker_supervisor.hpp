@@ -39,6 +39,8 @@ class BrokerSupervisor {
   // Follows the journal and the leadership.
   Condition update(const Journal& journal, const std::function<bool()>& leads);
   void restart_if_hung();
+  // Makes a cluster node unready if its new process cannot connect, because another node may have valid keys or a network.
+  void check_first_connection();
 
   // An operator's requests, while a node is attached. They throw Failure, and those that return false had nothing to change.
   BrokerStatus status() const;
@@ -78,6 +80,11 @@ class BrokerSupervisor {
   bool amending_ = false;
   std::string failure_;  // makes this node unready for a while, also after it has stopped leading
   Clock::time_point failed_at_, assigned_at_, responded_at_;
+  struct {
+    int pid = 0;
+    Clock::time_point since{};
+    bool is_made = false;
+  } first_connection_;
   SupervisedProcess process_;  // last, because its thread uses the others
 };
 

@@ -65,6 +65,7 @@ std::shared_ptr<void> Service::supervise(Host host) {
   threads->alerts = repeat_every(service_configure_every, [this, &kept] {
     raise_alerts(kept);
     for_each_account(kept, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
+    for_each_account(kept, [this](Symbol account) { service_of(account).broker().check_first_connection(); });
     for_each_account(kept, [&](Symbol account) { archive_bars(kept, account); });
   });
   return {nullptr, [this, threads](void*) {

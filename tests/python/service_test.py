@@ -155,6 +155,16 @@ class Cluster(ServiceTest):
         self.await_fills()
         self.assertEqual((len(self.broker.orders), self.broker.stocks["SPY"]), (2, 0))
 
+    def test_a_leader_whose_keys_the_broker_refuses_hands_over_until_they_are_replaced(self):
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster()
+        first = self.await_broker()
+        self.write(f"{first}/keys.yaml", "key: mistyped-key\n")
+        self.eventually(lambda: time.sleep(0.5) or "cannot connect" in self.problems("NODE_NOT_READY").get(first, ""))
+        self.assertNotEqual(self.await_broker(), first)
+        self.install(first)
+        self.eventually(lambda: first not in self.problems("NODE_NOT_READY"))
+
     def test_a_paper_account_keeps_its_position_and_its_open_order_on_synthetic_prices(self):
         self.write("s.yaml", STRATEGY.replace("strategy: s", "strategy: warm"))
         self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
