@@ -129,8 +129,8 @@ void want_existing(const DataDirectory& data) {
   if (data.has_journal()) return;
   throw CommandFailed(exit_not_found,
                       data.path.string() +
-                      " contains no journal. Check that its disk is mounted. To create a new account, start tallyd once without"
-                      " --existing.");
+                      " contains no journal. Check that its disk is mounted. To create a new account, run `tally init`, or"
+                      " start tallyd once without --existing.");
 }
 
 int run(const Where& where, const std::optional<std::string>& metrics_address, const ConsoleHabits& console_settings,
@@ -157,6 +157,9 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   if (!console_settings.listen.empty())
     throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
+  if (!data.has_journal() && !where.profile && !std::filesystem::exists(data.profile()))
+    spdlog::warn("starting a demo account without a broker. For your own account, run `tally init` or `tally cluster join`"
+                 " on an empty directory first");
   const sigset_t signals = block_signals();
   Service service(data);
   const auto stop = [self = pthread_self()] { pthread_kill(self, SIGTERM); };
