@@ -83,6 +83,25 @@ void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, Period
   investor.unassessed = *earned;
 }
 
+// PeriodBook::restate has moved only the accrued fee with the reversed amount. This moves the fee that was charged on it.
+void LateAmounts::take_corrected_fee(const FeeBalance& row, PeriodBook& investor) const {
+  if (row.kind != FactKind::performance_fee || row.charged == Money{}) return;
+  const FeeBalance known = investor.performance_fee;
+  Money refund;
+  if (investor.end.at == PeriodBound{}.at) {
+    const Money before = investor.net_equity(prices_);
+    investor.performance_fee = row;
+    investor.performance_fee.accrued = known.accrued - row.charged;
+    refund = investor.net_equity(prices_) - before;
+  } else if (known.charged > Money{}) {  // the report has ended with a charge
+    const Money on_late = scaled(std::max(-investor.end.late, Money{}), known.rate, Ratio::whole(1), Rounding::up);
+    refund = std::clamp(-row.charged, Money{}, std::min(known.charged, on_late));
+  }
+  investor.performance_fee.rate = {};  // a refund bears no fee
+  investor.restate({refund, mistake_at_, mistake_at_}, prices_);
+  investor.performance_fee = known;
+}
+
 void LateAmounts::finish(PeriodBook& account) {
   for (const auto& [times, amount] : sums_)
     account.restate({amount, std::get<0>(times), std::get<1>(times), std::get<2>(times)}, prices_);

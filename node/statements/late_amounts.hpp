@@ -22,6 +22,9 @@ class LateAmounts {
   void take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
   void finish(PeriodBook& account);
 
+  // For each row of a reversal's fee assessment, before it is booked.
+  void take_corrected_fee(const FeeBalance& row, PeriodBook& investor) const;
+
  private:
   std::optional<EarnedAmount> earned_by_fact(const LedgerChange& change) const;
   std::optional<EarnedAmount> earned_by(const LedgerChange& change, Multiplier multiplier, const PeriodBook& investor) const;

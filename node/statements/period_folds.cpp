@@ -63,6 +63,7 @@ void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     PeriodBook& book = investors_[row.investor];
     if (has_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
+    if (assessed.occasion == FeeOccasion::reversal && !is_first_layout()) late_.take_corrected_fee(row, book);
     if (book.add_assessment(row, assessed.occasion, now_)) assessed_flows_.push_back(&book);
   }
 }

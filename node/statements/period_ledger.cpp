@@ -157,6 +157,9 @@ void PeriodLedger::read_later_bookings() {
       if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event);
           flow && flow->reverses && investors_.contains(flow->investor))
         for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->undo_flow(*flow);
+      if (const auto* assessed = std::get_if<FeesAssessed>(&event); assessed && assessed->occasion == FeeOccasion::reversal)
+        for (const FeeBalance& row : assessed->rows)
+          if (investors_.contains(row.investor)) late_.take_corrected_fee(row, investors_.at(row.investor));
       late_.begin(event);
       for_each_ledger_change(event, take_change);
       late_.finish(account_);

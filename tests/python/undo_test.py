@@ -85,6 +85,8 @@ class Undo(Account):
         march = 1.01 + 4 * 1.21
         march += 0.2 * (2000 - march)
         april = 2 * (12100 - march) / 10000
+        for month, growth in (("2026-03", (12100 - march) / 10100), ("2026-04", (10600 - march - april) / (12100 - march))):
+            self.assertAlmostEqual(float(self.returns(month)["cy"]["time_weighted"]), growth - 1, delta=0.0002)
         for investor in ("ann", "bob", "cy"):
             self.assertAlmostEqual(float(self.summary(investor, "2026")["closing_equity"]), 10600 - march - april, delta=0.03)
             self.assertNotRegex(self.say(f"statement {investor}"), r"free cash +-")
