@@ -53,7 +53,8 @@ void read_health_value(const boost::json::value& json, T& value) {
 }
 
 std::vector<HealthProblem> account_problems(const AccountHealth& account) {
-  if (account.leader.empty()) return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
+  if (account.leader.empty() && account.hosted.problems.empty())
+    return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
   const HostedHealth& hosted = account.hosted;
   if (!hosted.problems.empty()) return hosted.problems;
   std::vector<HealthProblem> problems;
