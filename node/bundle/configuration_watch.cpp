@@ -21,6 +21,14 @@ constexpr std::chrono::milliseconds file_watch_interval{300};
 constexpr Offset long_bundle_backlog = 1'024;  // journal entries
 constexpr const char* edit_refused = "CONFIG_EDIT_REFUSED";
 
+// A Python traceback ends with its cause.
+std::string first_and_last_line(std::string text) {
+  text.erase(text.find_last_not_of("\n ") + 1);
+  if (const std::size_t first = text.find('\n'); first != std::string::npos)
+    text.replace(first, text.rfind('\n') + 1 - first, " ... ");
+  return text;
+}
+
 }  // namespace
 
 void AccountConfiguration::start_watching() {
@@ -193,8 +201,7 @@ void AccountConfiguration::report_ignored(const LocalEdit& edit) {
 void AccountConfiguration::report_to(NodeHealth& health) const {
   const Lock lock(mutex_);
   for (const auto& [subject, problem] : problems_) {
-    const std::string text =
-        (problem.code == edit_refused ? "An edit was refused: " : "") + problem.text.substr(0, problem.text.find('\n'));
+    const std::string text = (problem.code == edit_refused ? "An edit was refused: " : "") + first_and_last_line(problem.text);
     health.problems.push_back({problem.code, "warning", in_cluster() ? fmt::format("Node {}: {}", ports_.node, text) : text,
                                ports_.node, problem.since.ns, problem.remedy});
   }
