@@ -21,13 +21,14 @@ namespace {
 
 ClusterSettings converted_settings(const DataDirectory& data, const boost::json::object& request) {
   if (clock_is_shifted()) throw Refused(shifted_clock_refusal("this node would belong to a cluster"));
-  const Profile profile = read_profile(data.profile());
+  const std::filesystem::path file = profile_file(std::nullopt, data.path);  // in accounts/, if restored from a cluster
+  const Profile profile = read_profile(file);
   if (profile.venue_reach.address.empty())
     throw Refused(
         "this account's simulated exchange is part of its node, so no other node could take over. A cluster needs an "
         "account with service.broker (`simulated` for paper trading) or venue.address. `tally init` creates one");
-  if (std::filesystem::file_size(data.profile()) > AccountDirectory::profile_bytes_max)
-    throw Refused(data.profile().string() + " is too large for a cluster. Shorten the file");
+  if (std::filesystem::file_size(file) > AccountDirectory::profile_bytes_max)
+    throw Refused(file.string() + " is too large for a cluster. Shorten the file");
   ClusterSettings settings;
   settings.cluster = "tallystick";
   settings.name = request.contains("name") ? text_at(request, "name") : default_node_name();

@@ -4,6 +4,7 @@
 #include <iostream>
 #include <thread>
 
+#include "app/broker/adapters.hpp"
 #include "app/cluster/certificates.hpp"
 #include "app/commands/bar_options.hpp"
 #include "app/commands/certificate_errors.hpp"
@@ -88,13 +89,31 @@ void admit_node(const CommandLine& line, const std::filesystem::path& certificat
   std::cout << "Node " << text_at(admitted, "id") << " is admitted. Start it before " << text_at(admitted, "expires_at") << ".\n";
 }
 
+// Only a warning, because a lost node must be replaceable while the broker is down.
+void warn_of_failed_checks(const BrokerConfig& config, const DataDirectory& data) {
+  if (broker_kind(config.broker).repair) return;  // a FIX logon would disturb the leader's session
+  std::string failed;
+  try {
+    for (const BrokerCheck& check : make_adapter(config, data.path)->check())
+      if (check.verdict == BrokerCheck::Verdict::missing)
+        failed.append("\n  ").append(check.what).append(": ").append(check.text);
+  } catch (const std::runtime_error& error) {
+    failed.append("\n  ").append(error.what());
+  }
+  if (failed.empty()) return;
+  std::cerr << "tally: warning: this node has joined, but FAILED the broker's checks:" << failed
+            << "\nIf the keys are wrong, run the same command again with --keys FILE.\n";
+}
+
 void prepare_joined_broker(const DataDirectory& data, const json::object& broker,
                            const std::optional<std::filesystem::path>& keys) {
-  Profile profile;
-  profile.account.account = AccountId(text_at(broker, "account"));
-  profile.venue.venue = VenueId(text_at(broker, "venue"));
   try {
-    prepare_broker_access(read_broker_config_text(text_at(broker, "text"), data.path / "broker.yaml", profile), keys);
+    const Profile profile = read_profile_text(text_at(broker, "profile"), "the inviting node's profile");
+    const auto config = [&] {
+      return read_broker_config_text(text_at(broker, "text"), std::filesystem::absolute(data.path) / "broker.yaml", profile);
+    };
+    prepare_broker_access(config(), keys);
+    warn_of_failed_checks(config(), data);
   } catch (const std::runtime_error& error) {
     const std::string problem = "this node has joined, but cannot lead account '" + text_at(broker, "account") +
                                 "' yet: " + error.what() +

@@ -15,8 +15,9 @@ boost::json::array broker_files(const DataDirectory& data, const std::vector<Sym
     try {
       const Profile profile = profile_in_force(data, account);
       if (profile.service.broker_file.empty()) continue;
-      files.emplace_back(boost::json::object{
-          {"account", account.text()}, {"venue", profile.venue.venue.text()}, {"text", read_file(profile.service.broker_file)}});
+      files.emplace_back(boost::json::object{{"account", account.text()},
+                                             {"profile", read_file(data.account_profile(account))},
+                                             {"text", read_file(profile.service.broker_file)}});
     } catch (const std::runtime_error& error) {  // another node of the invitation may have caught up
       throw TryAgain("it cannot read the configuration of '" + std::string(account.text()) + "': " + error.what());
     }

@@ -8,7 +8,7 @@
 
 namespace tally {
 
-// One object for each account whose profile names a broker file: `account`, `venue` and the file's `text`.
+// One object for each account whose profile names a broker file: `account`, `profile` and the file's `text`.
 boost::json::array broker_files(const DataDirectory& data, const std::vector<Symbol>& accounts);
 
 }  // namespace tally

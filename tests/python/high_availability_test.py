@@ -28,6 +28,7 @@ class Manual(MachinesTest, ExternalTest):
                 command += f" --listen {free_address()}" if "--name" in command else ""
                 command += " --keys ../keys.yaml" if " join " in command and "--keys" not in command else ""
                 output = self.on(machine, command.removeprefix("tally ").replace("TOKEN", self.token))
+                self.assertNotIn("FAILED", output)
                 if " invite" in command:
                     self.token = re.search(r"tally cluster join (\S+)", output)[1]
             else:
@@ -61,6 +62,9 @@ class Manual(MachinesTest, ExternalTest):
         self.follow("Create a cluster")
         self.await_voters("abc")
         self.assertEqual(contents(self.home("c") / "data/broker.key"), contents(self.folder / "keys.yaml"))
+        self.write("wrong.key", "key: mistyped-by-the-operator\n").chmod(0o600)
+        self.assertIn("FAILED", self.on("c", f"cluster join {self.token} --keys ../wrong.key"))
+        self.assertNotIn("FAILED", self.on("c", f"cluster join {self.token} --keys ../keys.yaml"))
         self.lead("a")
         self.lose("a")
         self.eventually(lambda: {("FAILOVER", "a"), ("NODE_LOST", "a")} <= self.alerts("b"))
