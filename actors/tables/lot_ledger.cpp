@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "actors/entity.hpp"
 #include "actors/tables/income_lines.hpp"
 
 namespace tally {
@@ -33,17 +32,20 @@ void add_holder_row(ConvertedRow& sum, const ConvertedRow& row) {
 bool is_trading_fact(FactKind kind) { return changes_trading_pnl(line_of_row(kind, {})); }
 
 // The event with one row per investor, so that a trade between two of their own subscriptions realizes nothing.
+template <class... WithRows>
 std::optional<Message> summed_by_investor(const Message& event) {
-  using WithRows = events<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed, PositionsConverted, PositionsSettled>;
   if (const auto* cash = std::get_if<CashAttributed>(&event); cash && !is_trading_fact(cash->kind)) return std::nullopt;
   std::optional<Message> summed;
-  visit_one_of(WithRows{}, event, [&](auto body) {
+  const auto sum_rows = [&](const auto* found) {
+    if (!found) return;
+    auto body = *found;
     std::map<InvestorId, typename decltype(body.rows)::value_type> sums;
     for (const auto& row : std::exchange(body.rows, {}))
       if (const auto [sum, first] = sums.try_emplace(row.investor, row); !first) add_holder_row(sum->second, row);
     for (const auto& sum : sums) body.rows.push_back(sum.second);
     summed.emplace(std::move(body));
-  });
+  };
+  (sum_rows(std::get_if<WithRows>(&event)), ...);
   if (auto* converted = summed ? std::get_if<PositionsConverted>(&*summed) : nullptr)
     for (ConvertedRow& row : converted->rows) row.fee = {};
   return summed;
@@ -55,7 +57,10 @@ void LotLedger::fold(const Message& event, const Visit& visit) {
   if (const auto* product = std::get_if<ProductDefined>(&event)) multipliers_[product->product] = multiplier_of(*product);
   // A name belongs to the investor who added it first.
   if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) owners_.try_emplace(added->subscription, added->investor);
-  const std::optional<Message> summed = matching_ == LotMatching::tax ? summed_by_investor(event) : std::nullopt;
+  const std::optional<Message> summed = matching_ == LotMatching::tax
+                                            ? summed_by_investor<FillSplit, InternalNettingSettled, FillCorrected, CashAttributed,
+                                                                 PositionsConverted, PositionsSettled>(event)
+                                            : std::nullopt;
   const Message& decoded = summed ? *summed : event;
   LotConversion conversion;  // carries lots from a row's subscription to its receiver
   const auto add_lots = [&](LedgerChange change) {
