@@ -214,8 +214,11 @@ TEST_CASE("An announced deposit is booked when it is confirmed, and can be rever
   CHECK(account.cash("bob") == Money::whole(4'990));
 
   REQUIRE(account.submit(account.subscription("bob", 4'000)).empty());
-  CHECK(account.advance(Action::reverse).empty());
-  CHECK(account.advance(Action::reverse) == "TRANSFER_STATE");
+  const AdvanceTransfer second_reversal = account.step(Action::reverse);
+  CHECK(account.advance(Action::reverse, "ada").empty());
+  CHECK(account.cash("bob") == Money::whole(990));
+  CHECK(account.advance(Action::approve).empty());
+  CHECK(account.submit(second_reversal) == "TRANSFER_STATE");
   CHECK(account.cash("bob") == Money::whole(-4'000));
   account.check_replay();
 }
