@@ -90,6 +90,8 @@ void EquityHistory::fold(const Message& event) {
   } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
     books_.record({reached->product, reached->price, reached->source, reached->at, {}});
   } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
+    if (assessed->occasion == FeeOccasion::reversal)
+      for (const FeeBalance& row : assessed->rows) late_.take_corrected_fee(row, book_of(row.investor).period);
     for (const FeeBalance& row : assessed->rows)
       if (Book& book = book_of(row.investor); book.period.add_assessment(row, assessed->occasion, now_))
         assessed_flows_.push_back(&book);
