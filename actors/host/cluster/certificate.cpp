@@ -6,6 +6,7 @@
 #include <openssl/rand.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
+#include <spdlog/fmt/fmt.h>
 
 #include <array>
 #include <ctime>
@@ -13,7 +14,6 @@
 #include <sstream>
 
 #include "actors/host/cluster/openssl_handles.hpp"
-#include "messages/hex.hpp"
 
 namespace tally::cluster {
 namespace {
@@ -65,7 +65,9 @@ std::string key_fingerprint(const X509* certificate) {
       size > 0 && EVP_Digest(encoded, static_cast<std::size_t>(size), digest.data(), nullptr, EVP_sha256(), nullptr) == 1;
   OPENSSL_free(encoded);
   if (!hashed) throw CertificateError("its certificate has no readable key");
-  return to_hex(std::as_bytes(std::span(digest)));
+  std::string text;
+  for (const unsigned byte : digest) text += fmt::format("{:02x}", byte);
+  return text;
 }
 
 bool signed_by(X509* certificate, const X509* signer) {
