@@ -79,7 +79,7 @@ target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_
 tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
-foreach(folder advice app backtest backup cluster feeds files first_hour metrics node option_chains paper people profile
+foreach(folder advice app backtest backup cluster feeds files first_hour metrics option_chains paper people profile
                recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
                venue_process statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
@@ -91,6 +91,7 @@ tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
 tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(gateway PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 tally_test(starts PROGRAMS LIBRARIES tally_app test_fixture_account_history)
+tally_test(node PROGRAMS LIBRARIES tally_app test_fixture_account_history)
 
 set(title "first_hour: the commands of the README and the quick start run as written, in a checkout and from the package")
 add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first_hour/check_manual ${PROJECT_BINARY_DIR})
