@@ -19,15 +19,6 @@ void check_yearly_export(const ReportSource& source, const AccountingOracle& ora
   for (const IncomeTotal& income : year.income)
     if (income.kind != "return_of_capital" && income.kind != "cash_in_lieu")
       explained[income.investor] += income.amount;  // in the gains
-  for_each_entry(*source.journal, source.account, 1, source.journal->end(source.account), [&](const Entry& entry) {
-    for (const Event& event : entry.events) {  // an imported lot's earlier gain is taxable, but came with the deposit
-      const auto* opening = std::get_if<PositionsConverted>(&event.body);
-      if (!opening || opening->lots.empty()) continue;
-      const ConvertedRow& row = opening->rows.front();
-      explained[row.investor] += row.cash + row.residual;
-      for (const OpeningLot& lot : opening->lots) explained[row.investor] += lot.cost;
-    }
-  });
   for (const auto& [investor, amounts] : transfers)
     for (const Money amount : amounts) explained[investor] += amount;
   for_each_statement(source, "2024", [&](const PeriodStatement& statement) {  // an opening balance includes its old gains
