@@ -58,6 +58,13 @@ class Alpaca(BrokerTest):
         self.fill_next()
         self.eventually(lambda: [order["status"] for order in self.read("order list")[before:]] == ["filled"])
 
+    def green_status(self, words):
+        self.show_price("100")
+        status = self.run_tally(*words)
+        with open(self.folder / "background.log", "a") as log:
+            log.write(status.stdout)
+        return status.returncode == 0 and status.stdout
+
     def test_the_commands_of_the_page_on_live_trading_work(self):
         for name in ("paper-keys.yaml", "live-keys.yaml"):
             self.write(name, json.dumps(self.keys)).chmod(0o600)
@@ -65,6 +72,8 @@ class Alpaca(BrokerTest):
         for command in re.findall(r"(?m)^ *\$ (.*)", (ROOT / "docs/live-trading.md").read_text()):
             program, *words = shlex.split(command)
             if "real" in words:
+                self.mock = MockProcess(self, "alpaca")  # the paper account may have an open order by now
+                self.url = self.mock("start", symbols=["SPY"], currency="USD", settings={})["settings"]["mockUrl"]
                 self.mock("go_live")
             if program == "tallyd":
                 self.start(program, *words[:-1])
@@ -72,8 +81,7 @@ class Alpaca(BrokerTest):
             elif program != "tally":
                 subprocess.run([program, *words], cwd=self.folder, check=True)
             elif words[0] == "status":
-                self.eventually(lambda: self.show_price("100") or self.run_tally(*words).returncode == 0)
-                statuses.append(self.run_tally(*words).stdout.splitlines()[0].partition(", ")[2])
+                statuses.append(self.eventually(lambda: self.green_status(words)).splitlines()[0].partition(", ")[2])
             else:
                 self.tally(*words, *([f"--setting=mockUrl={self.url}", "--yes"] if words[0] == "init" else []))
         self.assertEqual(statuses, ["paper trading", "REAL MONEY"])
