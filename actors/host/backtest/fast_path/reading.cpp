@@ -183,12 +183,12 @@ class StateReader {
         "rules answered cash balance transit transit_ms clean_to">(state);
   }
 
-  // A price jump or a doubt about the books only delays payouts, and the fast path takes none.
+  // A price jump or a doubt about the books only delays payouts, and the fast path takes none. Bookings serve only reversals.
   bool take(const TreasuryState& state) {
     return sets_only<
         "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
         "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified balance_reported "
-        "confirmed">(state);
+        "confirmed rules bookings">(state);
   }
 
   bool take(const SimulatedExchangeState& state) {
