@@ -156,11 +156,12 @@ class LiveMarks(ProgramTest):
     def test_the_position_of_a_renamed_strategy_is_a_problem_until_it_is_closed(self):
         self.command("subscription", "add", "rules", "--investor", "ann", "--source", "trend", "--product", "SPY",
                      "--capital", 9000, "--risk", "0.02", "--leverage", 1)
-        self.signal("trend", "long")
-        self.until(lambda: self.broker.fills)
         self.stack.node.kill()
         self.write("trend.yaml", STRATEGY.replace("trend", "renamed"))
         self.stack.start()
+        self.await_problems()  # a strategy can be renamed only while nobody holds its position
+        self.signal("trend", "long")
+        self.until(lambda: self.broker.fills)
         self.await_problems("STRATEGY_MISSING")
         self.signal("trend", "flat")
         self.await_problems()
