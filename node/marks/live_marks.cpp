@@ -162,8 +162,6 @@ void LiveMarks::prepare(const Message& input) {
     for (const OpeningRow& row : opening->rows)
       if (ports_.market.mark(row.product)) products.insert(row.product);
     quotes_.refresh({products.begin(), products.end()}, PriceNeed::valuation, valuation_price_timeout);
-  } else if (holds_one_of<CloseInvestor>(input)) {
-    prepare_valuation(true);
   } else if (const auto* trade = std::get_if<TradeReported>(&input)) {
     prepare_fill(trade->trade.product);
   } else if (const auto* report = std::get_if<ExecutionReported>(&input); report && report->last_quantity != Quantity{}) {
@@ -171,8 +169,8 @@ void LiveMarks::prepare(const Message& input) {
   } else if (const auto* reported = std::get_if<FactReported>(&input); reported && has_share_ratio(reported->fact->kind)) {
     // Fractions of a share are settled at the last price before the fact, and a catch-up books facts before it fetches bars.
     quotes_.refresh_until(reported->fact->product, reported->fact->effective_at, entry_price_timeout);
-  } else if (holds_one_of<WithdrawFunds, AdvanceTransfer, ReleaseCapital, ConvertCash, ChargeFees, SetFeeTerms, ConfirmRearm>(
-                 input)) {
+  } else if (holds_one_of<WithdrawFunds, AdvanceTransfer, ReleaseCapital, ConvertCash, ChargeFees, SetFeeTerms, ConfirmRearm,
+                          CloseInvestor>(input)) {
     prepare_valuation(true);
   }
 }
