@@ -186,7 +186,8 @@ void add_config_change_options(Command command, CommandLine& line, ConfigOptions
 }  // namespace
 
 void add_config_commands(Command app, CommandLine& line) {
-  const Command group = add_group(app, "config", "Show and change the account's profile and strategy files, without a restart");
+  Command group = add_group(app, "config", "Show and change the account's profile and strategy files, without a restart");
+  group.example("tally config apply").example("tally config history");
   const auto options = std::make_shared<ConfigOptions>();
 
   Command apply = add_account_command(

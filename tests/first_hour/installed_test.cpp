@@ -62,7 +62,7 @@ TEST_CASE("The Tab key completes commands, options and the words that an option 
                        shell.path())
         .out;
   };
-  CHECK(completed("tally stat") == "statement status stats\n");
+  CHECK(completed("tally stat") == "status statement stats\n");
   CHECK(completed("tally signal s") == "send\n");
   CHECK(completed("tally signal send --dir") == "--direction\n");
   CHECK(completed("tally signal send --direction l") == "long\n");
