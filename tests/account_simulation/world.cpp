@@ -4,6 +4,8 @@
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
+#include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
 #include "tests/account_simulation/generators.hpp"
 
@@ -83,6 +85,10 @@ void World::settle() {
     let_broker_catch_up();
     if (is_settled()) return;
     assign_every_drift(*this);
+    // A broker that held nothing at a price jump cannot rule out a split, so the operator does.
+    const auto jumps = node_.state<Treasury>(node_.shard()).jumps;
+    for (const auto& [product, jump] : jumps)
+      if (jump.request == no_request_settles) command(ConfirmPrice{next_key(), universe().operator_name, product});
     if (round == 1) open_every_market(*this);
     // A withdrawal may retry a refused sale for two minutes, in each of several rounds.
     advance((round < 3 ? 2 : round < 10 ? 30 : 130) * ns_per_s);
