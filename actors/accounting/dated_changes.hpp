@@ -5,7 +5,7 @@
 #pragma once
 
 #include "actors/accounting/drift_dates.hpp"
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 
 namespace tally::accounting {
 

@@ -1,5 +1,5 @@
 // How splits, deliveries, returns of capital and settlements change the tables.
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "actors/tables/account_tables.hpp"
 #include "actors/tables/income_lines.hpp"
 #include "market/lots/conversion.hpp"

@@ -6,7 +6,7 @@
 #include <map>
 #include <unordered_map>
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "market/lots/checkpoints.hpp"
 #include "market/lots/conversion.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "actors/entity.hpp"
 
 namespace tally {

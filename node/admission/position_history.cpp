@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/storage/cached_fold.hpp"
 

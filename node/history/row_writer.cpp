@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "messages/stored.hpp"
 #include "messages/stored_codec.hpp"
 #include "node/account/fact_history.hpp"

@@ -5,7 +5,7 @@
 #include <boost/json/serialize.hpp>
 #include <utility>
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"

@@ -1,6 +1,6 @@
 #include "node/topics/position_rows.hpp"
 
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 
 namespace tally {
 

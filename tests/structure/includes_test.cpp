@@ -112,7 +112,7 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("market/market_data/", {"messages/", "market/boundary/"});
     sees_only("strategy/indicators/", {"messages/nearest_name.hpp"});
     sees_only("persistence/", {"messages/"});
-    sees_only("actors/tables/", {"messages/", "market/", "actors/accounting/ledger_changes.hpp"});
+    sees_only("actors/tables/", {"messages/", "market/"});
     sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
                                      "actors/capital.hpp"});
     sees_only("actors/host/deterministic/", {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/"});
@@ -150,7 +150,6 @@ TEST_CASE("An entity sees messages, the skeleton and itself, never another entit
     CAPTURE(include.file, include.what);
     const std::string other = entity_folder(include.what);
     const bool shared_rule = (own == "actors/treasury/" && other == "actors/accounting/") ||
-                             (own == "actors/tables/" && include.what == "actors/accounting/ledger_changes.hpp") ||
                              (own == "actors/accounting/" && include.what == "actors/netting_book/split.hpp") ||
                              (own == "actors/reconciliation/" && include.what == "actors/transfers/in_transit.hpp");
     CHECK((other.empty() || other == own || shared_rule));

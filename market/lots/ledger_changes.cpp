@@ -1,8 +1,8 @@
-#include "actors/accounting/ledger_changes.hpp"
+#include "market/lots/ledger_changes.hpp"
 
+#include <boost/mp11/algorithm.hpp>
 #include <utility>
 
-#include "actors/entity.hpp"
 #include "market/lots/conversion.hpp"
 #include "market/lots/correction.hpp"
 
@@ -11,22 +11,24 @@ namespace {
 
 using VisitChange = std::function<void(const LedgerChange&)>;
 
-using DecodedEvents = events<FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, CashAttributed, PositionsConverted,
-                             PositionsSettled, InvestorLedgerUpdated>;
+using DecodedEvents = boost::mp11::mp_list<FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, CashAttributed,
+                                           PositionsConverted, PositionsSettled, InvestorLedgerUpdated>;
 
 // They record terms or decisions, repeat a decoded event, or move capital within one investor's books.
 using EventsThatMoveNothing =
-    events<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased, CommandApproved,
-           DayAccrued, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated, InvestorCeilingSet, InvestorNamed, LossLimitClosed,
-           LossLimitReached, LotsReceived, LotsTransferred, PayoutCleared, PayoutHeld, PayoutRequested, PeriodClosed, PnlUpdated,
-           PositionUpdated, PriceConfirmed, ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated, TransferPolicyApplied,
-           TransferUpdated, VenuePermissionsApplied, WithdrawalCancelled, WithdrawalRequested, WithdrawalSettled>;
+    boost::mp11::mp_list<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased,
+                         CommandApproved, DayAccrued, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated, InvestorCeilingSet,
+                         InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsTransferred, PayoutCleared,
+                         PayoutHeld, PayoutRequested, PeriodClosed, PnlUpdated, PositionUpdated, PriceConfirmed,
+                         ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated, TransferPolicyApplied, TransferUpdated,
+                         VenuePermissionsApplied, WithdrawalCancelled, WithdrawalRequested, WithdrawalSettled>;
 
 template <class M>
 struct IsClassified : std::true_type {};
 template <class M>
 requires(M::about.layer == Layer::ledger) struct IsClassified<M>
-    : std::bool_constant<is_one_of<M, DecodedEvents> != is_one_of<M, EventsThatMoveNothing>> {
+    : std::bool_constant<boost::mp11::mp_contains<DecodedEvents, M>::value !=
+                         boost::mp11::mp_contains<EventsThatMoveNothing, M>::value> {
 };
 static_assert(boost::mp11::mp_all_of<AnyMessage, IsClassified>::value,
               "decode the new ledger event, or list it as moving nothing");
@@ -170,10 +172,16 @@ void decode_changes(const InvestorLedgerUpdated& moved, const VisitChange& visit
          .reversal = moved.reverses.has_value()});
 }
 
+template <class... Decoded>
+void decode_one_of(boost::mp11::mp_list<Decoded...>, const Message& event, const VisitChange& visit) {
+  const auto decode_found = [&](const auto* body) {
+    if (body) decode_changes(*body, visit);
+  };
+  (decode_found(std::get_if<Decoded>(&event)), ...);
+}
+
 }  // namespace
 
-void for_each_ledger_change(const Message& event, const VisitChange& visit) {
-  visit_one_of(DecodedEvents{}, event, [&](const auto& body) { decode_changes(body, visit); });
-}
+void for_each_ledger_change(const Message& event, const VisitChange& visit) { decode_one_of(DecodedEvents{}, event, visit); }
 
 }  // namespace tally
