@@ -98,7 +98,7 @@ struct BookFact {
   // the broker's amount does not match `holders`, the first of these that it matches is used.
   std::vector<std::vector<FactHolder>> nearby_holders{};
   // The rest is written by the command queue too.
-  Boxed<CostPeriod> period{};    // of interest, a borrow fee or an account charge
+  Boxed<CostPeriod> period{};      // of interest, a borrow fee or an account charge
   bool undated = false;            // the sender gave no effective time, so a retry has another one
   std::uint64_t read_through = 0;  // while the command is queued: the last journal entry from which it was completed
 };
