@@ -10,7 +10,7 @@ namespace tally {
 
 constexpr bool guards_currency_debts(std::uint16_t rules) { return rules >= 7; }
 
-// What the subscription would still owe after closing its position, in the foreign currency.
+// The debt that the subscription would have after closing its position, in the foreign currency.
 inline Money currency_debt(const Stake& stake, Price mark) {
   if (!stake.foreign) return {};
   return std::max(-stake.foreign->net() - notional(mark, stake.position, stake.multiplier), Money{});

@@ -48,7 +48,7 @@ struct CloseInvestor {
 BOOST_DESCRIBE_STRUCT(CloseInvestor, (), (key, by, investor, minimum_unit))
 
 // ---- events ----
-// What one subscription takes over. Amounts are in `currency`, except for `capital`.
+// The opening balance of one subscription. Amounts are in `currency`, except for `capital`.
 struct OpeningHolding {
   SubscriptionId subscription;
   ProductId product;

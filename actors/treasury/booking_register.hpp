@@ -69,7 +69,7 @@ struct Booking {
   std::uint64_t transfer = 0;
   bool sent = false;  // an operator has ordered the withdrawal at the broker
   std::optional<IdempotencyKey> reversed_by{};
-  // Of the fees of a period's end: the part of an investor's gain that an earlier booking had caused.
+  // For period-end fees: the part of an investor's gain that an earlier booking had caused.
   std::map<std::pair<BookingId, InvestorId>, Money> gain_parts{};
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),

@@ -44,7 +44,7 @@ class AccountConfiguration {
 
     // The rest is optional.
     std::optional<std::filesystem::path> named_profile{};
-    std::function<bool()> may_record{};   // false: an account without a bundle gets none for now
+    std::function<bool()> may_record{};   // false: the first bundle must not be recorded yet
     std::function<bool()> has_entries{};  // false on a witness
     const ServiceHooks* service = nullptr;
     bool starts_with_edits = true;

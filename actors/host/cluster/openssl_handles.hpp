@@ -23,7 +23,7 @@ using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
 // All certificates of a PEM text, in order.
 std::vector<Certificate> certificate_chain(std::string_view pem);
 
-// Of a memory BIO.
+// The contents of a memory BIO.
 inline std::string contents_of(const Bio& bio) {
   char* bytes = nullptr;
   const long size = BIO_get_mem_data(bio.get(), &bytes);
