@@ -52,7 +52,7 @@ export class MockMarket {
     const days = datesBetween(Date.parse(query.get("start") ?? ""), Date.parse(query.get("end") ?? "")).flatMap((text) => {
       const date = new Date(text);
       const day = { date, settlementDate: date, sessionOpen: "0400", sessionClose: "2000" };
-      if (this.alwaysInSession && date.getTime() > Date.now() - 2 * dayMs) return [{ ...day, open: "00:00", close: "24:00" }];
+      if (this.isLiveDay(text)) return [{ ...day, open: "00:00", close: "24:00" }];
       return isTradingDay(text) ? [{ ...day, open: "09:30", close: earlyCloses.includes(text) ? "13:00" : "16:00" }] : [];
     }) satisfies trading.LegacyCalendarDay[];
     return { body: days.map((day) => trading.LegacyCalendarDayToJSON(day)) };
@@ -69,7 +69,7 @@ export class MockMarket {
     const minutes = Number(timeframe[1] ?? 960);
     const times: number[] = [];
     for (const date of datesBetween(Date.parse(newYorkDate(from)), end)) {
-      if (times.length > limit) break;
+      if (times.length > limit || this.isLiveDay(date)) break;
       if (timeframe[0] === "1Week" ? new Date(date).getUTCDay() !== 1 : !isTradingDay(date)) continue;
       const first = newYorkTime(date, timeframe[1] ? "04:00" : "00:00");
       const day = Array.from({ length: 960 / minutes }, (_, index) => first + index * minutes * minuteMs);
@@ -95,6 +95,11 @@ export class MockMarket {
     const { bid, ask } = this.latest;
     const quote: marketData.StockQuote = { t: new Date(), bp: bid, ap: ask, bs: 1, as: 1, bx: "V", ax: "V", c: ["R"], z: "C" };
     return { body: marketData.StockLatestQuotesRespSingleToJSON({ symbol, quote }) };
+  }
+
+  /** A test streams its own prices on these days. They have no history, which would contradict those prices. */
+  private isLiveDay(date: string): boolean {
+    return this.alwaysInSession && Date.parse(date) > Date.now() - 2 * dayMs;
   }
 
   /** The number of today's shares for one share at that time. */
