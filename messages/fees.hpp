@@ -62,12 +62,13 @@ struct FeeBalance {
   Money high_water_mark{};  // zero for a management fee
   Money accrued{};          // exact, and not charged yet. Unless it is a management fee, it falls again if equity does
   Money due{};              // charged, and not paid yet because the investor has no free cash
-  Money charged{};          // by this assessment; < 0: a reversal has refunded it
+  Money charged{};          // by this assessment; < 0: a correction has refunded it
   bool operator==(const FeeBalance&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(FeeBalance, (), (investor, kind, source, recipient, rate, high_water_mark, accrued, due, charged))
 
 // flow: a deposit, a withdrawal, or capital that moved into or out of a subscription.
+// reversal: earlier assessments are corrected, after a reversal or late news.
 enum class FeeOccasion : std::uint8_t { day_end, valuation, flow, terms, command, reversal };
 BOOST_DESCRIBE_ENUM(FeeOccasion, day_end, valuation, flow, terms, command, reversal)
 
@@ -84,5 +85,40 @@ struct FeesAssessed {
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effective_at, deferred, rows, at))
+
+// New terms start from the present equity. `first` sets the high-water mark to it, and `changed` never lowers the mark.
+enum class FeeTermsChange : std::uint8_t { none, first, changed };
+BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed)
+
+// Everything from which one assessment computes one fee.
+struct FeeBasis {
+  InvestorId investor{};
+  FactKind kind = FactKind::management_fee;
+  SignalSourceId source{};
+  InvestorId recipient{};
+  Ratio rate{};
+  Money equity{};   // that the fee measures
+  Money carried{};  // from before: the accrued management fee, or else the high-water mark
+  Money outflow{};  // withdrawn or released since the previous assessment
+  FeeTermsChange terms = FeeTermsChange::none;
+  std::uint64_t charged_by = 0;  // the assessment that ended the fee period here, which is a later one after a delay; 0: none
+  bool operator==(const FeeBasis&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(FeeBasis, (), (investor, kind, source, recipient, rate, equity, carried, outflow, terms, charged_by))
+
+// The inputs of an assessment, which the treasury keeps so that it can compute the fees again after late news or a reversal. A
+// further event with the same number replaces the rows and marks that it lists. It moves no money.
+struct FeeBasisRecorded {
+  static constexpr About about{475, 1, Layer::system, "system.allocation", "assessment at", all_fields, Speaker::shard, 7};
+  std::uint64_t assessment = 0;  // the n-th of the account
+  FeeOccasion occasion = FeeOccasion::day_end;
+  Time effective_at{};
+  std::uint64_t bookings = 0;       // how many preceded it
+  bool only_accrues = true;         // no period ends, no capital leaves and no terms change
+  std::vector<FeeBasis> rows{};     // ascending by investor, then in the order in which the fees apply
+  std::vector<PeriodMark> marks{};  // of the products of these investors' subscriptions
+  Time at{};
+};
+BOOST_DESCRIBE_STRUCT(FeeBasisRecorded, (), (assessment, occasion, effective_at, bookings, only_accrues, rows, marks, at))
 
 }  // namespace tally

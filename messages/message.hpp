@@ -95,7 +95,7 @@ using AnyMessage = std::variant<
     // groups
     AddGroup, ChangeGroup, GroupUpdated, SlotUpdated, SlotAssigned,
     // late facts and reversals
-    PeriodLedgerRecorded, FeesDelayed, ReverseBooking, BookingReversed, BookingHeld, BookingReleased,
+    PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, ReverseBooking, BookingReversed, BookingHeld, BookingReleased,
     // opening balances and closed investors
     ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
     // configuration

@@ -71,10 +71,11 @@ struct Booking {
   std::optional<IdempotencyKey> reversed_by{};
   // For period-end fees: the part of an investor's gain that an earlier booking had caused.
   std::map<std::pair<BookingId, InvestorId>, Money> gain_parts{};
+  std::uint64_t assessment = 0;  // that charged `fees`
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
-                       gain_parts))
+                       gain_parts, assessment))
 
 // A serial number orders the bookings of all kinds.
 struct BookingRegister {

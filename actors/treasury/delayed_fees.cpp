@@ -143,6 +143,8 @@ void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draf
   });
 }
 
+void Treasury::evolve(State& state, const FeeBasisRecorded& basis) { state.fees.history.count = basis.assessment; }
+
 void Treasury::evolve(State& state, const FeesDelayed& delayed) {
   if (delayed.periods.empty()) return void(state.fees.delayed.erase(delayed.investor));
   state.fees.delayed[delayed.investor] = delayed.periods;

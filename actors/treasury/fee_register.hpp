@@ -34,14 +34,27 @@ struct InvestorFees {
 };
 BOOST_DESCRIBE_STRUCT(InvestorFees, (), (lines, payables))
 
+// The recent assessments. fee_history.cpp has their bounds.
+struct FeeHistory {
+  std::uint64_t count = 0;
+  std::map<std::uint64_t, FeeBasisRecorded> kept{};
+  std::uint64_t size = 0;             // rows and marks in `kept`
+  std::uint64_t accrual_size = 0;     // the part of `size` that only accrues, after `thinned_through`
+  std::uint64_t thinned_through = 0;  // up to this assessment, a day that only accrues has lost its rows
+  std::optional<Time> newest{};       // the latest effective time
+  std::optional<Time> dropped{};      // the same of those that are no longer kept
+};
+BOOST_DESCRIBE_STRUCT(FeeHistory, (), (count, kept, size, accrual_size, thinned_through, newest, dropped))
+
 struct FeeRegister {
   std::map<FeeScope, FeeTerms> terms;
   std::map<InvestorId, InvestorFees> balances;
   Time charged_until;    // fee periods that ended by then have been charged, or are listed in `delayed`
   KeyFingerprints keys;  // of SetFeeTerms and ChargeFees, each with its content
   std::map<InvestorId, std::vector<DelayedPeriod>> delayed{};
+  FeeHistory history{};
 };
-BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed))
+BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed, history))
 
 constexpr bool is_fee(FactKind kind) { return kind >= FactKind::management_fee && kind <= FactKind::provider_share; }
 

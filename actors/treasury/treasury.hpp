@@ -23,7 +23,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 4;
+  static constexpr int reducer_version = 5;
 
   using Inputs = inputs<ImportBalances, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined, ShardStarted,
                         MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit, InternalNettingSettled,
@@ -36,7 +36,7 @@ struct Treasury {
       events<BalancesImported, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied,
              CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
              PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested,
-             DayAccrued, PeriodLedgerRecorded, FeesDelayed, BookingReversed, BookingHeld, BookingReleased>;
+             DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld, BookingReleased>;
   using State = TreasuryState;
 
   // While a payout is open, every price of a held product.
@@ -119,6 +119,7 @@ struct Treasury {
   static void evolve(State&, const FactAllocated&);
   static void evolve(State&, const PeriodLedgerRecorded&);
   static void evolve(State&, const FeesDelayed&);
+  static void evolve(State&, const FeeBasisRecorded&);
   static void evolve(State&, const FactMismatched&);
   static void evolve(State&, const CashAttributed&);
   static void evolve(State&, const PositionsConverted&);
