@@ -12,6 +12,7 @@ struct AllocationTerms {
   Money unit = one_cent;  // of the fact's currency
   Multiplier multiplier = 1;
   Quantity lot = Quantity::whole(1);  // of the product that is split or delivered
+  bool ties_by_date = false;          // the fact's date, and not its exact time, decides between equal fractions
 };
 
 struct CashAllocation {

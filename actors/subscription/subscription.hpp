@@ -85,6 +85,7 @@ struct Subscription {
     bool arrived_expired = false;
     Quantity split_size{};  // of its pending entry in new shares, if a split came during the wait
     bool has_window = false;  // the signal itself limited its entry, which happens only on the live clock
+    bool renewed = false;     // a split has renewed its entry after the expiry, which holds only until the next price
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -297,7 +298,7 @@ struct Subscription {
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
-                       expires_at, arrived_expired, split_size, has_window))
+                       expires_at, arrived_expired, split_size, has_window, renewed))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),

@@ -33,8 +33,9 @@ struct ProductFacts {
   std::set<std::uint64_t> numbers;
   std::set<std::pair<Time, std::uint64_t>> scheduled;
   Time newest_booked;  // an earlier fill is late
+  Time newest_under_rules_6{};
 };
-BOOST_DESCRIBE_STRUCT(ProductFacts, (), (numbers, scheduled, newest_booked))
+BOOST_DESCRIBE_STRUCT(ProductFacts, (), (numbers, scheduled, newest_booked, newest_under_rules_6))
 
 struct AccrualKey {
   FactKind kind = FactKind::interest;

@@ -135,6 +135,8 @@ struct WalkForward {
   std::string statistic;  // ranks the runs of a training window
 };
 
+struct BrokerModel;
+
 struct Config {
   std::string name;
   std::filesystem::path file;
@@ -171,6 +173,7 @@ struct Config {
   std::shared_ptr<const strategy::AdviceBook> advice{};  // the models' predictions; null without models
   std::optional<Ratio> liquidation = Ratio{};  // maintenance margin, as a fraction of gross exposure; none: no check
   bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
+  std::shared_ptr<const BrokerModel> broker{};  // only in a rehearsal
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none

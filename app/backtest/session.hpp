@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,8 @@
 #include "messages/order_terms.hpp"
 
 namespace tally::backtest {
+
+struct BrokerModel;
 
 // The command's options.
 struct Asked {
@@ -38,6 +41,7 @@ struct Asked {
   bool no_fast_path = false;        // see Config::fast_path
   bool json = false;
   bool progress = false;  // print progress even if stderr is not a terminal
+  std::shared_ptr<const BrokerModel> broker{};  // see Config::broker
 };
 
 // The configuration that the options select. Throws CommandFailed and TextFileError.

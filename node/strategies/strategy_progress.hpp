@@ -2,12 +2,17 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "messages/strategies.hpp"
 
 namespace tally {
+
+namespace strategy {
+struct Program;
+}
 
 struct StrategyProgress {
   enum class State : std::uint8_t {
@@ -33,6 +38,7 @@ struct StrategyProgress {
   Time evaluated_through{INT64_MIN};
   std::int64_t anchor_ns = 0;
   std::vector<Product> products{};
+  std::shared_ptr<const strategy::Program> program{};  // null until it has started
 
   bool is_stopped() const { return state == State::paused || state == State::stalled; }
   std::string_view state_name() const {
