@@ -30,12 +30,13 @@ BOOST_DESCRIBE_STRUCT(OpeningRow, (),
 // ---- commands ----
 // Books what investors already own at the broker. It is denied as a whole if any row is invalid.
 struct ImportBalances {
-  static constexpr About about{450, 1, Layer::command, "pnl.ledger", "key", all_fields, Speaker::person, 7};
+  static constexpr About about{450, 1, Layer::command, "pnl.ledger", "key", 3, Speaker::person, 7};
   IdempotencyKey key;
   OperatorId by;
   std::vector<OpeningRow> rows;
+  bool allow_difference = false;  // skips the comparison with the broker. A difference remains a drift
 };
-BOOST_DESCRIBE_STRUCT(ImportBalances, (), (key, by, rows))
+BOOST_DESCRIBE_STRUCT(ImportBalances, (), (key, by, rows, allow_difference))
 
 // Deactivates the investor's subscriptions, exits their positions, charges their fees and pays out the rest.
 struct CloseInvestor {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "messages/accounting.hpp"
+#include "messages/lifecycle.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
@@ -70,7 +71,7 @@ struct BookingReversed {
 };
 BOOST_DESCRIBE_STRUCT(BookingReversed, (), (key, by, booking, title, reason, booked_at, at, investor, amount, transfer, drift))
 
-// A reversal or a charge that the treasury keeps until a second operator has approved it.
+// A reversal, a charge or an import that the treasury keeps until a second operator has approved it.
 struct BookingHeld {
   static constexpr About about{442, 1, Layer::system, "pnl.transfer", "key at", all_fields, Speaker::shard, 7};
   IdempotencyKey key;
@@ -84,8 +85,9 @@ struct BookingHeld {
   std::optional<std::vector<FactHolder>> holders{};  // these three as in BookFact
   Boxed<CostPeriod> period{};
   bool undated = false;
+  Boxed<ImportBalances> opening{};  // stored without its version
 };
-BOOST_DESCRIBE_STRUCT(BookingHeld, (), (key, by, title, amount, at, reverses, reason, charge, holders, period, undated))
+BOOST_DESCRIBE_STRUCT(BookingHeld, (), (key, by, title, amount, at, reverses, reason, charge, holders, period, undated, opening))
 
 // The treasury no longer keeps a held booking: it was executed, denied, cancelled or has expired.
 struct BookingReleased {

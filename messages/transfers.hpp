@@ -102,8 +102,18 @@ struct GuardedCommand {
 };
 BOOST_DESCRIBE_STRUCT(GuardedCommand, (), (withdrawal, deposit, ceiling, fees, drift, policy))
 
-enum class TransferKind : std::uint8_t { deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge };
-BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge)
+enum class TransferKind : std::uint8_t {
+  deposit,
+  withdrawal,
+  leverage,
+  fee_terms,
+  drift_assignment,
+  policy,
+  reversal,
+  charge,
+  opening
+};
+BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge, opening)
 
 enum class TransferStatus : std::uint8_t {
   announced,  // a deposit
@@ -129,7 +139,7 @@ struct Transfer {
   InvestorId investor;
   Money amount;  // as requested; from `collected` or `confirmed` on, as booked
   std::string payee;
-  std::string reference;  // of a reversal or a charge: its description
+  std::string reference;  // of a reversal, a charge or an import: its description
   OperatorId requested_by;
   Time requested_at;
   std::string approval_reason;  // why a second operator is needed; empty: none is

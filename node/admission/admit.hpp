@@ -28,6 +28,7 @@ struct VenueCondition {
   bool reachable = true;
   std::set<ProductId> unpriced{};
   std::string withdrawal_refusal{};
+  bool external = false;  // it has holdings of its own. A built-in simulated exchange holds whatever is imported
 };
 
 // The account as one command finds it. A step is skipped if the host leaves out what it needs.
