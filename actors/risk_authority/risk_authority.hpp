@@ -41,7 +41,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,

@@ -129,6 +129,20 @@ struct PreviousDay {
 };
 BOOST_DESCRIBE_STRUCT(PreviousDay, (), (day, loss, loss_max, positions))
 
+enum class EquityCause : std::uint8_t { flow, cash_fact, position_fact, drift };
+BOOST_DESCRIBE_ENUM(EquityCause, flow, cash_fact, position_fact, drift)
+
+// The account just before a booking that may be reversed later (equity_checkpoints.hpp).
+struct EquityCheckpoint {
+  EquityCause cause = EquityCause::flow;
+  std::uint64_t number = 0;  // of the fact or the drift, or the time of the flow
+  std::int64_t day = 0;
+  Money equity{};
+  Money peak{};
+  Money amount{};  // the sum booked for a flow or a cash fact, in its currency
+};
+BOOST_DESCRIBE_STRUCT(EquityCheckpoint, (), (cause, number, day, equity, peak, amount))
+
 struct RiskState {
   RiskLimits limits;
   std::uint64_t limits_version = 0;  // 0: never set
@@ -181,13 +195,14 @@ struct RiskState {
   std::uint64_t unblocked = 0;       // the number of the last EntriesUnblocked
   std::map<InvestorId, IdempotencyKey> withdrawing{};  // immediate withdrawals that the treasury has not accepted yet
   std::optional<PreviousDay> previous_day{};           // only on the live clock
+  std::vector<EquityCheckpoint> checkpoints{};         // oldest first
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
                        rejections, reject_alert_at, flatten_is_retry, currencies, foreign_value, rate_age_ms_max, splits,
-                       conversions, retried, unblocked, withdrawing, previous_day))
+                       conversions, retried, unblocked, withdrawing, previous_day, checkpoints))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

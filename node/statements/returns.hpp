@@ -25,11 +25,12 @@ struct CashFlow {
   Money amount;
   Time booked_at{};  // as in its event
   FlowRole role = FlowRole::ordinary;
+  std::uint64_t entry = 0;  // the last one of the journal that `equity` includes
 
   bool is_undone() const { return role >= FlowRole::mistake; }
   Money invested() const { return is_undone() ? Money{} : amount; }
 };
-BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role))
+BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role, entry))
 
 // The growth of one unit of money, chained over the spans between cash flows. Equity within `minimum_unit` of zero counts as
 // zero.

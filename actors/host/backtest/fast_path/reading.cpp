@@ -160,7 +160,7 @@ class StateReader {
     return sets_only<
                "limits limits_version limits_key armed halt_count rearm_count rearm_pending rearm_key rearm_scope keys back_on "
                "subscribers cash peak day day_start seen_at rules idle marked_at day_at products totals sources unattributed "
-               "sweep_at rejections reject_alert_at withdrawing">(state) &&
+               "sweep_at rejections reject_alert_at withdrawing checkpoints">(state) &&
            covers_limits(state.limits) && state.armed && state.rules == covered_rules_version && state.peak > Money{} &&
            std::ranges::all_of(state.products, [this](const auto& known) { return take(known.first, known.second); });
   }
