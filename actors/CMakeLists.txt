@@ -25,6 +25,6 @@ if(BUILDS_node)
   # The pure protocol between two nodes, and the CAF shell around it.
   tally_library(session host/cluster/session/*.cpp)
   tally_library(cluster host/cluster/*.cpp)
-  target_link_libraries(tally_cluster PUBLIC tally_session ${CAF_OPENSSL_LIBRARY} ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
+  target_link_libraries(tally_cluster PUBLIC tally_session ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
                                              spdlog::spdlog OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 endif()

@@ -49,7 +49,6 @@ if(CAF_INCLUDE_DIR)
 endif()
 find_library(CAF_CORE_LIBRARY caf_core ${wanted_library})
 find_library(CAF_IO_LIBRARY caf_io ${wanted_library})
-find_library(CAF_OPENSSL_LIBRARY caf_openssl ${wanted_library})
 
 # can_build(PART VARIABLE...): BUILDS_PART is whether all of these were found.
 function(can_build part)
@@ -74,5 +73,5 @@ can_build(persistence OpenSSL_FOUND RocksDB_FOUND spdlog_FOUND ZSTD_LIBRARY)
 can_build(actors date_FOUND)
 can_build(fix QUICKFIX_LIBRARY)
 can_build(files date_FOUND yaml-cpp_FOUND ZLIB_FOUND pugixml_FOUND)
-can_build(node BUILDS_persistence BUILDS_files CAF_FOUND CAF_CORE_LIBRARY CAF_IO_LIBRARY CAF_OPENSSL_LIBRARY SYSTEMD_LIBRARY
+can_build(node BUILDS_persistence BUILDS_files CAF_FOUND CAF_CORE_LIBRARY CAF_IO_LIBRARY SYSTEMD_LIBRARY
           SQLite3_FOUND)
