@@ -99,9 +99,11 @@ const PeriodBook& PeriodLedger::book_of(InvestorId investor) const {
 PeriodReturns PeriodLedger::returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const {
   CashFlow opening{std::max(from, start_), start.value.equity() + start.late, {}};
   if (start.flows > 0 && book.flows[start.flows - 1].role == FlowRole::last) opening.role = FlowRole::last;
+  std::optional<Time> flat_since;
+  if (!is_first_layout() && book.portfolio.positions.empty()) flat_since = book.flat_since.value_or(start_);
   const auto ending_with = [&](Money equity) {
     return period_returns(opening, std::span(book.flows).subspan(start.flows), {seal_.to, equity + book.end.late, {}},
-                          books_.account.minimum_unit, zone_);
+                          books_.account.minimum_unit, zone_, flat_since);
   };
   PeriodReturns returns = ending_with(book.portfolio.value(prices_).equity());
   returns.opening -= start.late;

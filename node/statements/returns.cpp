@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <vector>
 
 namespace tally {
@@ -9,6 +10,7 @@ namespace {
 
 constexpr double days_per_return_year = 365;
 constexpr double log_growth_max = 32;
+constexpr double leaver_remainder_max = 0.05;  // of the withdrawal. It covers late income and unpaid dividends
 
 double money_as_double(Money amount) { return static_cast<double>(amount.units()); }
 
@@ -54,15 +56,32 @@ std::optional<double> solve_log_growth(const std::vector<InvestedAmount>& amount
   return std::nullopt;
 }
 
-void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, const Zone& zone) {
-  Time end = returns.to;  // or the day on which the investor was closed
-  for (auto flow = flows.rbegin(); flow != flows.rend() && flow->role == FlowRole::last; ++flow) end = flow->at;
+// The payout of a closing, or the withdrawal after which only a small, idle remainder was left. Without this end, the rate of the
+// invested days would be compounded over all the days since.
+std::optional<Time> time_of_leaving(std::span<const CashFlow> flows, Money closing, std::optional<Time> flat_since,
+                                    const Zone& zone) {
+  std::optional<Time> left;
+  bool closed = true;
+  Money remainder = abs(closing);  // the largest since the flow
+  for (const CashFlow& flow : std::views::reverse(flows)) {
+    if (flow.invested() == Money{}) continue;
+    closed = closed && flow.role == FlowRole::last;
+    remainder = std::max(remainder, abs(flow.equity + flow.amount));
+    const bool idle = flat_since && zone.day_number(flat_since->ns) <= zone.day_number(flow.at.ns);
+    if (closed || (idle && money_as_double(remainder) <= leaver_remainder_max * money_as_double(-flow.amount))) left = flow.at;
+    remainder = std::max(remainder, abs(flow.equity));
+  }
+  return left;
+}
+
+// Flows after `left` count on that day.
+void add_money_weighted(PeriodReturns& returns, std::span<const CashFlow> flows, std::optional<Time> left, const Zone& zone) {
+  const Time end = left.value_or(returns.to);
   const std::int64_t last_day = zone.day_number(end.ns);
   const auto days = static_cast<double>(last_day - zone.day_number(returns.from.ns));
   std::vector<InvestedAmount> amounts{{money_as_double(returns.opening), 1}, {-money_as_double(returns.closing), 0}};
   for (const CashFlow& flow : flows) {
-    const auto remaining =
-        static_cast<double>(last_day - zone.day_number(flow.role == FlowRole::last ? std::min(flow.at, end).ns : flow.at.ns));
+    const auto remaining = static_cast<double>(last_day - zone.day_number(std::min(flow.at, left.value_or(flow.at)).ns));
     const double within_one_day = flow.amount > Money{} ? 1 : 0;
     amounts.push_back({money_as_double(flow.invested()), days > 0 ? remaining / days : within_one_day});
   }
@@ -95,7 +114,7 @@ std::optional<double> GrowthChain::growth(Money closing, Money minimum_unit) con
 std::optional<Ratio> return_of_growth(double growth) { return rate_as_ratio(growth - 1); }
 
 PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> flows, const CashFlow& closing,
-                             Money minimum_unit, const Zone& zone) {
+                             Money minimum_unit, const Zone& zone, std::optional<Time> flat_since) {
   PeriodReturns returns;
   const bool opens_empty = abs(opening.equity) < minimum_unit;
   const auto first = std::ranges::find_if_not(flows, &CashFlow::is_undone);
@@ -113,7 +132,7 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
   returns.time_weighted = time_weighted_return(opening, flows, closing.equity, minimum_unit);
   const auto is_deposit = [](const CashFlow& flow) { return flow.invested() > Money{}; };
   if ((opening.equity >= minimum_unit && opening.role != FlowRole::last) || std::ranges::any_of(flows, is_deposit))
-    add_money_weighted(returns, flows, zone);
+    add_money_weighted(returns, flows, time_of_leaving(flows, closing.equity, flat_since, zone), zone);
   return returns;
 }
 

@@ -72,8 +72,9 @@ BOOST_DESCRIBE_STRUCT(PeriodReturns, (),
                        money_weighted_annualized, corrections, booked_later))
 
 // `opening` and `closing` have no amount, and `flows` ascend between them. Equity within `minimum_unit` of zero counts as zero.
-// The money-weighted return counts whole days in `zone`.
+// The money-weighted return counts whole days in `zone`, and ends when the investor left. Only an investor who was closed, or
+// who has had no position since `flat_since`, can have left.
 PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> flows, const CashFlow& closing,
-                             Money minimum_unit, const Zone& zone);
+                             Money minimum_unit, const Zone& zone, std::optional<Time> flat_since = {});
 
 }  // namespace tally

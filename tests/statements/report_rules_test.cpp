@@ -16,9 +16,9 @@ CashFlow flow_on(const std::string& date, const char* equity, const char* amount
 }
 
 // The last point is the closing equity.
-PeriodReturns returns_of(const std::vector<CashFlow>& points) {
+PeriodReturns returns_of(const std::vector<CashFlow>& points, std::optional<Time> flat_since = {}) {
   return period_returns({points.front().at, {}, {}}, std::span(points).first(points.size() - 1), points.back(), one_cent,
-                        Zone("UTC"));
+                        Zone("UTC"), flat_since);
 }
 
 std::string rate_text(const std::optional<Ratio>& rate) { return rate ? rate->text() : "none"; }
@@ -103,6 +103,28 @@ TEST_CASE("Returns follow the worked examples, and an undefined return is never 
     CHECK(rate_text(returns.time_weighted) == one.time_weighted);
     CHECK(rate_text(returns.money_weighted) == one.money_weighted);
     CHECK(rate_text(returns.money_weighted_annualized) == one.annualized);
+  }
+}
+
+TEST_CASE("A leaver's money-weighted return ends on the day on which they left") {
+  std::vector<CashFlow> points{flow_on("2025-03-03", "0", "100000"), flow_on("2025-03-13", "105350", "-105000"),
+                               flow_on("2025-06-13", "350", "-350"), flow_on("2025-09-13", "0")};
+  const Time left = points[1].at;
+  CHECK(rate_text(returns_of(points, left).money_weighted) == "0.0535");
+
+  SECTION("but not if the remainder was still invested") {
+    CHECK(rate_text(returns_of(points, points[2].at).money_weighted) == "0.6802271");
+  }
+  SECTION("nor if they came back") {
+    points[2] = flow_on("2025-06-13", "350", "20000");
+    points[3] = flow_on("2025-09-13", "20350");
+    CHECK(rate_text(returns_of(points, left).money_weighted) == rate_text(returns_of(points).money_weighted));
+  }
+  SECTION("and a shortfall after a closing does not extend it") {
+    points[1].role = FlowRole::last;
+    points[2] = flow_on("2025-06-13", "-10");
+    points[3] = flow_on("2025-09-13", "-10");
+    CHECK(rate_text(returns_of(points).money_weighted) == "0.0499");
   }
 }
 
