@@ -5,6 +5,7 @@
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/position_reversal.hpp"
 #include "actors/treasury/reversal.hpp"
+#include "market/lots/lots.hpp"
 
 namespace tally {
 
@@ -43,7 +44,8 @@ void emit_opening_reversal(const TreasuryState& state, const Booking& opening, T
       event.kind = FactKind::opening_balance;
       event.product = row.product;
       event.currency = market.terms.currency;
-      event.price = event.mark = market.price.value_or(Price{});
+      event.price = prorated(Price::whole(1), -row.amount, notional(Price::whole(1), row.quantity, market.multiplier));
+      event.mark = market.price.value_or(Price{});
       event.effective_at = opening.at;
       event.at = draft.now();
       event.broker_cash = -row.amount;

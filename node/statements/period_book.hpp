@@ -40,6 +40,8 @@ struct PeriodBook {
   std::optional<Time> flat_since;  // none: it has a position, or never had one
   std::optional<Time> closed_at;   // none: never closed, or deposited since
   EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
+  // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
+  std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
 
   // The details of one period. They are not cached.
   std::map<LineKind, Money> lines;  // at the rates of their booking dates
@@ -69,6 +71,7 @@ struct PeriodBook {
   void add_late(PeriodBound& bound, Money amount) const;
 };
 BOOST_DESCRIBE_STRUCT(PeriodBook, (),
-                      (portfolio, flows, year, performance_fee, fees, awaits_assessment, flat_since, closed_at, unassessed))
+                      (portfolio, flows, year, performance_fee, fees, awaits_assessment, flat_since, closed_at, unassessed,
+                       booking_rates))
 
 }  // namespace tally

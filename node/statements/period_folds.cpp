@@ -31,6 +31,21 @@ StatementPosting posting_of(Time at, LineKind line, ProductId product, std::stri
   return {at, std::string(key_of(line)), std::string(title_of(line).label), product, std::move(currency), amount};
 }
 
+void note_booking_rate(PeriodBook& book, const LedgerChange& change, const AccountBooks& books) {
+  if (change.currency.empty() || change.reversal) return;
+  const std::string currency(change.currency);
+  if (change.fact != 0) book.booking_rates.try_emplace({change.fact, currency}, books.rate_of(currency));
+  if (change.kind == FactKind::opening_balance) book.booking_rates[{0, currency}] = books.rate_of(currency);
+}
+
+// A reversal counts at the rate of its booking. At the present rate, the two would leave a false FX effect.
+Price line_rate(const PeriodBook& book, const LedgerChange& change, bool reversal, const AccountBooks& books) {
+  const std::string currency(change.currency);
+  const auto booked = book.booking_rates.find({change.fact, currency});
+  const bool is_known = booked != book.booking_rates.end() && (change.fact != 0 || change.kind == FactKind::opening_balance);
+  return reversal && is_known ? booked->second : books.rate_of(currency);
+}
+
 }  // namespace
 
 void PeriodLedger::fold(const Message& event) {
@@ -100,23 +115,24 @@ void PeriodLedger::fold_change(const LedgerChange& change) {
     if (!books_.marks.contains(change.product)) books_.record({change.product, change.price, "trade", change.at, {}});
   }
   account_.portfolio.apply(change, {}, multiplier);
+  note_booking_rate(book, change, books_);
   if (has_details(change.investor)) add_details(book, change);
 }
 
 void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
   const std::string currency = change.currency.empty() ? books_.account.currency : std::string(change.currency);
+  const auto fact = books_.facts.find(change.fact);
+  const bool reversal =
+      change.reversal || (!is_first_layout() && fact != books_.facts.end() && fact->second.status == FactStatus::reversed);
   const auto add = [&](LineKind line, Money amount) {
     if (amount == Money{}) return;
-    book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, books_.rate_of(currency));
+    book.lines[line] += change.currency.empty() ? amount : in_account_currency(amount, line_rate(book, change, reversal, books_));
   };
   // The payment of an accrued fact has the fact's effective time, but its tax and rounding belong to the pay date.
   const bool payment =
       change.row && change.fact != 0 && change.cash != Money{} && change.row->receivable + change.row->payable < Money{};
   const Time at = change.at == Time{} || payment ? now_ : change.at;
   const bool imported = change.kind == FactKind::opening_balance;
-  const auto fact = books_.facts.find(change.fact);
-  const bool reversal =
-      change.reversal || (!is_first_layout() && fact != books_.facts.end() && fact->second.status == FactStatus::reversed);
   const char* suffix = reversal ? " reversed" : "";
   add(imported ? LineKind::gains_before_import : LineKind::realized_pnl, change.realized);
   add(LineKind::commissions, -change.fee);
