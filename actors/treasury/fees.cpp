@@ -21,8 +21,11 @@ FactRefusal unknown_fee_payer(InvestorId investor) {
 
 // `named` is a known investor, or empty for all.
 std::optional<FactRefusal> doubt_about_payer(const TreasuryState& state, InvestorId named, Time now) {
-  if (named.empty() || !delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
-  return valuation_doubt(state, state.account_index.at(named), now);
+  if (!delays_fees_by_investor(state.rules)) return valuation_doubt(state, now);
+  if (!named.empty()) return valuation_doubt(state, state.account_index.at(named), now);
+  for (const auto& [investor, index] : state.account_index)
+    if (auto doubt = valuation_doubt(state, index, now)) return doubt;
+  return std::nullopt;
 }
 
 std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerms& terms) {
