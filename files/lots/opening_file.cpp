@@ -1,6 +1,7 @@
 #include "files/lots/opening_file.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
 
 #include "files/tables/table_file.hpp"
 
@@ -19,7 +20,7 @@ constexpr KnownColumn opening_columns[] = {
     {"price", "mark marketprice closeprice", true},
     {"subscription", ""},
     {"high_water_mark", "hwm", true},
-    {"note", "notes comment description"},
+    {"note", "notes comment comments remark remarks memo description"},
 };
 constexpr std::string_view opening_needs[] = {"investor cash", "investor product"};
 const TableKind opening_table{"opening balances", opening_columns, opening_needs};
@@ -27,6 +28,21 @@ const TableKind opening_table{"opening balances", opening_columns, opening_needs
 std::string opening_text(const TableFile& table, std::string_view name) {
   const auto column = table.column(name);
   return column ? std::string(table.cell(*column)) : std::string();
+}
+
+template <class Id>
+Id opening_name(const TableFile& table, const char* column, const char* remedy) {
+  try {
+    return Id(opening_text(table, column));
+  } catch (const NameError& error) {
+    table.fail(InputProblem::no_value, std::string(column) + ": " + error.what() + ". " + remedy);
+  }
+}
+
+bool is_opening_total(const TableFile& table) {
+  constexpr std::string_view labels[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
+  const std::string name = opening_text(table, "investor");
+  return std::ranges::any_of(labels, [&](std::string_view label) { return boost::iequals(name, label); });
 }
 
 template <class D>
@@ -50,13 +66,15 @@ void read_opening_lot(const TableFile& table, const Zone& zone, OpeningRow& row)
 }
 
 OpeningRow read_opening_row(const TableFile& table, const Zone& zone) {
-  OpeningRow row{InvestorId(opening_text(table, "investor"))};
+  if (is_opening_total(table)) table.fail(InputProblem::no_value, "this row looks like a total. Remove it");
+  OpeningRow row{
+      opening_name<InvestorId>(table, "investor", "Use an id such as ann-lee, and set the full name with `tally investor name`")};
   if (row.investor.empty()) table.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
   row.cash = opening_number<Money>(table, "cash").value_or(Money{});
   row.currency = opening_text(table, "currency");
-  row.product = ProductId(opening_text(table, "product"));
+  row.product = opening_name<ProductId>(table, "product", "Write it as in the profile");
   row.quantity = opening_number<Quantity>(table, "quantity").value_or(Quantity{});
-  row.subscription = SubscriptionId(opening_text(table, "subscription"));
+  row.subscription = opening_name<SubscriptionId>(table, "subscription", "See `tally subscription list`");
   row.high_water_mark = opening_number<Money>(table, "high_water_mark");
   if (!row.product.empty()) read_opening_lot(table, zone, row);
   return row;
@@ -79,11 +97,7 @@ std::vector<OpeningRow> read_opening_file(const std::filesystem::path& file, con
     if (rows.size() == opening_rows_max)
       table.fail(InputProblem::out_of_range,
                  "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
-    try {
-      rows.push_back(read_opening_row(table, local));
-    } catch (const NameError& error) {
-      table.fail(InputProblem::no_value, error.what());
-    }
+    rows.push_back(read_opening_row(table, local));
   }
   return rows;
 }
