@@ -38,10 +38,15 @@ InvestorClosingResult close_investor(NodeAccess& node, const CloseInvestor& comm
   InvestorClosingResult result{command.key, command.investor, false, "positions are still open"};
   const Offset from = answer.cascade.front()->offset;
   try {
-    result.closed = await_event(node, from, timeout, [&](const Message& event) { return follow_closing(event, result); });
+    IdempotencyKey payout = command.key;  // or that of a later command, which took the closing over
+    result.closed = await_event(node, from, timeout, [&](const Message& event) {
+      if (!follow_closing(event, result)) return false;
+      payout = std::get<InvestorClosed>(event).key;
+      return true;
+    });
     await_event(node, from, {}, [&](const Message& event) {
       const auto* updated = std::get_if<TransferUpdated>(&event);
-      if (updated && updated->investor == command.investor && updated->transfer.key == command.key)
+      if (updated && updated->investor == command.investor && updated->transfer.key == payout)
         result.transfer = updated->transfer.number;
       return result.transfer != 0;
     });
