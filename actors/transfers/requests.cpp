@@ -153,6 +153,10 @@ void Transfers::decide(const State& state, const BookingHeld& held, const Moment
       held.reverses
           ? "it reverses a booking"
           : "such charges exceed " + recorded_money_text(state.policy.approval_above.value_or(Money{})) + " in 24 hours";
+  if (held.opening) {
+    transfer.kind = TransferKind::opening;
+    transfer.approval_reason = "it assigns money and positions";
+  }
   steps.submit(std::move(transfer));
 }
 

@@ -7,6 +7,7 @@
 #include "actors/treasury/booking_edits.hpp"
 #include "actors/transfer_keys.hpp"
 #include "actors/treasury/books.hpp"
+#include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally {
@@ -247,8 +248,10 @@ void Treasury::evolve(State& state, const BookingReversed& reversed) {
 
 void Treasury::evolve(State& state, const BookingHeld& held) {
   state.bookings.held.push_back(held);
-  state.bookings.keys.add(fingerprint_of(held.key.text()),
-                          held.reverses ? reversal_digest(*held.reverses) : charge_digest(*held.charge));
+  const std::uint32_t digest = held.reverses  ? reversal_digest(*held.reverses)
+                               : held.opening ? opening_digest(held.opening->rows)
+                                              : charge_digest(*held.charge);
+  state.bookings.keys.add(fingerprint_of(held.key.text()), digest);
 }
 
 void Treasury::evolve(State& state, const BookingReleased& released) {

@@ -1,11 +1,12 @@
-// Reversals and large charges that wait for a second operator. Each is validated when it is requested, and again when it is
-// approved.
+// Reversals, large charges and imports that wait for a second operator. Each is validated when it is requested, and again when
+// it is approved.
 #include <algorithm>
 #include <ranges>
 
 #include "actors/denial.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
@@ -63,6 +64,18 @@ ChargeTrial try_charge(const TreasuryState& unguarded, const BookFact& command, 
   return trial;
 }
 
+std::optional<FactRefusal> book_approved_import(const ImportBalances& command, TreasuryDraft& draft) {
+  OpeningPlan plan = plan_opening(draft.state(), command.rows, draft.now());
+  if (!plan.refusal)
+    draft(BalancesImported{command.key, command.by, opening_digest(command.rows), std::move(plan.balances), draft.now()});
+  return plan.refusal;
+}
+
+std::optional<FactRefusal> book_import_or_reversal(const BookingHeld& held, TreasuryDraft& draft) {
+  if (!held.reverses) return book_approved_import(*held.opening, draft);
+  return reverse_booking({held.key, held.by, held.reverses->kind, held.reverses->number, held.reason}, draft);
+}
+
 }  // namespace
 
 void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& draft) {
@@ -103,10 +116,9 @@ void Treasury::decide(const State& state, const TransferUpdated& updated, const 
   const auto held = std::ranges::find(state.bookings.held, transfer.key, &BookingHeld::key);
   if (held == state.bookings.held.end()) return;
   BookingReleased released{held->key, transfer.number, {}};
-  if (transfer.status == TransferStatus::approved && held->reverses) {
+  if (transfer.status == TransferStatus::approved && !held->charge) {
     TreasuryDraft draft(state, moment, out);
-    if (const auto refused =
-            reverse_booking({held->key, held->by, held->reverses->kind, held->reverses->number, held->reason}, draft)) {
+    if (const auto refused = book_import_or_reversal(*held, draft)) {
       out(CommandDenied{held->key, refused->rule, refused->reason});
       released.denial = refused->reason;
     }

@@ -1,24 +1,30 @@
 // The treasury's part in opening balances, and in closing an investor.
 //
 //   ImportBalances --> BalancesImported --each investor--> deposit, allotments, InvestorOpened --> lots, high-water mark
+//
+// Under second approval, BookingHeld comes first, and the table is valued when it is approved (held_bookings.cpp).
 #include "actors/denial.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/reversal.hpp"
+#include "actors/wording.hpp"
 
 namespace tally {
 namespace {
 
-std::uint32_t opening_digest(const std::vector<OpeningRow>& rows) {
-  std::string text;
-  for (const OpeningRow& row : rows) {
-    for (const std::string_view name : {row.investor.text(), row.product.text(), row.subscription.text()})
-      text.append(name) += ' ';
-    for (const std::string& cell : {row.cash.text(), row.currency, row.quantity.text(), row.cost.text(),
-                                    std::to_string(row.opened_at.ns), row.price.value_or(Price{}).text(),
-                                    row.high_water_mark.value_or(Money{}).text(), row.total_cost.value_or(Money{}).text()})
-      text.append(cell) += ' ';
-  }
-  return static_cast<std::uint32_t>(fingerprint_of(text));
+constexpr std::size_t opening_title_investors_max = 10;
+
+// The second operator approves by this text.
+std::string opening_title(const ImportBalances& command, const std::vector<OpeningBalance>& balances) {
+  const std::size_t listed = std::min(balances.size(), opening_title_investors_max);
+  std::string title = "the import of opening balances (";
+  for (std::size_t i = 0; i < listed; ++i)
+    title += (i == 0 ? "" : ", ") + recorded_money_text(balances[i].equity) + " for " + std::string(balances[i].investor.text());
+  Money rest;
+  for (std::size_t i = listed; i < balances.size(); ++i) rest += balances[i].equity;
+  if (listed < balances.size())
+    title += ", " + recorded_money_text(rest) + " for " + std::to_string(balances.size() - listed) + " more";
+  return title + (command.allow_difference ? ", allowed to differ from the broker)" : ")");
 }
 
 void book_opening_holding(const TreasuryState& state, InvestorId investor, const OpeningHolding& holding, TreasuryDraft& draft) {
@@ -62,13 +68,19 @@ void carry_loss_forward(const TreasuryState& state, const OpeningBalance& openin
 
 void Treasury::decide(const State& state, const ImportBalances& command, const Moment& moment, Out<Events>& out) {
   const std::uint32_t digest = opening_digest(command.rows);
-  if (const auto content = state.imports.find(fingerprint_of(command.key.text()))) {
+  if (const auto content = known_opening_digest(state, command.key)) {
     if (*content == digest) return;  // a retry
     return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another table", out);
   }
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
   OpeningPlan plan = plan_opening(state, command.rows, moment.now);
   if (plan.refusal) return out(CommandDenied{command.key, plan.refusal->rule, plan.refusal->reason});
+  if (state.second_approval) {
+    BookingHeld held{command.key, command.by, opening_title(command, plan.balances), {}, moment.now};
+    held.opening = command;
+    TreasuryDraft draft(state, moment, out);
+    return hold_booking(state, std::move(held), draft);
+  }
 
   out(BalancesImported{command.key, command.by, digest, std::move(plan.balances), moment.now});
 }

@@ -14,6 +14,25 @@ FactRefusal invalid_opening(InvestorId investor, const std::string& reason) {
   return {RuleId("OPENING_INVALID"), "investor '" + std::string(investor.text()) + "': " + reason};
 }
 
+std::string plain_spelling(InvestorId investor) {
+  std::string name(investor.text());
+  for (char& letter : name)
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+  return name.substr(0, name.find_last_not_of('.') + 1);
+}
+
+// A second spelling would give a part of the investor's money to somebody else, and the totals would still match the broker's.
+std::optional<FactRefusal> check_spellings(const std::vector<OpeningRow>& rows) {
+  std::map<std::string, InvestorId> spelled;
+  for (const OpeningRow& row : rows) {
+    const InvestorId first = spelled.try_emplace(plain_spelling(row.investor), row.investor).first->second;
+    if (first != row.investor)
+      return invalid_opening(row.investor, "the name looks like '" + std::string(first.text()) +
+                                               "'. Use one spelling, or a distinct name for another investor");
+  }
+  return std::nullopt;
+}
+
 class OpeningPlanner {
  public:
   OpeningPlanner(const TreasuryState& state, Time now) : state_(state), now_(now) {}
@@ -208,15 +227,31 @@ OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRo
   };
   if (rows.empty() || rows.size() > opening_rows_max)
     return refused("OPENING_INVALID", "a table must have between 1 and " + std::to_string(opening_rows_max) + " rows");
-  if (state.second_approval)
-    return refused("APPROVAL_REQUIRED",
-                   "one operator cannot import balances while second approval is on. Switch it off for the import (see `tally "
-                   "transfer policy`)");
+  if (auto refusal = check_spellings(rows)) return {{}, std::move(refusal)};
   try {
     return OpeningPlanner(state, now).plan(rows);
   } catch (const DecimalError&) {
     return refused("OPENING_INVALID", "an amount is out of range. Check the cash, the quantities and the costs");
   }
+}
+
+std::uint32_t opening_digest(const std::vector<OpeningRow>& rows) {
+  std::string text;
+  for (const OpeningRow& row : rows) {
+    for (const std::string_view name : {row.investor.text(), row.product.text(), row.subscription.text()})
+      text.append(name) += ' ';
+    for (const std::string& cell : {row.cash.text(), row.currency, row.quantity.text(), row.cost.text(),
+                                    std::to_string(row.opened_at.ns), row.price.value_or(Price{}).text(),
+                                    row.high_water_mark.value_or(Money{}).text(), row.total_cost.value_or(Money{}).text()})
+      text.append(cell) += ' ';
+  }
+  return static_cast<std::uint32_t>(fingerprint_of(text));
+}
+
+std::optional<std::uint32_t> known_opening_digest(const TreasuryState& state, const IdempotencyKey& key) {
+  const std::uint64_t fingerprint = fingerprint_of(key.text());
+  const auto booked = state.imports.find(fingerprint);
+  return booked ? booked : state.bookings.keys.find(fingerprint);
 }
 
 std::optional<Price> recent_price(const TreasuryState& state, ProductId product, Time now) {

@@ -15,6 +15,11 @@ struct OpeningPlan {
 };
 OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRow>& rows, Time now);
 
+// Tells a retry from another table under the same key.
+std::uint32_t opening_digest(const std::vector<OpeningRow>& rows);
+// The digest of the command that was booked or held under the key.
+std::optional<std::uint32_t> known_opening_digest(const TreasuryState& state, const IdempotencyKey& key);
+
 // The product's price, unless it is missing or stale.
 std::optional<Price> recent_price(const TreasuryState& state, ProductId product, Time now);
 

@@ -28,6 +28,19 @@ std::vector<OpeningRow> some_opening_lots(AccountingWorld& world, InvestorId inv
   return lots;
 }
 
+// Returns whether the import is booked.
+bool approve_import(AccountingWorld& world, const ImportBalances& command, Random& random) {
+  if (world.transfers().empty() || world.transfers().rbegin()->second.key != command.key) return true;
+  const std::uint64_t number = world.transfers().rbegin()->first;
+  const InvestorId investor = command.rows.front().investor;
+  if (random.chance(20)) world.command(CancelTransfer{world.next_key(), command.by, number});
+  world.command(command);
+  world.command(AdvanceTransfer{world.next_key(), command.by, number});
+  if (world.oracle().investors().contains(investor))
+    violate("an import waits for a second operator", investor, "was booked by one");
+  return world.command(AdvanceTransfer{world.next_key(), OperatorId("import-approver"), number});
+}
+
 void import_newcomer(AccountingWorld& world, Random& random) {
   world.fill_and_deliver();
   world.show_all_prices();
@@ -44,7 +57,7 @@ void import_newcomer(AccountingWorld& world, Random& random) {
   invalid.rows.push_back({InvestorId("other"), -cash});
   if (world.command(invalid) || world.oracle().investors().contains(investor))
     violate("opening balances are booked completely or not at all", investor, "was booked from an invalid table");
-  if (!world.command(command)) return;
+  if (!world.command(command) || !approve_import(world, command, random)) return;
 
   Money in_kind = world.oracle().in_dollars(euros);
   for (const OpeningRow& lot : lots) in_kind += deliver_to_broker(world, lot);
