@@ -14,8 +14,14 @@ namespace {
 void print_opening_preview(const OpeningPreview& preview) {
   const auto shown = [&](Money amount) { return money_text(amount, preview.minimum_unit); };
   Table investors({{"INVESTOR"}, {"EQUITY " + preview.currency, true}, {"HIGH-WATER MARK", true}});
-  Table holdings(
-      {{"INVESTOR"}, {"PRODUCT"}, {"SUBSCRIPTION"}, {"QUANTITY", true}, {"PRICE", true}, {"VALUE", true}, {"COST", true}});
+  Table holdings({{"INVESTOR"},
+                  {"PRODUCT"},
+                  {"SUBSCRIPTION"},
+                  {"QUANTITY", true},
+                  {"CURRENCY"},
+                  {"PRICE", true},
+                  {"VALUE", true},
+                  {"COST", true}});
   bool has_lots = false;
   for (const OpeningBalance& balance : preview.investors) {
     const std::string name(balance.investor.text());
@@ -26,7 +32,8 @@ void print_opening_preview(const OpeningPreview& preview) {
       Money cost;
       for (const OpeningLot& lot : holding.lots) cost += lot.cost;
       holdings.row({name, std::string(holding.product.text()), std::string(holding.subscription.text()),
-                    opening_position(holding).text(), holding.price.text(), shown(holding.market_value), shown(cost)});
+                    opening_position(holding).text(), holding.currency.empty() ? preview.currency : holding.currency,
+                    holding.price.text(), shown(holding.market_value), shown(cost)});
     }
   }
   Table comparison({{"HOLDING"}, {"AFTER IMPORT", true}, {"AT THE BROKER", true}, {"DIFFERENCE", true}});
@@ -47,8 +54,10 @@ void print_opening_preview(const OpeningPreview& preview) {
 void import_opening_balances(const CommandLine& line, const OpeningImport& options) {
   auto node = open_node(line.where);
   const Zone zone = account_zone(account_books(*node->journal(), node->account(), {}));
+  // Admission cannot repeat a comparison with holdings that the caller has fetched.
   const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
-                               read_opening_file(options.table, options.format, zone)};
+                               read_opening_file(options.table, options.format, zone),
+                               options.allow_difference || options.broker.has_value()};
   OpeningPreview preview = preview_opening(*node, command, line.producer(), options.broker);
   if (!line.json && !preview.repeated) print_opening_preview(preview);
   if (options.dry_run) {
@@ -61,11 +70,14 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
     node.reset();  // the answer may take long, and a node may want to start
     require_typed_yes("book these balances");
     node = open_node(line.where);
+    preview = preview_opening(*node, command, line.producer(), options.broker);  // the account may have traded meanwhile
   }
   book_opening(*node, command, line.producer(), preview);
   if (line.json) return print_json(state_json(preview));
   const std::size_t count = preview.investors.size();
-  if (preview.repeated)
+  if (!preview.booked)
+    std::cout << "Nothing is imported until a second operator approves it: tally transfer approve " << preview.transfer << '\n';
+  else if (preview.repeated)
     std::cout << "This table was already imported. Nothing was changed.\n";
   else
     std::cout << "Imported the opening balances of " << count << (count == 1 ? " investor.\n" : " investors.\n");

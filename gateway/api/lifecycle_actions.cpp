@@ -28,12 +28,13 @@ M lifecycle_command(const RequestContext& context, boost::json::object fields) {
 
 HttpAnswer opening_balances_response(RequestContext& context) {
   const auto table = parse_body<OpeningTable>(context);
-  const auto command = lifecycle_command<ImportBalances>(context, {{"message", "ImportBalances"}, {"rows", table.rows}});
+  auto command = lifecycle_command<ImportBalances>(context, {{"message", "ImportBalances"}, {"rows", table.rows}});
+  command.allow_difference = table.allow_difference.value_or(false);
   const auto node = access_running_node(context.data, std::string(account_in(context).text()));
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, command, producer);
   if (table.dry_run.value_or(false)) return json_response(preview);
-  if (!table.allow_difference.value_or(false)) require_agreement(preview, "allow_difference");
+  if (!command.allow_difference) require_agreement(preview, "allow_difference");
   book_opening(*node, command, producer, preview);
   return json_response(preview);
 }

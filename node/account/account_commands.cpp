@@ -29,7 +29,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   context.names = &subscription_names_;
   context.fetch_prices = [this](const Message& input) { fetch_prices_for(input); };
   context.venue = [this] {
-    return VenueCondition{link_->tells_prices(), unpriced_products(), venue_guard_->withdrawal_refusal()};
+    return VenueCondition{link_->tells_prices(), unpriced_products(), venue_guard_->withdrawal_refusal(), venue_is_remote()};
   };
   if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
   note_history_read(message, context);

@@ -9,6 +9,7 @@
 #include "node/admission/complete_command.hpp"
 #include "node/admission/entry_window.hpp"
 #include "node/admission/fact_holders.hpp"
+#include "node/admission/opening_comparison.hpp"
 #include "node/admission/recorded_fill.hpp"
 #include "node/admission/withdrawal_guard.hpp"
 #include "node/core/command_intake.hpp"
@@ -52,6 +53,7 @@ std::string refusal_by_state(Message& command, AdmissionContext& context) {
     note_uncorrected_part(*correction, context);
   }
   if (std::string why = refusal_by_stopped_entity(command, context); !why.empty()) return why;
+  if (std::string why = refusal_of_import(command, context); !why.empty()) return why;
   return refusal_by_valuation(command, context);
 }
 

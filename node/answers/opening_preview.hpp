@@ -1,26 +1,10 @@
 // What an import of opening balances would book, beside what the broker holds.
 #pragma once
 
-#include <map>
-
 #include "node/access/node_access.hpp"
+#include "node/admission/opening_comparison.hpp"
 
 namespace tally {
-
-struct BrokerHoldings {
-  std::map<ProductId, Quantity> positions{};
-  std::map<std::string, Money> cash{};  // an empty currency is the account's. One that is not listed is not compared
-};
-
-// A position, or the cash in one currency.
-struct OpeningComparison {
-  std::string name;
-  bool is_cash = false;
-  Money books{};                  // after the import
-  std::optional<Money> broker{};  // none: it does not report this
-  bool differs = false;
-};
-BOOST_DESCRIBE_STRUCT(OpeningComparison, (), (name, is_cash, books, broker, differs))
 
 struct OpeningPreview {
   std::string currency{};
@@ -28,10 +12,11 @@ struct OpeningPreview {
   std::vector<OpeningBalance> investors{};
   std::vector<OpeningComparison> comparison{};
   bool differs = false;
-  bool repeated = false;  // the key has booked a table already, so the lists are empty
+  bool repeated = false;  // the key has submitted a table already, so the lists are empty
   bool booked = false;
+  std::uint64_t transfer = 0;  // the request that waits for a second operator; 0: none
 };
-BOOST_DESCRIBE_STRUCT(OpeningPreview, (), (currency, minimum_unit, investors, comparison, differs, repeated, booked))
+BOOST_DESCRIBE_STRUCT(OpeningPreview, (), (currency, minimum_unit, investors, comparison, differs, repeated, booked, transfer))
 
 // Without `broker`, it requests a reconciliation and waits for it. Throws Denied if the table is invalid, and Failure if the
 // broker does not respond.
@@ -41,7 +26,8 @@ OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, 
 // Throws Denied if the table differs from the broker. `option` is how the user can allow that.
 void require_agreement(const OpeningPreview& preview, const std::string& option);
 
-// Submits the command, and replaces the previewed balances with the booked ones. Throws as require_booked.
+// Submits the command, and replaces the previewed balances with the booked ones. Throws as require_booked, and Denied
+// if the key belongs to a request that has ended without a booking.
 void book_opening(NodeAccess& node, const ImportBalances& command, const std::string& producer, OpeningPreview& preview);
 
 }  // namespace tally

@@ -16,6 +16,8 @@ IN_EUROS = [("  currency: USD\n", "  currency: EUR\n")]
 
 
 class Fund(Account):
+    serve, request, ok = console_api_test.Api.serve, console_api_test.Api.request, console_api_test.Api.ok
+
     def run_line(self, line):
         return self.do(*line.split())
 
@@ -42,7 +44,7 @@ class Fund(Account):
 
 
 class HoldingBroker(socketserver.StreamRequestHandler):
-    """Speaks the venue protocol, and holds 400 SPY and 20,000 in cash."""
+    """Speaks the venue protocol, and holds 400 SPY and its server's cash."""
 
     def send(self, **line):
         self.wfile.write(json.dumps(line).encode() + b"\n")
@@ -59,7 +61,7 @@ class HoldingBroker(socketserver.StreamRequestHandler):
                 elif request["op"] == "send":
                     state = {"message": "VenueStateReported", "request": request["message"]["request"], "complete": True, "at": 0,
                              "executions": [], "open_orders": [], "positions": [{"product": "SPY", "quantity": "400"}],
-                             "cash": "20000", "account": "demo", "since": 0}
+                             "cash": self.server.cash, "account": "demo", "since": 0}
                     self.send(op="report", number=0, message=state)
                     self.send(op="taken", number=request["number"], accepted=True, refusal="")
 
@@ -98,27 +100,50 @@ class OpeningBalances(Fund):
         self.bar("2026-03-02", SPY=200)
         for row, cause in (("cy,,QQQ,1,1,2024-01-02", "no product 'QQQ'"), ("cy,,SPY,1,,2024-01-02", "opening.csv:5"),
                            ("cy,,SPY,1,1,2027-01-02", "in the future"), ("cy,-500,SPY,1,1,2024-01-02", "equity would be -300"),
-                           ("bob,,SPY,-1,1,2024-01-02", "long and short"), ("cy,1,,5", "needs a product")):
+                           ("bob,,SPY,-1,1,2024-01-02", "long and short"), ("cy,1,,5", "needs a product"),
+                           ("Ann,5", "looks like 'ann'"), ("Total,20000", "looks like a total"), ("Ann Lee,5", "investor name")):
             self.assertIn(cause, self.refused("investor", "import", self.write("opening.csv", OPENING + row + "\n"), "--yes"))
         self.assertIn("--yes", self.refused("investor", "import", self.write("opening.csv", OPENING)))
         self.assertIn("70,000.00", self.import_table(OPENING + ",,,,,,\n", "--dry-run"))
         self.assertEqual(self.equity(), {})
 
-    def test_the_table_must_agree_with_the_broker(self):
-        broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldingBroker)
-        broker.daemon_threads = True
-        self.addCleanup(broker.server_close)
-        self.addCleanup(broker.shutdown)
-        threading.Thread(target=broker.serve_forever, daemon=True).start()
-        address = f"\nvenue:\n  address: 127.0.0.1:{broker.server_address[1]}\n  #"
-        self.open(replace=[("\nvenue:", address), ("clock: bars", "clock: live")])
-        table = "Owner;Cash;Symbol;Shares;Cost basis;Acquired;Price\nann;{};SPY;{};40000;17.05.2021;{}\n"
-        for cells, cause in (((20000, 399, 200), "broker holds 400"), ((19000, 400, 200), "broker holds 20000"),
-                             ((20000, 400, ""), "no recent price")):
-            self.assertIn(cause, self.refused("investor", "import", self.write("opening.csv", table.format(*cells)), "--yes"))
-        self.import_table(table.format(20000, 400, "200,5"))
-        self.eventually(lambda: self.json("drift list") == [])
-        self.assertEqual(self.equity(), {"ann": 100200})
+    def test_an_undo_at_another_exchange_rate_leaves_no_fx_effect(self):
+        self.open(FOREIGN_PRODUCTS, IN_EUROS)
+        self.bar("2026-03-30", SPY=200, USDEUR=0.9)
+        table = HEADER + "ann,1000,SPY,50,250,2024-01-06\n"
+        self.import_table(table)
+        self.bar("2026-03-31")
+        self.run_line("fact dividend SPY 2 --date 2026-03-31")
+        self.bar("2026-04-01")
+        self.run_line("period close 2026-03")
+        self.bar("2026-04-02", SPY=220, USDEUR=1)
+        self.run_line("undo fact 1 --reason mistake")
+        self.run_line("undo opening 1 --reason mistake")
+        self.import_table(table)
+        self.assertEqual(self.summary("ann", "2026"),
+                         {"deposits": 12000, "unrealized_pnl": -1500, "gains_before_import": 1500, "closing_equity": 12000})
+        self.assertRegex(self.run_line("statement ann --period 2026-04"), "opening balance reversed +-50 +200.00")
+        self.assertNotIn("fx_effect", self.summary("ann", "2026-04"))
+
+    def test_an_import_waits_for_a_second_operator_and_is_valued_when_approved(self):
+        self.open()
+        self.bar("2026-03-02", SPY=200)
+        self.run_line("transfer policy --approval-above 50")
+        first, cancelled, twin, retry = (json.loads(self.import_table(OPENING, "--json", "--key", key))["transfer"]
+                                         for key in "abca")
+        self.assertEqual((retry, self.equity()), (first, {}))
+        self.assertRegex(self.run_line("transfer list"), "70,000.00 for ann, 30,000.00 for bob")
+        self.assertIn("SAME_OPERATOR", self.refused("transfer", "approve", first))
+        self.do("transfer", "cancel", cancelled)
+        self.assertIn("new key", self.refused(*"investor import opening.csv --yes --key b".split()))
+        self.kill(self.node)
+        self.open()
+        self.bar(SPY=210)
+        self.do("transfer", "approve", first, "--by", "second")
+        self.assertIn("INVESTOR_EXISTS", self.refused("transfer", "approve", twin, "--by", "second"))
+        self.assertIn("already imported", self.import_table(OPENING, "--key", "a"))
+        self.assertEqual((self.equity(), self.rate("ann", "all")), ({"ann": 73000, "bob": 31000}, 0))
+        self.run_line("replay --verify")
 
     def test_a_strategy_takes_over_foreign_shares_and_cash(self):
         self.open(FOREIGN_PRODUCTS, IN_EUROS)
@@ -131,6 +156,47 @@ class OpeningBalances(Fund):
                          {"deposits": 14900, "realized_pnl": 4500, "gains_before_import": -4500, "closing_equity": 14900})
         self.assertEqual(self.rows("gains", "--year", 2026, "--income"), [])
         self.assertEqual([self.close(name)["paid"] for name in ("ann", "bob")], ["14900", "1800"])
+
+
+class BrokerComparison(Fund):
+    def open_at_broker(self):
+        broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldingBroker)
+        broker.daemon_threads, broker.cash = True, "20000"
+        self.addCleanup(broker.server_close)
+        self.addCleanup(broker.shutdown)
+        threading.Thread(target=broker.serve_forever, daemon=True).start()
+        address = f"\nvenue:\n  address: 127.0.0.1:{broker.server_address[1]}\n  #"
+        self.open(replace=[("\nvenue:", address), ("clock: bars", "clock: live")])
+        return broker
+
+    def test_the_table_must_agree_with_the_broker(self):
+        self.open_at_broker()
+        table = "Owner;Cash;Symbol;Shares;Cost basis;Acquired;Price\nann;{};SPY;{};40000;17.05.2021;{}\n"
+        for cells, cause in (((20000, 399, 200), "broker holds 400"), ((19000, 400, 200), "broker holds 20000"),
+                             ((20000, 400, ""), "no recent price")):
+            self.assertIn(cause, self.refused("investor", "import", self.write("opening.csv", table.format(*cells)), "--yes"))
+        self.run_line("fee set --performance 0.2 --to manager")  # the open drift concerns no investor
+        self.import_table(table.format(20000, 400, "200,5"))
+        self.assertEqual(self.json("drift list"), [])
+        self.assertEqual(self.equity(), {"ann": 100200})
+
+    def test_a_raw_command_and_an_approval_are_compared_too(self):
+        broker = self.open_at_broker()
+        self.serve("ada")
+        self.run_line("transfer policy --approval-above 50")
+        table = "investor,cash,product,quantity,cost,date,price\nann,20000,SPY,400,100,2021-05-17,200\n"
+        request = json.loads(self.import_table(table, "--json"))["transfer"]
+        raw = {"message": "ImportBalances", "key": "raw", "rows": [{"investor": "bob", "cash": "20000"}]}
+        self.assertRegex(self.request("ada", "commands", raw)[1], "OPENING_DIFFERS.*broker holds 400")
+        self.ok("ada", "commands", {**raw, "allow_difference": True})
+        self.assertIn("allowed to differ", self.run_line("transfer list"))
+        broker.cash = "19000"
+        self.refused("reconcile")
+        self.assertIn("broker holds 19000", self.refused("transfer", "approve", request, "--by", "second"))
+        broker.cash = "20000"
+        self.refused("reconcile")
+        self.do("transfer", "approve", request, "--by", "second")
+        self.assertEqual(self.equity(), {"ann": 100000})
 
 
 class Closing(Fund):
@@ -159,6 +225,15 @@ class Closing(Fund):
         self.assertEqual(self.equity(), {"ann": 0, "bob": 5440, "manager": Decimal("329.99")})
         self.assertEqual(self.rate("ann", "all"), 8.8)
         self.assertEqual(self.returns("all")["ann"]["money_weighted"], "0.088001")
+
+    def test_two_commands_for_one_closing_name_the_same_payout(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 10000)
+        self.run_line("transfer policy --approval-above 50")
+        self.refused(*"investor close ann --yes --wait 0 --key first".split())
+        second, first = self.close("ann", "second"), self.close("ann", "first", bars=0)
+        self.assertEqual((first["paid"], first["transfer"]), ("10000", second["transfer"]))
 
     def test_no_withdrawal_leaves_a_currency_debt(self):
         self.open(FOREIGN_PRODUCTS, IN_EUROS)
@@ -205,6 +280,7 @@ class LateAmounts(Fund):
         self.run_line("period close 2026-03 --out sealed")
         self.run_line("fact dividend SPY 1 --date 2026-03-11")
         self.assertEqual([self.rate("ann", period) for period in ("2026-03", "2026-04", "all")], [5.5, 0, 6.5])
+        self.assertEqual({one["money_weighted"] for one in self.returns("all").values()}, {"0.065"})
         self.assertIn("Corrections of earlier periods: 150.00 USD", self.run_line("statement ann --period 2026-04"))
         self.run_line("period export 2026-03 --out again")
         self.assertEqual(self.files("again"), self.files("sealed"))
@@ -264,8 +340,6 @@ class Statements(Fund):
 
 
 class Api(Fund):
-    serve, request, ok = console_api_test.Api.serve, console_api_test.Api.request, console_api_test.Api.ok
-
     def test_only_operators_import_balances_and_close_investors(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
