@@ -33,13 +33,15 @@ const std::vector<Change>& AccountTables::fold(const Entry& entry) {
   changes_.clear();
   at_ = entry.at;
   recorded_at_ = entry.recorded_at;
-  const auto hear = [this]<class M>(const M& body) {
-    if constexpr (requires { LateTrade(std::in_place_type<M>, body); }) {
-      if (lateness_ > 0) return void(waiting_.emplace(traded_at(body), body));
-    }
-    take(body);
-  };
-  for (const Event& event : entry.events) visit_message(hear, event.body);
+  for (const Event& event : entry.events) {
+    std::optional<Time> traded;
+    const auto note_trade = [&traded]<class M>(const M& body) {
+      if constexpr (requires { LateTrade(std::in_place_type<M>, body); }) traded = traded_at(body);
+    };
+    if (lateness_ > 0) visit_message(note_trade, event.body);
+    if (traded) waiting_.emplace(*traded, event.body);
+    else take_event(event.body);
+  }
   take_waiting(at_ + -lateness_);
   return changes_;
 }
@@ -50,10 +52,15 @@ const std::vector<Change>& AccountTables::pass(Time now) {
   return changes_;
 }
 
+void AccountTables::take_event(const Message& event) {
+  visit_message([this](const auto& body) { take(body); }, event);
+  take_ledger_changes(event);
+}
+
 void AccountTables::take_waiting(Time upto) {
   while (!waiting_.empty() && waiting_.begin()->first <= upto) {
     const auto first = waiting_.extract(waiting_.begin());
-    std::visit([this](const auto& trade) { take(trade); }, first.mapped());
+    take_event(first.mapped());
   }
 }
 
@@ -77,7 +84,9 @@ std::set<ProductId> AccountTables::held() const {
 
 AccountTables::Known AccountTables::known() const {
   Known known{account_, venue_, {followers_.begin(), followers_.end()}, books_, anchors_, wishes_, batches_, prices_, matches_, {}};
-  known.multipliers = multipliers_;
+  LotLedger::State lots = ledger_.state();
+  known.multipliers = std::move(lots.multipliers);
+  known.positions = std::move(lots.positions);
   known.splits = splits_;
   for (const auto& [at, trade] : waiting_) {
     Known::Late late{at, {}, {}, {}, {}};
@@ -100,7 +109,7 @@ void AccountTables::know(Known known) {
   batches_ = std::move(known.batches);
   prices_ = std::move(known.prices);
   matches_ = known.matches;
-  multipliers_ = std::move(known.multipliers);
+  ledger_.restore({{}, std::move(known.multipliers), std::move(known.positions)});
   splits_ = std::move(known.splits);
   waiting_.clear();
   const auto wait = [this](Time at, auto& trade) {
@@ -123,7 +132,7 @@ void AccountTables::take(const AccountConfigured& configured) {
 
 // A subscription's source never changes. Another source under the same name is another investor's attempt, which is denied.
 void AccountTables::take(const SubscriptionUpdated& updated) {
-  followers_.try_emplace(updated.subscription, Follower{updated.source, {}});
+  followers_.try_emplace(updated.subscription, Follower{updated.source});
 }
 
 // ---- wishes ----
@@ -198,69 +207,23 @@ void AccountTables::take(const OrderFilled& fill) {
                              fill.fee, venue_});
 }
 
-void AccountTables::take(const FillSplit& split) {
-  if (!split.base_currency.empty()) return;  // a conversion is cash, and opens no lot
-  Segments segments;
-  LotFill part{{}, split.price, multiplier_of(split), split.execution, split.at};
-  for (const SplitRow& row : split.rows) {
-    part.quantity = row.quantity;
-    trade(row.intent.subscription, split.batch.product, part, segments);
-  }
-  finish(part, split.order, segments);
-  see_first(split.batch.product, split.price, split.at);
-}
-
-void AccountTables::take(const InternalNettingSettled& cross) {
-  if (!cross.base_currency.empty()) return;
-  Segments segments;
-  LotFill part{{}, cross.mid, multiplier_of(cross), cross.execution, cross.mid_at};
-  for (const SplitRow& row : cross.rows) {
-    part.quantity = row.quantity;
-    trade(row.intent.subscription, cross.batch.product, part, segments);
-  }
-  finish(part, {}, segments);
-  see_first(cross.batch.product, cross.mid, cross.mid_at);
-}
-
 void AccountTables::take(const FillCorrected& corrected) {
   Money fee = corrected.fee;   // once, though a corrected price is two rows
   for (const LotFill& fill : trades_of(corrected, corrected.quantity))
     appended(ExecReportHistory{account_, corrected.order, fill.execution, corrected.product, action_of(fill.quantity),
                                abs(fill.quantity), fill.price, fill.at, std::exchange(fee, {}), venue_});
-  if (!corrected.base_currency.empty()) return;
-  Segments segments;
-  for (const CorrectedRow& row : corrected.rows)
-    for (const LotFill& fill : trades_of(corrected, row.quantity))
-      trade(row.intent.subscription, corrected.product, fill, segments);
-  finish(trades_of(corrected, corrected.quantity).back(), corrected.order, segments);
 }
 
-void AccountTables::take(const DriftResolved& drift) {
-  if (drift.kind != DriftKind::position || drift.resolution != DriftResolution::assigned || !drift.subscription) return;
-  if (!drift.base_currency.empty()) return;
-  if (drift.reverses != 0) return reverse(drift, drift.at);
-  Segments segments;
-  const LotFill fill{drift.quantity, drift.price, multiplier_of(drift), ExecutionId("drift:" + std::to_string(drift.drift)),
-                     drift.at};
-  trade_and_keep(*drift.subscription, drift.product, fill, segments);
-  finish(fill, {}, segments);
-  see_first(drift.product, drift.price, drift.at);
-}
-
-// One subscription's part: its own lots first, then the sums of its strategy.
-void AccountTables::trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments) {
-  const auto it = followers_.find(subscription);
-  if (it == followers_.end() || fill.quantity == Quantity{}) return;
-  Follower& follower = it->second;
-  Lots& lots = follower.lots[product];
-  const BookKey key{follower.source, product};
+// Adds one subscription's part of a trade to the sums of its strategy.
+void AccountTables::trade(const BookKey& key, const LedgerChange& fill, Segments& segments) {
+  if (fill.quantity == Quantity{}) return;
   Book& book = books_[key];
   book.multiplier = fill.multiplier;
   book.at = fill.at;
   std::set<ExecutionId>& touched = touched_[key];
 
   Quantity opened = fill.quantity;
-  for (const TradeMatch& match : matches_of(lots, fill)) {
+  for (const TradeMatch& match : fill.matches) {
     // Parts of one execution may cancel each other: then there is no lot until one of them closes, and the other is left.
     OpenPositionsLots other{account_, key.first, key.second, match.opening, {}, {}, {}, match.opened, match.opened_at, fill.at};
     OpenPositionsLots& lot = book.lots.try_emplace(match.opening, std::move(other)).first->second;
@@ -284,8 +247,6 @@ void AccountTables::trade(SubscriptionId subscription, ProductId product, const 
     touched.insert(fill.execution);
     book.cost += notional(fill.price, opened, fill.multiplier);
   }
-  tally::take(lots, fill);
-  if (lots.empty()) follower.lots.erase(product);
   book.net += fill.quantity;
 }
 

@@ -12,7 +12,7 @@
 #include <variant>
 #include <vector>
 
-#include "market/lots/checkpoints.hpp"
+#include "actors/tables/lot_ledger.hpp"
 #include "actors/tables/rows.hpp"
 #include "actors/tables/split_history.hpp"
 #include "messages/entry.hpp"
@@ -49,9 +49,7 @@ class AccountTables {
   };
   struct Follower {
     SignalSourceId source;
-    std::map<ProductId, Lots> lots;   // by contract: a fact may arrive after the subscription has rolled
-    std::map<ProductId, LotCheckpoints> checkpoints{};
-    BOOST_DESCRIBE_CLASS(Follower, (), (source, lots, checkpoints), (), ())
+    BOOST_DESCRIBE_CLASS(Follower, (), (source), (), ())
   };
   using BookKey = std::pair<SignalSourceId, ProductId>;
   // Segments of one closing and one opening, summed over the subscriptions.
@@ -67,14 +65,11 @@ class AccountTables {
   void take(const RiskApproved& approved);
   void take(const RiskRejected& rejected);
   void take(const OrderFilled& fill);
-  void take(const FillSplit& split);
-  void take(const InternalNettingSettled& cross);
   void take(const FillCorrected& corrected);
-  void take(const DriftResolved& drift);
-  void take(const ProductDefined& product);
   void take(const CashAttributed& event);
   void take(const PositionsConverted& event);
   void take(const PositionsSettled& event);
+  void take_event(const Message& event);
   void take_waiting(Time upto);
   void take(const MarkCaptured& mark);
   void take(const PriceReached& reached);
@@ -84,13 +79,9 @@ class AccountTables {
   template <class Other>
   void take(const Other&) {}
 
-  void trade(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
-  void keep(SubscriptionId subscription, ProductId product, const ExecutionId& booking, const Lots& after, Money proceeds);
-  void trade_and_keep(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments);
-  void reverse(const Message& event, Time at);
-  void restate(SubscriptionId subscription, ProductId product, Lots after, Money realized, Time at);
-  Lots lots_of(SubscriptionId subscription, ProductId product) const;
-  Multiplier multiplier(ProductId product) const;
+  void take_ledger_changes(const Message& event);
+  void trade(const BookKey& key, const LedgerChange& fill, Segments& segments);
+  void restate(const BookKey& key, const Lots& before, const LedgerChange& change, Time at);
   void finish(const LotFill& fill, const ClientOrderId& order, const Segments& segments);
   void see(ProductId product, Price price, Time at);
   void see_first(ProductId product, Price price, Time at);
@@ -115,14 +106,14 @@ class AccountTables {
     BOOST_DESCRIBE_CLASS(Seen, (), (price, at), (), ())
   };
   std::map<ProductId, Seen> prices_;
-  std::map<ProductId, Multiplier> multipliers_;
+  LotLedger ledger_{LotMatching::round_trips};
   std::map<ProductId, SplitHistory> splits_;
   std::uint64_t matches_ = 0;
   Time at_;                          // of the entry that is folded
   Time recorded_at_;                 // of the same: prices that are later are not believed; ns 0: all are
   using LateTrade = std::variant<FillSplit, InternalNettingSettled, FillCorrected, DriftResolved>;
   std::int64_t lateness_;
-  std::multimap<Time, LateTrade> waiting_;   // by the venue's time
+  std::multimap<Time, Message> waiting_;   // by the venue's time
   std::map<BookKey, std::set<ExecutionId>> touched_;   // by the trades of the entry
   std::vector<Change> changes_;
 };
@@ -148,8 +139,10 @@ struct AccountTables::Known {
   std::vector<Late> waiting;
   std::map<ProductId, Multiplier> multipliers{};
   std::map<ProductId, SplitHistory> splits{};
+  decltype(LotLedger::State::positions) positions{};
   BOOST_DESCRIBE_CLASS(Known, (),
-                       (account, venue, followers, books, anchors, wishes, batches, prices, matches, waiting, multipliers, splits),
+                       (account, venue, followers, books, anchors, wishes, batches, prices, matches, waiting, multipliers, splits,
+                        positions),
                        (), ())
 };
 

@@ -1,35 +1,71 @@
-// How splits, deliveries, returns of capital and settlements change the tables.
-#include "market/lots/ledger_changes.hpp"
+// How the stream of ledger changes, with its splits, deliveries and reversals, changes the tables.
 #include "actors/tables/account_tables.hpp"
 #include "actors/tables/income_lines.hpp"
 #include "market/lots/conversion.hpp"
 
 namespace tally::tables {
+namespace {
 
-void AccountTables::take(const ProductDefined& product) { multipliers_[product.product] = multiplier_of(product); }
+bool is_table_trade(const LedgerChange& change) { return !change.row && !change.converted && !change.reversal; }
 
-Multiplier AccountTables::multiplier(ProductId product) const {
-  const auto found = multipliers_.find(product);
-  return found == multipliers_.end() ? Multiplier(1) : found->second;
+// An exchange of currencies is cash, and opens no lot.
+bool may_change_lots(const LedgerChange& change) {
+  if (change.row) return changes_trading_pnl(line_of_row(change.kind, {}));
+  return change.base_currency.empty() && change.cause != ChangeCause::cash_drift && change.cause != ChangeCause::transfer;
 }
 
-Lots AccountTables::lots_of(SubscriptionId subscription, ProductId product) const {
-  const auto follower = followers_.find(subscription);
-  if (follower == followers_.end()) return {};
-  const auto lots = follower->second.lots.find(product);
-  return lots == follower->second.lots.end() ? Lots{} : lots->second;
+ClientOrderId order_filled_in(const Message& event) {
+  if (const auto* fill = std::get_if<FillSplit>(&event)) return fill->order;
+  const auto* corrected = std::get_if<FillCorrected>(&event);
+  return corrected ? corrected->order : ClientOrderId{};
+}
+
+Time booking_time(const Message& event, const LedgerChange& change) {
+  if (change.row) return std::get<CashAttributed>(event).at;
+  return change.converted ? std::get<PositionsConverted>(event).at : change.at;
+}
+
+}  // namespace
+
+void AccountTables::take_ledger_changes(const Message& event) {
+  std::map<std::pair<ProductId, SubscriptionId>, Lots> before;
+  const auto note_lots = [&](const LedgerChange& change) {
+    if (!is_table_trade(change) && may_change_lots(change))
+      before[{change.product, change.subscription}] = ledger_.lots(change.product, change.subscription);
+  };
+  for_each_ledger_change(event, std::cref(note_lots));
+
+  Segments segments;
+  LotFill last{};
+  ProductId priced;
+  const auto add_change = [&](const LedgerChange& change) {
+    if (!may_change_lots(change)) return;
+    if (is_table_trade(change)) {
+      last = {{}, change.price, change.multiplier, change.execution, change.at};
+      if (change.cause != ChangeCause::correction && change.cause != ChangeCause::position_fact) priced = change.product;
+    }
+    if (change.delivery) followers_.try_emplace(change.subscription, Follower{delivery_source()});
+    const auto follower = followers_.find(change.subscription);
+    if (follower == followers_.end()) return;
+    const BookKey key{follower->second.source, change.product};
+    if (is_table_trade(change)) return trade(key, change, segments);
+    Lots& known = before[{change.product, change.subscription}];
+    restate(key, known, change, booking_time(event, change));
+    known = ledger_.lots(change.product, change.subscription);
+  };
+  ledger_.fold(event, std::cref(add_change));
+  finish(last, order_filled_in(event), segments);
+  if (!priced.empty()) see_first(priced, last.price, last.at);
 }
 
 // Replaces a subscription's lots in the sums of its strategy.
-void AccountTables::restate(SubscriptionId subscription, ProductId product, Lots after, Money realized, Time at) {
-  const auto follower = followers_.find(subscription);
-  const Lots before = lots_of(subscription, product);
-  if (follower == followers_.end() || (before == after && realized == Money{})) return;
-  const BookKey key{follower->second.source, product};
+void AccountTables::restate(const BookKey& key, const Lots& before, const LedgerChange& change, Time at) {
+  const Lots& after = ledger_.lots(change.product, change.subscription);
+  if (before == after && change.realized == Money{}) return;
   Book& book = books_[key];
-  book.multiplier = multiplier(product);
+  book.multiplier = ledger_.multiplier(change.product);
   book.at = at;
-  book.realized += realized;
+  book.realized += change.realized;
   book.net += position_of(after) - position_of(before);
   book.cost += cost_basis(after, book.multiplier) - cost_basis(before, book.multiplier);
   std::set<ExecutionId>& touched = touched_[key];
@@ -44,51 +80,11 @@ void AccountTables::restate(SubscriptionId subscription, ProductId product, Lots
   };
   for (const Lot& lot : before) add(lot, -lot.quantity);
   for (const Lot& lot : after) add(lot, lot.quantity);
-  if (after.empty())
-    follower->second.lots.erase(product);
-  else
-    follower->second.lots[product] = std::move(after);
-}
-
-// Call it before the subscription's lots become `after`.
-void AccountTables::keep(SubscriptionId subscription, ProductId product, const ExecutionId& booking, const Lots& after,
-                         Money proceeds) {
-  if (const auto follower = followers_.find(subscription); follower != followers_.end())
-    keep_lots(follower->second.checkpoints[product], booking, lots_of(subscription, product), after, proceeds,
-              multiplier(product));
-}
-
-void AccountTables::trade_and_keep(SubscriptionId subscription, ProductId product, const LotFill& fill, Segments& segments) {
-  const auto follower = followers_.find(subscription);
-  if (follower == followers_.end() || fill.quantity == Quantity{}) return;
-  Lots lots = lots_of(subscription, product);
-  take_and_keep(follower->second.checkpoints[product], lots, fill);
-  trade(subscription, product, fill, segments);
-}
-
-void AccountTables::reverse(const Message& event, Time at) {
-  for_each_ledger_change(event, [&](const LedgerChange& change) {
-    const auto follower = followers_.find(change.subscription);
-    if (follower == followers_.end()) return;
-    Lots lots = lots_of(change.subscription, change.product);
-    const LotFill fill{change.quantity,  change.price, multiplier(change.product),
-                       change.execution, change.at,    -change.cash - change.fee};
-    const Money realized = restore_lots(follower->second.checkpoints[change.product], lots, fill);
-    restate(change.subscription, change.product, std::move(lots), realized, at);
-  });
-  finish({}, {}, {});
 }
 
 // Trades that still wait for their turn were booked before a fact, so each fact takes them first.
 void AccountTables::take(const CashAttributed& event) {
-  if (!changes_trading_pnl(line_of_row(event.kind, {}))) return;
-  take_waiting(at_);
-  for (const CashRow& row : event.rows) {
-    Lots lots = lots_of(row.subscription, event.product);
-    const Money realized = trading_pnl_of(lots, event, row, multiplier(event.product));
-    restate(row.subscription, event.product, std::move(lots), realized, event.at);
-  }
-  finish({}, {}, {});
+  if (changes_trading_pnl(line_of_row(event.kind, {}))) take_waiting(at_);
 }
 
 void AccountTables::take(const PositionsConverted& event) {
@@ -97,29 +93,8 @@ void AccountTables::take(const PositionsConverted& event) {
   if (const auto seen = prices_.find(event.product); seen != prices_.end())
     seen->second.price = price_after_conversion(event, seen->second.price, seen->second.at);
   if (!event.into.empty()) see_first(event.into, event.price, event.effective_at);
-  if (event.reversal) return reverse(event, event.at);
-  const ExecutionId booking = fact_execution(event.fact);
-  for (const ConvertedRow& row : event.rows) {
-    Lots lots = lots_of(row.subscription, event.product);
-    const LotConversion conversion = convert_lots(lots, event, row, multiplier(event.product), multiplier(event.into));
-    const Money cash = row.cash + row.residual + row.fee;
-    keep(row.subscription, event.product, booking, lots, row.receiver.empty() ? cash - conversion.realized : Money{});
-    restate(row.subscription, event.product, std::move(lots), row.receiver.empty() ? conversion.realized : Money{}, event.at);
-    if (row.receiver.empty()) continue;
-    followers_.try_emplace(row.receiver, Follower{delivery_source(), {}});
-    Lots received = lots_of(row.receiver, event.into);
-    const Money realized = conversion.realized + receive_lots(received, conversion.delivered, multiplier(event.into));
-    keep(row.receiver, event.into, booking, received, cash - realized);
-    restate(row.receiver, event.into, std::move(received), realized, event.at);
-  }
-  finish({}, {}, {});
 }
 
-void AccountTables::take(const PositionsSettled& event) {
-  take_waiting(at_);
-  Segments segments;
-  for (const SettledRow& row : event.rows) trade_and_keep(row.subscription, event.product, settlement_fill(event, row), segments);
-  finish(settlement_fill(event, {}), {}, segments);
-}
+void AccountTables::take(const PositionsSettled&) { take_waiting(at_); }
 
 }  // namespace tally::tables

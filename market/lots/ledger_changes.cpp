@@ -158,6 +158,7 @@ void decode_changes(const PositionsSettled& event, const VisitChange& visit) {
     change.subscription = row.subscription;
     change.quantity = row.quantity;
     change.cash = row.cash + row.residual;
+    change.residual = row.residual;
     change.fee = row.fee;
     visit(change);
   }

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/investor/investor.hpp"
-#include "market/lots/correction.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/tables/income_lines.hpp"
 #include "files/time_text.hpp"
@@ -82,79 +82,59 @@ void add_cash_lines(const LedgerFile& file, std::vector<Line>& lines, InvestorId
   file.add(lines, buffer_of(investor), residual, {});
 }
 
-struct Trade {
-  ProductId product;
-  Price price;
-  Multiplier multiplier = 1;
-  std::string what;
-  Time at;
-  std::string_view currency{};
-  std::string_view base_currency{};  // of a currency pair
-};
+std::string fact_title(const LedgerChange& change) {
+  return std::string(shape::enumerator_name(change.kind)) +
+         (change.product.empty() ? "" : ' ' + std::string(change.product.text())) +
+         (change.fact == 0 ? "" : " fact " + std::to_string(change.fact));
+}
 
-void write_row(LedgerFile& file, const Trade& trade, const SplitRow& row) {
-  if (!file.wants(row.investor)) return;
-  const SubscriptionId subscription = row.intent.subscription;
-  const Money cost = notional(trade.price, abs(row.quantity), trade.multiplier);
+void write_trade(LedgerFile& file, Time at, const std::string& what, const LedgerChange& trade) {
+  const Money cost = notional(trade.price, abs(trade.quantity), trade.multiplier);
   std::vector<Line> lines;
   const bool pair = !trade.base_currency.empty();
-  if (row.quantity != Quantity{})
-    lines.push_back({place_of(row.investor, subscription, pair ? "Cash" : "Position"),
-                     row.quantity.text() + ' ' + (pair ? currency_of(trade.base_currency) : commodity_of(trade.product.text())) +
+  if (trade.quantity != Quantity{})
+    lines.push_back({place_of(trade.investor, trade.subscription, pair ? "Cash" : "Position"),
+                     trade.quantity.text() + ' ' + (pair ? currency_of(trade.base_currency) : commodity_of(trade.product.text())) +
                          " @@ " + file.money(cost, trade.currency)});
-  file.add(lines, fees_of(row.investor, subscription), row.fee, trade.currency);
-  add_cash_lines(file, lines, row.investor, subscription, row.cash, row.residual, trade.currency);
-  if (!lines.empty()) file.transaction(trade.at, trade.what + ' ' + text_of(row.intent), lines);
+  file.add(lines, fees_of(trade.investor, trade.subscription), trade.fee, trade.currency);
+  add_cash_lines(file, lines, trade.investor, trade.subscription, trade.cash - trade.residual, trade.residual, trade.currency);
+  if (!lines.empty())
+    file.transaction(at, what + ' ' + text_of(trade.intent ? *trade.intent : IntentId{trade.subscription, 0}), lines);
 }
 
-template <class E>
-std::string fact_title(const E& event) {
-  return std::string(shape::enumerator_name(event.kind)) +
-         (event.product.empty() ? "" : ' ' + std::string(event.product.text())) +
-         (event.fact == 0 ? "" : " fact " + std::to_string(event.fact));
+void write_cash_fact(LedgerFile& file, Time at, const LedgerChange& change) {
+  const CashRow& row = *change.row;
+  std::vector<Line> lines;
+  add_cash_lines(file, lines, row.investor, row.subscription, row.cash, row.residual, change.currency);
+  file.add(lines, place_of(row.investor, row.subscription, "Receivable"), row.receivable, change.currency);
+  file.add(lines, place_of(row.investor, row.subscription, "Payable"), -row.payable, change.currency);
+  for_each_line(change.kind, row, [&](LineKind line, Money amount) {
+    const LineTitle& title = title_of(line);
+    const bool cost = title.section == LineSection::costs || title.section == LineSection::fees;
+    const char* top = title.section == LineSection::income ? "Income" : cost ? "Expenses" : "Equity";
+    file.add(lines, account_of(top, row.investor, row.subscription, title.ledger_account), -amount, change.currency);
+  });
+  if (!lines.empty()) file.transaction(at, fact_title(change), lines);
 }
 
-void write_cash_fact(LedgerFile& file, Time at, const CashAttributed& event) {
-  for (const CashRow& row : event.rows) {
-    if (!file.wants(row.investor)) continue;
-    std::vector<Line> lines;
-    add_cash_lines(file, lines, row.investor, row.subscription, row.cash, row.residual, event.currency);
-    file.add(lines, place_of(row.investor, row.subscription, "Receivable"), row.receivable, event.currency);
-    file.add(lines, place_of(row.investor, row.subscription, "Payable"), -row.payable, event.currency);
-    for_each_line(event.kind, row, [&](LineKind line, Money amount) {
-      const LineTitle& title = title_of(line);
-      const bool cost = title.section == LineSection::costs || title.section == LineSection::fees;
-      const char* top = title.section == LineSection::income ? "Income" : cost ? "Expenses" : "Equity";
-      file.add(lines, account_of(top, row.investor, row.subscription, title.ledger_account), -amount, event.currency);
-    });
-    if (!lines.empty()) file.transaction(at, fact_title(event), lines);
-  }
-}
-
-void write_conversion(LedgerFile& file, Time at, const PositionsConverted& event) {
-  for (const ConvertedRow& row : event.rows) {
-    if (!file.wants(row.investor)) continue;
-    const std::string other_side = account_of("Equity", row.investor, {}, "CorporateActions");
-    std::vector<Line> lines;
-    const auto add_shares = [&](SubscriptionId subscription, ProductId product, Quantity quantity) {
-      if (quantity == Quantity{}) return;
-      lines.push_back({place_of(row.investor, subscription, "Position"), quantity.text() + ' ' + commodity_of(product.text())});
-      lines.push_back({other_side, (-quantity).text() + ' ' + commodity_of(product.text())});
-    };
-    add_shares(row.subscription, event.product, row.after - row.before);
-    add_shares(row.receiver, event.into, row.delivered);
-    const SubscriptionId paid = row.receiver.empty() ? row.subscription : row.receiver;
-    add_cash_lines(file, lines, row.investor, paid, row.cash, row.residual, event.currency);
-    file.add(lines, fees_of(row.investor, paid), row.fee, event.currency);
-    file.add(lines, other_side, -(row.cash + row.residual + row.fee), event.currency);
-    if (!lines.empty()) file.transaction(at, fact_title(event), lines);
-  }
-}
-
-void write_settlement(LedgerFile& file, Time at, const PositionsSettled& event) {
-  const Trade trade{event.product, event.price, multiplier_of(event), fact_title(event), at, event.currency};
-  for (const SettledRow& row : event.rows)
-    write_row(file, trade, {{row.subscription, 0}, row.investor, row.quantity, row.cash, row.fee, row.residual});
+// One transaction holds both a conversion and its delivery of `into`.
+void write_conversion(LedgerFile& file, Time at, const LedgerChange& change, ProductId into) {
+  if (change.delivery) return;
+  const ConvertedRow& row = *change.converted;
+  const std::string other_side = account_of("Equity", row.investor, {}, "CorporateActions");
+  std::vector<Line> lines;
+  const auto add_shares = [&](SubscriptionId subscription, ProductId product, Quantity quantity) {
+    if (quantity == Quantity{}) return;
+    lines.push_back({place_of(row.investor, subscription, "Position"), quantity.text() + ' ' + commodity_of(product.text())});
+    lines.push_back({other_side, (-quantity).text() + ' ' + commodity_of(product.text())});
+  };
+  add_shares(change.subscription, change.product, change.quantity);
+  add_shares(row.receiver, into, row.delivered);
+  const SubscriptionId paid = row.receiver.empty() ? row.subscription : row.receiver;
+  add_cash_lines(file, lines, row.investor, paid, row.cash, row.residual, change.currency);
+  file.add(lines, fees_of(row.investor, paid), row.fee, change.currency);
+  file.add(lines, other_side, -(row.cash + row.residual + row.fee), change.currency);
+  if (!lines.empty()) file.transaction(at, fact_title(change), lines);
 }
 
 void write_transfer(LedgerFile& file, Time at, const std::string& what, const std::string& from, const std::string& to,
@@ -165,25 +145,45 @@ void write_transfer(LedgerFile& file, Time at, const std::string& what, const st
 // The investor of each subscription: the first to add its name. An attempt by another investor is denied.
 using Owners = std::map<SubscriptionId, InvestorId>;
 
-// What the provider took, or brought, and an operator gave to somebody: a cost of trading, or less of it.
-void write_cash_drift(LedgerFile& file, Owners& owners, Time at, const DriftResolved& drift) {
-  const InvestorId investor = drift.subscription ? owners[*drift.subscription] : drift.investor.value_or(InvestorId{});
-  if (!file.wants(investor)) return;
-  const SubscriptionId subscription = drift.subscription.value_or(SubscriptionId{});
-  write_transfer(file, at, "drift " + std::to_string(drift.drift), fees_of(investor, subscription),
-                 place_of(investor, subscription, "Cash"), drift.amount, drift.cash_currency);
+// The event supplies only names. An assigned cash drift counts as a cost of trading.
+void write_change(LedgerFile& file, Time at, const Message& event, const LedgerChange& change) {
+  const auto drift_title = [&] { return "drift " + std::to_string(std::get<DriftResolved>(event).drift); };
+  switch (change.cause) {
+    case ChangeCause::fill:
+      return write_trade(file, at, "fill " + std::string(change.execution.text()), change);
+    case ChangeCause::cross:
+      return write_trade(file, at, "cross " + text_of(std::get<InternalNettingSettled>(event).batch), change);
+    case ChangeCause::correction:
+      return write_trade(file, at, std::string(change.execution.text()), change);
+    case ChangeCause::drift:
+      return write_trade(file, at, drift_title(), change);
+    case ChangeCause::cash_drift:
+      return write_transfer(file, at, drift_title(), fees_of(change.investor, change.subscription),
+                            place_of(change.investor, change.subscription, "Cash"), change.cash, change.currency);
+    case ChangeCause::position_fact:
+      return change.converted ? write_conversion(file, at, change, std::get<PositionsConverted>(event).into)
+                              : write_trade(file, at, fact_title(change), change);
+    case ChangeCause::cash_fact:
+      return write_cash_fact(file, at, change);
+    case ChangeCause::transfer: {
+      const auto& moved = std::get<InvestorLedgerUpdated>(event);
+      const char* other = moved.reason == LedgerReason::withdrawal ? ":Withdrawals" : ":Deposits";
+      return write_transfer(file, at, std::string(shape::enumerator_name(moved.reason)) + ' ' + std::string(moved.key.text()),
+                            "Equity:" + part(change.investor.text()) + other, cash_of(change.investor), change.cash);
+    }
+  }
 }
 
+// The stream of ledger changes leaves out moves within one investor's books, which the export shows too.
 void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body) {
+  for_each_ledger_change(body, [&](LedgerChange change) {
+    if (change.investor.empty() && !change.subscription.empty()) change.investor = owners[change.subscription];
+    if (file.wants(change.investor)) write_change(file, at, body, change);
+  });
   visit_message(
       [&]<class M>(const M& fact) {
         if constexpr (std::same_as<M, SubscriptionUpdated>) {
           owners.try_emplace(fact.subscription, fact.investor);
-        } else if constexpr (std::same_as<M, InvestorLedgerUpdated>) {
-          const char* other = fact.reason == LedgerReason::withdrawal ? ":Withdrawals" : ":Deposits";
-          if (file.wants(fact.investor))
-            write_transfer(file, at, std::string(shape::enumerator_name(fact.reason)) + ' ' + std::string(fact.key.text()),
-                           "Equity:" + part(fact.investor.text()) + other, cash_of(fact.investor), fact.amount);
         } else if constexpr (std::same_as<M, BufferAdjusted>) {
           if (!file.wants(fact.investor)) return;
           Money sum;
@@ -196,40 +196,6 @@ void write_event(LedgerFile& file, Owners& owners, Time at, const Message& body)
           write_transfer(file, at,
                          (std::same_as<M, CapitalAllotted> ? "allotted " : "released ") + std::string(fact.key.text()),
                          cash_of(fact.investor), place_of(fact.investor, fact.subscription, "Cash"), amount);
-        } else if constexpr (std::same_as<M, FillSplit>) {
-          const Trade trade{fact.batch.product, fact.price, multiplier_of(fact), "fill " + std::string(fact.execution.text()),
-                            at, fact.currency, fact.base_currency};
-          for (const SplitRow& row : fact.rows) write_row(file, trade, row);
-        } else if constexpr (std::same_as<M, InternalNettingSettled>) {
-          const Trade trade{fact.batch.product, fact.mid, multiplier_of(fact), "cross " + text_of(fact.batch), at,
-                            fact.currency, fact.base_currency};
-          for (const SplitRow& row : fact.rows) write_row(file, trade, row);
-        } else if constexpr (std::same_as<M, FillCorrected>) {
-          for (CorrectedRow row : fact.rows)
-            for (const LotFill& fill : trades_of(fact, row.quantity)) {
-              const Trade trade{fact.product, fill.price, fill.multiplier, std::string(fill.execution.text()), at,
-                                fact.currency, fact.base_currency};
-              const Money cash = -notional(fill.price, fill.quantity, fill.multiplier) - row.fee;
-              write_row(file, trade, {row.intent, row.investor, fill.quantity, cash, std::exchange(row.fee, {}), {}});
-            }
-        } else if constexpr (std::same_as<M, DriftResolved>) {
-          if (fact.resolution != DriftResolution::assigned) return;
-          if (fact.kind == DriftKind::cash) return write_cash_drift(file, owners, at, fact);
-          if (!fact.subscription) return;
-          const Trade trade{fact.product, fact.price, multiplier_of(fact), "drift " + std::to_string(fact.drift), at,
-                            fact.cash_currency, fact.base_currency};
-          SplitRow row;
-          row.intent.subscription = *fact.subscription;
-          row.investor = owners[*fact.subscription];
-          row.quantity = fact.quantity;
-          row.cash = -notional(fact.price, fact.quantity, trade.multiplier);
-          write_row(file, trade, row);
-        } else if constexpr (std::same_as<M, CashAttributed>) {
-          write_cash_fact(file, at, fact);
-        } else if constexpr (std::same_as<M, PositionsConverted>) {
-          write_conversion(file, at, fact);
-        } else if constexpr (std::same_as<M, PositionsSettled>) {
-          write_settlement(file, at, fact);
         }
       },
       body);
