@@ -9,6 +9,7 @@ namespace {
 
 void every_expectation_holds(void (*scenario)(scenario::Play&)) {
   scenario::Play play;
+  play.admission = scenario::admit_on_stage;
   scenario(play);
   std::size_t expectations = 0;
   for (const scenario::Line& line : play.lines()) {

@@ -31,7 +31,7 @@ void partial_fill(Play& play) {
       play.subscription().cash + play.subscription().buffer == Money::whole(1'000) - Money::whole(100) - Money::parse("0.04"));
 
   play.when("the account is reconciled with the broker");
-  play.stage.submit(RequestReconciliation{IdempotencyKey("compare"), "operator"});
+  play.send(RequestReconciliation{IdempotencyKey("compare"), "operator"});
   play.answer_state_requests();
   play.then("positions match, because a target residual is not a position break",
             play.stage.last<ReconciliationCompleted>().clean);

@@ -25,15 +25,15 @@ void Play::open_account() {
   limits.leverage_max = Ratio::whole(10);
   limits.drawdown_max = Ratio::parse("0.9");
   limits.open_positions_max = 3;
-  stage.submit(ChangeLimits{fresh_key(), OperatorId("ada"), limits});
+  send(ChangeLimits{fresh_key(), OperatorId("ada"), limits});
   stage.submit(ShardStarted{"node", "scenario", stage.now, 0, newest_rules});
   answer_state_requests();
-  stage.submit(DepositFunds{fresh_key(), InvestorId("ivy"), Money::whole(1'000)});
+  send(DepositFunds{fresh_key(), InvestorId("ivy"), Money::whole(1'000)});
   SubscriptionTerms terms;
   terms.risk_fraction = Ratio::parse("0.02");
   terms.leverage_max = Ratio::whole(1);
-  stage.submit(AddSubscription{fresh_key(), SubscriptionId("sub"), InvestorId("ivy"), SignalSourceId("source"), product(),
-                               Money::whole(1'000), terms});
+  send(AddSubscription{fresh_key(), SubscriptionId("sub"), InvestorId("ivy"), SignalSourceId("source"), product(),
+                       Money::whole(1'000), terms});
   given("an investor has 1000 in one subscription, the price is 100, the lot is 1, and a stop ratio of 10 % gives a size of 2");
 }
 
@@ -46,10 +46,19 @@ void Play::answer_state_requests() {
   stage.to_venue = std::move(rest);
 }
 
+bool Play::send(Message input) {
+  if (const auto refused = admission ? admission(input, stage) : std::nullopt) {
+    then("the command is not refused: " + *refused, false);
+    return false;
+  }
+  stage.submit(std::move(input));
+  return true;
+}
+
 void Play::signal(int direction) {
   SendSignal signal{fresh_key(), SignalSourceId("source"), product(), {static_cast<std::int8_t>(direction)}, {}};
   if (direction != 0) signal.stop_loss_ratio = Ratio::parse("0.1");
-  stage.submit(signal);
+  send(signal);
 }
 
 ClientOrderId Play::send_order() {

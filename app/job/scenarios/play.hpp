@@ -14,9 +14,14 @@ struct Line {
 };
 BOOST_DESCRIBE_STRUCT(Line, (), (kind, text, holds))
 
+// A node's admission step, for Play::admission.
+std::optional<std::string> admit_on_stage(Message& input, Stage& stage);
+
 class Play {
  public:
   Stage stage{"fixture"};
+  // Completes a command, and returns the reason if it is refused. Tests of the entities leave it out, as they link no node.
+  std::optional<std::string> (*admission)(Message&, Stage&) = nullptr;
 
   void given(std::string text) { lines_.push_back({"given", std::move(text)}); }
   void when(std::string text) { lines_.push_back({"when", std::move(text)}); }
@@ -36,6 +41,8 @@ class Play {
   void answer_state_requests();
 
   // ---- steps that several scenarios take ----
+  // Admits a command as a node does, and submits it. A refusal fails the scenario.
+  bool send(Message input);
   void signal(int direction);
   // Takes the order that waits for the venue and reports it as sent.
   ClientOrderId send_order();

@@ -13,7 +13,7 @@ void reconciliation_mismatch(Play& play) {
 
   play.when("someone buys 3 more directly at the broker, and the account is reconciled");
   play.stage.venue.trade_behind_our_back(Play::product(), Quantity::whole(3));
-  play.stage.submit(RequestReconciliation{IdempotencyKey("compare"), "operator"});
+  play.send(RequestReconciliation{IdempotencyKey("compare"), "operator"});
   play.answer_state_requests();
 
   const auto drifts = play.stage.all<DriftDetected>();
@@ -27,13 +27,13 @@ void reconciliation_mismatch(Play& play) {
   if (drifts.empty()) return;
 
   play.when("an operator assigns the drift to the subscription at a price of 100");
-  play.stage.submit(ResolveDrift{IdempotencyKey("resolve"), OperatorId("ada"), drifts[0].drift, "bought by telephone",
-                                 SubscriptionId("sub"), Price::whole(100)});
+  play.send(ResolveDrift{IdempotencyKey("resolve"), OperatorId("ada"), drifts[0].drift, "bought by telephone",
+                         SubscriptionId("sub"), Price::whole(100)});
   play.then("the netting book and the subscription hold +5, and the cost is debited",
             play.booked() == Quantity::whole(5) && play.subscription().position == Quantity::whole(5) &&
                 play.subscription().cash + play.subscription().buffer ==
                     Money::whole(1'000) - Money::whole(500) - Money::parse("0.08"));
-  play.stage.submit(RequestReconciliation{IdempotencyKey("again"), "operator"});
+  play.send(RequestReconciliation{IdempotencyKey("again"), "operator"});
   play.answer_state_requests();
   play.then("the next reconciliation is clean", play.stage.last<ReconciliationCompleted>().clean);
 }

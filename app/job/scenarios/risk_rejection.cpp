@@ -8,7 +8,7 @@ void risk_rejection(Play& play) {
   play.open_account();
   RiskLimits limits = play.stage.state<RiskAuthority>("fixture").limits;
   limits.order_quantity_max = Quantity::whole(1);
-  play.stage.submit(ChangeLimits{IdempotencyKey("tight"), OperatorId("ada"), limits});
+  play.send(ChangeLimits{IdempotencyKey("tight"), OperatorId("ada"), limits});
   play.given("the maximum order quantity is 1");
 
   play.when("a signal targets a long position of 2");

@@ -8,6 +8,8 @@
 #include "app/exit_code.hpp"
 #include "app/trace_labels.hpp"
 #include "files/staged_file.hpp"
+#include "node/admission/admit.hpp"
+#include "node/core/command_intake.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/trace.hpp"
 
@@ -61,6 +63,12 @@ void print_text(const Scenario& scenario, const scenario::Play& play, const std:
 
 }  // namespace
 
+std::optional<std::string> scenario::admit_on_stage(Message& input, Stage& stage) {
+  AdmissionContext context{&stage.journal(), stage.shard(), stage.now};
+  const auto refused = is_command(input) ? admit(input, context) : std::nullopt;
+  return refused ? std::optional(refused->text) : std::nullopt;
+}
+
 std::span<const ScenarioName> scenario_names() {
   static const std::vector<ScenarioName> names = [] {
     std::vector<ScenarioName> list;
@@ -74,6 +82,7 @@ int run_scenario(const std::string& name, bool json, const std::string& ledger_f
   for (const Scenario& scenario : scenarios()) {
     if (scenario.name.name != name) continue;
     scenario::Play play;
+    play.admission = scenario::admit_on_stage;
     scenario.play(play);
     const auto traced = scenario.traced ? traces(play.stage.journal(), play.stage.shard(), {}) : std::vector<IntentTrace>();
     if (!ledger_file.empty()) {

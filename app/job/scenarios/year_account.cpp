@@ -4,8 +4,6 @@
 #include "files/time_text.hpp"
 #include "messages/formats.hpp"
 #include "messages/money_text.hpp"
-#include "node/admission/admit.hpp"
-#include "node/core/command_intake.hpp"
 
 namespace tally::scenario {
 
@@ -88,10 +86,7 @@ void YearAccount::submit(Message command) {
   const bool is_fact = std::holds_alternative<BookFact>(command);
   const std::size_t orders = stage_.venue.orders().size();
   const bool converts = std::holds_alternative<ConvertCash>(command);
-  AdmissionContext context{&stage_.journal(), stage_.shard(), stage_.now};
-  if (const auto refused = is_command(command) ? admit(command, context) : std::nullopt)
-    return play_.then("the command is not refused: " + refused->text, false);
-  stage_.submit(std::move(command));
+  if (!play_.send(std::move(command))) return;
   if (converts) stage_.advance(0);  // a conversion's batch forms at a deadline of the same instant
   work_venue();
   if (is_fact) orders_after_facts += stage_.venue.orders().size() - orders;
