@@ -98,6 +98,19 @@ TEST_CASE("A fact about a symbol that is not configured becomes a cash break") {
   CHECK(std::get<VenueFactReported>(report("ETH/USDT")).amount == Money::whole(-3));
 }
 
+TEST_CASE("An adapter can report the period of interest, a borrow fee or a charge") {
+  const std::string fields = GENERATE(R"("kind":"interest")", R"("kind":"fee")", R"("kind":"borrow_fee","symbol":"BTC/USDT")");
+  const auto fact = [&](const std::string& start) -> AccountFact {
+    const std::string json =
+        R"({"id":"1","time":"2026-02-01T00:00:00Z","amount":"-3","period_start":)" + start + ',' + fields + '}';
+    return *std::get<FactReported>(fact_report(from_json(read_fact, json), {}, spot_symbols()).value()).fact;
+  };
+  const AccountFact january = fact(R"("2026-01-01T00:00:00Z")");
+  CHECK(january.period_from == january.effective_at + -31 * ns_per_day);
+  CHECK_FALSE(fact("null").period_from);
+  CHECK_THROWS(fact(R"("January")"));
+}
+
 TEST_CASE("Margin is short if a mark is within two per cent of its liquidation price") {
   WireAccount account;
   account.positions.push_back({"BTC/USDT", Quantity::whole(-1), {}, Price::whole(100), Price::parse("102.01")});
