@@ -75,11 +75,10 @@ void SimulatedNode::show_price(ProductId product, Price price, BookState book) {
 void SimulatedNode::restart(bool from_new_snapshot) {
   std::vector<Journal::SnapshotRow> rows;
   const Offset end = journal_.end(shard());
-  if (stopped().empty())
-    host_->for_each_cell([&](AnyCell& cell) {
-      rows.push_back({cell.ref(), end, cell.reducer_version(), cell.sequence(), cell.state_bytes()});
-    });
-  if (from_new_snapshot && !rows.empty()) {
+  host_->for_each_cell([&](AnyCell& cell) {
+    rows.push_back({cell.ref(), end, cell.reducer_version(), cell.sequence(), cell.state_bytes()});
+  });
+  if (from_new_snapshot && stopped().empty()) {
     rows.push_back({core_row(shard()), end, core_version, 0, store_state(host_->core().state())});
     journal_.put_snapshots(shard(), rows);
     rows.pop_back();
