@@ -235,13 +235,7 @@ void Treasury::evolve(State& state, const TransferUpdated& updated) {
 }
 
 void Treasury::evolve(State& state, const BookingReversed& reversed) {
-  if (Booking* booking = kept_booking(state.bookings, reversed.booking)) {
-    RestatedFees restated = restate_later_fees(state, *booking);
-    for (auto& [id, fees] : restated.charges) state.bookings.kept.at(state.bookings.serials.at(id)).fees = std::move(fees);
-    state.bookings.rows += restated.booking.fees.size() - booking->fees.size();
-    *booking = std::move(restated.booking);
-    booking->reversed_by = reversed.key;
-  }
+  if (Booking* booking = kept_booking(state.bookings, reversed.booking)) booking->reversed_by = reversed.key;
   const std::uint64_t key = fingerprint_of(reversed.key.text());
   if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, reversal_digest(reversed.booking));
 }

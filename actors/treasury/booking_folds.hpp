@@ -26,13 +26,6 @@ const Booking* find_booking(const BookingRegister& bookings, BookingId id);
 // The booking's part of each investor's equity, at the newest prices.
 std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking);
 
-// The booking with the performance fees that it caused at later period ends, and those charges without them (booking_fees.cpp).
-struct RestatedFees {
-  Booking booking{};
-  std::map<BookingId, std::map<FeeScope, BookedFee>> charges{};
-};
-RestatedFees restate_later_fees(const TreasuryState& state, const Booking& booking);
-
 // Its first row is the amount that entered or left the account.
 constexpr bool is_flow(BookingKind kind) {
   return kind == BookingKind::opening || kind == BookingKind::deposit || kind == BookingKind::withdrawal;

@@ -11,7 +11,7 @@ namespace {
 
 void drop_booking(BookingRegister& bookings, std::uint64_t serial) {
   const Booking& booking = bookings.kept.at(serial);
-  bookings.rows -= booking.rows.size() + booking.fees.size() + booking.gain_parts.size();
+  bookings.rows -= booking.rows.size() + booking.fees.size();
   bookings.serials.erase(booking.id);
   bookings.kept.erase(serial);
 }

@@ -1,5 +1,5 @@
-// The valuation behind a delayed fee. It stays at the prices of the period's end, and follows only news about that time.
-// fee_assessment.cpp delays the fee and charges it.
+// The positions behind a delayed fee, which are kept in case the closing marks of the period's end arrive late.
+// fee_assessment.cpp delays the fee, and later charges it by replaying that day's assessment.
 #pragma once
 
 #include "actors/accounting/dated_changes.hpp"
@@ -18,8 +18,7 @@ std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorI
 
 std::vector<DelayedPosition> positions_to_delay(const TreasuryState& books, InvestorId investor);
 
-void restate_delayed_fees(std::span<const accounting::DatedChange> late, std::span<const PositionsConverted> splits,
-                          TreasuryDraft& draft);
+void restate_delayed_positions(std::span<const accounting::DatedChange> late, TreasuryDraft& draft);
 
 // Takes the closing marks of a period's end that arrive after its day was accrued.
 void revalue_delayed_fees(const ClosingMarksRecorded& close, TreasuryDraft& draft);

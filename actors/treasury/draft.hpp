@@ -13,7 +13,12 @@ namespace tally {
 class TreasuryDraft {
  public:
   TreasuryDraft(const TreasuryState& state, const Moment& moment, Out<Treasury::Events>& out)
-      : base_(state), moment_(moment), out_(out), sequence_(state.sequence), fact_count_(state.facts.count) {}
+      : base_(state),
+        moment_(moment),
+        out_(out),
+        sequence_(state.sequence),
+        fact_count_(state.facts.count),
+        assessment_count_(state.fees.history.count) {}
 
   // A reference into the result is valid until the next call.
   const TreasuryState& state() {
@@ -42,6 +47,7 @@ class TreasuryDraft {
 
   std::uint64_t next_sequence() { return ++sequence_; }
   std::uint64_t next_fact() { return ++fact_count_; }
+  std::uint64_t next_assessment() { return ++assessment_count_; }
 
   // Set if the events may have made an investor's equity negative.
   bool may_cause_shortfall = false;
@@ -60,6 +66,7 @@ class TreasuryDraft {
   Out<Treasury::Events>& out_;
   std::uint64_t sequence_;
   std::uint64_t fact_count_;
+  std::uint64_t assessment_count_;
   std::optional<TreasuryState> copy_;
   std::vector<std::function<void(TreasuryState&)>> unfolded_;
 };

@@ -4,14 +4,13 @@
 #include <utility>
 
 #include "actors/accounting/shares.hpp"
-#include "actors/proportion.hpp"
 #include "actors/treasury/delayed_fees.hpp"
-#include "actors/treasury/reversal.hpp"
+#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fee_history.hpp"
 
 namespace tally {
 namespace {
 
-constexpr Ratio fee_days_per_year = Ratio::whole(365);
 constexpr FactKind fee_order[] = {FactKind::provider_share, FactKind::management_fee, FactKind::performance_fee};
 
 // The unallotted cash or a subscription, before any fee that is not paid yet.
@@ -42,27 +41,21 @@ class InvestorAssessment {
   }
 
   std::vector<FeeBalance> run() {
-    open_lines();
-    Money equity = equity_of(valued_, state_.account_index.at(investor_)) + later_deposits_;
-    for (FeeLine& line : fees_.lines) {
-      equity += payable_of(line.balance);
-      line.balance.charged = {};
-    }
-    const std::vector<Money> refunds = take_back(equity);
-    const bool leaves = has_left(equity);
-    for (const FactKind kind : fee_order)
-      for (std::size_t i = 0; i < fees_.lines.size(); ++i)
-        if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
+    for (FeeLine& line : fees_.lines) line.balance.charged = {};
+    if (request_.occasion == FeeOccasion::reversal)
+      correct(request_.corrections);
+    else
+      assess_lines();
     for (const FactKind kind : fee_order) book(kind);
-    for (std::size_t i = 0; i < refunds.size(); ++i) fees_.lines[i].balance.charged -= refunds[i];
     return changed_balances();
   }
 
-  // After run(). None if they are unchanged.
-  std::optional<std::vector<DelayedPeriod>> delayed_periods() {
-    std::erase_if(delayed_, [](const DelayedPeriod& period) { return period.fees.empty(); });
+  // These three are valid after run(). The periods are none if they are unchanged.
+  std::optional<std::vector<DelayedPeriod>> delayed_periods() const {
     return delays_changed_ ? std::optional(delayed_) : std::nullopt;
   }
+  const std::vector<FeeBasis>& bases() const { return bases_; }
+  const std::vector<FeeBasisRecorded>& restated_bases() const { return released_.bases; }
 
  private:
   Money whole(Money amount) const { return whole_units(amount, unit_).whole; }
@@ -118,64 +111,14 @@ class InvestorAssessment {
     return sum;
   }
 
-  void charge(FeeBalance& balance, Money amount) const {
-    balance.charged += whole(amount);
-    balance.due += whole(amount);
-  }
-
-  static Money share_of_gain(const FeeBalance& balance, Money equity) {
-    return scaled(at_least_zero(equity - balance.high_water_mark), balance.rate, Ratio::whole(1), Rounding::down);
-  }
-
-  // An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark by it. `equity` is
-  // what remains, before this fee.
-  void take_outflow(FeeBalance& balance, Money outflow, Money equity) const {
-    const Money accrued = share_of_gain(balance, equity + outflow);
-    const Money net = equity + outflow - accrued;
-    if (net - outflow < unit_) {
-      charge(balance, accrued);
-      balance.high_water_mark = equity - balance.charged;
-      return;
-    }
-    charge(balance, proportion_of(accrued, outflow.units(), net.units()));
-    const Money shrink = proportion_of(abs(balance.high_water_mark), outflow.units(), net.units());
-    balance.high_water_mark -= balance.high_water_mark < Money{} ? -shrink : shrink;
-  }
-
-  // A provider's share measures subscriptions, whose equity falls only when a fee is paid from them. Its mark therefore includes
-  // what was charged, and pay() lowers it.
-  void assess_gain(FeeLine& line, Money equity, bool period_ends) const {
-    FeeBalance& balance = line.balance;
-    if (line.outflow > Money{}) take_outflow(balance, line.outflow, equity);
-    balance.accrued = share_of_gain(balance, equity - balance.charged);
-    if (period_ends && whole(balance.accrued) > Money{}) {
-      charge(balance, std::exchange(balance.accrued, {}));
-      balance.high_water_mark = equity - balance.charged;
-    }
-    if (balance.kind == FactKind::provider_share) balance.high_water_mark += balance.charged;
-  }
-
-  // Rounding the daily amount up to 1e-18 keeps a sum that is a whole number of units from being rounded down to one less.
-  void assess_management(FeeBalance& balance, Money equity, bool period_ends) const {
-    for (const FeeLine& line : fees_.lines)
-      if (line.balance.kind != FactKind::provider_share) equity -= line.balance.due;
-    if (request_.occasion == FeeOccasion::day_end)
-      balance.accrued += scaled(at_least_zero(equity), balance.rate, fee_days_per_year, Rounding::up);
-    if (!period_ends) return;
-    charge(balance, balance.accrued);
-    balance.accrued -= balance.charged;
-  }
-
-  // New terms start from the present equity, but a loss that is carried forward stays.
-  void adopt_terms(FeeBalance& balance, Money equity, bool is_new) const {
+  FeeTermsChange adopt_terms(FeeBalance& balance, bool is_new) const {
     const FeeTerms* terms = fee_terms_of(state_.fees, {investor_, balance.kind, balance.source});
-    if (!terms) return;  // an imported high-water mark waits for them
+    if (!terms) return FeeTermsChange::none;  // an imported high-water mark waits for them
     const Ratio rate = terms->recipient == investor_ ? Ratio{} : terms->rate;
-    if (rate == balance.rate && terms->recipient == balance.recipient) return;
+    if (rate == balance.rate && terms->recipient == balance.recipient) return FeeTermsChange::none;
     balance.rate = rate;
     balance.recipient = terms->recipient;
-    if (balance.kind != FactKind::management_fee)
-      balance.high_water_mark = is_new ? equity : std::max(balance.high_water_mark, equity);
+    return is_new ? FeeTermsChange::first : FeeTermsChange::changed;
   }
 
   void delay(const FeeBalance& balance, Money measured) {
@@ -188,48 +131,55 @@ class InvestorAssessment {
     delays_changed_ = true;
   }
 
-  // Makes the fee due as at the ends of its delayed periods, and returns the amount. Each basis includes the earlier ones.
-  Money charge_delayed(FeeBalance& balance) {
-    Money charged, used;
-    for (DelayedPeriod& period : delayed_) {
-      const auto fee = std::ranges::find_if(
-          period.fees, [&](const DelayedFee& one) { return one.kind == balance.kind && one.source == balance.source; });
-      if (fee == period.fees.end()) continue;
-      const Money basis = at_least_zero(fee->basis - used);
-      period.fees.erase(fee);
-      delays_changed_ = true;
-      const bool is_management = balance.kind == FactKind::management_fee;
-      const Money amount =
-          whole(is_management ? std::min(basis, balance.accrued) : scaled(basis, balance.rate, Ratio::whole(1), Rounding::down));
-      if (amount <= Money{}) continue;
-      charged += amount;
-      used += is_management ? amount : basis;
-      if (is_management)
-        balance.accrued -= amount;
-      else
-        balance.high_water_mark += balance.kind == FactKind::provider_share ? basis : basis - amount;
-    }
-    balance.due += charged;
-    return charged;
+  bool is_due(const FeeBalance& balance) const { return request_.charges && request_.charges(balance); }
+
+  // Charges the delayed periods as at their ends. Returns the change of the investor's cash.
+  Money charge_delayed() {
+    const bool is_valued = request_.occasion == FeeOccasion::day_end || request_.occasion == FeeOccasion::valuation;
+    const auto charges = [this](const FeeLine& line) { return is_due(line.balance) || line.outflow > Money{}; };
+    if (delayed_.empty() || request_.doubted.contains(investor_) || !(is_valued || std::ranges::any_of(fees_.lines, charges)))
+      return {};
+    delayed_.clear();
+    delays_changed_ = true;
+    released_ = replay_fees(state_, {.released = investor_});
+    return correct(released_.corrections);
+  }
+
+  void assess_lines() {
+    open_lines();
+    Money equity = equity_of(valued_, state_.account_index.at(investor_)) + later_deposits_;
+    for (const FeeLine& line : fees_.lines) equity += payable_of(line.balance);
+    const bool leaves = has_left(equity);
+    equity += charge_delayed();
+    for (const FactKind kind : fee_order)
+      for (std::size_t i = 0; i < fees_.lines.size(); ++i)
+        if (fees_.lines[i].balance.kind == kind) equity -= assess(i, equity, leaves);
+  }
+
+  Money measured_equity(const FeeBalance& balance, Money equity) const {
+    if (balance.kind == FactKind::provider_share) return equity_following(balance.source);
+    if (balance.kind == FactKind::performance_fee) return equity - balance.due;
+    for (const FeeLine& line : fees_.lines)
+      if (line.balance.kind != FactKind::provider_share) equity -= line.balance.due;
+    return equity - later_deposits_;
   }
 
   // `equity` is before this fee and the later ones. Returns the fee's payable.
   Money assess(std::size_t index, Money equity, bool leaves) {
     FeeLine& line = fees_.lines[index];
     FeeBalance& balance = line.balance;
-    const bool is_doubted = request_.doubted.contains(investor_);
-    const bool is_due = leaves || (request_.charges && request_.charges(balance));
-    const bool period_ends = is_due && !is_doubted;
-    const bool is_valued = request_.occasion == FeeOccasion::day_end || request_.occasion == FeeOccasion::valuation;
-    const Money overdue = !is_doubted && (is_valued || is_due || line.outflow > Money{}) ? charge_delayed(balance) : Money{};
-    const Money measured = balance.kind == FactKind::provider_share ? equity_following(balance.source) : equity - balance.due;
-    adopt_terms(balance, measured, index >= before_.size());
-    if (balance.kind == FactKind::management_fee)
-      assess_management(balance, equity - later_deposits_, period_ends);
-    else
-      assess_gain(line, measured, period_ends);
-    if (is_due && is_doubted && balance.rate > Ratio{}) delay(balance, measured);
-    balance.charged += overdue;
+    const bool is_doubted = request_.doubted.contains(investor_), period_ends = leaves || is_due(balance);
+    const FeeTermsChange terms = adopt_terms(balance, index >= before_.size());
+    const Money measured = measured_equity(balance, equity);
+    const Money carried = balance.kind == FactKind::management_fee ? balance.accrued : balance.high_water_mark;
+    bases_.push_back({investor_, balance.kind, balance.source, balance.recipient, balance.rate, measured, carried, line.outflow,
+                      terms, period_ends && !is_doubted ? state_.fees.history.count + 1 : 0});
+    const FeeResult fee = compute_fee(bases_.back(), request_.occasion, unit_);
+    balance.high_water_mark = fee.high_water_mark;
+    balance.accrued = fee.accrued;
+    balance.charged += fee.charged;
+    balance.due += fee.charged;
+    if (period_ends && is_doubted && balance.rate > Ratio{}) delay(balance, measured);
     return payable_of(balance);
   }
 
@@ -265,27 +215,32 @@ class InvestorAssessment {
     }
   }
 
-  // Takes a reversed booking out of the balances, and adds what is repaid in cash to `equity`. Returns each line's refund.
-  std::vector<Money> take_back(Money& equity) {
-    if (!request_.reversed) return {};
-    const Booking& booking = *request_.reversed;
-    std::vector<Money> refunds, paid;
+  // A refund first cancels what is still due. A balance has only one recipient, so a former one is settled in cash. Returns the
+  // change of the investor's cash.
+  Money correct(const std::map<FeeScope, FeeCorrection>& corrections) {
+    std::vector<Money> paid;
     for (const FeeSource& source : sources_) {
-      const auto place = booking.fees_paid.find({investor_, source.subscription});
-      paid.push_back(place == booking.fees_paid.end() ? Money{} : place->second);
+      const auto place = request_.paid.find({investor_, source.subscription});
+      paid.push_back(place == request_.paid.end() ? Money{} : place->second);
     }
+    Money repaid;
     for (FeeLine& line : fees_.lines) {
       FeeBalance& balance = line.balance;
-      const auto fee = booking.fees.find({investor_, balance.kind, balance.source});
-      refunds.push_back(fee == booking.fees.end() ? Money{} : take_back_fee(balance, fee->second, unit_));
-      const Money cash = at_least_zero(refunds.back() - balance.due);
-      balance.due -= refunds.back() - cash;
-      equity += cash;
-      repay(balance, cash, paid);
+      const auto found = corrections.find({investor_, balance.kind, balance.source});
+      if (found == corrections.end()) continue;
+      balance.high_water_mark += found->second.high_water_mark;
+      balance.accrued = at_least_zero(balance.accrued + found->second.accrued);
+      for (const auto& [recipient, amount] : found->second.charged) {
+        const Money cash = recipient == balance.recipient ? at_least_zero(-amount - balance.due) : -amount;
+        balance.charged += amount;
+        balance.due += amount + cash;
+        repaid += cash;
+        repay({investor_, balance.kind, balance.source, recipient, {}}, cash, paid);
+      }
     }
-    if (booking.id.kind == BookingKind::deposit)
-      for (std::size_t i = fees_.lines.size(); i-- > 0;) equity += cover_overdraft(fees_.lines[i].balance);
-    return refunds;
+    if (request_.reverses_deposit)
+      for (std::size_t i = fees_.lines.size(); i-- > 0;) repaid += cover_overdraft(fees_.lines[i].balance);
+    return repaid;
   }
 
   // Unallotted cash, with the payments of this assessment.
@@ -313,10 +268,11 @@ class InvestorAssessment {
     return amount;
   }
 
-  // Each subscription gets back what it has `paid`, and the unallotted cash gets the rest.
+  // Each subscription gets back what it has `paid`, and the unallotted cash gets the rest. A negative amount comes from free
+  // cash.
   void repay(const FeeBalance& balance, Money amount, std::vector<Money>& paid) {
-    for (std::size_t i = sources_.size(); i-- > 0 && amount > Money{};) {
-      const Money part = i == 0 ? amount : std::min(amount, paid[i]);
+    for (std::size_t i = sources_.size(); i-- > 0 && amount != Money{};) {
+      const Money part = i == 0 ? amount : std::clamp(amount, -at_least_zero(sources_[i].free_cash), paid[i]);
       amount -= part;
       paid[i] -= part;
       transfer_cash(balance, sources_[i], -part);
@@ -356,13 +312,14 @@ class InvestorAssessment {
     place_payable(kind, total);
   }
 
-  // After a flow every balance is listed, because its fold has changed the marks.
+  // After a flow or its reversal every balance is listed, because its fold has changed the marks.
   std::vector<FeeBalance> changed_balances() {
     std::vector<FeeBalance> changed;
     for (std::size_t i = 0; i < fees_.lines.size(); ++i) {
       if (i < before_.size()) before_[i].balance.charged = {};
       const bool same = i < before_.size() && before_[i].balance == fees_.lines[i].balance && before_[i].outflow == Money{};
-      if (!same || request_.occasion == FeeOccasion::flow || request_.reversed) changed.push_back(fees_.lines[i].balance);
+      if (!same || request_.occasion == FeeOccasion::flow || request_.occasion == FeeOccasion::reversal)
+        changed.push_back(fees_.lines[i].balance);
     }
     return changed;
   }
@@ -378,6 +335,8 @@ class InvestorAssessment {
   std::vector<FeeLine> before_;
   std::vector<DelayedPeriod> delayed_;
   bool delays_changed_ = false;
+  std::vector<FeeBasis> bases_;
+  RestatedFees released_;
   std::vector<FeeSource> sources_;  // in the order in which they pay
 };
 
@@ -388,6 +347,38 @@ void FeeAssessment::add(InvestorId investor) {
   const std::vector<FeeBalance> changed = assessment.run();
   if (auto periods = assessment.delayed_periods()) delayed_[investor] = *std::move(periods);
   balances_.insert(balances_.end(), changed.begin(), changed.end());
+  std::ranges::copy(assessment.bases(), std::back_inserter(bases_));
+  for (const FeeBasisRecorded& restated : assessment.restated_bases())
+    if (const auto [known, is_new] = restated_.try_emplace(restated.assessment, restated); !is_new)
+      std::ranges::copy(restated.rows, std::back_inserter(known->second.rows));
+}
+
+FeeBasisRecorded FeeAssessment::basis(Time now) const {
+  const bool only_accrues = delayed_.empty() && std::ranges::all_of(bases_, [](const FeeBasis& row) {
+                              return row.charged_by == 0 && row.outflow == Money{} && row.terms == FeeTermsChange::none;
+                            });
+  std::set<ProductId> products;
+  for (const FeeBasis& row : bases_)
+    for (const SubscriptionId subscription : state_.accounts[state_.account_index.at(row.investor)].subscriptions)
+      products.insert(state_.book_of(subscription).product);
+  const TreasuryState& books = request_.at_close ? *request_.at_close : state_;
+  std::vector<PeriodMark> marks;
+  for (const auto& [product, market] : books.markets) {
+    // A late fact may deliver a product that nobody has subscribed to.
+    if (!market.price ||
+        (!products.contains(product) && (market.ended || (only_accrues && request_.occasion != FeeOccasion::day_end))))
+      continue;
+    PeriodMark& mark = marks.emplace_back(present_mark(books, product));
+    if (mark.at == Time{}) mark.at = state_.markets.at(product).priced_at;  // it has no closing mark
+  }
+  return {state_.fees.history.count + 1,
+          request_.occasion,
+          request_.effective_at,
+          state_.bookings.count,
+          only_accrues,
+          bases_,
+          std::move(marks),
+          now};
 }
 
 bool FeeAssessment::delays() const {
@@ -401,8 +392,23 @@ Money FeeAssessment::unallotted_payable_change(InvestorId investor) const {
   return change;
 }
 
+// Several payouts may be assessed from one state, so only the draft knows the assessment's number.
+void FeeAssessment::emit_bases(TreasuryDraft& draft) const {
+  FeeBasisRecorded own = basis(draft.now());
+  const std::uint64_t number = draft.next_assessment(), assumed = std::exchange(own.assessment, number);
+  const auto emit_numbered = [&](FeeBasisRecorded recorded) {
+    recorded.at = draft.now();
+    for (FeeBasis& row : recorded.rows)
+      if (row.charged_by == assumed) row.charged_by = number;
+    draft(std::move(recorded));
+  };
+  for (const auto& [earlier, restated] : restated_) emit_numbered(restated);
+  emit_numbered(std::move(own));
+}
+
 void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool always) const {
   for (const auto& [investor, periods] : delayed_) draft(FeesDelayed{investor, periods, draft.now()});
+  if (records_fee_bases(state_.rules) && !bases_.empty()) emit_bases(draft);
   if (balances_.empty() && !always) return;
   assessed.sequence = draft.next_sequence();
   assessed.occasion = request_.occasion;

@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "actors/treasury/draft.hpp"
+#include "actors/treasury/fee_replay.hpp"
 
 namespace tally {
 
@@ -20,8 +21,11 @@ struct FeeRequest {
   bool collects = false;
   std::function<bool(const FeeBalance&)> charges{};  // whether a fee's period ends; empty: none does
   const TreasuryState* at_close = nullptr;           // the books whose equity is measured, if `effective_at` has passed
-  std::set<InvestorId> doubted{};     // at a day's end, their charges are delayed and their delayed ones keep waiting
-  const Booking* reversed = nullptr;  // its changes of the balances are taken back first
+  std::set<InvestorId> doubted{};  // at a day's end, their charges are delayed and their delayed ones keep waiting
+  // The occasion `reversal` values nothing, and only books these.
+  std::map<FeeScope, FeeCorrection> corrections{};
+  std::map<CashPlace, Money> paid{};  // refunds go here first
+  bool reverses_deposit = false;
 };
 
 class FeeAssessment {
@@ -34,18 +38,23 @@ class FeeAssessment {
   const std::vector<FeeBalance>& balances() const { return balances_; }  // those that changed
   bool delays() const;                                                   // whether a period has ended without being charged
   Money unallotted_payable_change(InvestorId investor) const;
+  FeeBasisRecorded basis(Time now) const;
 
-  // `assessed` gives the key, the named investor and the deferral. Without changes, nothing is emitted unless `always` is set.
+  // `assessed` gives the key, the named investor and the deferral. Without changes, it is emitted only if `always` is set.
   void emit(TreasuryDraft& draft, FeesAssessed assessed = {}, bool always = false) const;
 
   // The rows by kind, investor, subscription, and whether they are the recipient's.
   using Rows = std::map<std::tuple<FactKind, InvestorId, SubscriptionId, bool>, CashRow>;
 
  private:
+  void emit_bases(TreasuryDraft& draft) const;
+
   const TreasuryState& state_;
   FeeRequest request_;
   std::vector<FeeBalance> balances_;
   Rows rows_;
+  std::vector<FeeBasis> bases_;
+  std::map<std::uint64_t, FeeBasisRecorded> restated_;        // by the charge of delayed periods
   std::map<InvestorId, std::vector<DelayedPeriod>> delayed_;  // those that changed
 };
 

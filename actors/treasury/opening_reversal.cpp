@@ -68,15 +68,4 @@ void emit_opening_reversal(const TreasuryState& state, const Booking& opening, T
   }
 }
 
-Booking with_all_accruals(const TreasuryState& state, Booking opening) {
-  const InvestorId investor = opening.rows.begin()->second.investor;
-  opening.interest = accrued_interest(state, investor);
-  if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())
-    for (const FeeLine& line : fees->second.lines) {
-      const FeeBalance& fee = line.balance;
-      opening.fees[{investor, fee.kind, fee.source}] = {fee.recipient, fee.rate, fee.high_water_mark, {}, fee.accrued};
-    }
-  return opening;
-}
-
 }  // namespace tally

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/treasury/delayed_fees.hpp"
+#include "actors/treasury/fee_restatement.hpp"
 
 namespace tally {
 namespace {
@@ -82,7 +83,7 @@ void restate_or_alert(std::uint64_t number, TreasuryDraft& draft, Restate restat
                     ". Reverse it and book it again.");
 }
 
-void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<PositionsConverted>& splits) {
+void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<PositionsConverted>& conversions) {
   const FactRegister& facts = draft.state().facts;
   const auto pay_date = [&](std::uint64_t number) -> std::optional<Time> {
     const auto record = facts.records.find(number);
@@ -92,8 +93,7 @@ void take_late_changes(TreasuryDraft& draft, DatedChanges& late, std::vector<Pos
   for (const Message& event : std::exchange(draft.late_events, {})) {
     const Time recorded_at = std::holds_alternative<InternalNettingSettled>(event) ? draft.moment().since : draft.now();
     std::ranges::copy(accounting::dated_changes(event, recorded_at, facts.drift_dates, pay_date), std::back_inserter(late));
-    if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split)
-      splits.push_back(*split);
+    if (const auto* converted = std::get_if<PositionsConverted>(&event)) conversions.push_back(*converted);
   }
 }
 
@@ -115,13 +115,21 @@ std::set<std::pair<Time, std::uint64_t>> dependent_facts(TreasuryDraft& draft, c
   return dependents;
 }
 
+bool corrects_accruals(const TreasuryState& state, const accounting::DatedChange& change) {
+  if (change.kind != FactKind::interest && change.kind != FactKind::borrow_fee) return false;
+  return find_fact(state.facts, change.product, [&](const FactRecord& record) {
+           return record.accrued && record.fact.kind == change.kind && record.fact.effective_at == change.at;
+         }) != 0;
+}
+
 bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change; }
 
 }  // namespace
 
 bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) {
-  if (state.facts.count == 0 && state.fees.delayed.empty()) return false;
-  if (at < state.facts.newest_period || (!state.fees.delayed.empty() && at < state.fees.charged_until)) return true;
+  if (at < state.fees.history.newest) return true;
+  if (state.facts.count == 0) return false;
+  if (at < state.facts.newest_period) return true;
   const auto listed = product.empty() ? state.facts.by_product.end() : state.facts.by_product.find(product);
   return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
 }
@@ -130,16 +138,17 @@ void TreasuryDraft::note(Message event) {
   if (!restates_facts(moment_.rules)) return;
   bool is_late = false;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
-    is_late = is_late || precedes_a_booking(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
+    is_late = is_late || change.effective_at == base_.fees.history.newest ||
+              precedes_a_booking(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
   });
   if (is_late) late_events.push_back(std::move(event));
 }
 
-void restate_dependents(TreasuryDraft& draft) {
-  if (draft.late_events.empty()) return;
+void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
+  if (draft.late_events.empty() && !reversed) return;
   DatedChanges late;
-  std::vector<PositionsConverted> splits;
-  take_late_changes(draft, late, splits);
+  std::vector<PositionsConverted> conversions;
+  take_late_changes(draft, late, conversions);
   for (const auto& dependent : dependent_facts(draft, late)) {
     const std::uint64_t number = dependent.second;
     const TreasuryState& state = draft.state();
@@ -147,9 +156,13 @@ void restate_dependents(TreasuryDraft& draft) {
     restate_or_alert(number, draft, [&] {
       return (state.facts.records.at(number).period ? restate_period : restate_holders)(state, number, late, draft);
     });
-    take_late_changes(draft, late, splits);
+    take_late_changes(draft, late, conversions);
   }
-  restate_delayed_fees(late, splits, draft);
+  restate_delayed_positions(late, draft);
+  // A month's accruals are posted at its end, before its fees are assessed. Their correction counts there too.
+  for (accounting::DatedChange& change : late)
+    if (change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) change.at = change.at + -1;
+  restate_fees(late, conversions, reversed, draft);
 }
 
 void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft) {

@@ -12,8 +12,9 @@ namespace tally {
 // Whether a change at `at` may affect something that is booked. `product` is empty if no position changes.
 bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at);
 
-// Restates the cash facts and delayed fees that depend on the draft's late events. TreasuryDraft::review calls it.
-void restate_dependents(TreasuryDraft& draft);
+// Restates the cash facts and the fees that depend on the draft's late events. TreasuryDraft::review calls it. If the events
+// take back a booking, `reversed` names it, and must not refer into the draft's own state.
+void restate_dependents(TreasuryDraft& draft, const Booking* reversed = nullptr);
 
 // Corrects a posting's accruals for the changes that were booked after their days.
 void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft);

@@ -19,17 +19,6 @@ std::string investors_text(const std::set<InvestorId>& investors) {
   return investors.size() == 1 ? std::string(investors.begin()->text()) : std::to_string(investors.size()) + " investors";
 }
 
-// `booking` must not refer into the draft's state.
-void correct_fees(const Booking& booking, TreasuryDraft& draft) {
-  const TreasuryState& state = draft.state();
-  if (state.fees.balances.empty()) return;
-  FeeRequest request{FeeOccasion::reversal, draft.now()};
-  request.reversed = &booking;
-  FeeAssessment assessment(state, std::move(request));
-  for (const InvestorId investor : investors_in(booking)) assessment.add(investor);
-  assessment.emit(draft);
-}
-
 // The correction joins the month's open accrual, whose sum must stay a whole number of units.
 void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
@@ -124,33 +113,27 @@ Money accrued_interest(const TreasuryState& state, InvestorId investor) {
   return own == accrual->second.amounts.end() ? Money{} : own->second;
 }
 
-// A management fee that was charged accrues again. The next assessment computes the accrual of any other fee.
-Money take_back_fee(FeeBalance& balance, const BookedFee& fee, Money unit) {
-  balance.high_water_mark -= fee.high_water_mark;
-  if (balance.kind != FactKind::management_fee) return fee.charged;
-  balance.accrued += fee.charged - fee.accrued;
-  const Money overcharged = -whole_units(std::min(balance.accrued, Money{}), unit).whole;
-  balance.accrued += overcharged;
-  return fee.charged + overcharged;
-}
-
 void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft) {
   const auto& kept = draft.state().bookings.kept;
   const auto found = std::ranges::find_if(kept, [&](const auto& one) { return one.second.reversed_by == reversal.key; });
-  if (found == kept.end()) return assess_fees_after_flow(reversal.investor, false, draft);
-  const Booking booking =
-      found->second.id.kind == BookingKind::opening ? with_all_accruals(draft.state(), found->second) : found->second;
-  correct_interest(reversal.investor, booking.interest, draft);
-  correct_fees(booking, draft);
+  if (found == kept.end()) {
+    restate_dependents(draft);
+    return assess_fees_after_flow(reversal.investor, false, draft);
+  }
+  const Booking booking = found->second;
+  restate_dependents(draft, &booking);
+  // All interest that the investor has accrued stems from an opening balance.
+  const bool is_opening = booking.id.kind == BookingKind::opening;
+  correct_interest(reversal.investor, is_opening ? accrued_interest(draft.state(), reversal.investor) : booking.interest, draft);
   draft.may_cause_shortfall = true;
   draft.review();
 }
 
-// All shares of a drift are in one entry, so they are all booked when the first one is decided.
+// The shares of a drift are decided one by one. Payouts are reviewed when the fees of all have been restated.
 void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft) {
-  const Booking* booking = find_booking(draft.state().bookings, {BookingKind::drift, reversal.reverses});
-  if (!booking || booking->drift->first_share != reversal.reverses) return;
-  correct_fees(Booking(*booking), draft);
+  const Booking* booking = find_booking(draft.base().bookings, {BookingKind::drift, reversal.reverses});
+  restate_dependents(draft, booking);
+  if (!booking || booking->drift->first_share + booking->drift->shares.size() != reversal.reverses + 1) return;
   draft.may_cause_shortfall = true;
   draft.review();
 }
@@ -160,7 +143,7 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   const BookingId id{command.kind, command.number};
   if (auto refused = check_booking_reversal(state, id)) return refused;
   const Booking* kept = find_booking(state.bookings, id);
-  const Booking booking = kept ? restate_later_fees(state, *kept).booking : Booking{id};
+  const Booking booking = kept ? *kept : Booking{id};
   BookingReversed reversed = reversal_of(state, command, booking, draft.now());
   if (id.kind == BookingKind::fact)
     if (auto refused = reverse_fact(command, draft)) return refused;
@@ -168,8 +151,7 @@ std::optional<FactRefusal> reverse_booking(const ReverseBooking& command, Treasu
   if (!booking.marks.empty()) emit_position_reversal(state, id.number, draft);
   if (id.kind == BookingKind::opening) emit_opening_reversal(state, booking, draft);
   if (is_flow(id.kind) || booking.drift) return std::nullopt;
-  restate_dependents(draft);
-  correct_fees(booking, draft);
+  restate_dependents(draft, kept ? &booking : nullptr);
   draft.review();
   return std::nullopt;
 }
@@ -188,16 +170,14 @@ void Treasury::decide(const State& state, const ReverseBooking& command, const M
   hold_booking(state, {command.key, command.by, title, {}, moment.now, id, command.reason}, draft);
 }
 
-// This command has always reversed a cash fact whatever followed it. Fees that were charged since stay as they are.
+// This command has always reversed a cash fact whatever followed it.
 void Treasury::decide(const State& state, const ReverseFact& command, const Moment& moment, Out<Events>& out) {
   const ReverseBooking reversal{command.key, command.by, BookingKind::fact, command.fact, command.reason};
   std::optional<FactRefusal> refused = check_fact_record(state, command.fact);
   const bool moved_positions = !refused && has_moved_positions(state.facts.records.at(command.fact));
   const BookingId id{BookingKind::fact, command.fact};
-  const Booking* booking = find_booking(state.bookings, id);
-  const bool was_charged_on = booking && !restate_later_fees(state, *booking).charges.empty();
   if (reverses_any_booking(moment.rules) &&
-      (moved_positions || state.bookings.approval_above || (!was_charged_on && !check_booking_reversal(state, id))))
+      (moved_positions || state.bookings.approval_above || !check_booking_reversal(state, id)))
     return decide(state, reversal, moment, out);
 
   TreasuryDraft draft(state, moment, out);

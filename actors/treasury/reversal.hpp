@@ -22,18 +22,14 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
 std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::uint64_t number);
 bool has_moved_positions(const FactRecord& record);
 
-// opening_reversal.cpp. Every fee and all interest that the investor has accrued stem from the opening balance.
+// opening_reversal.cpp
 std::optional<FactRefusal> check_opening_reversal(const TreasuryState& state, const Booking& opening);
 void emit_opening_reversal(const TreasuryState& state, const Booking& opening, TreasuryDraft& draft);
-Booking with_all_accruals(const TreasuryState& state, Booking opening);
 
 // In the account's currency, since the last posting.
 Money accrued_interest(const TreasuryState& state, InvestorId investor);
 
-// Takes a booking's change out of a fee balance. Returns the amount that is no longer charged, in whole units.
-Money take_back_fee(FeeBalance& balance, const BookedFee& fee, Money unit);
-
-// Corrects fees and interest once the investor or the reconciliation has booked a reversal.
+// Corrects facts, fees and interest once the investor or the reconciliation has booked a reversal.
 void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft& draft);
 void correct_after_reversal(const DriftResolved& reversal, TreasuryDraft& draft);
 

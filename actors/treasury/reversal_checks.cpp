@@ -4,6 +4,7 @@
 
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/fee_restatement.hpp"
 #include "actors/treasury/position_reversal.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/wording.hpp"
@@ -39,27 +40,16 @@ FactRefusal blocked_by(const TreasuryState& state, const Booking& later, const s
                                   "and book it as a deposit, a withdrawal or a charge"};
 }
 
-// A deposit or a withdrawal moves equity and the high-water mark alike, so it does not change the fee of a later period.
-// A performance fee that knows the booking's part of its gain is restated by the reversal.
+// A reversed fee accrues again under the present terms, so no change of the terms may have charged it since.
 std::optional<FactRefusal> check_later_fees(const TreasuryState& state, const Booking& booking) {
-  std::map<InvestorId, Money> equities = equity_from(state, booking);
+  if (booking.id.kind != BookingKind::fee) return std::nullopt;
   for (const Booking* later : bookings_after(state, booking)) {
-    const bool is_withdrawal = later->id.kind == BookingKind::withdrawal;
-    if (!is_withdrawal && later->id.kind != BookingKind::fee) continue;
-    for (const auto& [scope, fee] : later->fees) {
-      const bool moved_mark = fee.charged != Money{} || abs(fee.high_water_mark) >= state.minimum_unit;
-      if (scope.kind == FactKind::management_fee || !moved_mark) continue;
-      if (scope.kind == FactKind::performance_fee && later->gain_parts.contains({booking.id, scope.investor})) continue;
-      const auto own = booking.fees.find(scope);
-      const bool same_mark = own != booking.fees.end() && abs(own->second.high_water_mark) >= state.minimum_unit;
-      const Money equity = equities[scope.investor];
-      const bool measured =
-          is_withdrawal ? abs(equity) >= state.minimum_unit : !is_flow(booking.id.kind) && equity >= state.minimum_unit;
-      if (same_mark || measured)
-        return blocked_by(state, *later,
-                          "has set the high-water mark of " + std::string(scope.investor.text()) + " by figures that include " +
-                              booking_name(booking.id));
-    }
+    const auto basis = state.fees.history.kept.find(later->assessment);
+    if (basis == state.fees.history.kept.end() || basis->second.occasion != FeeOccasion::terms) continue;
+    for (const auto& [scope, fee] : later->fees)
+      if (scope.kind != FactKind::management_fee && fee.charged > Money{} && booking.fees.contains(scope))
+        return reverse_first(later->id,
+                             "has set the high-water mark of " + std::string(scope.investor.text()) + " for new terms");
   }
   return std::nullopt;
 }
@@ -96,18 +86,28 @@ bool may_have_spent(const TreasuryState& state, InvestorId recipient, const Book
          std::ranges::any_of(bookings_after(state, booking), is_own_withdrawal);
 }
 
+Money fee_due_to(const TreasuryState& state, const FeeScope& scope, InvestorId recipient) {
+  for (const FeeLine& line : state.fees.balances.at(scope.investor).lines)
+    if (line.balance.kind == scope.kind && line.balance.source == scope.source && line.balance.recipient == recipient)
+      return line.balance.due;
+  return {};
+}
+
 std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booking& booking) {
   std::map<InvestorId, Money> repayments;
   for (const auto& [scope, fee] : booking.fees)
     for (const FeeLine& line : state.fees.balances.at(scope.investor).lines) {
-      FeeBalance balance = line.balance;
+      const FeeBalance& balance = line.balance;
       if (balance.kind != scope.kind || balance.source != scope.source) continue;
       if (balance.recipient != fee.recipient || (fee.charged > Money{} && balance.rate > fee.rate))
         return FactRefusal{RuleId("FEE_TERMS_CHANGED"),
                            "a fee of " + std::string(scope.investor.text()) +
                                " has another recipient or a higher rate by now. Restore its terms with `tally fee set` first"};
-      repayments[fee.recipient] += std::max(take_back_fee(balance, fee, state.minimum_unit) - balance.due, Money{});
     }
+  const RestatedFees restated = fees_without(state, booking);
+  for (const auto& [scope, correction] : restated.corrections)
+    for (const auto& [recipient, charged] : correction.charged)
+      repayments[recipient] += std::max(-charged - fee_due_to(state, scope, recipient), Money{});
   for (const auto& [recipient, amount] : repayments) {
     if (amount == Money{} || !may_have_spent(state, recipient, booking)) continue;
     const Money free = state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_named(state, recipient));
@@ -180,6 +180,8 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
   }
   if (!booking) return unknown_booking(state, id);
   if (booking->reversed_by) return FactRefusal{RuleId("BOOKING_REVERSED"), booking_name(id) + " is already reversed"};
+  if (booking->assessment != 0 && state.fees.history.dropped && booking->assessment < state.fees.history.kept.begin()->first)
+    return unknown_booking(state, id);
   if (id.kind == BookingKind::withdrawal && has_left_broker(state, *booking))
     return FactRefusal{RuleId("PAID_OUT"), booking_name(id) + " has been sent. If the money comes back, book it as a deposit"};
   if (id.kind == BookingKind::opening) {
@@ -188,9 +190,8 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
   }
   if (booking->drift)
     if (auto refused = check_positions_unchanged(state, *booking)) return refused;
-  for (const auto check : {check_payouts, check_later_fees})
+  for (const auto check : {check_payouts, check_later_fees, check_refunds})
     if (auto refused = check(state, *booking)) return refused;
-  if (auto refused = check_refunds(state, restate_later_fees(state, *booking).booking)) return refused;
   return id.kind == BookingKind::deposit ? check_deposit_is_free(state, *booking) : std::nullopt;
 }
 

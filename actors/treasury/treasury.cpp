@@ -157,6 +157,7 @@ Treasury::State Treasury::shown(State state) {
   for (KeyFingerprints* keys :
        {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
     *keys = keys->counted();
+  state.fees.history.kept.clear();
   state.imports = state.imports.counted();
   state.bookings.keys = state.bookings.keys.counted();
   return state;
@@ -199,8 +200,8 @@ void Treasury::decide(const State& state, const SubscriptionUpdated& updated, co
 void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   draft.note(moved);
-  restate_dependents(draft);
   if (moved.reverses) return correct_after_reversal(moved, draft);
+  restate_dependents(draft);
   assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
   if (moved.reason != LedgerReason::deposit) return;
   // Only a payout depends on the fees that were just assessed.
@@ -241,7 +242,6 @@ void Treasury::decide(const State& state, const DriftResolved& drift, const Mome
   if (drift.reverses == 0) return review_after_change(state, drift, drift.product, {}, moment, out);
   TreasuryDraft draft(state, moment, out);
   draft.note(drift);
-  restate_dependents(draft);
   correct_after_reversal(drift, draft);
 }
 

@@ -7,31 +7,90 @@
 
 namespace tally::account_simulation {
 
-// Before the performance fee of the current period.
-long double FeeChecks::gross_equity(InvestorId investor, const Payer& payer) const {
-  return approximately(oracle_.equity(investor)) + payer.performance_booked - payer.performance_charged;
-}
+struct FeeChecks::Expected {
+  long double high_water_mark = 0;
+  long double performance = 0;  // charged
+  long double management = 0;   // accrued or charged
+  long double management_charged = 0;
+  long double last_day = 0;  // of the management fee
+  int roundings = 1;
 
-long double FeeChecks::performance_accrued(InvestorId investor, const Payer& payer) const {
-  return terms_of(investor).performance_rate * std::max(gross_equity(investor, payer) - payer.high_water_mark, 0.0L);
-}
+  long double net(const Valuation& value) const { return value.equity - management - performance; }
+  long double accrued(const Valuation& value) const {
+    return value.terms.performance_rate * std::max(net(value) - high_water_mark, 0.0L);
+  }
+
+  void charge(const Valuation& value) {
+    const long double fee = accrued(value);
+    performance += fee;
+    management_charged = management;
+    if (fee > 0 || value.occasion == Occasion::new_terms) high_water_mark = std::max(high_water_mark, net(value));
+    ++roundings;
+  }
+
+  void end_day(const Valuation& value) {
+    last_day = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
+    management += last_day;
+    const CivilDay next = civil_day(value.at.ns / ns_per_day);
+    if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
+  }
+
+  // A withdrawal of a part of the net equity charges that part of the accrued fee, and shrinks the high-water mark by it.
+  void withdraw(const Valuation& value) {
+    const long double unassessed = value.day_waits ? last_day : 0;  // that day is assessed on the equity that remains
+    management -= unassessed;
+    const long double fee = accrued(value), left = net(value) - fee + value.amount;
+    const long double part = left < 0.01L ? 1 : -value.amount / (net(value) - fee);
+    performance += part * fee;
+    high_water_mark = part == 1 ? left : high_water_mark * (1 - part);
+    last_day = unassessed * (1 - part);
+    management += last_day;
+    ++roundings;
+  }
+
+  void take(const Valuation& value) {
+    if (value.occasion == Occasion::day_end) return end_day(value);
+    if (value.occasion == Occasion::withdrawal) return withdraw(value);
+    if (value.occasion != Occasion::deposit) return charge(value);
+    high_water_mark += value.amount;
+  }
+};
 
 FeeChecks::Terms FeeChecks::terms_of(InvestorId investor) const {
   const auto found = terms_.find(terms_.contains(investor) ? investor : InvestorId{});
   return found == terms_.end() ? Terms{} : found->second;
 }
 
+void FeeChecks::value(InvestorId investor, Occasion occasion, Time at, Money amount) {
+  Payer& payer = payers_[investor];
+  const Money equity = oracle_.investors().contains(investor) ? oracle_.equity(investor) : Money{};
+  Valuation valuation{occasion,
+                      at,
+                      terms_of(investor),
+                      approximately(equity) + payer.performance_booked + payer.management_booked,
+                      approximately(amount),
+                      awaited_ == day_end_,
+                      approximately(oracle_.in_dollars(Money::whole(1)))};
+  for (const ProductDefined& product : accounting_universe().products)
+    valuation.unit_values[product.product] =
+        approximately(oracle_.equity(AccountingOracle::Holding{investor, product.product, {}, Quantity::whole(1)}));
+  payer.valuations.push_back(std::move(valuation));
+}
+
 void FeeChecks::take(const Message& event) {
   if (const auto* set = std::get_if<FeeTermsSet>(&event)) take_terms(*set);
   if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_ = awaited->day_end;
-  if (std::holds_alternative<DayAccrued>(event))
-    for (auto& [investor, payer] : payers_) payer.waiting_day = 0;
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && has_terms() && flow->investor != recipient())
-    take_flow(*flow);
-  if (const auto* cash = std::get_if<CashAttributed>(&event); cash && has_terms()) take_rows(*cash);
+  if (std::holds_alternative<DayAccrued>(event)) awaited_ = {};
+  if (!has_terms()) return;
+  if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
+  if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
+    return value(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal, flow->at,
+                 flow->amount);
+  for_each_ledger_change(event, [this](const LedgerChange& change) { take_change(change); });
   const auto* closed = std::get_if<InvestorClosed>(&event);
   if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
-    check_charge(closed->investor, payers_.at(closed->investor));
+    check_charge(closed->investor, Occasion::charge, assessed_at_);
 }
 
 // Other terms end the period, and a loss that is carried forward stays.
@@ -40,85 +99,59 @@ void FeeChecks::take_terms(const FeeTermsSet& set) {
   const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months};
   for (const auto& [investor, holding] : oracle_.investors()) {
     const bool applies = named.empty() ? !terms_.contains(investor) : investor == named;
-    if (!applies || investor == recipient() || terms == terms_of(investor)) continue;
-    Payer& payer = payers_[investor];
-    check_charge(investor, payer);
-    payer.high_water_mark = std::max(payer.high_water_mark, approximately(oracle_.equity(investor)));
+    if (applies && investor != recipient() && terms != terms_of(investor)) check_charge(investor, Occasion::new_terms, set.at);
   }
   terms_[named] = terms;
 }
 
-void FeeChecks::take_rows(const CashAttributed& cash) {
-  for (const CashRow& row : cash.rows) {
-    if (row.investor == recipient()) continue;
-    Payer& payer = payers_[row.investor];
-    const long double amount = approximately(cash.currency.empty() ? row.amount() : oracle_.in_dollars(row.amount()));
-    if (cash.kind == FactKind::management_fee) payer.management_booked -= amount;
-    if (cash.kind == FactKind::performance_fee)
-      payer.performance_booked -= amount;
-    else if (payer.closing_gain && cash.effective_at == month_end_)
-      *payer.closing_gain += amount;
+// A day's own accruals count for it.
+void FeeChecks::take_change(const LedgerChange& change) {
+  if (change.investor == recipient() || change.effective_at == Time{}) return;
+  Payer& payer = payers_[change.investor];
+  const long double amount = approximately(change.cash + change.unpaid);
+  if (change.kind == FactKind::management_fee) return void(payer.management_booked -= amount);
+  if (change.kind == FactKind::performance_fee) return void(payer.performance_booked -= amount);
+  for (Valuation& later : payer.valuations) {
+    const bool is_accrual = change.row && change.fact == 0;
+    if (is_accrual ? later.occasion != Occasion::day_end || later.at != change.effective_at : later.at <= change.effective_at)
+      continue;
+    later.equity += amount * (change.currency.empty() ? 1 : later.euro_rate);
+    if (change.quantity != Quantity{})
+      later.equity += approximately(change.quantity) *
+                      (change.base_currency.empty() ? later.unit_values.at(change.product) : later.euro_rate);
   }
 }
 
-void FeeChecks::end_month(InvestorId investor, Payer& payer) const {
-  if (!payer.closing_gain) return;
-  const long double gain = std::max(*payer.closing_gain, 0.0L), fee = gain * terms_of(investor).performance_rate;
-  payer.closing_gain.reset();
-  payer.performance_charged += fee;
-  payer.high_water_mark += gain - fee;
-  payer.management_charged = payer.management_booked;
-  ++payer.roundings;
-}
-
-// A withdrawal of a part of the net equity charges that part of the accrued fee, and shrinks the high-water mark by it.
-void FeeChecks::take_flow(const InvestorLedgerUpdated& flow) {
-  Payer& payer = payers_[flow.investor];
-  const long double amount = approximately(flow.amount);
-  if (flow.reason == LedgerReason::deposit) return void(payer.high_water_mark = std::max(payer.high_water_mark + amount, 0.0L));
-  end_month(flow.investor, payer);
-  const long double accrued = performance_accrued(flow.investor, payer);
-  const long double part = std::min(-amount / (gross_equity(flow.investor, payer) - accrued), 1.0L);
-  payer.performance_charged += part * accrued;
-  payer.high_water_mark *= 1 - part;
-  payer.management_expected -= part * payer.waiting_day;  // that day is assessed on the equity that remains
-  payer.waiting_day *= 1 - part;
-  ++payer.roundings;
+void FeeChecks::take_restated(const FeeBasisRecorded& basis) {
+  assessed_at_ = basis.at;
+  restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {
+    if (row.kind != FactKind::provider_share || row.investor == recipient()) return;
+    for (Valuation& later : payers_[row.investor].valuations)
+      if (later.at >= basis.effective_at) later.equity -= approximately(cost);
+  });
 }
 
 void FeeChecks::end_day(Time midnight) {
-  const CivilDay next = civil_day(midnight.ns / ns_per_day);
-  if (next.day == 1) month_end_ = midnight;
-  for (auto& [investor, payer] : payers_) {
-    end_month(investor, payer);
-    const Terms terms = terms_of(investor);
-    if (next.day == 1 && terms.months > 0 && (next.month - 1) % terms.months == 0)
-      payer.closing_gain = gross_equity(investor, payer) - payer.high_water_mark;
-    const long double equity = gross_equity(investor, payer) + payer.management_booked - payer.management_charged;
-    const long double fee = std::max(equity, 0.0L) * terms.management_rate / 365;
-    payer.management_expected += fee;
-    payer.waiting_day = midnight == awaited_ ? fee : 0;
-    payer.largest_day = std::max(payer.largest_day, fee);
-  }
+  day_end_ = midnight;
+  for (const auto& [investor, payer] : payers_) value(investor, Occasion::day_end, midnight);
 }
 
 void FeeChecks::check_charges() {
-  for (auto& [investor, payer] : payers_) check_charge(investor, payer);
+  for (const auto& [investor, payer] : payers_) check_charge(investor, Occasion::charge, assessed_at_);
 }
 
-void FeeChecks::check_charge(InvestorId investor, Payer& payer) const {
-  end_month(investor, payer);
-  const long double tolerance = 0.02L * ++payer.roundings;
-  const long double accrued = performance_accrued(investor, payer);
-  if (std::abs(payer.performance_booked - payer.performance_charged - accrued) > tolerance)
+void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
+  value(investor, occasion, at);
+  const Payer& payer = payers_.at(investor);
+  Expected expected;
+  for (const Valuation& valuation : payer.valuations) expected.take(valuation);
+  const long double tolerance = 0.02L * expected.roundings;
+  if (std::abs(payer.performance_booked - expected.performance) > tolerance)
     violate("the performance fee is the rate times the gain above the high-water mark", investor, "has paid",
-            std::to_string(payer.performance_booked), "instead of", std::to_string(payer.performance_charged + accrued));
-  if (std::abs(payer.management_booked - payer.management_expected) > tolerance + payer.largest_day / 2)
+            std::to_string(payer.performance_booked), "instead of", std::to_string(expected.performance));
+  if (std::abs(payer.management_booked - expected.management) > tolerance)
     violate("the management fee is the sum of its daily accruals", investor, "has paid", std::to_string(payer.management_booked),
-            "instead of", std::to_string(payer.management_expected));
-  payer.performance_charged = payer.performance_booked;
-  payer.management_charged = payer.management_booked;
-  if (accrued >= 0.01L) payer.high_water_mark = approximately(oracle_.equity(investor));
+            "instead of", std::to_string(expected.management));
 }
 
 }  // namespace tally::account_simulation

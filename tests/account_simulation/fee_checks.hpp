@@ -1,6 +1,9 @@
-// An independent model of the manager's fees: the high-water mark of each investor, and the sum of their daily accruals.
+// An independent model of the manager's fees. It keeps each investor's equity at every moment that matters, moves late changes
+// to their dates, and computes all fees from the beginning. The provider's share is taken from the journal.
 #pragma once
 
+#include "actors/treasury/fee_formula.hpp"
+#include "market/lots/ledger_changes.hpp"
 #include "tests/account_simulation/accounting_oracle.hpp"
 
 namespace tally::account_simulation {
@@ -25,33 +28,38 @@ class FeeChecks {
     std::int64_t months = 0;
     bool operator==(const Terms&) const = default;
   };
-  struct Payer {
-    long double high_water_mark = 0;
-    long double performance_booked = 0;   // by all rows so far
-    long double performance_charged = 0;  // the part of it that no loss can take back
-    long double management_booked = 0;
-    long double management_expected = 0;
-    long double management_charged = 0;
-    long double largest_day = 0;  // of the management fee
-    long double waiting_day = 0;  // the management fee of a day that waits for its closing marks
-    int roundings = 1;
-    std::optional<long double> closing_gain{};  // at `month_end_`, while that day's own accruals may still arrive
+  enum class Occasion : std::uint8_t { day_end, deposit, withdrawal, charge, new_terms };
+  struct Valuation {
+    Occasion occasion = Occasion::day_end;
+    Time at{};
+    Terms terms{};
+    long double equity = 0;  // before `amount`, and as if the manager had never charged a fee
+    long double amount = 0;
+    bool day_waits = false;  // the last day still waits for its closing marks
+    long double euro_rate = 0;
+    std::map<ProductId, long double> unit_values{};
   };
+  struct Payer {
+    long double performance_booked = 0;
+    long double management_booked = 0;
+    std::vector<Valuation> valuations{};
+  };
+  struct Expected;
 
-  long double gross_equity(InvestorId investor, const Payer& payer) const;
-  long double performance_accrued(InvestorId investor, const Payer& payer) const;
-  void take_flow(const InvestorLedgerUpdated& flow);
+  void value(InvestorId investor, Occasion occasion, Time at, Money amount = {});
   void take_terms(const FeeTermsSet& set);
-  void take_rows(const CashAttributed& cash);
+  void take_change(const LedgerChange& change);
+  void take_restated(const FeeBasisRecorded& basis);
   Terms terms_of(InvestorId investor) const;
-  void end_month(InvestorId investor, Payer& payer) const;
-  void check_charge(InvestorId investor, Payer& payer) const;
+  void check_charge(InvestorId investor, Occasion occasion, Time at);
 
   const AccountingOracle& oracle_;
   std::map<InvestorId, Payer> payers_;
   std::map<InvestorId, Terms> terms_;  // the empty name has the default
-  Time month_end_;
-  Time awaited_;  // the end of the last day that waited
+  RestatedFeeCosts restated_;
+  Time assessed_at_;
+  Time day_end_;
+  Time awaited_;  // the end of the day that waits
 };
 
 }  // namespace tally::account_simulation

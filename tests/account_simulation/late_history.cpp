@@ -13,9 +13,10 @@ namespace tally::account_simulation {
 namespace late_news {
 
 constexpr int days = 14;
+constexpr Time history_start{accounting_start.ns + 9 * ns_per_day};  // 24 January
 constexpr std::int64_t hour_ns = 3'600 * ns_per_s;
 
-// Equity and positions, by name.
+// Equity, positions and high-water marks, by name.
 using Results = std::map<std::string, Money>;
 
 // Both runs draw the same numbers. A subscription does not trade while the late run would have its position wrong, so the trades
@@ -23,7 +24,13 @@ using Results = std::map<std::string, Money>;
 class Run {
  public:
   Run(std::uint64_t seed, bool late, HistoryLog& log)
-      : late_(late), accrues_(seed % 3 == 0), random_(seed), faults_(~seed), log_(log) {}
+      : late_(late),
+        accrues_(seed % 3 == 0),
+        has_fees_(seed % 4 != 1),
+        shares_by_balance_(seed % 2 == 1),
+        random_(seed),
+        faults_(~seed),
+        log_(log) {}
 
   Results play() {
     open_account();
@@ -33,12 +40,14 @@ class Run {
       move_to(0);
       show_prices();
       for (Holder& holder : holders_) act(holder);
+      if (has_fees_) manage_fees();
       move_to(2);
       deliver_news(day_);
     }
     move_to(-1);
     if (accrues_)
-      for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee}) book(posting(kind), 0);
+      for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee})
+        if (posts(kind)) book(posting(kind), 0);
     deliver_news(INT32_MAX);
     move_to(0);
     show_prices();
@@ -56,6 +65,7 @@ class Run {
 
   IdempotencyKey key() { return IdempotencyKey("k" + std::to_string(++keys_)); }
   const TreasuryState& treasury() { return node_.state<Treasury>(node_.shard()); }
+  bool posts(FactKind kind) const { return shares_by_balance_ || kind == FactKind::borrow_fee; }
   int some_delay() { return static_cast<int>(random_.below(6)); }
 
   void open_account() {
@@ -63,7 +73,7 @@ class Run {
     PaperAccount::Market market;
     market.account = {universe().account, VenueId("broker"), "USD", one_cent};
     market.account.awaits_postings = true;
-    if (accrues_) market.account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}};
+    if (accrues_ && shares_by_balance_) market.account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}};
     market.venue = {VenueId("paper"), 1, FillModel::same_close};
     market.products[acme] = accounting_universe().definition(acme);
     node_.submit(market.account);
@@ -85,6 +95,7 @@ class Run {
       send(AddSubscription{key(), holder.subscription, holder.investor, SignalSourceId(holder.subscription.symbol()),
                            holder.product, Money::whole(60'000), terms});
     }
+    for (const char* name : {"manager", "provider"}) send(DepositFunds{key(), InvestorId(name), Money::whole(1'000)});
     trade(holders_.front(), -1);  // somebody always owes the borrow fee
     holders_.front().locked_until = days;
   }
@@ -118,6 +129,9 @@ class Run {
     if (const auto* stopped = std::get_if<EntityStopped>(&event.body);
         stopped && stopped->cause != SimulatedNode::injected_failure)
       violate("no entity fails by itself", stopped->cause);
+    if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::reversal)
+      for (const FeeBalance& row : fees->rows)
+        if (row.charged != Money{}) log_.coverage.count(sentence("restated", boost::describe::enum_to_string(row.kind, "")));
     if (const auto* fill = std::get_if<FillSplit>(&event.body)) last_fill_ = *fill;
     if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) paper_->follow(*recorded, now_);
     if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_.book({}, {}, cash->broker_cash);
@@ -139,7 +153,7 @@ class Run {
     }
     now_ = std::max(now_, until);
   }
-  Time time_of(int hour) const { return accounting_start + day_ * ns_per_day + hour * hour_ns; }
+  Time time_of(int hour) const { return history_start + day_ * ns_per_day + hour * hour_ns; }
   void move_to(int hour) { run_until(time_of(hour)); }
 
   // The reconciliation records the day's marks.
@@ -201,7 +215,7 @@ class Run {
 
   AccountFact posting(FactKind kind) {
     AccountFact fact{kind, time_of(-1), kind == FactKind::borrow_fee ? acme : ProductId{}};
-    fact.period_from = std::exchange(posted_.try_emplace(kind, accounting_start + -hour_ns).first->second, fact.effective_at);
+    fact.period_from = std::exchange(posted_.try_emplace(kind, history_start + -hour_ns).first->second, fact.effective_at);
     fact.broker_amount = -some_amount(random_, 200);
     if (kind == FactKind::interest && random_.chance(60)) fact.broker_amount = -*fact.broker_amount;
     return fact;
@@ -231,7 +245,7 @@ class Run {
       book(dividend, some_delay());
     }
     for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee, FactKind::account_charge}) {
-      if (accrues_ || !random_.chance(25)) continue;
+      if (accrues_ || !posts(kind) || !random_.chance(25)) continue;
       const AccountFact fact = posting(kind);
       book(fact, some_delay());
     }
@@ -277,6 +291,27 @@ class Run {
     tell(some_delay(), [this, revision] { send(revision); });
   }
 
+  // The month ends during the history. The provider is an investor who pays fees too.
+  void manage_fees() {
+    const InvestorId manager("manager");
+    const Holder& holder = random_.one_of(holders_);
+    if (day_ == 1 || random_.chance(8)) {
+      const Ratio rate = fraction_of(Ratio::whole(1), 5 + random_.below(26), 100);
+      const InvestorId payer = day_ == 1 ? InvestorId{} : holder.investor;
+      send(SetFeeTerms{
+          key(),
+          universe().operator_name,
+          {{FactKind::management_fee, fraction_of(rate, 1, 5), manager, payer},
+           {FactKind::performance_fee, rate, manager, payer},
+           {FactKind::provider_share, rate, InvestorId("provider"), payer, SignalSourceId(holder.subscription.symbol())}}});
+    }
+    if (random_.chance(10)) send(ChargeFees{key(), universe().operator_name});
+    if (!random_.chance(25)) return;
+    const Money amount = Money::whole(1 + random_.below(30'000));
+    send(DepositFunds{key(), holder.investor, amount + Money::whole(20'000)});
+    send(WithdrawFunds{key(), holder.investor, amount});
+  }
+
   Results results() {
     AccountMirror mirror(node_.journal(), node_.shard());
     mirror.follow(observed_);
@@ -291,15 +326,21 @@ class Run {
       for (const SubscriptionStatement& line : investor.subscriptions)
         all[word(line.subscription)] = Money::parse(line.position.text());
     }
+    for (const auto& [investor, fees] : treasury().fees.balances)
+      for (const FeeLine& line : fees.lines)
+        if (line.balance.kind == FactKind::performance_fee)
+          all[sentence("the high-water mark of", investor)] = line.balance.high_water_mark;
     return all;
   }
 
   const bool late_;
   const bool accrues_;  // interest and borrow fees accrue daily, and are posted once at the end
+  const bool has_fees_;
+  const bool shares_by_balance_;  // there are interest and account charges
   Random random_;
   Random faults_;  // only the late run draws from it
   HistoryLog& log_;
-  Time now_ = accounting_start;
+  Time now_ = history_start;
   AccountingBroker broker_{now_};
   SimulatedNode node_{now_, accounting_universe()};
   std::optional<PaperAccount> paper_;

@@ -23,6 +23,7 @@ TEST_CASE("Late equals on time: each investor ends with the same equity in whate
   }
   if (count < seeds) return;
   for (const char* situation : {"restated dividend", "restated interest", "restated borrow_fee", "restated account_charge",
+                                "restated management_fee", "restated performance_fee", "restated provider_share",
                                 "PositionsConverted", "fill busted", "liquidation", "EntityStopped"}) {
     INFO(situation);
     CHECK(coverage.of(situation) >= 3);

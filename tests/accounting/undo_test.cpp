@@ -167,8 +167,8 @@ TEST_CASE("Money that was allotted, sent or charged on blocks a reversal") {
   a.submit(SetTransferPolicy{a.key(), a.ada, {true}});
   REQUIRE(a.book(a.dividend("50")).empty());
   REQUIRE(a.charge_fees().empty());
-  CHECK(a.undo(Kind::fact, 1) == "LATER_BOOKING");
   REQUIRE(a.withdraw("manager", "1000").empty());
+  CHECK(a.undo(Kind::fact, 1) == "PAID_OUT");
   CHECK(a.undo(Kind::fee, 1) == "PAID_OUT");
   if (GENERATE(false, true)) {
     REQUIRE(a.advance(TransferAction::send, a.newest_transfer().number).empty());

@@ -1,0 +1,71 @@
+#include "actors/treasury/fee_formula.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/capital.hpp"
+#include "actors/proportion.hpp"
+
+namespace tally {
+namespace {
+
+Money fee_on_gain(Money gain, Ratio rate) { return scaled(std::max(gain, Money{}), rate, Ratio::whole(1), Rounding::down); }
+
+// An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark by it.
+void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
+  const Money accrued = fee_on_gain(basis.equity + basis.outflow - fee.high_water_mark, basis.rate);
+  const Money net = basis.equity + basis.outflow - accrued;
+  if (net - basis.outflow < unit) {
+    fee.charged = whole_units(accrued, unit).whole;
+    fee.high_water_mark = basis.equity - fee.charged;
+    return;
+  }
+  fee.charged = whole_units(proportion_of(accrued, basis.outflow.units(), net.units()), unit).whole;
+  const Money shrink = proportion_of(abs(fee.high_water_mark), basis.outflow.units(), net.units());
+  fee.high_water_mark -= fee.high_water_mark < Money{} ? -shrink : shrink;
+}
+
+// A provider's share measures subscriptions, whose equity falls only when a fee is paid from them. Its mark therefore includes
+// what was charged, and the payment lowers it.
+FeeResult compute_gain_fee(const FeeBasis& basis, Money unit) {
+  FeeResult fee{basis.carried};
+  if (basis.terms == FeeTermsChange::first) fee.high_water_mark = basis.equity;
+  if (basis.terms == FeeTermsChange::changed) fee.high_water_mark = std::max(basis.carried, basis.equity);
+  if (basis.outflow > Money{}) take_fee_outflow(basis, unit, fee);
+  fee.accrued = fee_on_gain(basis.equity - fee.charged - fee.high_water_mark, basis.rate);
+  if (basis.charged_by != 0 && fee.accrued >= unit) {
+    fee.charged += whole_units(std::exchange(fee.accrued, {}), unit).whole;
+    fee.high_water_mark = basis.equity - fee.charged;
+  }
+  if (basis.kind == FactKind::provider_share) fee.high_water_mark += fee.charged;
+  return fee;
+}
+
+}  // namespace
+
+// Rounding up to 1e-18 keeps a sum that is a whole number of units from being rounded down to one less.
+Money daily_management_fee(Money equity, Ratio yearly_rate) {
+  return equity < Money{} ? -scaled(-equity, yearly_rate, Ratio::whole(365), Rounding::down)
+                          : scaled(equity, yearly_rate, Ratio::whole(365), Rounding::up);
+}
+
+FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit) {
+  if (basis.kind != FactKind::management_fee) return compute_gain_fee(basis, unit);
+  Money accrued = std::max(basis.carried, Money{});
+  if (occasion == FeeOccasion::day_end) accrued += daily_management_fee(std::max(basis.equity, Money{}), basis.rate);
+  const Money charged = basis.charged_by == 0 ? Money{} : whole_units(accrued, unit).whole;
+  return {{}, accrued - charged, charged};
+}
+
+void RestatedFeeCosts::take(const FeeBasisRecorded& basis, Money unit, const Visit& visit) {
+  const auto scope_of = [](const FeeBasis& row) { return std::tuple(row.investor, row.kind, row.source); };
+  for (std::size_t i = 1; i < basis.rows.size() && scope_of(basis.rows[i - 1]) == scope_of(basis.rows[i]); i += 2) {
+    const FeeBasis& row = basis.rows[i];
+    const FeeResult was = compute_fee(basis.rows[i - 1], basis.occasion, unit), is = compute_fee(row, basis.occasion, unit);
+    const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
+    const Money cost = is.charged - was.charged + payable - std::exchange(payables_[scope_of(row)], payable);
+    if (cost != Money{}) visit(row, cost);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,37 @@
+// One fee as a function of its basis. An assessment and its restatement both use it.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <tuple>
+
+#include "messages/fees.hpp"
+
+namespace tally {
+
+struct FeeResult {
+  Money high_water_mark{};  // these three as in FeeBalance
+  Money accrued{};
+  Money charged{};
+};
+
+FeeResult compute_fee(const FeeBasis& basis, FeeOccasion occasion, Money unit);
+
+// It has the sign of `equity`.
+Money daily_management_fee(Money equity, Ratio yearly_rate);
+
+// The cost that a restatement adds to each past assessment, for readers of the journal. A restating FeeBasisRecorded lists each
+// row twice: as it was, and as it is now.
+class RestatedFeeCosts {
+ public:
+  using Visit = std::function<void(const FeeBasis& row, Money cost)>;  // > 0: the investor pays more
+
+  // Takes the events of one restatement in order, and ignores a new assessment. The next FeesAssessed ends the restatement. It
+  // may book a further amount, for days whose rows are no longer kept.
+  void take(const FeeBasisRecorded& basis, Money unit, const Visit& visit);
+
+ private:
+  std::map<std::tuple<InvestorId, FactKind, SignalSourceId>, Money> payables_;
+};
+
+}  // namespace tally

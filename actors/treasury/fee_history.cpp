@@ -1,0 +1,109 @@
+#include "actors/treasury/fee_history.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/booking_edits.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+namespace {
+
+std::size_t fee_basis_size(const FeeBasisRecorded& basis) { return 1 + basis.rows.size() + basis.marks.size(); }
+
+void thin_next_assessment(FeeHistory& history) {
+  const auto next = history.kept.upper_bound(history.thinned_through);
+  FeeBasisRecorded& basis = next->second;
+  history.thinned_through = basis.assessment;
+  if (!basis.only_accrues) return;
+  history.accrual_size -= fee_basis_size(basis);
+  history.size -= fee_basis_size(basis);
+  if (basis.occasion != FeeOccasion::day_end) return void(history.kept.erase(next));
+  basis.rows = std::vector<FeeBasis>();
+  history.size += fee_basis_size(basis);
+}
+
+void drop_oldest_assessment(FeeHistory& history) {
+  const FeeBasisRecorded& basis = history.kept.begin()->second;
+  if (basis.only_accrues && basis.assessment > history.thinned_through) history.accrual_size -= fee_basis_size(basis);
+  history.size -= fee_basis_size(basis);
+  history.dropped = std::max(history.dropped, std::optional(basis.effective_at));
+  history.kept.erase(history.kept.begin());
+}
+
+// A clock of bars is at zero until the first bar, so such an assessment is as old as the first one that has a date.
+bool has_expired_assessment(const FeeHistory& history, Time now) {
+  if (now == Time{}) return false;
+  const auto dated = std::ranges::find_if(history.kept, [](const auto& kept) { return kept.second.effective_at != Time{}; });
+  return dated != history.kept.end() && now - dated->second.effective_at > booking_age_max_ns;
+}
+
+void keep_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
+  while (history.accrual_size > fee_accrual_rows_max) thin_next_assessment(history);
+  while (history.size > fee_history_rows_max || has_expired_assessment(history, basis.effective_at))
+    drop_oldest_assessment(history);
+  history.count = basis.assessment;
+  history.kept.emplace(basis.assessment, basis);
+  history.size += fee_basis_size(basis);
+  if (basis.only_accrues) history.accrual_size += fee_basis_size(basis);
+  history.newest = std::max(history.newest, std::optional(basis.effective_at));
+}
+
+// The booking of a charge shows its restated amount.
+void note_restated_charge(BookingRegister& bookings, std::uint64_t assessment, const FeeBasis& row, Money change) {
+  if (change == Money{}) return;
+  for (auto& [serial, booking] : bookings.kept)
+    if (booking.assessment == assessment && !booking.reversed_by)
+      booked_fee(bookings, booking, {row.investor, row.kind, row.source, row.recipient, row.rate}).charged += change;
+}
+
+}  // namespace
+
+PeriodMark present_mark(const TreasuryState& books, ProductId product) {
+  const auto found = books.markets.find(product);
+  if (found == books.markets.end()) return {product};
+  const HeldMarket& market = found->second;
+  return {product, market.priced_at, market.price.value_or(Price{}), rate_of(books, market.terms.currency)};
+}
+
+// The event shows which periods ended with a charge. The books may have moved on since a day's end, so its amounts count.
+void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed) {
+  FeeAssessment again(state, {assessed.occasion, assessed.effective_at});
+  std::map<FeeScope, FeeBalance> results;
+  for (const FeeBalance& row : assessed.rows) {
+    const bool is_added = !results.empty() && results.rbegin()->first.investor == row.investor;
+    if (!is_added && state.account_index.contains(row.investor)) again.add(row.investor);
+    results[{row.investor, row.kind, row.source}] = row;
+  }
+  FeeBasisRecorded basis = again.basis(assessed.at);
+  for (FeeBasis& row : basis.rows) {
+    const FeeBalance& result = results[{row.investor, row.kind, row.source}];
+    if (result.charged <= Money{} || row.outflow > Money{}) continue;
+    basis.only_accrues = false;
+    row.charged_by = basis.assessment;
+    if (row.kind == FactKind::performance_fee) row.equity = result.high_water_mark + result.charged;
+    const FeeResult derived = compute_fee(row, assessed.occasion, state.minimum_unit);
+    if (row.kind == FactKind::management_fee) row.carried += result.charged + result.accrued - derived.charged - derived.accrued;
+    if (row.kind == FactKind::provider_share && derived.charged != result.charged && row.rate > Ratio{})
+      row.equity = row.carried + scaled(result.charged, Ratio::whole(1), row.rate, Rounding::up);
+  }
+  if (!basis.rows.empty()) keep_assessment(state.fees.history, basis);
+}
+
+void Treasury::evolve(State& state, const FeeBasisRecorded& basis) {
+  FeeHistory& history = state.fees.history;
+  if (basis.assessment > history.count) return keep_assessment(history, basis);
+  const auto kept = history.kept.find(basis.assessment);
+  if (kept == history.kept.end()) return;
+  const auto charged = [&](const FeeBasis& row) { return compute_fee(row, basis.occasion, state.minimum_unit).charged; };
+  for (const FeeBasis& row : basis.rows)
+    for (FeeBasis& known : std::ranges::equal_range(kept->second.rows, row.investor, {}, &FeeBasis::investor)) {
+      if (known.kind != row.kind || known.source != row.source) continue;
+      note_restated_charge(state.bookings, std::max(row.charged_by, basis.assessment), row, charged(row) - charged(known));
+      known = row;
+    }
+  for (const PeriodMark& mark : basis.marks) std::ranges::replace(kept->second.marks, mark.product, mark, &PeriodMark::product);
+}
+
+}  // namespace tally

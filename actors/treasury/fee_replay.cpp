@@ -1,0 +1,219 @@
+#include "actors/treasury/fee_replay.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fee_history.hpp"
+#include "actors/treasury/valuation.hpp"
+
+namespace tally {
+namespace {
+
+// The change of one investor's equity at one assessment, before their own fees.
+struct EquityChange {
+  Money total{};
+  Money flows{};  // the part that is no gain
+  std::map<SignalSourceId, Money> by_source{};
+};
+
+// The differences that the assessments so far have made for one investor.
+struct ReplayedPayer {
+  std::map<FeeScope, FeeCorrection> fees{};
+  std::map<FeeScope, Money> payables{};  // of the accruals, in whole units
+  Money equity_days{};                   // the sum over the days without rows, until the next row gives their rate
+};
+
+class FeeReplay {
+ public:
+  FeeReplay(const TreasuryState& state, const FeeNews& news) : state_(state), news_(news) {
+    if (!news.released.empty()) payers_.try_emplace(news.released);
+    if (!news.reversed) return;
+    for (const auto& [scope, fee] : news.reversed->fees) payers_.try_emplace(scope.investor);
+    reversed_serial_ = state.bookings.serials.at(news.reversed->id);
+  }
+
+  RestatedFees run() {
+    RestatedFees restated;
+    for (const auto& [number, basis] : state_.fees.history.kept) {
+      FeeBasisRecorded changed = replay(basis);
+      if (!changed.rows.empty() || !changed.marks.empty()) restated.bases.push_back(std::move(changed));
+    }
+    for (auto& [investor, payer] : payers_) {
+      const FeeScope management{investor, FactKind::management_fee, {}};
+      if (const FeeTerms* terms = fee_terms_of(state_.fees, management); terms && terms->recipient != investor)
+        payer.fees[management].accrued += daily_management_fee(payer.equity_days, terms->rate);
+      for (auto& [scope, fee] : payer.fees) {
+        std::erase_if(fee.charged, [](const auto& charge) { return charge.second == Money{}; });
+        if (fee != FeeCorrection{}) restated.corrections.emplace(scope, std::move(fee));
+      }
+    }
+    return restated;
+  }
+
+ private:
+  using EquityChanges = std::map<InvestorId, EquityChange>;
+
+  FeeBasisRecorded replay(const FeeBasisRecorded& basis) {
+    FeeBasisRecorded changed{basis.assessment, basis.occasion, basis.effective_at, basis.bookings, basis.only_accrues};
+    EquityChanges equities;
+    for (const auto& [recipient, amount] : earned_) equities[recipient] = {amount, amount};
+    if (basis.assessment <= news_.through) {
+      add_repricings(basis, changed.marks, equities);
+      add_changes(basis, changed.marks, equities);
+    }
+    for (const auto& [investor, equity] : equities) payers_.try_emplace(investor);
+    for (auto& [investor, payer] : payers_) {
+      if (basis.rows.empty()) payer.equity_days += equities[investor].total - deducted(payer, FactKind::management_fee);
+      for (const FeeBasis& row : std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor)) {
+        FeeBasis again = shifted(row, equities[investor], payer);
+        change_charges(basis, again);
+        const Money cost = compare(row, again, basis.occasion, equities[investor].flows, payer);
+        if (cost != Money{} && news_.released.empty()) earned_[row.recipient] += cost;
+        if (again != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, again});
+      }
+    }
+    return changed;
+  }
+
+  // ---- equity
+
+  // On a clock of bars, many things share one instant. A day ends before them all, and a backdated fact comes next. A day that
+  // waited for its marks is assessed without the money that was withdrawn meanwhile.
+  bool precedes(const accounting::DatedChange& change, const FeeBasisRecorded& basis) const {
+    const bool was_booked = news_.reversed && basis.bookings >= reversed_serial_;
+    if (change.cause == ChangeCause::transfer && news_.reversed && news_.reversed->id.kind == BookingKind::withdrawal)
+      return was_booked;
+    if (change.at != basis.effective_at) return change.at < basis.effective_at;
+    const bool is_fact = change.cause == ChangeCause::cash_fact || change.cause == ChangeCause::position_fact;
+    return basis.occasion != FeeOccasion::day_end && (was_booked || (is_fact && change.at < news_.booked_at));
+  }
+
+  Money value_at(const PeriodMark& mark, Quantity position, Money balance) const {
+    const HeldMarket& market = state_.markets.at(mark.product);
+    const Money value = notional(mark.price, position, market.multiplier) + balance;
+    return market.terms.currency.empty() ? value : in_account_currency(value, mark.rate);
+  }
+
+  // A product that had no price at the time has its present one.
+  PeriodMark mark_at(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, ProductId product) const {
+    for (const std::vector<PeriodMark>* marks : {&repriced, &basis.marks})
+      if (const auto found = std::ranges::find(*marks, product, &PeriodMark::product); found != marks->end()) return *found;
+    return present_mark(state_, product);
+  }
+
+  Price rate_at(const FeeBasisRecorded& basis, const std::string& currency) const {
+    for (const PeriodMark& mark : basis.marks)
+      if (mark.rate != Price{} && state_.markets.at(mark.product).terms.currency == currency) return mark.rate;
+    return rate_of(state_, currency);
+  }
+
+  void add_equity(EquityChange& equity, SubscriptionId subscription, Money amount) const {
+    equity.total += amount;
+    if (!subscription.empty()) equity.by_source[state_.book_of(subscription).source] += amount;
+  }
+
+  void add_repricings(const FeeBasisRecorded& basis, std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
+    for (const Repricing& repricing : news_.prices) {
+      const auto before = std::ranges::find(basis.marks, repricing.product, &PeriodMark::product);
+      if (before == basis.marks.end()) continue;
+      PeriodMark after = *before;
+      repricing.change(basis, after);
+      if (after == *before) continue;
+      repriced.push_back(after);
+      for (const FactHolder& holder : repricing.holders)
+        add_equity(equities[holder.investor], holder.subscription,
+                   value_at(after, holder.position, holder.weight) - value_at(*before, holder.position, holder.weight));
+    }
+  }
+
+  void add_changes(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
+    for (const accounting::DatedChange& change : news_.changes) {
+      if (!precedes(change, basis)) continue;
+      Money amount = change.cash + change.unpaid;
+      if (!change.currency.empty() && change.currency != state_.currency)
+        amount = in_account_currency(amount, rate_at(basis, change.currency));
+      if (change.quantity != Quantity{}) amount += value_at(mark_at(basis, repriced, change.product), change.quantity, {});
+      add_equity(equities[change.investor], change.subscription, amount);
+      if (change.cause == ChangeCause::transfer) equities[change.investor].flows += amount;
+    }
+  }
+
+  // ---- fees
+
+  // The manager's fees measure equity after all charges, and after the accruals of the fees that apply before them.
+  static Money deducted(const ReplayedPayer& payer, FactKind kind) {
+    Money sum;
+    for (const auto& [scope, fee] : payer.fees) sum += fee.total_charged();
+    for (const auto& [scope, payable] : payer.payables)
+      if (scope.kind != kind && scope.kind != FactKind::performance_fee) sum += payable;
+    return sum;
+  }
+
+  static FeeBasis shifted(FeeBasis row, EquityChange& equity, ReplayedPayer& payer) {
+    const FeeCorrection& fee = payer.fees[{row.investor, row.kind, row.source}];
+    row.equity += row.kind == FactKind::provider_share ? equity.by_source[row.source] : equity.total - deducted(payer, row.kind);
+    if (row.kind != FactKind::management_fee) {
+      row.carried += fee.high_water_mark + (row.kind == FactKind::performance_fee ? equity.flows : Money{});
+      return row;
+    }
+    const Money equity_days = std::exchange(payer.equity_days, {});
+    row.carried += fee.accrued + (row.terms == FeeTermsChange::none ? daily_management_fee(equity_days, row.rate) : Money{});
+    return row;
+  }
+
+  bool is_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
+    if (row.investor != news_.released || basis.occasion != FeeOccasion::day_end) return false;
+    const auto is_same = [&](const DelayedFee& fee) { return fee.kind == row.kind && fee.source == row.source; };
+    return std::ranges::any_of(state_.fees.delayed.at(row.investor), [&](const DelayedPeriod& period) {
+      return period.end == basis.effective_at && std::ranges::any_of(period.fees, is_same);
+    });
+  }
+
+  void change_charges(const FeeBasisRecorded& basis, FeeBasis& row) const {
+    if (is_released(basis, row)) row.charged_by = state_.fees.history.count + 1;
+    const Booking* reversed = news_.reversed;
+    if (!reversed || reversed->assessment == 0) return;
+    if (row.charged_by == reversed->assessment && (reversed->id.kind == BookingKind::fee || basis.occasion == FeeOccasion::flow))
+      row.charged_by = 0;
+    if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee)
+      row.carried -= std::exchange(row.outflow, {});
+    // A fee that was charged at a mistaken rate accrues again at the corrected one.
+    if (basis.occasion == FeeOccasion::terms && basis.assessment > reversed->assessment && row.kind != FactKind::management_fee &&
+        reversed->id.kind == BookingKind::fee && reversed->fees.contains({row.investor, row.kind, row.source})) {
+      row.charged_by = 0;
+      row.terms = FeeTermsChange::none;
+    }
+  }
+
+  // Returns the change of this assessment's cost.
+  Money compare(const FeeBasis& row, const FeeBasis& again, FeeOccasion occasion, Money flows, ReplayedPayer& payer) const {
+    const Money unit = state_.minimum_unit;
+    const FeeResult was = compute_fee(row, occasion, unit), is = compute_fee(again, occasion, unit);
+    const FeeScope scope{row.investor, row.kind, row.source};
+    FeeCorrection& fee = payer.fees[scope];
+    fee.high_water_mark = is.high_water_mark - was.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
+    fee.accrued = is.accrued - was.accrued;
+    fee.charged[row.recipient] += is.charged - was.charged;
+    const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
+    return is.charged - was.charged + payable - std::exchange(payer.payables[scope], payable);
+  }
+
+  const TreasuryState& state_;
+  const FeeNews& news_;
+  std::uint64_t reversed_serial_ = 0;
+  std::map<InvestorId, ReplayedPayer> payers_;
+  std::map<InvestorId, Money> earned_;  // by recipient, who may pay fees too
+};
+
+}  // namespace
+
+Money FeeCorrection::total_charged() const {
+  Money sum;
+  for (const auto& [recipient, amount] : charged) sum += amount;
+  return sum;
+}
+
+RestatedFees replay_fees(const TreasuryState& state, const FeeNews& news) { return FeeReplay(state, news).run(); }
+
+}  // namespace tally

@@ -1,0 +1,129 @@
+#include "actors/treasury/fee_restatement.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fee_assessment.hpp"
+
+namespace tally {
+namespace {
+
+// A late split or spin-off converts the prices from before it that were still in use afterwards.
+void add_converted_prices(const TreasuryState& state, const PositionsConverted& event, FeeNews& news) {
+  const auto record = state.facts.records.find(event.fact);
+  if (event.reversal || record == state.facts.records.end() || !record->second.holders) return;
+  const auto convert = [&event](const FeeBasisRecorded& basis, PeriodMark& mark) {
+    if (basis.effective_at <= event.effective_at || mark.at > event.effective_at) return;
+    if (event.kind == FactKind::split) mark.price = price_after_split(mark.price, event.new_shares, event.old_shares);
+    if (event.kind != FactKind::spin_off) return;
+    const Price left = mark.price - price_after_split(event.price, event.old_shares, event.new_shares);
+    if (left > Price{}) mark.price = left;
+  };
+  news.prices.push_back({event.product, convert, *record->second.holders});
+}
+
+// The prices that a reversed fact had set or converted become those from before it.
+void add_restored_prices(const TreasuryState& state, const Booking& booking, FeeNews& news) {
+  if (booking.marks.empty() || !state.facts.records.contains(booking.id.number)) return;
+  const AccountFact& fact = state.facts.records.at(booking.id.number).fact;
+  const std::uint64_t serial = state.bookings.serials.at(booking.id);
+  for (const auto& [product, booked] : booking.marks) {
+    const auto restore = [fact, serial, set = booked](const FeeBasisRecorded& basis, PeriodMark& mark) {
+      if (set.price && basis.bookings >= serial && mark.at == set.priced_after && mark.price == set.price_after) {
+        mark.price = *set.price;
+        mark.at = set.priced_at;
+      } else if (mark.product == fact.product && basis.effective_at > fact.effective_at && mark.at <= fact.effective_at) {
+        if (fact.kind == FactKind::split) mark.price = price_after_split(mark.price, fact.old_shares, fact.new_shares);
+        if (fact.kind == FactKind::spin_off && basis.bookings < serial)
+          mark.price += price_after_split(fact.price.value_or(Price{}), fact.old_shares, fact.new_shares);
+      }
+    };
+    Repricing& repricing = news.prices.emplace_back(Repricing{product, restore});
+    for (const auto& [place, row] : booking.rows)
+      if (row.product == product) repricing.holders.push_back({place.first, place.second, row.position_after});
+  }
+}
+
+// The payment of a receivable changes no equity. A new deposit or withdrawal has an assessment of its own.
+bool changes_fee_basis(const accounting::DatedChange& change, const Booking* reversed) {
+  if (change.cause == ChangeCause::transfer) return reversed != nullptr;
+  return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
+}
+
+// The cash that each place has paid for the restated assessments.
+std::map<CashPlace, Money> refundable_payments(const TreasuryState& state, std::uint64_t first, const Booking* reversed) {
+  if (reversed && reversed->assessment != 0) return reversed->fees_paid;
+  std::map<CashPlace, Money> paid;
+  for (const auto& [serial, booking] : state.bookings.kept)
+    if (booking.assessment >= first && !booking.reversed_by)
+      for (const auto& [place, amount] : booking.fees_paid) paid[place] += amount;
+  return paid;
+}
+
+// Every fee and high-water mark of the investor stems from the opening balance.
+RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
+  RestatedFees restated;
+  if (const auto fees = state.fees.balances.find(investor); fees != state.fees.balances.end())
+    for (const FeeLine& line : fees->second.lines)
+      restated.corrections[{investor, line.balance.kind, line.balance.source}] = {-line.balance.high_water_mark,
+                                                                                  -line.balance.accrued};
+  return restated;
+}
+
+}  // namespace
+
+void restate_fees(std::span<const accounting::DatedChange> late, std::span<const PositionsConverted> conversions,
+                  const Booking* reversed, TreasuryDraft& draft) {
+  if (draft.base().fees.balances.empty()) return;
+  const TreasuryState& state = draft.state();
+  if (reversed && reversed->id.kind == BookingKind::opening)
+    return book_restated_fees(without_opening(state, reversed->rows.begin()->second.investor), reversed, draft);
+  FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed, {}, draft.base().fees.history.count};
+  std::ranges::copy_if(late, std::back_inserter(news.changes), [&](const auto& one) { return changes_fee_basis(one, reversed); });
+  for (const PositionsConverted& event : conversions) add_converted_prices(state, event, news);
+  if (reversed) add_restored_prices(state, *reversed, news);
+  if (news.changes.empty() && !reversed) return;
+  const std::optional<Time> dropped = state.fees.history.dropped;
+  if (dropped && std::ranges::any_of(news.changes, [&](const auto& change) { return change.at < *dropped; }))
+    draft.alert("FEES_NOT_RESTATED", Severity::warning, "fees",
+                "A booking is older than the fee history, so the fees up to " + local_date_text(state, *dropped) +
+                    " stay as they were charged. It counts as a gain or a loss of the fee period after that date.");
+  book_restated_fees(replay_fees(state, news), reversed, draft);
+}
+
+void book_restated_fees(RestatedFees restated, const Booking* reversed, TreasuryDraft& draft) {
+  const std::uint64_t first = restated.bases.empty() ? 0 : restated.bases.front().assessment;
+  for (FeeBasisRecorded& basis : restated.bases) {
+    basis.at = draft.now();
+    draft(std::move(basis));
+  }
+  std::set<InvestorId> payers;
+  for (const auto& [scope, correction] : restated.corrections) payers.insert(scope.investor);
+  if (reversed && is_flow(reversed->id.kind)) payers.insert(reversed->rows.begin()->second.investor);
+  if (payers.empty()) return;
+  const TreasuryState& state = draft.state();
+  FeeRequest request{FeeOccasion::reversal, draft.now()};
+  request.corrections = std::move(restated.corrections);
+  request.paid = refundable_payments(state, first, reversed);
+  request.reverses_deposit = reversed && reversed->id.kind == BookingKind::deposit;
+  FeeAssessment assessment(state, std::move(request));
+  for (const InvestorId investor : payers) assessment.add(investor);
+  assessment.emit(draft);
+  draft.may_cause_shortfall = true;
+}
+
+RestatedFees fees_without(const TreasuryState& state, const Booking& booking) {
+  FeeNews news{{}, booking.at, {}, &booking};
+  const bool is_fact = booking.id.kind == BookingKind::fact;
+  const Time at = is_fact         ? state.facts.records.at(booking.id.number).fact.effective_at
+                  : booking.drift ? booking.drift->origin.first_at
+                                  : booking.at;
+  const ChangeCause cause = is_fact ? ChangeCause::cash_fact : booking.drift ? ChangeCause::drift : ChangeCause::transfer;
+  for (const auto& [place, row] : booking.rows)
+    news.changes.push_back({at, place.first, place.second, row.product, booking.currency, -row.quantity, -row.amount, {}, cause});
+  add_restored_prices(state, booking, news);
+  return replay_fees(state, news);
+}
+
+}  // namespace tally
