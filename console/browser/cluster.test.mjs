@@ -100,6 +100,8 @@ test('A lost broker connection is shown to an investor, and raises an alert that
   await cluster.kill(cluster.venue);
   await banner(investor, 'Broker disconnected.');
   await operator.getByText('No order can be sent until the broker is connected').waitFor();
+  await operator.locator('.remedy', { hasText: 'the keys with tally broker check' }).waitFor();
+  assert.equal(await investor.locator('.remedy').count(), 0);
   const alert = operator.locator('.open-alerts li', { hasText: 'BROKER_DISCONNECTED' });
   await alert.getByRole('button', { name: 'Acknowledge' }).click();
   await alert.waitFor({ state: 'detached' });

@@ -14,6 +14,7 @@ export type Condition = {
   age_ms: number | undefined;
   broker: string;
   problems: StatusProblem[]; // worst first
+  tasks: StatusProblem[]; // they wait for an operator, but do not prevent trading
   strategies: StrategyCondition[];
   alternatives: ClusterNodeRow[]; // consoles to offer instead of this one
 };
@@ -41,6 +42,11 @@ const labels: Record<string, string> = {
   PRODUCT_STUCK: 'Product stuck',
   ORDER_IN_DOUBT: 'Order in doubt',
   DRIFT_OPEN: 'Reconciliation break',
+  LIMIT_MISSING: 'Limit missing',
+  SUBSCRIPTION_IDLE: 'Subscription idle',
+  NODE_NOT_READY: 'Node not ready',
+  PROCESS_DOWN: 'Process down',
+  CONFIRMATION_NEEDED: 'Confirmation needed',
   DRY_RUN: 'Dry run',
   STATUS_UNKNOWN: 'Status unknown',
 };
@@ -84,6 +90,7 @@ export function condition_of(
     age_ms: own?.age_ms === undefined ? undefined : Number(own.age_ms) + silence_ms,
     broker: (current && own?.broker) || 'unknown',
     problems,
+    tasks: (current && own?.tasks) || [],
     strategies: (current && own?.strategies) || [],
     alternatives: failed_here ? other_consoles(latest?.status.nodes ?? []) : [],
   };

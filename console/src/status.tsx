@@ -1,6 +1,6 @@
 // Status of the account on every screen and for every role: the indicator in the header, and a banner for each problem.
 import { useEffect, useState, useSyncExternalStore } from 'react';
-import type { ClusterNodeRow } from './api';
+import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { operates, useMe } from './me';
 import { useRoute } from './route';
@@ -62,13 +62,15 @@ export function StatusBanners(): JSX.Element | null {
       {banners_of(problems).map(({ problem, more }, index) => (
         <div key={problem.code} className={`banner ${problem.severity}`}>
           <p role={problem.severity === 'critical' ? 'alert' : 'status'}>
-            <strong>{label_of(problem)}.</strong> {sentence(capitalized(problem.text))}
+            <strong>{label_of(problem)}.</strong> <Explanation of={problem} />
           </p>
           {more.length > 0 && (
             <details>
               <summary>{more.length} more</summary>
-              {more.map(({ text }) => (
-                <p key={text}>{text}</p>
+              {more.map((other) => (
+                <p key={other.text}>
+                  <Explanation of={other} />
+                </p>
               ))}
             </details>
           )}
@@ -80,6 +82,32 @@ export function StatusBanners(): JSX.Element | null {
     </section>
   );
 }
+
+/** The list that `tally status` prints under the same heading. */
+export function OperatorTasks(): JSX.Element | null {
+  const { tasks } = useCondition();
+  if (tasks.length === 0) return null;
+  return (
+    <section className="tasks">
+      <h2>Waiting for an operator</h2>
+      {tasks.map((task) => (
+        <p key={task.code}>
+          <strong>{capitalized(task.severity)}.</strong> <Explanation of={task} />
+        </p>
+      ))}
+    </section>
+  );
+}
+
+/** The server puts the commands of a remedy between backticks. */
+const Explanation = ({ of: { text, remedy } }: { of: StatusProblem }): JSX.Element => (
+  <>
+    {sentence(capitalized(text))}
+    {remedy && (
+      <span className="remedy">{remedy.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part))}</span>
+    )}
+  </>
+);
 
 /** Links to the same screen at the other nodes. */
 const Alternatives = ({ nodes }: { nodes: ClusterNodeRow[] }): JSX.Element => (

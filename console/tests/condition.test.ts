@@ -77,3 +77,9 @@ test('problems with the same code share one banner', () => {
     ['PRODUCT_STUCK 1', 'ORDER_IN_DOUBT 0'],
   );
 });
+
+test('Tasks are listed only while the status is current', () => {
+  const tasks = [problem('APPROVAL_PENDING', 'info')];
+  assert.deepEqual(after(0, { tasks }).tasks, tasks);
+  assert.deepEqual(after(60_000, { tasks }).tasks, []);
+});

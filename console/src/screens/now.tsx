@@ -8,7 +8,7 @@ import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
 import { to, useRoute } from '../route';
-import { useCondition } from '../status';
+import { OperatorTasks, useCondition } from '../status';
 import { clock, moment } from '../time';
 import { useWatch } from '../watch';
 import { Drifts } from './drifts';
@@ -68,6 +68,7 @@ export function Now(): JSX.Element {
             <Health of={row} />
             {!at && <FirstSteps of={row} />}
             <OpenAlerts />
+            {!at && <OperatorTasks />}
             {row.open_drifts > 0 && <Drifts />}
             <Mismatches />
             <div className="two">
