@@ -24,7 +24,9 @@ void print_status_rows(const char* heading, const std::vector<std::string>& rows
 
 std::string whole_second_text(std::int64_t ns) { return iso_time(Time{ns - ns % ns_per_s}); }
 
-std::string trading_mode_text(const std::string& mode) {
+std::string trading_mode_text(const HostedHealth& hosted) {
+  const std::string& mode = hosted.mode;
+  if (mode.empty() && !hosted.venue.empty()) return ", waiting for its first connection to the broker";
   if (mode == "paper") return ", paper trading";
   if (mode == "real") return ", REAL MONEY";
   return mode == "dry_run" ? ", dry run (no orders are sent)" : "";
@@ -54,13 +56,19 @@ void print_account_summary(const NodeHealth& health, const AccountHealth& accoun
   for (const ProcessHealth& row : health.processes)
     if (!row.detail.empty() && (row.account.empty() || row.account == account.account))
       processes.push_back(row.name + " on " + row.node + ": " + row.state + ", " + row.detail);
-  print_status_rows("Account", {account.account + trading_mode_text(hosted.mode)});
+  print_status_rows("Account", {account.account + trading_mode_text(hosted)});
   print_status_rows("Nodes", {node_roles_text(health, account)});
   print_status_rows("Broker", {hosted.venue + (hosted.venue.empty() ? "" : ", ") + hosted.broker});
   print_status_rows("Processes", processes);
   print_status_rows("Prices", prices);
   print_status_rows("Strategies", strategies);
   print_status_rows("Mismatches", positions);
+}
+
+// A text may end with a traceback.
+std::string indented_problem_text(std::string text) {
+  for (std::size_t at = text.find('\n'); at != std::string::npos; at = text.find('\n', at + 1)) text.insert(at + 1, "      ");
+  return text;
 }
 
 void print_with_remedies(const char* heading, const std::vector<HealthProblem>& problems) {
@@ -70,7 +78,7 @@ void print_with_remedies(const char* heading, const std::vector<HealthProblem>& 
     const std::size_t before = counts[problem.code]++;
     if (before == status_rows_max) std::cout << "  ... (--json lists more of " << problem.code << ")\n";
     if (before >= status_rows_max) continue;
-    std::cout << "  " << problem.severity << ' ' << problem.code << ": " << problem.text << '\n';
+    std::cout << "  " << problem.severity << ' ' << problem.code << ": " << indented_problem_text(problem.text) << '\n';
     if (!problem.remedy.empty()) std::cout << "    -> " << problem.remedy << '\n';
   }
 }

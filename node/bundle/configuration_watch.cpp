@@ -13,6 +13,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 #include "node/core/request_fields.hpp"
+#include "node/core/first_and_last_line.hpp"
 
 namespace tally {
 namespace {
@@ -20,14 +21,6 @@ namespace {
 constexpr std::chrono::milliseconds file_watch_interval{300};
 constexpr Offset long_bundle_backlog = 1'024;  // journal entries
 constexpr const char* edit_refused = "CONFIG_EDIT_REFUSED";
-
-// A Python traceback ends with its cause.
-std::string first_and_last_line(std::string text) {
-  text.erase(text.find_last_not_of("\n ") + 1);
-  if (const std::size_t first = text.find('\n'); first != std::string::npos)
-    text.replace(first, text.rfind('\n') + 1 - first, " ... ");
-  return text;
-}
 
 }  // namespace
 

@@ -4,6 +4,7 @@
 
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "node/core/first_and_last_line.hpp"
 #include "node/core/remedies.hpp"
 
 namespace tally {
@@ -85,11 +86,13 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
   TaskList tasks;
   for (const auto& [key, group] : open.groups()) {
     const std::string& rule = key.first;
-    const auto lists = [&](const auto& rows) { return std::ranges::count(rows, rule, &HealthProblem::code) > 0; };
+    const std::string code = rule == "STRATEGY_FAILED" ? "STRATEGY_PAUSED" : rule;  // that problem has the same text
+    const auto lists = [&](const auto& rows) { return std::ranges::count(rows, code, &HealthProblem::code) > 0; };
     if (lists(health.problems) || lists(health.tasks)) continue;
     // If the status checks this condition itself, the alert adds nothing. Any other cause may still be present.
     const bool is_checked = !remedy_for(rule, "").empty() || std::ranges::count(other_checked_rules, rule) > 0;
-    tasks.add(rule, is_checked ? "info" : "warning", key.second, "An earlier alert is not acknowledged: " + group.newest.text,
+    tasks.add(rule, is_checked ? "info" : "warning", key.second,
+              "An earlier alert is not acknowledged: " + first_and_last_line(group.newest.text),
               "When you have dealt with it, run `tally alert ack " + rule + "`.");
   }
   for (HealthProblem& task : tasks.summary()) health.tasks.push_back(std::move(task));

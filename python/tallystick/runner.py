@@ -161,20 +161,34 @@ def serve(file: Path) -> None:
                  "state": session.saved() if request.get("save_state") else None})
 
 
+def error_summary(error: Exception, folder: Path) -> str:
+    """One line with the cause and the innermost place in the strategy's own files. It survives if the output is shortened."""
+    places = [(frame.filename, frame.lineno) for frame in traceback.extract_tb(error.__traceback__)]
+    message = str(error)
+    if isinstance(error, SyntaxError) and error.filename:
+        places.append((error.filename, error.lineno))
+        message = error.msg
+    own = [f"{Path(name).relative_to(folder)}, line {line}: " for name, line in places
+           if Path(name).is_relative_to(folder) and "site-packages" not in name and Path(name).parent != Path(__file__).parent]
+    return f"{own[-1] if own else ''}{type(error).__name__}: {' '.join(message.split())[:500]}"
+
+
 def main(arguments: list[str]) -> int:
     if len(arguments) != 1 or arguments[0].startswith("-") or sys.stdin.isatty():
         print("usage: python3 -m tallystick FILE.py\nTallystick runs this command. Name it under `program` in a strategy file.",
               file=sys.stderr)
         return 2
+    file = Path(arguments[0]).resolve()
     try:
-        serve(Path(arguments[0]).resolve())
+        serve(file)
     except StrategyError as error:
         print(error, file=sys.stderr)
         return 1
     except Exception as error:
         frames = error.__traceback__
-        while frames and frames.tb_next and frames.tb_frame.f_code.co_filename == __file__:  # start at the strategy's own code
-            frames = frames.tb_next
+        while frames and frames.tb_next and frames.tb_frame.f_code.co_filename.startswith((__file__, "<frozen ")):
+            frames = frames.tb_next  # start at the strategy's own code
         traceback.print_exception(type(error), error, frames)
+        print(error_summary(error, file.parent), file=sys.stderr)
         return 1
     return 0
