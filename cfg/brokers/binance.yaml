@@ -1,5 +1,5 @@
 # A Binance spot account. Start it with: tally broker binance --config cfg/brokers/binance.yaml
-# All keys under `binance` are required, and unknown keys are an error. See docs/reference/brokers-binance.md.
+# The `rules` default to the values below. The other keys under `binance` are required. See docs/reference/brokers-binance.md.
 broker: binance
 venue: binance                     # must match venue.venue in the profile
 account: demo                      # the only account that may connect

@@ -1,6 +1,6 @@
 # A live market data feed, recorded to a tape. Start it with: tally feed run --config cfg/feeds/binance.yaml
 # It reads only public data, so you need no API key and no account.
-# All keys are required, and unknown keys are an error. See docs/reference/market-data.md.
+# The `rules` default to the values below. All other keys are required. See docs/reference/market-data.md.
 
 venue: binance
 

@@ -29,7 +29,10 @@ void check_rules(const YamlSection& section, const BinanceRules& rules) {
 
 BinanceSettings read_binance_settings(YamlSection section) {
   BinanceSettings settings;
-  section.fill(settings, {"products"});
+  section.fill(settings, {"products", "rules"});
+  YamlSection rules = section.optional_section("rules");
+  rules.fill_optional(settings.rules);
+  rules.finish();
   section.finish();
   if (settings.currency.empty()) section.refuse("currency", "must be the account currency as the venue spells it, e.g. USDT");
   if (settings.key_file.empty()) section.refuse("keyFile", "must not be empty");

@@ -39,7 +39,9 @@ FeedConfig config_of(YamlSection top) {
   config.endpoints = filled<binance::Endpoints>(top.section("endpoints"));
   for (YamlSection& product : top.list("products"))
     config.products.push_back(filled<binance::ProductStreams>(std::move(product)));
-  config.rules = filled<binance::FeedRules>(top.section("rules"));
+  YamlSection rules = top.optional_section("rules");
+  rules.fill_optional(config.rules);
+  rules.finish();
   config.tape = read_tape(top.section("tape"));
   top.finish();
   try {
