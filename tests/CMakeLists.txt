@@ -86,7 +86,7 @@ foreach(folder advice app backtest backup cluster feeds files first_hour metrics
 endforeach()
 tally_test(drill PROGRAMS SLOTS 3 LIBRARIES tally_app)
 tally_test(account_simulation LIBRARIES tally_gateway)
-tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_certificates)
+tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
 tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(gateway PROGRAMS LIBRARIES tally_app test_fixture_account_history)

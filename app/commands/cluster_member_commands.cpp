@@ -130,6 +130,7 @@ ClusterSettings join_with_token(const DataDirectory& data, std::string token, co
   if (token == "-") std::getline(std::cin, token);
   const InvitationToken invitation = parse_invitation(std::move(token));
   if (keys && options.witness) throw CommandFailed(exit_usage, "a witness never connects to the broker. Omit --keys.");
+  require_directory_owner(data.path);
   if (keys) read_key_file(*keys);
   JoinedCluster joined;
   with_certificates([&] { joined = join_by_invitation(data, invitation, options); });

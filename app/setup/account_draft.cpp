@@ -1,5 +1,6 @@
 #include "app/setup/account_draft.hpp"
 
+#include "app/setup/broker_access.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/directory_lock.hpp"
 #include "persistence/atomic_file.hpp"
@@ -21,6 +22,7 @@ void require_replaceable(const DataDirectory& data, const std::filesystem::path&
 }
 
 std::filesystem::path draft_location(const DataDirectory& data) {
+  require_directory_owner(data.path);
   require_no_account(data);
   for (const char* name : {"profile.yaml", "broker.yaml", "broker.key", "strategies"}) require_replaceable(data, name);
   make_directory(data);

@@ -29,6 +29,15 @@ void write_plan_service(const AccountPlan& plan, std::ostream& out) {
   else
     out << "  broker: simulated\n  syntheticBars: " << std::gcd(plan.bar_ns() / ns_per_s, 5) << "s\n";
   out << "  console: " << (plan.console ? "true" : "false") << '\n';
+  if (!plan.broker || plan.broker->feed_interval().empty()) return;
+  out << "  feeds: {binance: feed.yaml}\n"
+      << "\nfeeds:  # list a new product here and in feed.yaml too\n"
+      << "  - feed: binance\n    tape: tape/binance\n    begin: now\n    latenessMs: 1000\n    products:\n";
+  for (const BrokerProduct& product : plan.products) {
+    const std::string name = plan_scalar(product.defined.product.text());
+    out << "      - {product: " << name << ", seenAs: " << name << ", bars: " << plan.broker->feed_interval()
+        << ", from: venue}\n";
+  }
 }
 
 void write_plan_products(const AccountPlan& plan, std::ostream& out) {

@@ -15,6 +15,7 @@
 #include "app/setup/prompt.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/broker/local_checks.hpp"
+#include "node/config/feed_config.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/external/broker_products.hpp"
@@ -31,6 +32,15 @@ Money typed_amount(const std::string& text) {
   return amount;
 }
 
+void report_other_holdings(const std::vector<std::string>& symbols) {
+  constexpr std::size_t named_max = 10;  // a test account may hold every asset of its exchange
+  if (symbols.empty()) return;
+  std::cerr << "It also holds ";
+  for (std::size_t i = 0; i < std::min(symbols.size(), named_max); ++i) std::cerr << (i == 0 ? "" : ", ") << symbols[i];
+  if (symbols.size() > named_max) std::cerr << " and " << symbols.size() - named_max << " more";
+  std::cerr << ". Holdings other than the products stay outside the books.\n";
+}
+
 class AccountSetup {
  public:
   AccountSetup(const CommandLine& line, const SetupAnswers& answers)
@@ -45,6 +55,7 @@ class AccountSetup {
     ask_for_broker();
     ask_for_products();
     ask_for_strategies();
+    copy_strategies();
     if (plan_.broker) connect();
     ask_for_funds();
     write_files();
@@ -100,6 +111,13 @@ class AccountSetup {
           });
   }
 
+  void copy_strategies() const {
+    for (const ChosenStrategy& strategy : plan_.strategies) {
+      for (const auto& [name, content] : strategy.files) draft_.write(name, content);
+      require_program_starts(draft_.path() / strategy.file);
+    }
+  }
+
   void connect() {
     plan_.broker->choose_bars(plan_.bar_ns());
     const BrokerConfig config = plan_.broker->config(draft_.path());
@@ -112,8 +130,7 @@ class AccountSetup {
     std::cerr << "The broker holds " << survey.cash.text() << ' ' << plan_.currency();
     for (const auto& [product, holding] : survey.holdings) std::cerr << ", " << holding.quantity.text() << ' ' << product.text();
     std::cerr << ".\n";
-    for (const std::string& symbol : survey.other_holdings)
-      std::cerr << "It also holds " << symbol << ", which stays outside the books because it is not one of the products.\n";
+    report_other_holdings(survey.other_holdings);
     if (survey.cash < one_cent && survey.holdings.empty())
       throw Refused("the account at the broker has no " + plan_.currency() +
                     ". Fund it first, because the limits follow from it");
@@ -151,11 +168,13 @@ class AccountSetup {
   }
 
   void write_files() const {
-    for (const ChosenStrategy& strategy : plan_.strategies)
-      for (const auto& [name, content] : strategy.files) draft_.write(name, content);
     std::string profile = first_profile_text(plan_);
     if (plan_.broker) {
       draft_.write("broker.yaml", plan_.broker->file_text());
+      if (const std::string feed = plan_.broker->feed_file_text(); !feed.empty()) {
+        draft_.write("feed.yaml", feed);
+        read_feed_config(draft_.path() / "feed.yaml");  // refuses an invalid --setting
+      }
       profile = with_broker_products(profile, draft_.path() / "broker.yaml", draft_.path());
     }
     draft_.write("profile.yaml", profile);

@@ -1,5 +1,9 @@
 #include "app/setup/broker_access.hpp"
 
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iostream>
@@ -45,6 +49,8 @@ std::string key_file_content(const BrokerConfig& config, const std::string& name
     std::string question = "Private file with the broker's keys, to be copied to " + name;
     for (const std::string& key : names)
       question.append(key == names.front() ? ", with the lines `" : ", `").append(key).append(": ...`");
+    if (config.broker == "binance")
+      question += ", with the API key and then its Ed25519 private key (see docs/reference/brokers-binance.md#setup)";
     answer_question({"--keys", question}, keys.value_or("").string(), can_prompt(),
                     [&](const std::string& file) { content = read_key_file(file); });
     return content;
@@ -56,6 +62,18 @@ std::string key_file_content(const BrokerConfig& config, const std::string& name
 }
 
 }  // namespace
+
+void require_directory_owner(const std::filesystem::path& directory) {
+  struct stat status {};
+  // Root may own a mount point that it has opened to the user.
+  if (::stat(directory.c_str(), &status) != 0 || status.st_uid == ::geteuid() || status.st_uid == 0) return;
+  const passwd* const owner = ::getpwuid(status.st_uid);
+  if (!owner) return;  // such as a volume in a container
+  const std::string name = owner->pw_name;
+  throw Refused(directory.string() + " belongs to the user " + name +
+                ", who could not use the new files. Run this command with `sudo -u " + name +
+                "`, or choose another directory with --data");
+}
 
 void prepare_broker_access(const BrokerConfig& config, const std::optional<std::filesystem::path>& keys) {
   const std::string adapter = setting_or_empty(config.settings, "adapter");

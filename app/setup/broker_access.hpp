@@ -8,6 +8,9 @@
 
 namespace tally {
 
+// Throws Refused if `directory` belongs to another user, whose tallyd could use neither the adapter nor the keys.
+void require_directory_owner(const std::filesystem::path& directory);
+
 // Installs the bundled adapter if it is missing, and writes each key file that `config` names, below `config.folder`. The content
 // comes from `keys`. Without that, an existing file is kept, and a missing one is asked for on the terminal. Throws
 // CommandFailed, ProfileError and Failure, and can then be called again.

@@ -12,6 +12,8 @@ namespace tally {
 namespace {
 
 constexpr const char* own_key_file = "broker.key";
+constexpr const char* fix_setup_hint =
+    "a FIX broker reports neither its cash nor its lot sizes, so you must write the profile. Follow docs/reference/init.md#fix";
 
 bool has_paper_accounts(const std::string& broker) { return broker != "coinbase" && broker != "kraken"; }
 
@@ -56,14 +58,22 @@ std::vector<BrokerProduct> products_named(const std::string& list, bool ccxt_sym
 }
 
 BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
+  if (name == "fix") throw BadRequest(fix_setup_hint);
   if (std::ranges::count(list_items(broker_choices), name) == 0) {
-    if (!std::filesystem::is_regular_file(name))
+    if (std::error_code unreadable; !std::filesystem::is_regular_file(name, unreadable))
       throw BadRequest("unknown broker '" + name + "'. Choose none, " + broker_choices + ", or a broker file");
     load_file(name);
     return;
   }
-  preset_ = name == "alpaca" ? "alpaca" : "ccxt";
   default_products_ = name == "alpaca" ? "SPY" : has_paper_accounts(name) ? "BTC/USDT" : "BTC/USD";
+  if (name == builtin_binance_choice) {
+    binance_.emplace(false);
+    file_["broker"] = venue_ = kind();
+    file_[kind()]["keyFile"] = own_key_file;
+    file_[kind()]["selfTrade"] = "expire_taker";
+    return;
+  }
+  preset_ = name == "alpaca" ? "alpaca" : "ccxt";
   file_["broker"] = "external";
   YAML::Node external = file_["external"];
   external["adapter"] = preset_;
@@ -76,8 +86,9 @@ BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
 void BrokerChoice::load_file(const std::filesystem::path& file) {
   file_ = yaml_root(yaml_text_of(file), file.string());
   YamlSection top(file.string(), "", file_);
-  if (top.value<std::string>("broker") != "external")
-    top.refuse("broker", "must be external. For FIX and the built-in Binance adapter, see docs/reference/manual-setup.md");
+  const auto broker = top.value<std::string>("broker");
+  if (broker == "fix") throw BadRequest(fix_setup_hint);
+  if (broker != "external") top.refuse("broker", "must be external. For the built-in Binance adapter, choose binance-builtin");
   venue_ = top.has("venue") ? std::string(top.value<VenueId>("venue").text()) : "broker";
   if (top.has("products"))
     for (YamlSection& product : top.list("products")) {
@@ -93,9 +104,11 @@ void BrokerChoice::load_file(const std::filesystem::path& file) {
   }
   if (external.has("command")) {  // it will start in the data directory, and no longer beside this file
     auto command = external.value<std::vector<std::string>>("command");
-    for (std::string& word : command)
+    for (std::string& word : command) {
+      if (&word == &command.front() && word.find('/') == std::string::npos) continue;  // it is on the PATH
       if (std::error_code no_path; std::filesystem::is_regular_file(folder / word, no_path))
         word = (folder / word).lexically_normal().string();
+    }
     file_["external"]["command"] = command;
   }
   file_.SetStyle(YAML::EmitterStyle::Block);  // so that a user can append a key
@@ -104,6 +117,7 @@ void BrokerChoice::load_file(const std::filesystem::path& file) {
 }
 
 void BrokerChoice::choose_real_money(bool real) {
+  if (binance_) file_[kind()]["hosts"] = binance_.emplace(real).broker_hosts();
   if (preset_.empty()) return;
   if (!real && !has_paper_accounts(venue_))
     throw BadRequest(venue_ + " has no paper accounts. Choose real, which starts as a dry run, or another broker");
@@ -111,15 +125,26 @@ void BrokerChoice::choose_real_money(bool real) {
 }
 
 void BrokerChoice::choose_products(const std::string& list) {
-  products_ = products_named(list, preset_ == "ccxt");
-  if (preset_ != "ccxt") return;
+  const bool are_pairs = preset_ == "ccxt" || binance_;
+  products_ = products_named(list, are_pairs);
+  if (!are_pairs) return;
   const std::string quote = ccxt_quote_currency(products_.front().symbol);
   if (std::ranges::any_of(products_, [&](const BrokerProduct& product) { return ccxt_quote_currency(product.symbol) != quote; }))
     throw BadRequest("all pairs must be quoted in one currency, which becomes the account's");
-  file_["external"]["currency"] = quote;
+  file_[kind()]["currency"] = quote;
+  if (!binance_) return;
+  for (BrokerProduct& product : products_) {
+    if (product.symbol.find(':') != std::string::npos)
+      throw BadRequest("the built-in adapter trades only spot markets. For " + product.symbol + ", choose the broker binance");
+    std::erase(product.symbol, '/');
+  }
 }
 
 void BrokerChoice::choose_bars(std::int64_t strategy_bar_ns) {
+  if (binance_) {  // it has no quotes, so only short bars keep the marks fresh
+    feed_interval_ = strategy_bar_ns % bars::bar_length_of("1m") == 0 ? "1m" : "1s";
+    return;
+  }
   for (const char* interval : {"1d", "1h", "15m", "5m", "1m", "1s"})
     if (!file_["external"]["bars"] && strategy_bar_ns % bars::bar_length_of(interval) == 0) file_["external"]["bars"] = interval;
 }
@@ -127,18 +152,25 @@ void BrokerChoice::choose_bars(std::int64_t strategy_bar_ns) {
 void BrokerChoice::set(const std::string& assignment) {
   const std::size_t equals = assignment.find('=');
   if (equals == 0 || equals == std::string::npos) throw BadRequest("--setting: write '" + assignment + "' as KEY=VALUE");
-  file_["external"]["settings"][assignment.substr(0, equals)] = assignment.substr(equals + 1);
+  const std::string key = assignment.substr(0, equals), value = assignment.substr(equals + 1);
+  if (binance_) {
+    binance_->set(key, value);
+    file_[kind()]["hosts"] = binance_->broker_hosts();
+  } else {
+    file_[kind()]["settings"][key] = value;
+  }
 }
 
-std::string BrokerChoice::currency() const { return file_["external"]["currency"].as<std::string>(); }
+std::string BrokerChoice::currency() const { return file_[kind()]["currency"].as<std::string>(); }
 
 std::string BrokerChoice::file_text() const {
-  return "# The connection to the broker. See docs/reference/brokers-external.md.\n" + YAML::Dump(file_) + '\n';
+  return "# The connection to the broker. See docs/reference/brokers-" + std::string(kind()) + ".md.\n" + YAML::Dump(file_) +
+         '\n';
 }
 
 BrokerConfig BrokerChoice::config(const std::filesystem::path& folder) const {
   YamlSection top("the broker file", "", file_);
-  BrokerConfig config{"external", VenueId(venue_), {}, {}, products_, 0, {}, folder, top.section("external")};
+  BrokerConfig config{kind(), VenueId(venue_), {}, {}, products_, 0, {}, folder, top.section(kind())};
   if (top.has("simulated")) config.traits.simulated = top.value<bool>("simulated");
   return config;
 }

@@ -6,11 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "app/setup/builtin_binance.hpp"
 #include "node/broker/broker_config.hpp"
 
 namespace tally {
 
-inline constexpr const char* broker_choices = "alpaca, binance, bybit, coinbase, kraken, okx";
+inline constexpr const char* broker_choices = "alpaca, binance, binance-builtin, bybit, coinbase, kraken, okx";
 
 // Parses a list of SYMBOL or NAME=SYMBOL, separated by commas or spaces. Throws BadRequest and NameError.
 std::vector<BrokerProduct> products_named(const std::string& list, bool ccxt_symbols);
@@ -33,14 +34,19 @@ class BrokerChoice {
   const std::vector<BrokerProduct>& products() const { return products_; }
   std::string currency() const;
   std::string file_text() const;
+  const std::string& feed_interval() const { return feed_interval_; }  // empty if the adapter delivers the bars
+  std::string feed_file_text() const { return binance_ ? binance_->feed_file_text(products_, feed_interval_) : ""; }
   BrokerConfig config(const std::filesystem::path& folder) const;  // without lots and ticks
 
  private:
   void load_file(const std::filesystem::path& file);
+  const char* kind() const { return binance_ ? "binance" : "external"; }  // also the name of its section
 
   YAML::Node file_;
   std::string venue_;
-  std::string preset_;  // the bundled adapter; empty with a broker file
+  std::string preset_;                       // the bundled adapter; empty with a broker file
+  std::optional<BinanceAddresses> binance_;  // only with the built-in adapter
+  std::string feed_interval_;
   std::string default_products_;
   std::optional<std::filesystem::path> key_file_;
   std::vector<BrokerProduct> products_;

@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/setup/builtin_binance.hpp"
 #include "node/core/failure.hpp"
 #include "node/external/adapter_link.hpp"
 #include "node/external/report_translation.hpp"
@@ -44,9 +45,12 @@ void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quo
   }
 }
 
-}  // namespace
+[[noreturn]] void fail_survey(const BrokerConfig& config, const std::exception& error) {
+  throw Failure("cannot read the account at " + std::string(config.venue.text()) + ": " + error.what() +
+                ". Check the connection, the keys and the products, and run `tally init` again");
+}
 
-BrokerSurvey survey_broker(const BrokerConfig& config) try {
+BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
   const ExternalSettings settings = read_external_settings(config);
   AdapterLink link(settings);
   const adapter_wire::AdapterCapabilities capabilities = link.initialize("check");
@@ -57,8 +61,18 @@ BrokerSurvey survey_broker(const BrokerConfig& config) try {
   survey_holdings(link, symbols, capabilities.quotes, survey);
   return survey;
 } catch (const AdapterError& error) {
-  throw Failure("cannot read the account at " + std::string(config.venue.text()) + ": " + error.what() +
-                ". Fix the connection or the keys, and run `tally init` again");
+  fail_survey(config, error);
+}
+
+}  // namespace
+
+BrokerSurvey survey_broker(const BrokerConfig& config) {
+  if (config.broker == "external") return survey_external_broker(config);
+  try {
+    return survey_builtin_binance(config);
+  } catch (const std::exception& error) {
+    fail_survey(config, error);
+  }
 }
 
 }  // namespace tally

@@ -21,7 +21,7 @@ struct BrokerSurvey {
   std::vector<std::string> other_holdings{};        // symbols
 };
 
-// Starts the external adapter. Throws Failure and ProfileError.
+// For an external adapter, which it starts, or the built-in Binance adapter. Throws Failure and ProfileError.
 BrokerSurvey survey_broker(const BrokerConfig& config);
 
 }  // namespace tally

@@ -8,6 +8,7 @@
 #include "node/config/data_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/piped_process.hpp"
+#include "node/programs/child_evaluator.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -18,8 +19,11 @@ namespace {
 std::vector<std::string> chosen_product_names(const std::string& list, const std::vector<BrokerProduct>& products) {
   std::vector<std::string> names;
   for (const std::string& item : list_items(list)) {
-    const auto found = std::ranges::find_if(
-        products, [&](const BrokerProduct& product) { return product.symbol == item || product.defined.product.text() == item; });
+    std::string joined = item;  // as Binance writes a pair
+    std::erase(joined, '/');
+    const auto found = std::ranges::find_if(products, [&](const BrokerProduct& product) {
+      return product.symbol == item || product.symbol == joined || product.defined.product.text() == item;
+    });
     if (found == products.end()) throw BadRequest("'" + item + "' is not one of the account's products. Add it with --product");
     names.emplace_back(found->defined.product.text());
   }
@@ -31,7 +35,8 @@ std::vector<std::string> chosen_product_names(const std::string& list, const std
 }  // namespace
 
 ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products) {
-  const std::size_t equals = std::filesystem::exists(choice) ? std::string::npos : choice.rfind('=');
+  std::error_code unreadable;  // under `sudo -u`, the working directory may be another user's
+  const std::size_t equals = std::filesystem::exists(choice, unreadable) ? std::string::npos : choice.rfind('=');
   const std::string named = choice.substr(0, equals);
   const std::filesystem::path file =
       named == "quickstart" ? profile_file({}, {}).parent_path() / "quickstart.yaml" : backtest::strategy_file(named);
@@ -56,6 +61,15 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
   for (const backtest::Assignment& run : backtest::assignments_of(program->definition, names, true, "--product"))
     for (const auto& [role, product] : run.bind) chosen.bind.push_back({role, ProductId(product)});
   return chosen;
+}
+
+void require_program_starts(const std::filesystem::path& file) {
+  const strategy::ProgramPtr program = load_strategy_file(file.string());
+  if (!program->extensions.program) return;
+  const auto evaluator = make_checking_evaluator(*program, false);
+  if (const auto failure = evaluator ? evaluator->start({}) : "its files changed while they were being loaded")
+    throw BadRequest("--strategy: the program of " + file.filename().string() +
+                     " does not start. Correct it, and list every file that it needs under `files`. Cause: " + *failure);
 }
 
 }  // namespace tally

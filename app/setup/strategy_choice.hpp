@@ -19,4 +19,7 @@ struct ChosenStrategy {
 // `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.
 ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products);
 
+// Starts the strategy's program once, if it has one. Throws BadRequest.
+void require_program_starts(const std::filesystem::path& file);
+
 }  // namespace tally

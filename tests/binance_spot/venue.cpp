@@ -155,6 +155,7 @@ VenueAnswer SpotVenue::http(const std::string& verb, const std::string& target, 
   }
   static const std::map<std::string, std::string> methods{{"GET /api/v3/time", "time"},
                                                           {"GET /api/v3/exchangeInfo", "exchangeInfo"},
+                                                          {"GET /api/v3/ticker/price", "ticker.price"},
                                                           {"GET /api/v3/order", "order.status"},
                                                           {"DELETE /api/v3/order", "order.cancel"},
                                                           {"POST /api/v3/order/test", "order.test"},
@@ -208,6 +209,7 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   if (method == "time") return json::object{{"serverTime", now_ms + bad_.clock_ahead_ms}};
   if (method == "exchangeInfo") return exchange_info(fields.at("symbol"));
   if (fields.contains("symbol") && fields.at("symbol") != symbol) throw Problem{400, -1121, "Invalid symbol."};
+  if (method == "ticker.price") return json::object{{"symbol", symbol}, {"price", price_.text()}};
   check(fields, now_ms);
   if (method == "order.place" && bad_.too_many_orders > 0) {
     --bad_.too_many_orders;

@@ -1,12 +1,17 @@
 """`tally init` and `tally status`, on synthetic prices and against the mock broker."""
 
 import json
+import os
+import pwd
 import re
+import subprocess
+import time
 from decimal import Decimal
 from unittest import mock
 
+from fix_test import FixBroker
 from setup_support import Terminal, await_status
-from support import ProgramTest, contents, main
+from support import ROOT, TALLY, ProgramTest, contents, free_port, main
 from tallystick.drills.exchange import ENTRY_PRICE, Exchange
 from tallystick.drills.inputs import INIT_OPTIONS, served
 from tallystick.rehearsal.adapter import Connection
@@ -66,9 +71,37 @@ class WithoutBroker(InitTest):
     def test_invalid_options_leave_nothing_behind(self):
         for arguments, text in {"--money real": "need a broker", "--product A,A": "twice", "--strategy pairs": "2 products",
                                 "--strategy crossing=X": "not one of", "--deposit 0": "greater than zero",
-                                "--capital 100001": "has only 100000", "--strategy nothing": "Bundled examples"}.items():
+                                "--capital 100001": "has only 100000", "--strategy nothing": "Bundled examples",
+                                "--broker fix": "init.md#fix"}.items():
             self.assert_refused(arguments, 2, text)
             self.assertEqual(list((self.folder / "data").iterdir()), [])
+
+    def test_a_python_error_is_reported_with_its_place_and_cause(self):
+        self.write("own.yaml", "{strategy: own, universe: [main], timeframes: {anchor: 1s},"
+                   " program: {run: [python3, -m, tallystick, own.py], files: [own.py], lookback: 1}}")
+        self.write("unlisted.py", "")
+        self.write("own.py", "import unlisted")
+        self.assert_refused("--strategy own.yaml", 2, "own.py, line 1: ModuleNotFoundError")
+        self.write("own.py", "def decide(bars, parameters, state):\n    raise ValueError('bad' + '\\nrow' * 2000)")
+        self.init("--strategy", "own.yaml")
+        self.start_node("data")
+        self.eventually(lambda: "own.py, line 2: ValueError: bad row" in self.run_tally("status").stdout)
+        self.write("data/strategies/own.py", "\n\ndef (")
+        screen = self.eventually(lambda: "own.py, line 3: SyntaxError" in (text := self.run_tally("status").stdout) and text)
+        self.assertNotIn("STRATEGY_FAILED", screen)
+
+    def test_the_service_user_needs_no_access_to_the_working_directory(self):
+        home = self.folder / "home"
+        home.mkdir()
+        self.addCleanup(home.chmod, 0o700)
+        command = [TALLY, "init", "--yes", "--data", self.folder / "data"]
+        if os.geteuid() == 0:
+            command = ["setpriv", "--bounding-set=-dac_override,-dac_read_search", *command]
+            os.mkdir(self.folder / "theirs")
+            os.chown(self.folder / "theirs", pwd.getpwnam("nobody").pw_uid, -1)
+            self.assert_refused("--data theirs", 4, "sudo -u nobody")
+        ended = subprocess.run(["sh", "-c", 'chmod 0 . && exec "$@"', "sh", *command], cwd=home, capture_output=True, text=True)
+        self.assertEqual(ended.returncode, 0, ended.stderr)
 
     def test_only_the_files_of_an_interrupted_run_are_replaced(self):
         (self.folder / "data").mkdir()
@@ -77,6 +110,21 @@ class WithoutBroker(InitTest):
         self.write("data/.init-unfinished", "")
         self.init()
         self.assertEqual(list(self.investors()), ["me"])
+
+
+class WithFix(ProgramTest):
+    def test_the_documented_profile_starts_a_dry_run(self):
+        server = self.enterContext(FixBroker(reports_positions=True).server)
+        start, end = (time.strftime("%H:%M:%S", time.gmtime(time.time() + offset)) for offset in (-3600, 3600))
+        text = (ROOT / "cfg/brokers/fix.yaml").read_text()
+        for key, value in {"startTime": start, "endTime": end, "port": server.getsockname()[1]}.items():
+            text = re.sub(rf" {key}: \S+", f" {key}: {value}", text)
+        (self.folder / "data").mkdir()
+        self.write("data/broker.yaml", text)
+        page = (ROOT / "docs/reference/init.md").read_text()
+        self.write("data/profile.yaml", re.search(r"(?s)## FIX.*?```yaml(.*?)```", page)[1])
+        self.start_node("data", "--console", f"127.0.0.1:{free_port()}")
+        self.assertEqual(await_status(self, "DRY_RUN")["broker"], "connected")
 
 
 class WithBroker(InitTest):
