@@ -56,6 +56,8 @@ void print_account_summary(const NodeHealth& health, const AccountHealth& accoun
   for (const ProcessHealth& row : health.processes)
     if (!row.detail.empty() && (row.account.empty() || row.account == account.account))
       processes.push_back(row.name + " on " + row.node + ": " + row.state + ", " + row.detail);
+  if (!hosted.venue.empty() && prices.empty()) prices.emplace_back("none needed, because no product is traded");
+  if (!hosted.venue.empty() && strategies.empty()) strategies.emplace_back("none");
   print_status_rows("Account", {account.account + trading_mode_text(hosted)});
   print_status_rows("Nodes", {node_roles_text(health, account)});
   print_status_rows("Broker", {hosted.venue + (hosted.venue.empty() ? "" : ", ") + hosted.broker});

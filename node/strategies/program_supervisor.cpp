@@ -37,7 +37,7 @@ void ProgramSupervisor::note_failure(const Strategy& strategy, std::int64_t now_
   std::string reason = strategy.program_run()->failure().value_or(
       "its files differ from those of the running version. Restore them, or run tally strategy reload");
   if (reason.size() > reason_max)
-    reason = "..." + reason.substr(std::min(reason.size(), reason.find(' ', reason.size() - reason_max)));
+    reason = "..." + reason.substr(std::min(reason.size(), reason.find_first_of(" \n", reason.size() - reason_max)));
   failure_ =
       "the strategy's program is not running, so no signal will exit its positions. It is restarted automatically. To close "
       "them now, run tally flatten --source " +

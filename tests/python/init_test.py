@@ -11,7 +11,7 @@ from unittest import mock
 
 from fix_test import FixBroker
 from setup_support import Terminal, await_status
-from support import ROOT, TALLY, ProgramTest, contents, free_port, main
+from support import ROOT, TALLY, ProgramTest, contents, main
 from tallystick.drills.exchange import ENTRY_PRICE, Exchange
 from tallystick.drills.inputs import INIT_OPTIONS, served
 from tallystick.rehearsal.adapter import Connection
@@ -122,8 +122,8 @@ class WithFix(ProgramTest):
         (self.folder / "data").mkdir()
         self.write("data/broker.yaml", text)
         page = (ROOT / "docs/reference/init.md").read_text()
-        self.write("data/profile.yaml", re.search(r"(?s)## FIX.*?```yaml(.*?)```", page)[1])
-        self.start_node("data", "--console", f"127.0.0.1:{free_port()}")
+        self.write("data/profile.yaml", re.search(r"(?s)## FIX.*?```yaml(.*?)```", page)[1].replace(", console: true", ""))
+        self.start_node("data")
         self.assertEqual(await_status(self, "DRY_RUN")["broker"], "connected")
 
 
