@@ -1,10 +1,13 @@
 #include "files/yaml_load.hpp"
 
 #include <yaml-cpp/depthguard.h>
+#include <yaml-cpp/eventhandler.h>
 #include <yaml-cpp/yaml.h>
 
+#include <algorithm>
 #include <cctype>
 #include <optional>
+#include <sstream>
 #include <string_view>
 #include <vector>
 
@@ -82,6 +85,36 @@ void check_expanded_size(const YAML::Node& root, std::size_t text_bytes) {
   }
 }
 
+class SingleYamlDocument final : public YAML::EventHandler {
+ public:
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    if (has_ended_)
+      throw YAML::ParserException(
+          mark, "this text follows the end of the document. Move it inside the outer brackets, or indent it like the first key");
+  }
+  void OnDocumentEnd() override { has_ended_ = true; }
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnMapEnd() override {}
+
+ private:
+  bool has_ended_ = false;
+};
+
+// YAML::Load stops after a root in brackets, or an indented one, and ignores the rest. Only `---` or `...` may end a document.
+void refuse_text_after_root(const YAML::Node& root, const std::string& text) {
+  if (root.IsNull() || root.IsScalar() || (root.Style() == YAML::EmitterStyle::Block && root.Mark().column == 0)) return;
+  const auto begin = static_cast<std::size_t>(root.Mark().pos) + (text.starts_with("\xEF\xBB\xBF") ? 3 : 0);
+  std::istringstream document(text.substr(0, std::min(text.find("\n---", begin), text.find("\n...", begin))));
+  YAML::Parser parser(document);
+  SingleYamlDocument handler;
+  if (parser.HandleNextDocument(handler)) parser.HandleNextDocument(handler);
+}
+
 }  // namespace
 
 YAML::Node load_yaml(const std::string& text) {
@@ -90,6 +123,7 @@ YAML::Node load_yaml(const std::string& text) {
   try {
     const YAML::Node root = YAML::Load(text);
     if (text.find('&') != std::string::npos) check_expanded_size(root, text.size());
+    refuse_text_after_root(root, text);
     return root;
   } catch (const YAML::DeepRecursion& error) {
     throw YAML::ParserException(error.mark, "lists or mappings are nested too deeply. Check the brackets and the indentation");

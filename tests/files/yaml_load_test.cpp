@@ -26,3 +26,12 @@ TEST_CASE("Tabs and no-break spaces remain valid where YAML allows them") {
   CHECK(root.size() == 5);
   CHECK(root["b"].Scalar() == "\u00A0");
 }
+
+TEST_CASE("Text after the root of a YAML document is an error") {
+  for (const char* text : {"{a: 1}\nb: 2\n", "{a: 1}\n{b: 2}", "{a: 1\n}, b", "---\n{a: 1} b", "  a: 1\nb: 2\n"}) {
+    INFO(text);
+    CHECK_THROWS_WITH(yaml_root(text, "f"), ContainsSubstring("f:2:") && ContainsSubstring("follows the end of the document"));
+  }
+  for (const char* text : {"{a: 1} # b\n\n# c", "#\n---\n{a: 1}\n...\n", "{a: 1}\n---\nb: 2\n", "  a: 1\n", "\uFEFF{a: 1}\r\n"})
+    CHECK(yaml_root(text, "f").size() == 1);
+}
