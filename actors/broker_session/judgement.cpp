@@ -356,16 +356,31 @@ void judge_cancel(const Order* before, const ExecutionReported& open, std::uint6
   if (!order.closed() && order.allows(OrderChange::ask_cancel)) draft(cancel_command(open.order, order, draft.moment()));
 }
 
+namespace {
+
+// After a failover, the broker process proves an order absent only one order window after its deadline. If it cannot read the
+// broker's clock, it waits another minute.
+bool lookup_is_pending(const Order& order, Time now) {
+  constexpr std::int64_t lookup_ns = 120 * ns_per_s;
+  if (order.answered || order.placements.empty()) return false;
+  const std::int64_t window_ns = order.placements.front().deadline - order.commanded_at;
+  return now < order.placements.back().deadline + window_ns + lookup_ns;
+}
+
+}  // namespace
+
 void judge_absence(const ClientOrderId& id, const Order& order, const VenueStateReported& report, Draft& draft) {
   const auto reject = [&](std::string reason) {
     draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason)});
   };
-  if (draft.rules() >= 7 && std::max(order.commanded_at, order.listed_at) < report.since)
+  if (draft.rules() >= 7 && std::max(order.commanded_at, order.listed_at) < report.since) {
+    if (lookup_is_pending(order, draft.moment().now)) return;
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
                                 "The broker's records do not show how this order ended, so further orders in " +
                                     std::string(order.batch.product.text()) +
                                     " wait. See docs/reference/brokers.md#an-order-that-stays-unknown",
                                 draft.moment().now});
+  }
   const OrderStatus status = order.standing.status;
   const bool ended = (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && draft.rules() >= 5);
   if (order.cumulative > Quantity{} || ended)

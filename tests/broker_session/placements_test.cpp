@@ -78,6 +78,15 @@ TEST_CASE("An acknowledged order stays open if the report does not reach back to
   CHECK_FALSE(session.at(session.id).closed());
 }
 
+TEST_CASE("An unacknowledged order raises no alert while the broker process may still settle it") {
+  SessionAtBroker session;
+  session.now = session.now + 159 * ns_per_s;
+  CHECK_FALSE(has<AlertTriggered>(session.report_without_it(session.now)));
+  session.now = session.now + ns_per_s;
+  CHECK(only<AlertTriggered>(session.report_without_it(session.now)).at(0).rule.text() == "STILL_IN_DOUBT");
+  CHECK_FALSE(session.at(session.id).closed());
+}
+
 TEST_CASE("Only a leading code makes a refusal temporary") {
   struct Case {
     const char *rule, *reason, *obstacle;

@@ -134,6 +134,7 @@ class OrderRecovery(ExternalTest):
         self.eventually(lambda: self.requests.count(("GET", "/orders", {"tag": lost["tag"]})) > 2)
         self.await_clean_books()  # the strategies of other products wait for this
         self.assertEqual(self.status()["stuck"], [])
+        self.assertNotIn("STILL_IN_DOUBT", self.node("alert", "list"))
         self.assertNotIn(lost["tag"], json.dumps(self.events("order.rejected")))
         self.intercept = lambda path, query: None
         self.assertNotEqual(self.fill()["tag"], lost["tag"])
@@ -152,7 +153,7 @@ class OrderRecovery(ExternalTest):
         lost = self.lose_an_exit_and_move(None)
         self.assertEqual(self.eventually(lambda: self.status().get("stuck"))[0]["product"], "SPY")
         self.await_clean_books()
-        self.assertIn("STILL_IN_DOUBT", self.node("alert", "list"))
+        self.await_event("system.alert", "ORDER_UNKNOWN")
         self.assertEqual(self.placements(), [lost])
         self.kill(self.host)
         self.tally("broker", "resolve", lost["tag"], "--config", "broker.yaml", "--by", "ada", "--reason", "the laptop is off")
