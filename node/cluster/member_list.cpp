@@ -36,10 +36,11 @@ cluster::PeerAccess MemberList::access(const cluster::PeerIdentity& peer, bool c
   for (const Invitation& invitation : invitations)
     if (invitation.node == peer.id && invitation.key == peer.key && now < invitation.expires_at) return PeerAccess::granted;
   const ListedMember* member = find(peer.id);
-  if (!member || member->key.empty())
-    return peer.from_authority && authority_joins ? PeerAccess::granted : PeerAccess::not_a_member;
+  // While the authority can add a member, which could admit any key, it may as well issue a member's new key.
+  const bool certified = peer.from_authority && authority_joins;
+  if (!member || member->key.empty()) return certified ? PeerAccess::granted : PeerAccess::not_a_member;
   const bool proven = member->key == peer.key || std::ranges::count(peer.former_keys, member->key) > 0 ||
-                      (connected && member->previous_key == peer.key);
+                      (member->previous_key == peer.key ? connected : certified);
   return proven ? PeerAccess::granted : PeerAccess::wrong_key;
 }
 

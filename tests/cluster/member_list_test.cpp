@@ -29,10 +29,11 @@ MemberList three_members() {
 
 }  // namespace
 
-TEST_CASE("A member is admitted by its own key, and the authority cannot replace that key") {
+TEST_CASE("A member is admitted by its own key, which the authority can replace only while it admits nodes") {
   MemberList list = three_members();
   CHECK(list.access({2, "key2", {}, false}, false, today) == PeerAccess::granted);
-  CHECK(list.access({2, "key3", {}, true}, false, today) == PeerAccess::wrong_key);
+  CHECK(list.access({2, "key3", {}, false}, false, today) == PeerAccess::wrong_key);
+  CHECK(list.access({2, "reissued", {}, true}, false, today) == PeerAccess::granted);
   CHECK(list.access({2, "new", {"key2"}, false}, false, today) == PeerAccess::granted);
   CHECK(list.access({9, "key9", {}, false}, false, today) == PeerAccess::not_a_member);
 
@@ -42,6 +43,10 @@ TEST_CASE("A member is admitted by its own key, and the authority cannot replace
   CHECK(list.access({2, "key2", {}, true}, true, today) == PeerAccess::granted);
   CHECK(list.access({2, "key2", {}, true}, false, today) == PeerAccess::wrong_key);
   CHECK(parse_member_list(member_list_text(list)) == list);
+
+  list.remove(node(1));
+  for (const bool connected : {false, true})
+    CHECK(list.access({2, "reissued", {}, true}, connected, today) == PeerAccess::wrong_key);
 }
 
 TEST_CASE("The authority admits new nodes until a holder of its key is removed") {

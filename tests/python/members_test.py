@@ -100,6 +100,12 @@ class Members(MachinesTest):
 
     def test_a_node_that_was_offline_learns_of_new_keys_and_a_running_leader_can_be_removed(self):
         self.start_cluster()
+        before = self.member("a", "b")
+        self.lose("b")
+        (self.home("b") / "data/certificates/node.pem").unlink()
+        self.on("b", f"certs issue --authority ../a/data/authority --node {before['id']} --out data/certificates")
+        self.boot("b")
+        self.eventually(lambda: all(self.member(machine, "b")["key"] != before["key"] for machine in "ac"))
         old_key = self.member("a", "c")["key"]
         self.lose("c")
         self.on("c", "certs rotate --out data/certificates")
