@@ -2,6 +2,8 @@
 
 #include <fcntl.h>
 
+#include <algorithm>
+#include <charconv>
 #include <fstream>
 
 #include "messages/stored.hpp"
@@ -21,22 +23,72 @@ ArchivePosition end_of_archived(std::ifstream& index, Offset entry) {
   return end;
 }
 
+std::uintmax_t size_or_zero(const std::filesystem::path& file) {
+  std::error_code missing;
+  const std::uintmax_t size = std::filesystem::file_size(file, missing);
+  return missing ? 0 : size;
+}
+
+struct ArchiveSegment {
+  std::filesystem::path directory{};
+  Offset first = 1;
+
+  std::filesystem::path bars() const { return directory / (std::to_string(first) + ".bars"); }
+  std::filesystem::path index() const { return directory / (std::to_string(first) + ".index"); }
+  Offset last() const { return first - 1 + size_or_zero(index()) / sizeof(ArchivePosition); }
+
+  void append(const Entry& entry) const {
+    std::vector<std::byte> stored;
+    store_entry(entry, stored);
+    const OpenFile positions(index(), O_WRONLY | O_CREAT | O_APPEND), rows(bars(), O_WRONLY | O_CREAT | O_APPEND);
+    rows.write(checked_value(std::to_string(entry.offset), wire::text_of(stored)));
+    const ArchivePosition end = std::filesystem::file_size(bars());
+    positions.write({reinterpret_cast<const char*>(&end), sizeof end});
+  }
+
+  void remove() const {
+    std::filesystem::remove(bars());
+    std::filesystem::remove(index());
+  }
+
+  void truncate_after(Offset offset) const {
+    std::ifstream positions(index(), std::ios::binary);
+    std::filesystem::resize_file(bars(), end_of_archived(positions, offset - first + 1));
+    std::filesystem::resize_file(index(), (offset - first + 1) * sizeof(ArchivePosition));
+  }
+};
+
+// Oldest first. An empty archive has one segment, without files.
+std::vector<ArchiveSegment> archive_segments(const std::filesystem::path& directory) {
+  std::vector<ArchiveSegment> segments;
+  std::error_code missing;
+  for (const auto& file : std::filesystem::directory_iterator(directory, missing)) {
+    const std::string name = file.path().filename().string();
+    Offset first = 0;
+    std::from_chars(name.data(), name.data() + name.size(), first);
+    if (first > 0 && name == std::to_string(first) + ".index") segments.push_back({directory, first});
+  }
+  if (segments.empty()) segments.push_back({directory});
+  std::ranges::sort(segments, {}, &ArchiveSegment::first);
+  return segments;
+}
+
 }  // namespace
 
-std::optional<Offset> BarArchive::end() {
-  std::error_code missing;
-  const std::uintmax_t size = std::filesystem::file_size(index_, missing);
-  return missing ? 0 : size / sizeof(ArchivePosition);
-}
+std::optional<Offset> BarArchive::end() { return archive_segments(directory_).back().last(); }
 
 BarTape::Piece BarArchive::read(Offset from) {
   constexpr std::size_t piece_entries = 256, piece_bytes = 256 << 10, entry_bytes_max = 4 << 20;
-  const Offset last = std::min(*end(), from - 1 + piece_entries);
-  std::ifstream index(index_, std::ios::binary), bars(bars_, std::ios::binary);
+  const std::vector<ArchiveSegment> segments = archive_segments(directory_);
+  from = std::max(from, segments.front().first);
+  const auto next = std::ranges::upper_bound(segments, from, {}, &ArchiveSegment::first);
+  const ArchiveSegment& segment = *std::prev(next);
+  const Offset last = std::min(next == segments.end() ? segment.last() : next->first - 1, from - 1 + piece_entries);
+  std::ifstream index(segment.index(), std::ios::binary), bars(segment.bars(), std::ios::binary);
   Piece piece{{}, from - 1};
-  ArchivePosition row_end = end_of_archived(index, piece.through);
+  ArchivePosition row_end = end_of_archived(index, from - segment.first);
   for (std::size_t bytes = 0; piece.through < last && bytes < piece_bytes;) {
-    const ArchivePosition begin = std::exchange(row_end, end_of_archived(index, ++piece.through));
+    const ArchivePosition begin = std::exchange(row_end, end_of_archived(index, ++piece.through - segment.first + 1));
     if (row_end - begin > entry_bytes_max) continue;
     std::string row(row_end - begin, '\0');
     bytes += row.size();
@@ -63,10 +115,35 @@ void BarArchive::recover() {
         if (const auto* bar = std::get_if<BarObserved>(&event.body)) closes_[bar->product] = bar->closed_at;
     });
   }
-  std::ifstream index(index_, std::ios::binary);
-  if (std::filesystem::exists(bars_)) std::filesystem::resize_file(bars_, end_of_archived(index, intact));
-  if (index.is_open()) std::filesystem::resize_file(index_, intact * sizeof(ArchivePosition));
+  std::vector<ArchiveSegment> segments = archive_segments(directory_);
+  for (; !segments.empty() && segments.back().first > intact; segments.pop_back()) segments.back().remove();
+  if (!segments.empty()) segments.back().truncate_after(intact);
   is_recovered_ = true;
+}
+
+void BarArchive::prune() {
+  const std::vector<ArchiveSegment> segments = archive_segments(directory_);
+  if (segments.size() <= limits_.segments) return;
+  const ArchiveSegment head{directory_, segments[segments.size() - limits_.segments].first - 1};
+  Entry summary;
+  std::vector<Event> settings;
+  for (Offset next = 1; next <= head.first;) {
+    const Piece piece = read(next);
+    next = std::max(next, piece.through) + 1;
+    if (!piece.entries.empty()) summary = *piece.entries.back();
+    for (const EntryPtr& entry : piece.entries)
+      for (const Event& event : entry->events) {
+        if (std::holds_alternative<BarObserved>(event.body)) continue;
+        std::erase_if(settings, [&](const Event& earlier) { return earlier.body.index() == event.body.index(); });
+        settings.push_back(event);
+      }
+  }
+  summary.offset = summary.correlation = head.first;
+  summary.events.assign(settings.begin(), settings.end());
+  head.remove();
+  if (!settings.empty()) head.append(summary);
+  for (const ArchiveSegment& segment : segments)
+    if (segment.first < head.first) segment.remove();
 }
 
 Time BarArchive::recorded_through() {
@@ -78,9 +155,9 @@ void BarArchive::append(const std::vector<EntryPtr>& entries) {
   if (entries.empty()) return;
   recover();
   is_recovered_ = false;  // if a write fails
-  const OpenFile bars(bars_, O_WRONLY | O_CREAT | O_APPEND), index(index_, O_WRONLY | O_CREAT | O_APPEND);
-  ArchivePosition position = std::filesystem::file_size(bars_);
-  Offset offset = *end();
+  std::filesystem::create_directories(directory_);
+  ArchiveSegment segment = archive_segments(directory_).back();
+  Offset offset = segment.last();
   for (const EntryPtr& given : entries) {
     Entry entry = *given;
     std::erase_if(entry.events, [this](const Event& event) {
@@ -92,12 +169,11 @@ void BarArchive::append(const std::vector<EntryPtr>& entries) {
     if (entry.events.empty()) continue;
     entry.offset = entry.correlation = ++offset;
     entry.recorded_at = recorded_through_ = std::max(entry.recorded_at, recorded_through_ + 1);
-    std::vector<std::byte> stored;
-    store_entry(entry, stored);
-    const std::string row = checked_value(std::to_string(offset), wire::text_of(stored));
-    bars.write(row);
-    position += row.size();
-    index.write({reinterpret_cast<const char*>(&position), sizeof position});
+    if (size_or_zero(segment.bars()) >= limits_.segment_bytes) {
+      prune();
+      segment.first = offset;
+    }
+    segment.append(entry);
   }
   is_recovered_ = true;
 }

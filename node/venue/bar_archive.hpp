@@ -1,8 +1,11 @@
 // A node's copy of the bars that an account has received from all its successive broker processes. Charts, tables and the
 // scoreboard read it, so they work on every node and reach back beyond a failover. No order depends on it.
 //
-// The file `bars` holds entries as checked rows, and `bars.index` the position at which each one ends, in 8 bytes. Neither is
-// synced. The writer drops a damaged end, and readers skip any other damaged entry. Entry::recorded_at rises strictly.
+// A segment is two files in `archive/`, named after its first offset. N.bars holds entries as checked rows, and N.index the
+// position at which each one ends, in 8 bytes. Neither is synced. The writer drops a damaged end, and readers skip any other
+// damaged entry. Entry::recorded_at rises strictly.
+//
+// The oldest segments are replaced by one entry with the venue's settings at their end. The remaining offsets do not change.
 #pragma once
 
 #include <filesystem>
@@ -11,11 +14,16 @@
 
 namespace tally {
 
+struct BarArchiveLimits {
+  std::uint64_t segment_bytes = std::uint64_t{16} << 20U;
+  std::size_t segments = 64;  // full ones
+};
+
 class BarArchive final : public BarTape {
  public:
   // A directory without an archive counts as an empty one.
-  BarArchive(const std::filesystem::path& directory, Symbol venue)
-      : bars_(directory / "bars"), index_(directory / "bars.index"), venue_(venue) {}
+  BarArchive(const std::filesystem::path& directory, Symbol venue, BarArchiveLimits limits = {})
+      : directory_(directory / "archive"), venue_(venue), limits_(limits) {}
 
   Symbol shard() const override { return venue_; }
   std::optional<Offset> end() override;
@@ -27,9 +35,11 @@ class BarArchive final : public BarTape {
 
  private:
   void recover();
+  void prune();
 
-  const std::filesystem::path bars_, index_;
+  const std::filesystem::path directory_;
   const Symbol venue_;
+  const BarArchiveLimits limits_;
   bool is_recovered_ = false;
   Time recorded_through_;
   std::map<ProductId, Time> closes_;
