@@ -83,7 +83,8 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
   if (!report.unready.empty())
     report.problems.push_back({"NODE_NOT_READY", broker.leads ? "critical" : "warning",
                                fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "", 0,
-                               "Supply what is missing on that machine. tallyd needs no restart."});
+                               broker.is_cut_off ? "Run `tally broker check` on that machine, and check its network and keys."
+                                                 : "Supply what is missing on that machine. tallyd needs no restart."});
   if (broker.is_elsewhere) report.unready = broker.placement;
   return report;
 }

@@ -1,5 +1,7 @@
 #include "app/service/broker_supervisor.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include "app/broker/adapters.hpp"
 #include "node/account/account_node.hpp"
 #include "node/broker/broker_process.hpp"
@@ -15,7 +17,6 @@ namespace {
 constexpr std::uint16_t format_with_order_deadlines = 7;
 constexpr std::chrono::minutes broker_failure_remembered{5};
 constexpr std::chrono::seconds broker_silence_max{10};
-constexpr std::chrono::seconds broker_first_connection_max{15};
 
 }  // namespace
 
@@ -31,7 +32,10 @@ void BrokerSupervisor::configure(const Profile& profile) {
   const BrokerSetup setup = profile.service.runs_broker() ? inspect_broker(data_, profile) : BrokerSetup{};
   const std::lock_guard lock(mutex_);
   profile_ = profile;
-  if (setup.missing.empty() && setup.inputs != setup_.inputs) failure_.clear();
+  if (setup.missing.empty() && setup.inputs != setup_.inputs) {
+    failure_.clear();
+    outage_ = {};
+  }
   if (setup.missing.empty() || !process_.status().planned) setup_ = setup;
   setup_.missing = setup.missing;
   if (!profile.service.runs_broker() || !session_store_.empty()) return;
@@ -78,8 +82,7 @@ BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
   if (const auto process = process_.status(); process.is_failing() && process.pid == 0) {
     failure_ = "the broker process keeps failing: " + process.last_failure;
     failed_at_ = Clock::now();
-  } else if ((node_ && node_->venue_connected() && first_connection_.is_made && first_connection_.pid == process.pid) ||
-             Clock::now() - failed_at_ > broker_failure_remembered) {
+  } else if ((node_ && node_->venue_connected()) || Clock::now() - failed_at_ > broker_failure_remembered) {
     failure_.clear();
   }
   Condition now = condition(journal);
@@ -91,6 +94,10 @@ BrokerSupervisor::Condition BrokerSupervisor::replan(const Journal& journal) {
 
 BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) const {
   Condition now{journal_ != nullptr, process_.status(), setup_.missing.empty() ? failure_ : setup_.missing};
+  if (now.unready.empty()) {
+    now.unready = outage_.unready(Clock::now());
+    now.is_cut_off = !now.unready.empty();
+  }
   const auto& assignment = authorization_.assignment;
   if (now.leads && format_ && format_() < format_with_order_deadlines) {
     now.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
@@ -160,28 +167,24 @@ void BrokerSupervisor::restart_if_hung() {
   }
 }
 
-void BrokerSupervisor::check_first_connection() {
+void BrokerSupervisor::check_connection(const std::function<bool()>& leader_is_connected) {
   const int pid = process_.status().pid;
   std::unique_lock lock(mutex_);
-  if (pid != first_connection_.pid) {
-    // A single node has no successor, and a FIX session is rightly down outside its hours.
-    const bool is_exempt = !format_ || setup_.kind == "fix";
-    first_connection_ = {pid, Clock::now(), is_exempt};
-  }
-  if (pid == 0 || first_connection_.is_made) return;
+  // A single node has no successor, and a FIX session is rightly down outside its hours.
+  if (!format_ || setup_.kind == "fix" || (pid == 0 && outage_.unready(Clock::now()).empty())) return;
   lock.unlock();
-  std::optional<BrokerStatus> running;
   try {
-    running = standing_of_running(directory_.broker());
-  } catch (const Unreachable&) {
-    return;  // see restart_if_hung()
+    if (pid == 0) {
+      if (!leader_is_connected()) return;
+      lock.lock();
+      outage_.observe_connected_leader();
+    } else if (const auto running = standing_of_running(directory_.broker()); running && process_.status().pid == pid) {
+      lock.lock();
+      outage_.observe(pid, running->connected, running->why, Clock::now());
+    }
+  } catch (const Failure& failure) {
+    spdlog::debug("cannot check the connection to the broker: {}", failure.what());  // see restart_if_hung()
   }
-  if (!running || process_.status().pid != pid) return;
-  lock.lock();
-  first_connection_.is_made = running->connected;
-  if (running->connected || Clock::now() - first_connection_.since < broker_first_connection_max) return;
-  failure_ = "it cannot connect to the broker: " + running->why;
-  failed_at_ = Clock::now();
 }
 
 void BrokerSupervisor::require_broker() const {

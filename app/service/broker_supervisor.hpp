@@ -8,6 +8,7 @@
 //  - Any other session starts on an empty record if another process has served the account since it last ran here.
 #pragma once
 
+#include "app/service/broker_outage.hpp"
 #include "app/service/broker_setup.hpp"
 #include "app/service/supervised_process.hpp"
 #include "node/account/service_hooks.hpp"
@@ -28,6 +29,7 @@ class BrokerSupervisor {
     bool is_elsewhere = false;  // that is another node
     std::string obstacle{};     // why the journal lets no process start here
     bool needs_confirmation = false;
+    bool is_cut_off = false;  // it is unready because it cannot reach the broker
   };
 
   BrokerSupervisor(const DataDirectory& data, Symbol account);
@@ -39,8 +41,8 @@ class BrokerSupervisor {
   // Follows the journal and the leadership.
   Condition update(const Journal& journal, const std::function<bool()>& leads);
   void restart_if_hung();
-  // Makes a cluster node unready if its new process cannot connect, because another node may have valid keys or a network.
-  void check_first_connection();
+  // Makes a cluster node unready if its process stays disconnected, because another node may have valid keys or a network.
+  void check_connection(const std::function<bool()>& leader_is_connected);
 
   // An operator's requests, while a node is attached. They throw Failure, and those that return false had nothing to change.
   BrokerStatus status() const;
@@ -80,11 +82,7 @@ class BrokerSupervisor {
   bool amending_ = false;
   std::string failure_;  // makes this node unready for a while, also after it has stopped leading
   Clock::time_point failed_at_, assigned_at_, responded_at_;
-  struct {
-    int pid = 0;
-    Clock::time_point since{};
-    bool is_made = false;
-  } first_connection_;
+  BrokerOutage outage_;
   SupervisedProcess process_;  // last, because its thread uses the others
 };
 

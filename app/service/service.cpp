@@ -48,6 +48,11 @@ void for_each_account(const Service::Host& host, const std::function<void(Symbol
   if (failure) std::rethrow_exception(failure);
 }
 
+bool leader_reaches_broker(const Service::Host& host, Symbol account) {
+  const boost::json::object request{{"op", "broker_status"}, {"account", account.text()}, {"wait_for_leader", false}};
+  return host.operations.at("broker_status")(request).at("status").at("connected").as_bool();
+}
+
 }  // namespace
 
 std::shared_ptr<void> Service::supervise(Host host) {
@@ -65,7 +70,9 @@ std::shared_ptr<void> Service::supervise(Host host) {
   threads->alerts = repeat_every(service_configure_every, [this, &kept] {
     raise_alerts(kept);
     for_each_account(kept, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
-    for_each_account(kept, [this](Symbol account) { service_of(account).broker().check_first_connection(); });
+    for_each_account(kept, [&](Symbol account) {
+      service_of(account).broker().check_connection([&] { return leader_reaches_broker(kept, account); });
+    });
     for_each_account(kept, [&](Symbol account) { archive_bars(kept, account); });
   });
   return {nullptr, [this, threads](void*) {

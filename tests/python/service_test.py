@@ -7,6 +7,7 @@ import signal
 import time
 
 import fix_test
+from external_rig import KEY
 from service_rig import ServiceTest
 from support import ROOT, children_of, contents, free_port, main
 from tallystick.client import Client
@@ -159,13 +160,25 @@ class Cluster(ServiceTest):
         self.await_fills()
         self.assertEqual((len(self.broker.orders), self.broker.stocks["SPY"]), (2, 0))
 
-    def test_a_leader_whose_keys_the_broker_refuses_hands_over_until_they_are_replaced(self):
+    def test_a_leader_that_loses_the_broker_hands_over_and_the_exit_is_sent(self):
+        route, offline = self.broker.route, set()
+        self.broker.route = lambda *request: (503, {"error": "offline"}) if request[3] in offline else route(*request[:3], KEY)
         self.configure("{broker: broker.yaml}")
-        self.start_cluster()
+        self.start_cluster(ready="")
+        for name in "abc":
+            self.write(f"{name}/keys.yaml", f"key: key-of-{name}\n").chmod(0o600)
+        self.eventually(lambda: not self.problems("NODE_NOT_READY"))
+        self.subscribe()
+        self.buy()
         first = self.await_broker()
-        self.write(f"{first}/keys.yaml", "key: mistyped-key\n")
-        self.eventually(lambda: time.sleep(0.5) or "cannot connect" in self.problems("NODE_NOT_READY").get(first, ""))
+        offline.add(f"key-of-{first}")
+        self.attempt("reconcile")
+        self.eventually(lambda: self.status().get("connected") is False)
+        self.signal("flat")
+        self.fill()
         self.assertNotEqual(self.await_broker(), first)
+        self.assertEqual((len(self.broker.orders), self.broker.stocks["SPY"]), (2, 0))
+        self.await_event("system.alert", f"Node {first}: It is not ready to trade demo: it cannot connect")
         self.install(first)
         self.eventually(lambda: first not in self.problems("NODE_NOT_READY"))
 
@@ -190,7 +203,7 @@ class Cluster(ServiceTest):
         self.await_broker()
         self.reconcile()
         self.assertEqual((len(self.events("order.fill")), self.events("system.drift")), (2, []))
-        with open(self.folder / second / "service/demo/bars.index", "ab") as torn:
+        with open(self.folder / second / "service/demo/archive/1.index", "ab") as torn:
             torn.write(b"\xff" * 13)
         self.boot(second)
         newest = self.archived(first)[-1]
