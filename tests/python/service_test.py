@@ -3,14 +3,18 @@
 import json
 import os
 import re
+import shutil
 import signal
 import time
 
 import fix_test
 from external_rig import KEY
 from service_rig import ServiceTest
-from support import ROOT, children_of, contents, free_port, main
+from setup_support import await_status
+from support import ROOT, ProgramTest, children_of, contents, free_port, main
 from tallystick.client import Client
+from tallystick.drills.exchange import ENTRY_PRICE, STOP_PRICE, Exchange
+from tallystick.drills.inputs import FILES, INIT_OPTIONS, served
 
 SIGNED = "--by ada --reason test"
 STRATEGY = """
@@ -125,6 +129,32 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
                                 "{feeds: {f: feed.yaml}}": "`feeds` list"}.items():
             self.configure(service)
             self.assertIn(remedy, self.run_tally("investor", "deposit", "ann", 1, "--profile", "profile.yaml").stderr)
+
+
+class NewMachine(ProgramTest):
+    def test_a_backup_and_the_keys_are_enough_for_the_stop_losses_of_both_strategies(self):
+        exchange = Exchange("deadline")
+        self.enterContext(served(exchange, self.folder))
+        self.tally("init", "--yes", "--no-console", *INIT_OPTIONS)
+        node = self.start_node("data")
+        await_status(self)
+        for product in ("AAA", "BBB"):
+            exchange.move(ENTRY_PRICE, product)
+        self.eventually(lambda: time.sleep(0.3) or len(self.events("order.fill")) == 2)
+        self.tally("backup", "--to", "saved")
+        self.kill(node)
+        shutil.rmtree(self.folder / "data", ignore_errors=True)  # its children may still be writing
+        for name in (*FILES, "mock.yaml"):
+            (self.folder / name).unlink()
+
+        self.tally("restore", "--from", "saved", "--data", "new")
+        self.write("new/broker.key", FILES["keys.yaml"]).chmod(0o600)
+        self.start_node("new")
+        self.tally("broker", "confirm", *SIGNED.split(), "--data", "new")
+        for product in ("AAA", "BBB"):
+            exchange.move(STOP_PRICE, product)
+        self.eventually(lambda: not any(exchange.positions.values()))
+        await_status(self, data="new")
 
 
 class Cluster(ServiceTest):
