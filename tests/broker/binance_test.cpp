@@ -181,6 +181,16 @@ TEST_CASE("At Binance, the journal names a replacement, and a new directory find
   CHECK(account.all<PlacementDecided>().back().number == broker.venue.orders());
 }
 
+TEST_CASE("The Binance connection can be stopped during its handshake") {
+  SpotBroker broker;
+  for (int wait_ms = 0; wait_ms < 60; wait_ms += 10) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(wait_ms));
+    broker.process.reset();
+    broker.start("broker");
+  }
+  CHECK(eventually([&] { return standing_of_running(DataDirectory{broker.directory.path() / "broker"}).value().connected; }));
+}
+
 TEST_CASE("The Binance connection follows the leader in a cluster of two nodes and a witness") {
   SpotCluster cluster;
   const test::SpotVenue& venue = cluster.broker.venue;
@@ -200,7 +210,7 @@ TEST_CASE("The Binance connection follows the leader in a cluster of two nodes a
   cluster.reconcile("w");
   REQUIRE(eventually([&] { return !cluster.run("w", "cluster transfer --to a").empty(); }));
   cluster.nodes.erase("a");
-  cluster.await_broker("b");
+  cluster.reconcile("b");
   cluster.run("w", "signal send --source s --product BTC-USDT --direction flat");
   REQUIRE(eventually([&] { return venue.balance("BTC") < Money::parse("0.001"); }));
   cluster.reconcile("b");

@@ -81,6 +81,10 @@ class Runner {
   }
 
   asio::awaitable<void> say_goodbye(std::shared_ptr<Session> session) {
+    if (!session->stream.is_open()) {  // Beast aborts if a close overlaps the handshake
+      session->give_up("stopping");
+      co_return;
+    }
     boost::system::error_code ignored;
     co_await session->stream.async_close(websocket::close_code::normal, asio::redirect_error(use_awaitable, ignored));
   }

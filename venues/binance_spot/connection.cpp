@@ -149,6 +149,10 @@ struct Connection::Runner {
   }
 
   asio::awaitable<void> say_goodbye(std::shared_ptr<Stream> stream) {
+    if (!stream->socket.is_open()) {  // Beast aborts if a close overlaps the handshake
+      stream->give_up("stopping");
+      co_return;
+    }
     boost::system::error_code ignored;
     co_await stream->socket.async_close(websocket::close_code::normal, asio::redirect_error(use_awaitable, ignored));
   }
