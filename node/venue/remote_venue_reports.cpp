@@ -1,0 +1,242 @@
+// The reader of a RemoteVenueLink. It passes the venue's reports and prices to the account, with each split before later prices.
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "node/core/fresh_key.hpp"
+#include "node/venue/remote_bar_tape.hpp"
+#include "node/venue/remote_venue_connection.hpp"
+
+namespace tally {
+
+namespace protocol = venue_protocol;
+
+namespace {
+
+VenueTraits traits_in(const protocol::Welcome& welcome) {
+  return {welcome.simulated, welcome.allows_short, welcome.allows_credit};
+}
+
+[[noreturn]] void throw_venue_failure(const protocol::Failed& failed) {
+  if (failed.login_refused) throw protocol::LoginRefused(failed.error);
+  throw protocol::BadLine("the venue reported an error: " + failed.error);
+}
+
+}  // namespace
+
+// Requests the venue's state, and sets `welcome` if the response can be read.
+void RemoteVenueLink::try_out(Connection& connection) {
+  if (!open(connection)) return;
+  try {
+    log_in(connection);
+    while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
+      const protocol::FromVenue said = protocol::read_from_venue(*line);
+      if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
+      if (std::holds_alternative<protocol::Kicked>(said)) break;
+      if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) {
+        check_venue(traits_in(*welcome));
+        const VenueStateRequested question{0, "can it be understood", options_.account, {}};
+        connection.socket.write_line(protocol::text_of(protocol::ToVenue(protocol::Send{1, question})));
+      }
+      const auto* report = std::get_if<protocol::Report>(&said);
+      const auto* state = report ? std::get_if<VenueStateReported>(&report->message) : nullptr;
+      connection.welcome = state && state->request == 0;
+      if (connection.welcome) break;
+    }
+  } catch (const protocol::LoginRefused& refused) {
+    connection.how = End::refused;
+    connection.why = refused.what();
+  } catch (const protocol::BadLine& error) {
+    connection.how = End::not_understood;
+    connection.why = error.what();
+  } catch (const SocketError& error) {
+    connection.why = error.what();
+  }
+  std::lock_guard lock(mutex_);
+  connection_ = nullptr;
+}
+
+// The connection's reader.
+void RemoteVenueLink::listen(Connection& connection) {
+  std::string why = "the connection timed out or was closed by the venue";
+  End how = End::lost;
+  try {
+    while (const auto line = connection.socket.read_line(LineSocket::line_max)) {
+      take_line(connection, *line);
+      if (holds_prices_ && !may_lack_split(connection)) release_prices(connection);
+    }
+  } catch (const protocol::LoginRefused& refused) {
+    why = refused.what();
+    how = End::refused;
+  } catch (const protocol::BadLine& error) {
+    why = error.what();
+    how = End::not_understood;
+  } catch (const std::exception& error) {  // SocketError
+    why = error.what();
+  }
+  std::lock_guard lock(mutex_);
+  if (connection.how == End::lost) {
+    connection.why = why;
+    connection.how = how;
+  }
+  connection.over = true;
+  wake_.notify_all();
+}
+
+void RemoteVenueLink::take_line(Connection& connection, const std::string& line) {
+  protocol::FromVenue said = protocol::read_from_venue(line);
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&said); welcome && welcome->terms && !connection.has_terms) {
+    check_venue(traits_in(*welcome));
+    take_terms(connection, *welcome->terms);
+  }
+  if (auto* report = std::get_if<protocol::Report>(&said)) {
+    if (const auto* state = std::get_if<VenueStateReported>(&report->message)) connection.reported = state->request;
+    const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
+    const bool fact = std::holds_alternative<FactReported>(report->message);
+    const auto* answer = std::get_if<VenueStateReported>(&report->message);  // only a complete one follows all facts
+    const bool ends_gap = answer && answer->complete && options_.tape && options_.tape->awaits_state(report->number);
+    Connection::Split* split = nullptr;
+    if (const auto* reported = std::get_if<FactReported>(&report->message); reported && reported->fact->kind == FactKind::split) {
+      std::lock_guard lock(mutex_);
+      Connection::Split& known = connection.splits[reported->fact->product];
+      if (known.effective_at < reported->fact->effective_at) {
+        known = {reported->fact->effective_at, Clock::time_point::max()};
+        split = &known;
+      }
+    }
+    if (revision || fact) await_delivery();  // both look up earlier fills
+    if (fact) release_prices(connection, &*std::get<FactReported>(report->message).fact);
+    if (ends_gap) release_prices(connection);
+    if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
+    if (revision) compare_revised();
+    if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
+    if (split) {
+      std::lock_guard lock(mutex_);
+      split->booked_at = Clock::now();
+    }
+    if (ends_gap) options_.tape->state_recorded();
+    return;
+  }
+  if (const auto* progress = std::get_if<BarProgress>(&said); progress && options_.tape)
+    return options_.tape->take_progress(*progress);
+  if (const auto* taken = std::get_if<protocol::Taken>(&said))
+    return answered(connection, taken->number, taken->accepted, taken->refusal);
+  if (auto* step = std::get_if<protocol::Step>(&said); step && options_.step)
+    return options_.step(std::move(*step), [this](const protocol::Ready& ready) { respond(ready); });
+  if (const auto* bars = std::get_if<protocol::Bars>(&said)) {
+    if (options_.show) take_prices(connection, bars->bars);
+    if (options_.told && connected_) options_.told(bars->number);
+    return;
+  }
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&said)) return welcomed(connection, welcome->end, traits_in(*welcome));
+  if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw_venue_failure(*failed);
+  if (const auto* kicked = std::get_if<protocol::Kicked>(&said)) {
+    std::lock_guard lock(mutex_);
+    connection.how = End::kicked;
+    connection.why = "node '" + kicked->by + "' logged in for the account";
+    throw SocketError(connection.why);
+  }
+}
+
+// The broker process applies deadlines by its own clock, so the window includes the time by which that clock is ahead.
+void RemoteVenueLink::take_terms(Connection& connection, BrokerTermsReported terms) {
+  connection.has_terms = true;
+  terms.order_window_ms += std::max<std::int64_t>(terms.at - node_.time().now(), 0) / ns_per_ms;
+  if (node_.time().mode() != TimeAuthority::Mode::live) terms.order_window_ms = 0;
+  if (Message message(std::move(terms)); !options_.admit || options_.admit(message)) deliver(std::move(message), 0);
+}
+
+// A broker reports the splits of a gap only before its next state. An earlier price would look like a crash to the loss limits.
+bool RemoteVenueLink::may_lack_split(const Connection& connection) const {
+  if (!options_.tape || node_.time().mode() != TimeAuthority::Mode::live) return false;
+  if (!connection.welcome) return true;
+  const bool is_broker = connection.has_terms || !simulated_;
+  return is_broker && options_.tape->awaits_state(std::numeric_limits<Offset>::max()) &&
+         options_.tape->progress().phase == BarPhase::awaiting_facts;
+}
+
+void RemoteVenueLink::take_prices(Connection& connection, std::span<const BarObserved> bars) {
+  if (connection.held.empty() && !may_lack_split(connection)) return options_.show(bars);
+  holds_prices_ = true;
+  for (const BarObserved& bar : bars)
+    if (BarObserved& held = connection.held.try_emplace(bar.product, bar).first->second; held.closed_at < bar.closed_at)
+      held = bar;
+}
+
+// With `before`, only the price that this split has to convert is released.
+void RemoteVenueLink::release_prices(Connection& connection, const AccountFact* before) {
+  std::vector<BarObserved> bars;
+  std::erase_if(connection.held, [&](const auto& held) {
+    const BarObserved& bar = held.second;
+    if (before && (before->new_shares <= 0 || bar.product != before->product || bar.closed_at > before->effective_at))
+      return false;
+    bars.push_back(bar);
+    return true;
+  });
+  if (!bars.empty()) options_.show(bars);
+  holds_prices_ = !connection.held.empty();
+}
+
+void RemoteVenueLink::check_venue(const VenueTraits& traits) const {
+  if (!options_.objection) return;
+  if (const std::string why = options_.objection(traits); !why.empty()) throw protocol::LoginRefused(why);
+}
+
+// A second welcome on one connection means that the venue may have missed something, and needs a reconciliation.
+void RemoteVenueLink::welcomed(Connection& connection, Offset end, const VenueTraits& traits) {
+  check_venue(traits);
+  if (options_.accepted) options_.accepted(traits);
+  bool again = false;
+  {
+    std::lock_guard lock(mutex_);
+    again = std::exchange(connection.welcome, true);
+    // If the venue's reports end earlier than before, it has lost its records. The reconciliation compares the positions.
+    if (!again) last_report_ = std::min(last_report_.value_or(end), end);
+  }
+  simulated_ = traits.simulated;
+  connected_ = true;
+  if (options_.tape) options_.tape->await_facts(end);
+  if (!may_lack_split(connection)) release_prices(connection);
+  if (!again && options_.welcomed) options_.welcomed(end);  // the newest bars came before
+  spdlog::info("logged in to the venue at {} as node {} for account {}", options_.address, options_.node,
+               options_.account.text());
+  deliver(RequestReconciliation{fresh_key(), "reconnect"}, 0);
+  note_first_login();  // also wakes the writer
+}
+
+// Waits until all earlier reports and their consequences are in the account's journal.
+void RemoteVenueLink::await_delivery() {
+  std::unique_lock lock(mutex_);
+  wake_.wait(lock, [this] { return stopping_ || delivering_ == 0; });
+}
+
+// A part of the revised trade may have been a drift that is already assigned. Any part that the correction does not
+// reverse becomes a drift again, so the correction must be booked first.
+void RemoteVenueLink::compare_revised() {
+  await_delivery();
+  deliver(RequestReconciliation{fresh_key(), "trade revised"}, 0);
+}
+
+// Submits a report to the account. Blocks while too many reports are not yet durable.
+void RemoteVenueLink::deliver(Message message, Offset number) {
+  {
+    std::unique_lock lock(mutex_);
+    wake_.wait(lock, [this] { return stopping_ || delivering_ < delivering_max; });
+    if (stopping_) return;
+    ++delivering_;
+  }
+  node_.port_work_begun();
+  std::vector<Message> messages;
+  messages.push_back(std::move(message));
+  node_.submit(options_.account.symbol(), std::move(messages), producer_, [this, number](const Outcome& outcome) {
+    {
+      std::lock_guard lock(mutex_);
+      --delivering_;
+      if (outcome.accepted && number > last_report_.value_or(0)) last_report_ = number;
+    }
+    wake_.notify_all();
+    node_.port_work_finished();
+  });
+}
+
+}  // namespace tally
