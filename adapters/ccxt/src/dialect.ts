@@ -42,6 +42,9 @@ interface Features {
   marketBuyRequiresPrice?: boolean;
 }
 
+/** These classes take IOC as an order type, and do not list it among their features. */
+const iocOrderTypes: Record<string, string> = { bittrade: "ioc" };
+
 export class Dialect {
   readonly clientIdLengthMax: number = 16;
   /** The optional capabilities that the exchange's documentation supports. */
@@ -92,6 +95,7 @@ export class Dialect {
   }
 
   timeInForce(): TimeInForce[] {
+    if (iocOrderTypes[this.exchange.id]) return ["gtc", "ioc"];
     const supported = this.features("createOrder").timeInForce ?? {};
     return ["gtc", ...(["ioc", "fok"] as const).filter((name) => supported[name.toUpperCase()])];
   }
@@ -104,8 +108,10 @@ export class Dialect {
   /** Returns the exchange's order id. */
   async createOrder(order: NewOrder): Promise<string | undefined> {
     const [quantity, limit] = [order.quantity, order.limit_price] as unknown as [number, number | undefined];
-    const type = limit ? "limit" : "market";
-    return (await this.exchange.createOrder(order.symbol, type, order.side, quantity, limit, this.orderParams(order))).id;
+    const iocType = order.time_in_force === "ioc" ? iocOrderTypes[this.exchange.id] : undefined;
+    const type = limit ? (iocType ?? "limit") : "market";
+    const params = this.orderParams(iocType ? { ...order, time_in_force: "gtc" } : order);
+    return (await this.exchange.createOrder(order.symbol, type, order.side, quantity, limit, params)).id;
   }
 
   /** The client id as the host wrote it. */

@@ -1,7 +1,7 @@
 // Learns how an exchange's ccxt class writes an order, by building a buy and a sell that are never sent.
 //
 // The probe takes over an exchange object of its own. That object has placeholder keys, and neither signs nor connects.
-import type { Exchange } from "ccxt";
+import type { Exchange, Order } from "ccxt";
 import { errorText } from "../../kit/lines.js";
 import { isoTime, type NewOrder } from "../../kit/protocol.js";
 import type { Dialect, OrderForm } from "./dialect.js";
@@ -97,14 +97,19 @@ function requestBuilder(dialect: Dialect): (terms: Partial<NewOrder>) => Promise
   };
 }
 
-/** ccxt passes on any parameter that a class ignores. So a field with ccxt's own name counts only if the class also reads it. */
-function isUnderstood(exchange: Exchange, [name, value]: Fields[number]): boolean {
-  if (name !== "clientOrderId" && name !== "timeInForce") return true;
+/** Reads one field of a request as if it were the exchange's report of the order. */
+function parsedField(exchange: Exchange, [name, value]: Fields[number]): Order | undefined {
   try {
-    return exchange.parseOrder({ [name]: value }, Object.values(exchange.markets ?? {})[0])[name] !== undefined;
+    return exchange.parseOrder({ [name]: value }, Object.values(exchange.markets ?? {})[0]);
   } catch {
-    return false;
+    return undefined;
   }
+}
+
+/** ccxt passes on any parameter that a class ignores. So a field with ccxt's own name counts only if the class also reads it. */
+function isUnderstood(exchange: Exchange, field: Fields[number]): boolean {
+  const [name] = field;
+  return (name !== "clientOrderId" && name !== "timeInForce") || parsedField(exchange, field)?.[name] !== undefined;
 }
 
 function clientIdPrefix(request: Fields, id: string): string {
@@ -117,10 +122,12 @@ function clientIdPrefix(request: Fields, id: string): string {
 export async function probeOrders(dialect: Dialect): Promise<OrderForm> {
   const build = requestBuilder(dialect);
   const id = dialect.clientIds.toExchange(clientId);
+  const meansIoc = (field: Fields[number]) =>
+    /ioc|immediate/i.test(field[1]) || parsedField(dialect.exchange, field)?.timeInForce === "IOC";
   const buildIoc = async (side: NewOrder["side"]) => {
     if (!dialect.timeInForce().includes("ioc")) return undefined;
     const request = await build({ side, type: "limit", limit_price: price, time_in_force: "ioc" });
-    return fieldWith(request, price) && request.some(([, value]) => /ioc|immediate/i.test(value)) ? request : undefined;
+    return fieldWith(request, price) && request.some(meansIoc) ? request : undefined;
   };
   let sellsAtLimit = false;
   const sell = await build({ side: "sell" }).catch(async (error) => {

@@ -24,7 +24,7 @@ async function connect(context: TestContext, id: string, accepted: object) {
     type: "spot",
     spot: true,
     contract: false,
-    info: {},
+    info: { orderTypes: ["MARKET", "LIMIT"] },
   };
   const sent: Record<string, string>[] = [];
   const responses = { query: (): unknown => ({}) };
@@ -35,7 +35,7 @@ async function connect(context: TestContext, id: string, accepted: object) {
   const ticker = context.mock.method(type, "fetchTicker", async () => ({ last: "39990", ask: "40000.3" }));
   context.mock.method(type, "fetch", async (url: string, method: string, _headers: object, body?: string) => {
     if (method === "GET") return responses.query();
-    sent.push(body ? JSON.parse(body) : Object.fromEntries(new URL(url).searchParams));
+    sent.push(body?.startsWith("{") ? JSON.parse(body) : Object.fromEntries(new URLSearchParams(body || new URL(url).search)));
     return accepted;
   });
   await adapter.connect({});
@@ -62,6 +62,18 @@ const exchanges = {
     both: { clientOid: "ORDER1", qty: "0.04" },
     buy: { side: "buy", orderType: "limit", timeInForce: "ioc", price: limit },
     sell: { side: "sell", orderType: "market" },
+  },
+  bittrade: {
+    accepted: { data: "1" },
+    both: { "client-order-id": "ORDER1", "account-id": "7", amount: "0.04" },
+    buy: { type: "buy-ioc", price: limit },
+    sell: { type: "sell-market" },
+  },
+  tokocrypto: {
+    accepted: { data: { orderId: "1" } },
+    both: { clientId: "ORDER1", quantity: "0.04" },
+    buy: { side: "0", type: "1", timeInForce: "2", price: limit },
+    sell: { side: "1", type: "2" },
   },
   kucoin: {
     accepted: { data: { orderId: "1" } },
@@ -137,6 +149,9 @@ for (const [id, symbol, reason, lack] of [
   ["bitflyer", spot, "only passes the client id on as an unknown parameter", "client order ids"],
   ["coinmate", spot, "sends a buy's quantity as money", "a market or IOC buy for an exact quantity"],
   ["extended", perpetual, "builds no market order", "a market sell.*requires a price"],
+  ["apex", perpetual, "signs with a key that the adapter cannot set", "a limit sell.*seeds"],
+  ["derive", perpetual, "needs a subaccount", "a limit sell.*subaccount_id"],
+  ["pacifica", perpetual, "needs an address that is not among its credentials", "a limit sell.*walletAddress"],
 ] as const)
   test(`${id} ${symbol} is refused by name, because its class ${reason}`, () =>
     fails(create(id, symbol), "unsupported", new RegExp(`^${id} cannot be traded safely.*lacks ${lack}`)));
