@@ -13,21 +13,27 @@ Int128 checked_product(Int128 value, Int128 factor) { return prorated_units(valu
 
 Int128 floor_quotient(Int128 value, Int128 divisor) { return value / divisor - (value % divisor < 0 ? 1 : 0); }
 
-std::uint64_t tie_in(const AccountFact& fact, const FactHolder& holder) {
-  return tie_of(std::string(fact.product.text()) + '@' + std::to_string(fact.effective_at.ns), holder.subscription.text());
+std::uint64_t tie_in(ProductId product, Time at, const FactHolder& holder) {
+  return tie_of(std::string(product.text()) + '@' + std::to_string(at.ns), holder.subscription.text());
+}
+
+// A price file starts an ex-date at midnight UTC, and a broker at the exchange's midnight. Both must round the same holder up.
+Time time_for_ties(const AccountFact& fact, const AllocationTerms& terms) {
+  if (!terms.ties_by_date) return fact.effective_at;
+  return Time{static_cast<std::int64_t>(floor_quotient(Int128{fact.effective_at.ns} + ns_per_day / 2, ns_per_day) * ns_per_day)};
 }
 
 // Rounds each exact value down to a multiple of `step`, then gives one more step to the largest remainders until `total` is
 // reached.
 std::vector<Int128> round_to_steps(const AccountFact& fact, std::span<const FactHolder> holders, const std::vector<Int128>& exact,
-                                   Int128 step, Int128 total) {
+                                   Int128 step, Int128 total, Time tie_time) {
   std::vector<Int128> steps;
   std::vector<std::tuple<Int128, std::uint64_t, std::size_t>> order;
   for (std::size_t i = 0; i < exact.size(); ++i) {
     steps.push_back(floor_quotient(exact[i], step));
     total -= steps[i];
     if (const Int128 remainder = exact[i] - steps[i] * step; remainder > 0)
-      order.emplace_back(-remainder, tie_in(fact, holders[i]), i);
+      order.emplace_back(-remainder, tie_in(fact.product, tie_time, holders[i]), i);
   }
   std::ranges::sort(order);
   for (std::size_t i = 0; i < order.size() && static_cast<Int128>(i) < total; ++i) ++steps[std::get<2>(order[i])];
@@ -95,7 +101,7 @@ std::vector<Int128> exercised_contracts(const AccountFact& fact, std::span<const
   for (std::size_t i = 0; i < holders.size(); ++i) {
     const Int128 lots = weights[i] / lot.units();
     if (__builtin_add_overflow(total, lots, &total)) decimal_text::overflow("a number of contracts");
-    shares.push_back({static_cast<std::int64_t>(lots), 0, tie_in(fact, holders[i])});
+    shares.push_back({static_cast<std::int64_t>(lots), 0, tie_in(fact.product, fact.effective_at, holders[i])});
   }
   std::vector<std::int64_t> allotted(holders.size());
   const Int128 given = std::min<Int128>(fact.quantity->units() / lot.units(), total);
@@ -119,7 +125,7 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
   const Int128 net = checked_product(net_position(holders).units(), fact.new_shares);
   const Int128 step = checked_product(terms.lot.units(), fact.old_shares);
   const Int128 total = broker_lots(fact, net, step, terms.lot, result);
-  const std::vector<Int128> lots = round_to_steps(fact, holders, exact, step, total);
+  const std::vector<Int128> lots = round_to_steps(fact, holders, exact, step, total, time_for_ties(fact, terms));
   result.fraction = Quantity::from_units(net - total * step);
 
   const auto value_of = [&](Int128 fraction) {

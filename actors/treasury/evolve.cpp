@@ -131,6 +131,8 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
+  if (state.rules < 7)
+    for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
   // A mark with a timestamp in the future must not keep newer prices out for ever.

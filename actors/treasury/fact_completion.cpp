@@ -198,7 +198,9 @@ accounting::AllocationTerms allocation_terms(const TreasuryState& state, const A
     return {state.minimum_unit};
   }
   const HeldMarket& market = state.markets.at(has_share_ratio(fact.kind) && !fact.into.empty() ? fact.into : fact.product);
-  return {market.terms.minimum_unit, market.multiplier, market.terms.lot};
+  const auto listed = state.facts.by_product.find(fact.product);  // a fact from before the upgrade keeps its allocation
+  const bool is_older = listed != state.facts.by_product.end() && fact.effective_at <= listed->second.newest_under_rules_6;
+  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, state.rules >= 7 && !is_older};
 }
 
 std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split) {
