@@ -6,11 +6,19 @@
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/resolved_order.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
 namespace wishes {
 namespace {
+
+constexpr std::int64_t longest_closure_ns = 7 * ns_per_day;
+
+// An order that is queued for the open outlives its signal's expiry. So does its renewal after a split, until the market trades.
+bool has_lapsed(const Subscription::Heard& signal, const EntriesDue& due, Time now) {
+  return now > *signal.expires_at || (signal.renewed && due.mark_at > std::max(signal.at, signal.price_at));
+}
 
 // Other subscriptions close an opposite position in the same intent as the entry.
 bool must_wait_for_exit(const State& state) {
@@ -111,6 +119,10 @@ void roll_pending_entry(State& state) {
 }
 
 void note_released_entry(State& state, const IntentReleased& released) {
+  if (released.reason.starts_with(resolved_order_prefix) || state.rejection.starts_with(resolved_order_prefix)) {
+    state.missed = {RuleId("ORDER_RESOLVED"), "an operator ended its order. `tally subscription enter` sends a new one"};
+    return;
+  }
   const bool by_broker = released.rule.text() == order_cancelled_code && !state.intent->cancelling;
   if (by_broker && state.heard->has_window) state.heard->split_size = abs(state.position + outstanding(state));
 }
@@ -129,11 +141,14 @@ void renew_entry_after_split(const State& state, const Moment& moment, Outlet& o
   if (state.pending || !state.missed || state.missed->rule.text() != order_cancelled_code) return;
   const Subscription::Heard& signal = *state.heard;
   const bool has_entered = sign(state.position + outstanding(state)) == signal.direction.value && !unwanted(state);
-  if (signal.split_size == Quantity{} || has_entered || state.stage != Subscription::Stage::none ||
-      signal.expires_at <= moment.now)
-    return;
+  if (signal.split_size == Quantity{} || has_entered || state.stage != Subscription::Stage::none || !signal.expires_at) return;
   const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
-  defer_entry(state, RuleId(split_code), {}, target, moment, out);
+  if (moment.now < *signal.expires_at) {
+    defer_entry(state, RuleId(split_code), {}, target, moment, out);
+  } else if (const Time until = signal.at + longest_closure_ns; moment.now + ns_per_s < until && !state.ended) {
+    out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, signal.key, RuleId(split_code), target,
+                      moment.now + ns_per_s, until, moment.now});
+  }
 }
 
 }  // namespace wishes
@@ -141,7 +156,7 @@ void renew_entry_after_split(const State& state, const Moment& moment, Outlet& o
 void Subscription::decide(const State& state, const EntriesDue& due, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
   if (due.product != state.product) return;
-  if (state.pending && moment.now > *state.heard->expires_at) {
+  if (state.pending && has_lapsed(*state.heard, due, moment.now)) {
     expire_entry(state, state.pending->obstacle, moment, out);
   } else if (state.pending) {
     if (enforce_loss_limit(state, moment, out)) return;
@@ -166,7 +181,8 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
   see_price(state, due.mark, due.mark_source, due.mark_at);
   if (!state.currency_differs) see_rate(state, rate_or_zero(due.rate));
   state.lot = due.lot;
-  if (!stages_entries(state) || closable(state, held(state)) || must_wait_for_exit(state) || due.at > *state.heard->expires_at)
+  if (!stages_entries(state) || closable(state, held(state)) || must_wait_for_exit(state) ||
+      has_lapsed(*state.heard, due, due.at))
     return;
   state.pending.reset();
   state.stage = Stage::due;
@@ -176,6 +192,8 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.deferrals = deferred.number;
   if (is_for_exit(deferred)) return;
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
+  state.heard->renewed = state.heard->renewed || state.heard->expires_at < deferred.expires_at;
+  state.heard->expires_at = deferred.expires_at;
   state.stage = Stage::none;
   ++state.failures[deferred.obstacle];
   if (state.slot) state.slot->granted = state.slot->status == SlotStatus::held;

@@ -1,5 +1,6 @@
 #include "node/broker/resolve_order.hpp"
 
+#include "actors/resolved_order.hpp"
 #include "node/broker/broker_record.hpp"
 #include "node/core/failure.hpp"
 
@@ -19,7 +20,7 @@ ExecutionReported resolve_order(BrokerDesk& desk, const std::string& order, cons
   const bool reached_broker = !known->venue_order.empty() || known->filled > Quantity{};
   report.type = reached_broker ? ExecutionType::canceled : ExecutionType::rejected;
   report.cumulative_quantity = known->filled;
-  report.text = "resolved by " + by + ": " + reason;
+  report.text = resolved_order_prefix + by + ": " + reason;
   desk.say({report});
   desk.note(desk_note::order_resolved.text(), Severity::warning, std::string(report.order.text()), report.text);
   return report;

@@ -78,7 +78,12 @@ void EntryChecks::end_entries(const TradingScope& scope) {
 void EntryChecks::check_deferral(const EntryDeferred& deferred) {
   Follower& follower = followers_.at(deferred.subscription);
   const auto allowed = follower.may_wait.find(deferred.signal);
-  if (allowed == follower.may_wait.end() || deferred.expires_at > allowed->second)
+  if (allowed != follower.may_wait.end() && deferred.obstacle.text() == split_code && deferred.at >= allowed->second) {
+    follower.renewed.insert(deferred.signal);
+    log_.coverage.count("expired entry renewed by a split");
+  }
+  const std::int64_t closure_ns = follower.renewed.contains(deferred.signal) ? 7 * ns_per_day : 0;
+  if (allowed == follower.may_wait.end() || deferred.expires_at > allowed->second + closure_ns)
     violate("an entry waits no longer than its signal allows", deferred.subscription, deferred.signal);
   follower.deferred = deferred;
 }
@@ -96,6 +101,8 @@ void EntryChecks::check_intent(const IntentCreated& intent, Time at) {
   if (!earlier.empty()) violate("only a quantity that cannot fill is retried", subscription, earlier.begin()->second);
   // A staged retry begins in time, and may then wait for its slot or its currency.
   const bool staged = follower.terms.group || follower.terms.auto_convert;
+  if (!staged && follower.renewed.contains(intent.signal) && intent.price_at > follower.may_wait.at(intent.signal))
+    violate("an expired entry is renewed only if the market has not traded", subscription, intent.signal);
   if (!staged && at > deferred->expires_at) violate("an expired entry is not retried", subscription, intent.signal);
 }
 

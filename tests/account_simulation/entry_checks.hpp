@@ -25,6 +25,7 @@ class EntryChecks {
     std::set<IdempotencyKey> ended{};              // signals whose entries must not be retried
     std::optional<EntryDeferred> deferred{};       // until the next attempt
     std::map<std::uint64_t, Quantity> unfilled{};  // by intent
+    std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
   };
 
   void take_signal(const SignalReceived& signal, SubscriptionId subscription);

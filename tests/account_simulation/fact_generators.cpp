@@ -117,20 +117,35 @@ void trade_unaware(AccountingWorld& world, ProductId product, Random& random) {
   world.broker().hold_queries(false);
 }
 
+// The entry's order stays at the broker until after its signal has expired.
+void queue_entry(AccountingWorld& world, ProductId product) {
+  const EntryWindow window{world.now(), world.now() + 200 * ns_per_ms};
+  for (const SignalSourceId source : universe().sources)
+    world.command(SendSignal{world.next_key(), source, product, {1}, Ratio::parse("0.1"), false, window});
+  world.advance(300 * ns_per_ms);
+  world.deliver_reports();
+}
+
 // Orders may be open. The account knows the split in advance, is told at the time, or sees the new price first.
 void split_shares(AccountingWorld& world, Random& random) {
   const ProductId product = random.chance(70) ? acme : euro_share;
   if (!world.begin_fact(FactKind::split, product, 8 * ns_per_day)) return;
   world.deliver_reports();
   world.show_all_prices();
+  const std::int64_t way = random.below(4);
+  const bool cancels_first = way == 3;
+  if (cancels_first) queue_entry(world, product);
   const std::array<std::pair<int, int>, 4> ratios{{{7, 1}, {3, 2}, {21, 20}, {10, 3}}};
   AccountFact fact{FactKind::split, world.now() + 20 * ns_per_ms, product};
   std::tie(fact.new_shares, fact.old_shares) = random.one_of(ratios);
   fact.price = world.broker().price(product);
   if (*fact.price < Price::whole(40) || (*fact.price < Price::whole(150) && random.chance(40)))
     std::swap(fact.new_shares, fact.old_shares);
-  const std::int64_t way = random.below(3);
   if (way == 0) world.book(fact, false);
+  if (cancels_first) {
+    world.broker().cancel_orders(product);
+    world.deliver_reports();
+  }
   world.advance(fact.effective_at - world.now() - 1);
   fact.broker_amount = convert_at_broker(world.broker(), fact);
   const bool is_late = way == 2 && world.is_quiet();
@@ -140,6 +155,7 @@ void split_shares(AccountingWorld& world, Random& random) {
   world.book(fact, true);
   world.oracle().check_shares(fact);
   if (random.chance(50)) world.reconcile();  // at the old price, which the host must convert
+  if (cancels_first && random.chance(50)) world.advance(2 * ns_per_s);
   world.set_splitting(false);
   world.show_all_prices();
 }

@@ -142,7 +142,7 @@ class MultiProductAccount {
 
   VenueStateReported with_adjustments(VenueStateReported state, const VenueStateRequested& request) const {
     std::map<ProductId, Quantity> positions;
-    for (const auto& [product, position] : rig.market) positions[product] = rig.venue.position(product);
+    for (const VenuePosition& listed : state.positions) positions[listed.product] = rig.venue.position(listed.product);
     for (const VenuePosition& change : request.adjustments) positions[change.product] += change.quantity;
     state.positions.clear();
     for (const auto& [product, quantity] : positions)

@@ -468,6 +468,64 @@ TEST_CASE("An entry whose order the broker cancels is renewed only if a split fo
   account.check_books();
 }
 
+TEST_CASE("A split renews an order that was queued beyond its expiry, unless the market has traded since") {
+  const bool reverses = GENERATE(false, true);
+  const std::string meanwhile = GENERATE("nothing", "a trade", "a halt", "a week");
+  CAPTURE(reverses, meanwhile);
+  EntryAccount account;
+  if (reverses) account.submit(account.timed("A", -1));
+  account.unfilled = {"A"};
+  account.submit(account.timed("A", 1, 20));
+  account.rig.market.erase(ProductId("A"));
+  account.wait_seconds(meanwhile == "a week" ? 7 * 86'400 : 30);
+  account.submit(account.rig.venue.cancel(account.rig.last<OrderCommanded>().order, account.rig.now));
+  if (meanwhile == "a halt") account.halt_and_resume({});
+  AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
+  split.new_shares = 2;
+  split.old_shares = 1;
+  split.price = Price::whole(100);
+  account.rig.submit(BookFact{account.key(), ada, split});
+  if (meanwhile == "a trade") account.price("A", "50");
+  account.settle();
+  account.wait_seconds(2);
+  CAPTURE(account.released_for());
+  CHECK((account.of("A").position + outstanding(account.of("A"))).text() == (meanwhile == "nothing" ? "200" : "0"));
+  CHECK(account.alerts("ENTRY_EXPIRED") == (meanwhile == "a trade" ? 1 : 0));
+}
+
+TEST_CASE("An entry whose order an operator resolves is listed with its remedy, and no split renews it") {
+  EntryAccount account;
+  account.rig.submit(account.timed("A", 1));
+  ExecutionReported report = account.rig.venue.cancel(account.take_order(), account.rig.now);
+  report.type = GENERATE(ExecutionType::canceled, ExecutionType::rejected);
+  report.text = "resolved by ada: confirmed by phone";
+  account.submit(report);
+  account.split_in_two();
+  account.wait_seconds(2);
+  CHECK(account.orders() == 1);
+  CHECK(account.of("A").missed->rule.text() == "ORDER_RESOLVED");
+  account.submit(EnterLate{account.key(), ada, SubscriptionId("A")});
+  CHECK(account.position("A") == "200");
+}
+
+TEST_CASE("A split's time of day does not decide which of two equal fractions is rounded up") {
+  std::set<std::string> positions;
+  for (const std::int64_t hour : {-9, -8, -2, -1, 0, 4, 5, 6}) {
+    EntryAccount account;
+    account.add_bob("source");
+    account.price("A", "1400");
+    account.signal("A", 1);  // 7 and 3 shares
+    account.rig.advance(2 * ns_per_day - account.rig.now.ns % ns_per_day + hour * 3'600 * ns_per_s);
+    AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
+    split.new_shares = 3;
+    split.old_shares = 2;
+    REQUIRE(account.book(split).empty());
+    REQUIRE(account.of("A").position + account.of("bob").position == Quantity::whole(15));
+    positions.insert(account.position("A"));
+  }
+  CHECK(positions.size() == 1);
+}
+
 TEST_CASE("A group whose only slot holds a product without prices goes on when the delisting is booked") {
   EntryAccount account;
   account.add_group();
@@ -481,7 +539,7 @@ TEST_CASE("A group whose only slot holds a product without prices goes on when t
   CHECK(account.alerts("GROUP_EXIT_UNFILLED") == 1);
   AccountFact delisting{FactKind::delisting, account.rig.now, ProductId("B")};
   delisting.price = Price::whole(80);
-  account.rig.market[delisting.product].mark = *delisting.price;  // the broker lists only products with a market
+  account.rig.market[delisting.product].mark = *delisting.price;
   REQUIRE(account.book(delisting).empty());
   account.wait_seconds(2);
   CHECK(account.position("g.C") == "80");
