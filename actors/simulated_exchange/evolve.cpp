@@ -113,6 +113,7 @@ void SimulatedExchange::evolve(State& state, const BarQuoted& quotes) {
 }
 
 void SimulatedExchange::evolve(State& state, const BarOpened& bar) {
+  if (state.settings && state.settings->fills == FillModel::same_close) return;  // orders still share the last bar's volume
   const auto it = state.markets.find(bar.product);
   if (it == state.markets.end()) return;
   VenueMarket& market = it->second;

@@ -12,7 +12,7 @@ using namespace tally::exchange_test;
 
 namespace {
 
-using Step = std::variant<OrderCommanded, OrderCancelCommanded, BarObserved>;
+using Step = std::variant<OrderCommanded, OrderCancelCommanded, BarObserved, BarOpened>;
 
 VenueConfigured any_settings() {
   VenueConfigured settings;
@@ -48,6 +48,7 @@ std::vector<Step> any_history() {
   const int bars = *rc::gen::inRange(1, 12);
   for (int n = 0; n < bars; ++n) {
     const Time at = start + n * minute;
+    const std::ptrdiff_t first = std::ssize(steps);
     for (int k = *rc::gen::inRange(n == 0 ? 1 : 0, 4); k > 0; --k) {
       const bool sells = *rc::gen::arbitrary<bool>();
       OrderCommanded command = market("O" + std::to_string(++orders), sells ? Side::sell : Side::buy,
@@ -61,7 +62,11 @@ std::vector<Step> any_history() {
     }
     if (orders > 0 && *rc::gen::inRange(0, 3) == 0)
       steps.push_back(cancel("O" + std::to_string(*rc::gen::inRange(1, orders + 1)), at));
-    steps.push_back(any_bar(n));
+    const BarObserved next = any_bar(n);
+    if (*rc::gen::arbitrary<bool>())
+      steps.insert(steps.begin() + *rc::gen::inRange(first, std::ssize(steps) + 1),
+                   BarOpened{btc, {next.open, next.high, next.low, next.close}, next.volume, next.opened_at, next.closed_at});
+    steps.push_back(next);
   }
   return steps;
 }
@@ -145,6 +150,11 @@ TEST_CASE("Of a bar all orders together take at most the participation, in whole
         last = *observed;
         taken = 0;
       }
+      const bool trades_at_open = settings.fills == FillModel::next_open || settings.fills == FillModel::high_low_path;
+      if (const auto* opened = std::get_if<BarOpened>(&step); opened && trades_at_open) {
+        last = BarObserved{btc, {}, {}, {}, {}, opened->volume, opened->opened_at, opened->closed_at};
+        taken = 0;
+      }
       std::map<ClientOrderId, int> seen;
       for (const ExecutionReported& trade : only(run(exchange, step), ExecutionType::trade)) {
         RC_ASSERT(++seen[trade.order] == 1);
@@ -199,7 +209,9 @@ TEST_CASE("An order's fate does not depend on any other order, where volume boun
 TEST_CASE("An order's fate does not depend on orders that came later") {
   REQUIRE(rc::check([] {
     const VenueConfigured settings = any_settings();
-    const std::vector<Step> steps = any_history();
+    std::vector<Step> steps = any_history();
+    // An opened bar has another priority: its volume goes to market orders before resting ones.
+    std::erase_if(steps, [](const Step& step) { return std::holds_alternative<BarOpened>(step); });
     std::vector<ClientOrderId> ids;
     for (const Step& step : steps)
       if (const OrderCommanded* command = order_in(step)) ids.push_back(command->order);
