@@ -65,7 +65,8 @@ std::string missing_bars_text(const HealthObservations& seen, const StrategyProg
     const LastBar last = expected_bars(seen, role.product, role.bar_ns);
     if (!seen.account.ended.contains(role.product) && is_bar_overdue(seen, role.product, last, stalled_after_ns))
       return "no bar of " + std::string(role.product.text()) + " has arrived since " + iso_time(last.closed_at) +
-             ". If its market has been open, check the price feed";
+             ". If its market has been open, check the price feed" +
+             (seen.market.closures(role.product).empty() ? ". If it has a holiday, list that in the strategy's calendar" : "");
   }
   return {};
 }

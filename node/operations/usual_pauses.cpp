@@ -1,5 +1,7 @@
 #include "node/operations/usual_pauses.hpp"
 
+#include "node/operations/declared_hours.hpp"
+
 namespace tally {
 namespace {
 
@@ -19,6 +21,14 @@ HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
   return page;
 }
 
+void apply_calendar(const StrategyProgress& strategy, const MarketView& market, std::map<ProductId, MarketClosure>& pauses) {
+  if (pauses.empty() || !strategy.program || strategy.program->extensions.calendar.empty()) return;
+  const DeclaredHours hours(*strategy.program);
+  for (const StrategyProgress::Product& role : strategy.products)
+    if (const auto pause = pauses.find(role.product); pause != pauses.end())
+      pause->second.opens_at = hours.next_open(market.last_bar(role.product), pause->second.opens_at);
+}
+
 }  // namespace
 
 std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& seen) {
@@ -33,9 +43,10 @@ std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const H
     const LastBar last = seen.market.last_bar(product);
     if (!is_bar_due(last, seen.now + -pause_retry_ns, {}) || std::ranges::any_of(seen.market.closures(product), has_length))
       continue;
-    const MarketClosure pause{last.closed_at, next_open(tape, product, last, seen.now, may_request ? deadline : Deadline{})};
-    if (has_length(pause)) pauses[product] = pause;
+    pauses[product] = {last.closed_at, next_open(tape, product, last, seen.now, may_request ? deadline : Deadline{})};
   }
+  for (const StrategyProgress& strategy : seen.strategies) apply_calendar(strategy, seen.market, pauses);
+  std::erase_if(pauses, [&](const auto& pause) { return !has_length(pause.second); });
   return pauses;
 }
 

@@ -92,9 +92,11 @@ StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
   progress.has_position = member.oldest_entry().has_value();
   progress.evaluated_through = Time{member.strategy().moment()};
   if (member.strategy().version() > 0) progress.anchor_ns = member.anchor_ns();
+  progress.program = member.strategy().program();
   progress.products = member.products();
   for (auto& product : progress.products) product.last_bar = std::max(product.last_bar, started_at_);
 
+  if (!begun_ && !ports_.bars->end()) return in_state(State::catching_up, "waiting for the venue's bars");
   if (!trouble_.empty()) return in_state(State::paused, trouble_);
   if (!begun_) return in_state(State::catching_up, "loading its state");
   if (!member.program_failure().empty()) return in_state(State::paused, member.program_failure());

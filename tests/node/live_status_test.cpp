@@ -1,6 +1,7 @@
 // The rules for overdue bars, quotes, closing marks and the status.
 #include "node/marks/broker_prices.hpp"
 #include "node/marks/daily_closes.hpp"
+#include "node/operations/declared_hours.hpp"
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/operations/problem_tracker.hpp"
@@ -214,6 +215,31 @@ TEST_CASE("Without market hours or history, a pause is usual if the recorded bar
   CHECK(codes_after(18, moment(21, 23)).empty());
   CHECK(codes_after(18, moment(22, 1)) == "STRATEGY_STALLED PRICES_STALE");
   CHECK(codes_after(15, moment(17, 1)) == "STRATEGY_STALLED PRICES_STALE");
+}
+
+TEST_CASE("Without market hours, the holidays and early closes of a strategy's calendar are no stall") {
+  const auto program = std::make_shared<strategy::Program>();
+  program->definition.zone = "America/New_York";
+  program->extensions.calendar = {{"2024-01-15", 0, 0}, {"2024-01-17", 570, 780}};  // days 14 and 16
+  for (std::size_t day = 0; day < 5; ++day) program->extensions.calendar.push_back({std::string(weekday_names[day]), 570, 960});
+  const auto is_green = [&](const BarObserved& last, Time now) {
+    WatchedAccount a;
+    a.seen.strategies[0].program = program;
+    a.market.show(last, {}, "bar");
+    a.seen.now = now;
+    JournalBarTape tape(std::make_shared<MemoryJournal>(), Symbol("venue/fix"));
+    a.seen.usual_pauses = UsualPauses().under_way(tape, a.seen);
+    return a.codes().empty();
+  };
+  constexpr std::int64_t minute = 60 * ns_per_s;
+  CHECK(is_green(bar_until(moment(12)), moment(15, 23)));
+  CHECK_FALSE(is_green(bar_until(moment(12)), moment(16, 1)));
+  CHECK(is_green(bar_until(moment(11, 21), minute), moment(15, 14, 30)));
+  CHECK_FALSE(is_green(bar_until(moment(11, 21), minute), moment(15, 14, 40)));
+  CHECK(is_green(bar_until(moment(16, 18), minute), moment(16, 20)));
+  CHECK_FALSE(is_green(bar_until(moment(15, 18), minute), moment(15, 23)));
+  CHECK_FALSE(is_green(bar_until(moment(14, 18), minute), moment(14, 20)));  // it has traded on the holiday
+  CHECK(DeclaredHours(*program).next_open({moment(12, 1), minute}, moment(14, 9)) == moment(15, 9));  // extended hours
 }
 
 TEST_CASE("A subscription is idle if its strategy lacks its product, or if another source could have been meant") {
