@@ -71,8 +71,10 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
   } else if (mistakes.empty()) {
     for (const std::string& note : notes) std::cerr << "warning: " << note << '\n';
   }
-  if (!mistakes.empty())
-    throw CommandFailed(exit_failed, "a strategy file is invalid, so its previous version keeps running: " + mistakes.front());
+  if (mistakes.empty()) return;
+  if (mistakes.front().find("the strategy's program") != std::string::npos)
+    throw CommandFailed(exit_failed, "a strategy has failed: " + mistakes.front());
+  throw CommandFailed(exit_failed, "a strategy file is invalid, so its previous version keeps running: " + mistakes.front());
 }
 
 struct SwitchAsked {
