@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/broker_model.hpp"
 #include "app/backtest/run_warnings.hpp"
 #include "app/noun_count.hpp"
 #include "messages/formats.hpp"
@@ -9,6 +10,7 @@
 #include "node/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/programs/child_evaluator.hpp"
+#include "node/strategies/net_signals.hpp"
 #include "persistence/memory_journal.hpp"
 
 namespace tally::backtest {
@@ -20,6 +22,17 @@ constexpr const char* source = "backtest:bars";
 bool covers_a_period(const AccountFact& fact) {
   return fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee ||
          (fact.kind == FactKind::account_charge && fact.period_from);
+}
+
+// If an intraday entry would expire before the broker takes orders again, its signal gets a window that has already ended.
+std::optional<EntryWindow> expired_window(const Config& config, const StrategyIntent& intent) {
+  const Time closed_at = intent.anchor_closed_at;
+  const auto closure = config.broker->closures.find({intent.product, closed_at});
+  if (intent.direction.value == 0 || closure == config.broker->closures.end()) return std::nullopt;
+  const std::int64_t bar_ns = std::ranges::find(config.strategies, intent.strategy, &StrategyChoice::source)->program->anchor_ns;
+  const Time expiry = entry_expiry(closed_at, bar_ns, StrategySetting{}.entry_expiry_bars, {});
+  if (bar_ns >= ns_per_day || expiry > closure->second) return std::nullopt;
+  return EntryWindow{closed_at + -1, closed_at + -1};
 }
 
 }  // namespace
@@ -98,8 +111,12 @@ std::optional<ExchangeRate> Run::rate_of(const std::string& currency) const {
 }
 
 void Run::show(const BarObserved& bar) {
-  if (const std::size_t series = engine_.series_of(bar.product); series < half_spreads_.size())
-    market_.show(bar, half_spreads_[series], source);
+  const std::size_t series = engine_.series_of(bar.product);
+  if (series >= half_spreads_.size()) return;
+  const BarObserved* last = config_.broker && !config_.broker->has_quotes ? engine_.last_bar(series) : nullptr;
+  if (!last || bar.closed_at <= last->closed_at) return market_.show(bar, half_spreads_[series], source);
+  const Price close = mark(bar.product);  // without quotes, it is still the newest price at the open
+  market_.show(BarObserved{bar.product, close, close, close, close, {}, bar.opened_at, bar.closed_at}, half_spreads_[series], source);
 }
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {
@@ -228,6 +245,7 @@ EngineHooks Run::hooks() {
     else listeners_.journal(shard, entry);
   };
   hooks.sample = [this](Time at) { record_.sample(at, [this](ProductId product) { return mark(product); }); };
+  if (config_.broker) hooks.entry_window = [this](const StrategyIntent& intent) { return expired_window(config_, intent); };
   hooks.price_source = source;
   hooks.liquidation = config_.liquidation;
   hooks.liquidated = [this](Time now) { halt(now); };

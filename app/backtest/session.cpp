@@ -163,6 +163,7 @@ Config config_of(const Asked& asked) {
     bars.words.say = asked.words.say;
   }
   config.fast_path = !asked.no_fast_path;
+  config.broker = asked.broker;
   if (asked.seed) config.seed = config.profile.venue.seed = *asked.seed;
   if (asked.run_id) config.run_id = option("--run-id", [&] { return run_id_of_text(*asked.run_id); });
   if (!asked.mode.empty()) config.mode = asked.mode == "full" ? Mode::full : Mode::matches_only;

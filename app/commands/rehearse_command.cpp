@@ -21,7 +21,7 @@ struct RehearseOptions {
   std::uint64_t seed = 1;
   int seeds = 1, faults = 0;
   std::string closed_market = "queue";
-  bool prepare_only = false;
+  bool no_quotes = false, prepare_only = false;
 };
 
 std::filesystem::path rehearsal_directory(const RehearseOptions& options) {
@@ -50,7 +50,7 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
   const std::filesystem::path profile = rehearsal_profile(line);
   const std::filesystem::path directory = rehearsal_directory(options);
   try {
-    drill::prepare_rehearsal(options.backtest, profile, directory);
+    drill::prepare_rehearsal(options.backtest, {options.closed_market == "queue", !options.no_quotes}, profile, directory);
   } catch (const std::exception&) {
     if (!options.out) std::filesystem::remove_all(directory);
     throw;
@@ -65,6 +65,7 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
                                    "--seeds=" + std::to_string(options.seeds),
                                    "--faults=" + std::to_string(options.faults),
                                    "--closed-market=" + options.closed_market};
+  if (options.no_quotes) command.emplace_back("--no-quotes");
   if (line.json) command.emplace_back("--json");
   if (options.out) command.emplace_back("--keep");
   std::ifstream invocation("/proc/self/cmdline");  // for the command that repeats a seed
@@ -98,6 +99,7 @@ void add_rehearse_command(Command drills, CommandLine& line) {
   command.add_option("--closed-market", options->closed_market, "Whether the broker queues or refuses orders outside its hours")
       .one_of({"queue", "refuse"})
       .shows_default();
+  command.add_flag("--no-quotes", options->no_quotes, "The broker has no quotes, so only completed bars give prices");
   command.add_option("--out", options->out, "Keep journals and logs in this new directory (default: only those of failed runs)");
   command.add_flag("--prepare-only", options->prepare_only, "Write the backtest and plan.json to --out, and start nothing");
   add_table_options(command, inputs.words);

@@ -7,6 +7,7 @@
 #include <set>
 #include <sstream>
 
+#include "app/backtest/broker_model.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/exit_code.hpp"
@@ -70,6 +71,19 @@ Time default_rehearsal_start(const std::vector<BarObserved>& bars) {
   return *std::prev(opens.end(), std::min(default_rehearsal_steps, std::ssize(opens)));
 }
 
+backtest::BrokerModel model_of_broker(RehearsedBroker broker, const std::vector<BarObserved>& bars) {
+  constexpr std::int64_t shortest_closure_ns = 1'800 * ns_per_s;  // as in python/tallystick/rehearsal/market.py
+  backtest::BrokerModel model{broker.has_quotes};
+  if (broker.queues_while_closed) return model;
+  std::map<ProductId, Time> closes;
+  for (const BarObserved& bar : bars) {
+    Time& close = closes.try_emplace(bar.product, bar.opened_at).first->second;
+    if (bar.opened_at - close >= shortest_closure_ns) model.closures[{bar.product, close}] = bar.opened_at;
+    close = bar.closed_at;
+  }
+  return model;
+}
+
 boost::json::object rehearsal_plan(const backtest::Config& config, const std::vector<BarObserved>& bars) {
   boost::json::array rows, facts, strategies, commands;
   for (const BarObserved& bar : bars)
@@ -99,7 +113,8 @@ class DiscardedOutput {
 
 }  // namespace
 
-void prepare_rehearsal(backtest::Asked options, const std::filesystem::path& profile, const std::filesystem::path& directory) {
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+                       const std::filesystem::path& directory) {
   const DiscardedOutput discarded;
   options.mode = "full";
   options.out = directory / "backtest";
@@ -113,6 +128,7 @@ void prepare_rehearsal(backtest::Asked options, const std::filesystem::path& pro
   }
   boost::json::object plan = rehearsal_plan(config, bars);
   plan["profile"] = json_of_yaml_file(profile);
+  options.broker = std::make_shared<backtest::BrokerModel>(model_of_broker(broker, bars));
   options.words.say = [](const std::string&) {};  // the readers' notes have been printed
   if (backtest::run_backtest(options) != exit_done) throw CommandFailed(exit_interrupted, "the backtest was interrupted");
   write_file_atomically(directory / "plan.json", boost::json::serialize(plan));

@@ -7,8 +7,14 @@
 
 namespace tally::drill {
 
+struct RehearsedBroker {
+  bool queues_while_closed = true;
+  bool has_quotes = true;
+};
+
 // Runs the backtest into `directory`/backtest, and writes plan.json beside it. Without a start time, the period is the last 22
 // time steps. The live account gets the limits of `profile`. Throws CommandFailed.
-void prepare_rehearsal(backtest::Asked options, const std::filesystem::path& profile, const std::filesystem::path& directory);
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+                       const std::filesystem::path& directory);
 
 }  // namespace tally::drill

@@ -56,6 +56,8 @@ class Scenario:
                             refuses_reversals=random.random() < 0.5, rounds_to_cents=not self.is_plain,
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
         self.adapter = MockAdapter(rules, features)
+        self.broker_options = [] if facade else ["--closed-market", "queue" if rules.queues_while_closed else "refuse",
+                                                 *([] if "quotes" in features else ["--no-quotes"])]
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
         self.products = PRODUCTS[:max(2, len(self.recipe.roles))]
         self.times = self.bar_times()

@@ -58,6 +58,19 @@ class DrillTest(ProgramTest):
                             "--slots", 3, "--from", "2024-01-09")
         self.assertIn("passed (bars 4, signals 4, fills 4, faults 0, differences 0, violations 0)", output)
 
+    def test_an_intraday_entry_at_the_close_survives_a_split_unless_the_broker_refuses_to_queue_it(self):
+        bars = [(f"08T20:{50 + minute}", 100) for minute in range(9)] + [("08T20:59", 104), ("09T14:30", 52), ("09T14:31", 52)]
+        self.write("prices.csv", "ts_utc,open,high,low,close,volume\n" + "".join(
+            f"2024-01-{time}:00Z,{price},{price}.25,{price},{price},1000\n" for time, price in bars))
+        self.write("facts.csv", "date,product,kind,new,old\n2024-01-09,ABC,split,2,1\n")
+        self.write("s.yaml", (ROOT / "cfg/strategies/breakout.yaml").read_text().replace("anchor: 1d", "anchor: 1m"))
+        for closed_market, fills in (("queue", 1), ("refuse", 0)):
+            finished = self.run_tally("drill", "rehearse", "--bars", "ABC=prices.csv", "--facts", "facts.csv", "--strategy",
+                                      "s.yaml", "--param", "channel=5", "--from", "2024-01-08T20:58:00Z",
+                                      "--closed-market", closed_market)
+            self.assertIn(f"passed (bars 4, signals 1, fills {fills}, faults 0, differences 0", finished.stdout, finished.stderr)
+            self.assertEqual("expires before the next open" in finished.stderr, fills == 0)
+
     def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
         self.write("tight.yaml", (ROOT / "cfg/default.yaml").read_text().replace("positionMax: 1000000", "positionMax: 5"))
         command = [*self.command, "--profile", "tight.yaml", "--json"]

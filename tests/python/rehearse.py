@@ -19,10 +19,10 @@ from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
 
 
-def backtest(config, out):
+def backtest(config, out, options):
     """Returns its round trips."""
     shutil.rmtree(out, ignore_errors=True)
-    prepared = subprocess.run([TALLY, "drill", "rehearse", "--config", config, "--prepare-only", "--out", out],
+    prepared = subprocess.run([TALLY, "drill", "rehearse", "--config", config, "--prepare-only", "--out", out, *options],
                               capture_output=True, text=True)
     if prepared.returncode:
         raise RehearsalError(prepared.stderr)
@@ -44,10 +44,11 @@ def prepare(scenario, directory):
     """Draws prices until the backtest completes a trade, so that no seed passes by doing nothing."""
     out = directory / "run"
     for _ in range(100):
-        trips = backtest(scenario.write(directory), out)
+        trips = backtest(scenario.write(directory), out, scenario.broker_options)
         if len({trip["symbol"] for trip in trips}) >= (3 if scenario.strategy == "rotation" else 1):
             if scenario.splits_at_a_trade:
-                backtest(scenario.write(directory, scenario.split_at_a_trade(trips[:max(1, len(trips) - 2)])), out)
+                split_at = scenario.split_at_a_trade(trips[:max(1, len(trips) - 2)])
+                backtest(scenario.write(directory, split_at), out, scenario.broker_options)
             return with_loss_limits(BacktestRecord(TALLY.resolve().parent, Plan(out)))
     raise RehearsalError(f"no prices made {scenario.strategy} trade")
 

@@ -4,6 +4,7 @@
 
 #include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"
+#include "strategy/engine/intent.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -239,7 +240,12 @@ void Engine::act_on(StrategyIntent& intent) {
   // The next intent has the memory of an earlier one.
   shape::for_each_member<StrategyIntent>([&](auto member) { std::ranges::swap(word.*member.pointer, intent.*member.pointer); });
   append({EntityKind::strategy, word.strategy.symbol()}, word.anchor_closed_at);
-  if (!of_contract) pair_.hear(word, series_of(word.product));
+  if (of_contract) return;
+  const std::optional<EntryWindow> window = hooks_.entry_window ? hooks_.entry_window(word) : std::nullopt;
+  if (!window) return pair_.hear(word, series_of(word.product));
+  SendSignal signal = strategy::signal_of(word);
+  signal.window = window;
+  pair_.submit(std::move(signal), word.anchor_closed_at, "strategy");
 }
 
 // A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.

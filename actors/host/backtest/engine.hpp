@@ -62,7 +62,6 @@ struct EngineHooks {
   ScheduledInputs scheduled{};    // may be empty
   AccountPair::RateOf rate_of{};  // empty if all products are in the account's currency
   std::function<std::optional<EntryWindow>(const StrategyIntent&)> entry_window{};  // of its signal; may be empty
-  bool shows_opening_prices = true;  // false: a same-open group sizes its entries at the previous close
 };
 
 class Engine {

@@ -10,7 +10,7 @@ import signal
 import sys
 from pathlib import Path
 
-from .adapter import MockAdapter
+from .adapter import FEATURES, MockAdapter
 from .broker import BrokerRules
 from .clock import to_iso
 from .plan import Plan, RehearsalError
@@ -31,12 +31,17 @@ def run_seeds(options: argparse.Namespace) -> int:
     plan = Plan(options.directory)
     backtest = BacktestRecord(options.programs, plan)
     whole_lots = all(product.lot >= 1 for product in plan.products.values())  # a crypto exchange does not round to cents
-    adapter = MockAdapter(BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots))
+    adapter = MockAdapter(BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots),
+                          FEATURES - {"quotes"} if options.no_quotes else FEATURES)
     if not options.json:
         print(f"Rehearsing {plan.timeframe} bars from {to_iso(plan.start, 'seconds')} to {to_iso(plan.end, 'seconds')}.",
               flush=True)
     if not backtest.trades:
         print("warning: the backtest does not trade in this period. Choose another with --from and --until.", file=sys.stderr)
+    for at, expired in backtest.events("EntryExpired"):
+        if not expired["obstacle"] and options.closed_market == "refuse":
+            print(f"warning: the entry of {expired['subscription']} at {to_iso(at, 'seconds')} expires before the next open. "
+                  "`tally backtest` trades it, but this broker would not.", file=sys.stderr)
     code = 0
     for seed in range(options.seed, options.seed + options.seeds):
         report = rehearse(options.programs, backtest, adapter, seed, options.faults)
@@ -57,8 +62,8 @@ def main() -> int:
         parser.add_argument(name, type=int, required=True)
     parser.add_argument("--closed-market", required=True)
     parser.add_argument("--invocation", action="append", required=True)
-    parser.add_argument("--json", action="store_true")
-    parser.add_argument("--keep", action="store_true")
+    for name in ("--no-quotes", "--json", "--keep"):
+        parser.add_argument(name, action="store_true")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:

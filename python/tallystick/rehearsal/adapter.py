@@ -49,7 +49,6 @@ class MockAdapter:
 
     @contextmanager
     def serve(self, broker: MockBroker, directory: Path) -> Iterator[Json]:
-        broker.has_quotes = "quotes" in self.features
         with socket.socket(socket.AF_UNIX) as listener:
             with short_path(directory / "broker.sock") as path:
                 listener.bind(path)

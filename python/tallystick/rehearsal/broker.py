@@ -97,7 +97,6 @@ class MockBroker:
         self.postings: list[Posting] = []
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
-        self.has_quotes = True
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
 
         # Set by faults.

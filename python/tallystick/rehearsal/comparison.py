@@ -7,9 +7,8 @@ from decimal import Decimal
 from typing import Iterator, NamedTuple
 
 from .broker import CENT, MockBroker
-from .clock import DAY, SECOND
 from .invariants import DIRECTIONS
-from .plan import Json, plain
+from .plan import plain
 from .record import AccountRecord, Signal, Trade
 
 UNKNOWN_CAUSE = "unknown"
@@ -21,7 +20,7 @@ class Difference(NamedTuple):
     backtest: str
     live: str
     cause: str
-    unavoidable: bool  # it follows a fault or a property of the broker. Otherwise it fails the run.
+    unavoidable: bool  # it follows a fault. Otherwise it fails the run.
 
 
 class Outage(NamedTuple):
@@ -45,19 +44,10 @@ def trades_text(trades: list[Trade]) -> str:
     return ", ".join(f"{side} {plain(total)} at {plain(price)}" for (side, price), total in sorted(totals.items())) or "none"
 
 
-def breaks_tie_differently(expected: Json, actual: Json) -> set[str]:
-    """The subscriptions that the same split of the same positions has left with other positions."""
-    pairs = list(zip(expected["rows"], actual["rows"]))
-    if expected["effective_at"] == actual["effective_at"] or any(one["before"] != other["before"] for one, other in pairs):
-        return set()
-    return {one["subscription"] for one, other in pairs if abs(Decimal(one["after"]) - Decimal(other["after"])) == 1}
-
-
 class Comparison:
     def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
         self._diverged: set[str] = set()  # investors
-        self._limited: set[str] = set()  # those for whom a property of the broker was the cause
 
     def differences(self) -> list[Difference]:
         return sorted([*self._signals(), *self._fills(), *self._equity()], key=lambda difference: difference.time)
@@ -82,33 +72,8 @@ class Comparison:
                 investor = self.plan.subscriptions[name].investor
                 cause = cause or (f"an earlier fill of {investor} differed" if investor in self._diverged else UNKNOWN_CAUSE)
                 self._diverged.add(investor)
-                if limit := self._broker_limit(name, time, wanted, got):
-                    self._limited.add(investor)
-                    cause = limit
                 follows_fault = bool(self._fault_between(self.plan.start, time + self.plan.bar_length))
-                yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause,
-                                 follows_fault or investor in self._limited)
-
-    def _broker_limit(self, name: str, time: int, wanted: list[Trade], got: list[Trade]) -> str:
-        """The property of the broker that explains the difference, if one does."""
-        if wanted and got and self._lacked_opening_price(wanted[-1], got[-1]):
-            return "the broker has no quotes, so the entry was sized at the previous close instead of the open"
-        signals = {self.backtest.intents[trade.intent]["signal"] for trade in wanted}
-        if self.plan.bar_length < DAY and not self.broker.rules.queues_while_closed and any(
-                at <= time + SECOND and body["subscription"] == name and body["signal"] in signals
-                for at, body in self.live.events("EntryExpired")):
-            return "the broker takes no orders while the market is closed, and an intraday entry expires before the next open"
-        for (_, expected), (at, actual) in zip(*(record.events("PositionsConverted") for record in (self.backtest, self.live))):
-            if at < time + self.plan.bar_length and name in breaks_tie_differently(expected, actual):
-                return "the broker gives the split another time of day, so another of two equal fractions was rounded up"
-        return ""
-
-    def _lacked_opening_price(self, wanted: Trade, got: Trade) -> bool:
-        """A rotation's purchase is sized at the open. Without quotes, the newest price at that moment is the previous close."""
-        expected, actual = self.backtest.intents[wanted.intent], self.live.intents[got.intent]
-        bar = self.broker.markets[actual["product"]].latest_bar(got.time)
-        return (not self.broker.has_quotes and bar is not None and actual["price_source"] == "group"
-                and Decimal(expected["price"]) == bar.open != Decimal(actual["price"]))
+                yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, follows_fault)
 
     def _equity(self) -> Iterator[Difference]:
         """A backtest does not round to cents, so the two may differ by what the broker has rounded."""
@@ -119,7 +84,7 @@ class Comparison:
             if abs(expected - actual[investor]) > rounding:
                 cause = "the fills differ" if investor in self._diverged else UNKNOWN_CAUSE
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(actual[investor]), cause,
-                                 investor in (self._diverged if self.outages else self._limited))
+                                 bool(self.outages) and investor in self._diverged)
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}

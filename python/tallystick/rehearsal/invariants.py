@@ -16,7 +16,6 @@ DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
 # The mock broker rejects no valid order for good, so a rejection is temporary too.
 TEMPORARY_OBSTACLES = {"NOT_RECONCILED", "MARK_MISSING", "MARK_STALE", "NOT_TRADING", "MARKET_CLOSED", "BROKER_UNAVAILABLE",
                        "RATE_LIMITED", "NOT_AT_VENUE", "ORDER_DENIED", "ORDER_REJECTED"}
-OPERATOR_ENDED = "resolved by rehearsal"  # nothing reopens what a person has closed
 
 
 @dataclass(frozen=True)
@@ -101,7 +100,7 @@ def check_positions(seen: Observation, broker: MockBroker, backtest: AccountReco
             yield Violation("position", f"{text}, and it is not listed with a reason")
         elif listed["status"] == "working" and is_open and not broker.open_orders():
             yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
-        elif listed["status"] == "missed" and listed["rule"] in TEMPORARY_OBSTACLES and OPERATOR_ENDED not in listed["reason"]:
+        elif listed["status"] == "missed" and listed["rule"] in TEMPORARY_OBSTACLES:
             yield Violation("lost entry", f"{text}, and the entry is not tried again", listed["reason"])
 
 
