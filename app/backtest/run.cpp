@@ -116,7 +116,8 @@ void Run::show(const BarObserved& bar) {
   const BarObserved* last = config_.broker && !config_.broker->has_quotes ? engine_.last_bar(series) : nullptr;
   if (!last || bar.closed_at <= last->closed_at) return market_.show(bar, half_spreads_[series], source);
   const Price close = mark(bar.product);  // without quotes, it is still the newest price at the open
-  market_.show(BarObserved{bar.product, close, close, close, close, {}, bar.opened_at, bar.closed_at}, half_spreads_[series], source);
+  const BarObserved unchanged{bar.product, close, close, close, close, {}, bar.opened_at, bar.closed_at};
+  market_.show(unchanged, half_spreads_[series], source);
 }
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {
