@@ -10,6 +10,8 @@ from rehearse import run_seed
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import MockBroker
+from tallystick.rehearsal.clock import DAY
+from tallystick.rehearsal.faults import Fault, stay_off
 from tallystick.rehearsal.plan import Plan
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
@@ -70,6 +72,18 @@ class DrillTest(ProgramTest):
                                       "--closed-market", closed_market)
             self.assertIn(f"passed (bars 4, signals 1, fills {fills}, faults 0, differences 0", finished.stdout, finished.stderr)
             self.assertEqual("expires before the next open" in finished.stderr, fills == 0)
+
+    def test_a_reversal_during_a_long_outage_exits_although_its_entry_has_expired(self):
+        closes = [100, 99, 98, 97, 96, 95, 104, 105, *range(90, 81, -1)]
+        self.write("prices.csv", "date,open,high,low,close,volume\n" + "".join(
+            f"2024-01-{day:02},{close},{close}.25,{close},{close},1000\n" for day, close in enumerate(closes, 1)))
+        self.tally("drill", "rehearse", "--bars", "ABC=prices.csv", "--strategy", "crossing", "--param", "fast=2",
+                   "--param", "slow=5", "--from", "2024-01-07", "--prepare-only", "--out", "out")
+        programs, plan = TALLY.resolve().parent, Plan(self.folder / "out")
+        outage = Fault(stay_off, plan.steps[1] + DAY // 2, "", plan.steps[7])
+        with mock.patch("tallystick.rehearsal.run.draw_faults", return_value=[outage]):
+            report = rehearse(programs, BacktestRecord(programs, plan), MockAdapter(), 1, 1)
+        self.assertEqual((report.passed, report.fills), (True, 2), report.text(""))
 
     def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
         self.write("tight.yaml", (ROOT / "cfg/default.yaml").read_text().replace("positionMax: 1000000", "positionMax: 5"))
