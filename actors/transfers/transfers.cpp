@@ -45,6 +45,7 @@ const Transfer* known_transfer(const TransfersState& state, std::uint64_t number
 }
 
 constexpr bool approves_reversals(std::uint16_t rules) { return rules >= 7; }
+constexpr bool separates_approver_and_sender(std::uint16_t rules) { return rules >= 7; }
 
 void book_deposit(Transfer transfer, const DepositFunds& deposit, OperatorId by, const Moment& moment, TransferSteps& steps,
                   Out<Transfers::Events>& out) {
@@ -79,13 +80,18 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
   steps.release(std::move(transfer));
 }
 
-void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, TransferSteps& steps) {
+void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const Moment& moment, TransferSteps& steps) {
   const bool sends = command.action == TransferAction::send;
   if (transfer.status != TransferStatus::collected && (sends || transfer.status != TransferStatus::sent))
     return steps.deny("TRANSFER_STATE",
                       transfer_state_text(transfer) + ". Only a collected withdrawal can be " + (sends ? "sent" : "confirmed"));
   if (transfer.awaits_approval())
     return steps.deny("APPROVAL_REQUIRED", "the withdrawal must be approved first: " + transfer.approval_reason);
+  // A loss limit's withdrawal has no requester, so its sender is the second operator.
+  if (separates_approver_and_sender(moment.rules) && transfer.status == TransferStatus::collected &&
+      transfer.requested_by.empty() && command.by == transfer.approved_by)
+    return steps.deny("SAME_OPERATOR", "no operator requested this withdrawal, and " + std::string(command.by.text()) +
+                                           " approved it, so another operator must send it");
   if (command.amount && *command.amount != transfer.amount)
     return steps.deny("AMOUNT_MISMATCH", "the withdrawal is for " + recorded_money_text(transfer.amount) +
                                              ". Book a bank charge with `tally fact charge --investor`");
@@ -168,7 +174,7 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
   transfer.note = command.note;
   if (command.action == TransferAction::approve) return approve_transfer(state, std::move(transfer), command, moment, steps, out);
   if (transfer.kind == TransferKind::withdrawal && command.action != TransferAction::reverse)
-    return advance_withdrawal(std::move(transfer), command, steps);
+    return advance_withdrawal(std::move(transfer), command, moment, steps);
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
     return advance_deposit(state, std::move(transfer), command, moment, steps, out);
   steps.deny("TRANSFER_STATE", "'" + action + "' does not apply to " + transfer_text(transfer));

@@ -4,11 +4,11 @@ import type { Me, TransferRow } from './api';
 export type Step = 'approve' | 'send' | 'confirm' | 'reverse' | 'cancel';
 
 export function steps_of(transfer: TransferRow, me: Pick<Me, 'name' | 'role'>): Step[] {
-  const { kind, status, awaits_approval, requested_by } = transfer;
+  const { kind, status, awaits_approval, requested_by, approved_by } = transfer;
   const cancel: Step[] = status === 'announced' || status === 'requested' ? ['cancel'] : [];
   if (me.role !== 'operator') return me.role === 'investor' ? cancel : [];
   if (awaits_approval) return requested_by === me.name ? cancel : ['approve', ...cancel];
-  if (status === 'collected') return ['send'];
+  if (status === 'collected') return !requested_by && approved_by === me.name ? [] : ['send'];
   if (status === 'announced' || status === 'sent') return ['confirm', ...cancel];
   return status === 'confirmed' && kind === 'deposit' ? ['reverse'] : [];
 }

@@ -32,6 +32,12 @@ test('Nobody is offered the approval of their own request', () => {
   ]);
 });
 
+test('The approver of a withdrawal that nobody requested is not offered to send it', () => {
+  const payout = { kind: 'withdrawal', status: 'collected', requested_by: '', approved_by: 'ada' } as TransferRow;
+  assert.deepEqual(steps_of(payout, { name: 'ada', role: 'operator' }), []);
+  assert.deepEqual(steps_of(payout, { name: 'ben', role: 'operator' }), ['send']);
+});
+
 test('The offered periods count back across the new year, and all are valid', () => {
   const periods = recent_periods('2026-02-03T00:00:00Z');
   assert.deepEqual(periods.slice(0, 3), ['2026-02', '2026-01', '2025-12']);

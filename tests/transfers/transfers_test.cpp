@@ -184,7 +184,7 @@ TEST_CASE("Higher leverage, a higher fee, a drift assignment and a new limit wai
   account.check_replay();
 }
 
-TEST_CASE("A loss limit's withdrawal is collected at once, and needs approval before it is sent") {
+TEST_CASE("A loss limit's withdrawal is collected at once, and one operator cannot both approve and send it") {
   GuardedAccount account;
   AddSubscription add = account.subscription("ann", 100'000);
   add.loss_limit = Money::whole(90'000);
@@ -194,7 +194,10 @@ TEST_CASE("A loss limit's withdrawal is collected at once, and needs approval be
   REQUIRE(account.newest().status == Status::collected);
   CHECK(account.advance(Action::send) == "APPROVAL_REQUIRED");
   CHECK(account.advance(Action::approve).empty());
-  CHECK(account.advance(Action::send).empty());
+  CHECK(account.advance(Action::send) == "SAME_OPERATOR");
+  CHECK(account.advance(Action::confirm) == "SAME_OPERATOR");
+  CHECK(account.advance(Action::send, "ada").empty());
+  CHECK(account.advance(Action::confirm).empty());
   CHECK(account.paid("ann") == Money::whole(89'000));
 }
 

@@ -92,7 +92,7 @@ function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
               <p className="muted">
                 {status_text(transfer)}
                 {transfer.awaits_approval && `, because ${transfer.approval_reason}`}. No. {transfer.number}, requested by{' '}
-                {transfer.requested_by} on {moment(transfer.requested_at)}
+                {transfer.requested_by || 'the system'} on {moment(transfer.requested_at)}
                 {transfer.approved_by && `, approved by ${transfer.approved_by}`}.
                 {transfer.reference && ` Reference: ${transfer.reference}.`}
                 {transfer.awaits_approval && transfer.expires_at && ` Expires on ${moment(transfer.expires_at)}.`}
