@@ -167,6 +167,12 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   const booking = page.locator('tr', { hasText: '690.00 by bob' });
   await booking.getByRole('button', { name: 'Undo…' }).click();
   await page.locator('dialog').getByLabel('Reason').fill('wrong investor');
+  const unknown = (route) => route.continue({ postData: { ...route.request().postDataJSON(), number: 9999 } });
+  await page.route('**/reversals/preview', unknown, { times: 1 });
+  await page.getByRole('button', { name: 'Review…' }).click();
+  await page.locator('dialog').getByText('no deposit 9999').first().waitFor();
+  assert.ok(await page.getByRole('button', { name: 'Confirm', exact: true }).isDisabled());
+  await page.getByRole('button', { name: 'Back', exact: true }).click();
   await page.getByRole('button', { name: 'Review…' }).click();
   await page.getByRole('list', { name: 'Preview' }).getByText('Reversed deposit').waitFor();
   assert.notEqual(deposits(), before);

@@ -2,6 +2,7 @@
 import { useId, type ReactNode } from 'react';
 import type { Doing } from '../ask';
 import { capitalized, sentence } from '../rules';
+import type { PreviewRequest } from './booking_preview';
 import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
 
@@ -20,7 +21,7 @@ export function CommandDialog({
 }: {
   title: string;
   summary: ReactNode; // nothing while the fields are incomplete
-  preview?: ReactNode;
+  preview?: PreviewRequest;
   confirm: string;
   done?: string; // shown above the server's own description of the outcome
   request: Pick<Doing<Outcome, []>, 'answer' | 'busy' | 'problem' | 'forget'>;

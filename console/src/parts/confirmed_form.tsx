@@ -1,6 +1,9 @@
 // A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
+import type { BookingPreview } from '../api';
+import { below, useAsk } from '../ask';
 import type { Problem } from '../wire';
+import { Preview, type PreviewRequest } from './booking_preview';
 import { Refused } from './shown';
 
 export function ConfirmedForm({
@@ -12,21 +15,24 @@ export function ConfirmedForm({
   children,
 }: {
   summary: ReactNode; // exactly what will be sent; nothing while the fields are incomplete
-  preview?: ReactNode; // shown below the summary
+  preview?: PreviewRequest; // it must succeed before the user can confirm
   confirm: string; // the label of the second step's button
   send: () => void;
   request: { busy: boolean; problem: Problem | undefined; forget: () => void };
   children: ReactNode;
 }): JSX.Element {
   const [reviewing, set_reviewing] = useState(false);
+  const trial = useAsk((key, { path, body }: PreviewRequest) => below<BookingPreview>(path, body, key));
+  const blocked = request.busy || (preview !== undefined && !trial.answer);
   const question = useRef<HTMLParagraphElement>(null);
   // The focus goes to the summary and not to the button, so that pressing Enter twice confirms nothing.
   useEffect(() => question.current?.focus(), [reviewing]);
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (!summary || request.busy) return;
-    if (reviewing) send();
-    else set_reviewing(true);
+    if (reviewing && !blocked) send();
+    if (!reviewing && preview) void trial.run(preview);
+    set_reviewing(true);
   };
   const back = (): void => {
     request.forget();
@@ -46,12 +52,12 @@ export function ConfirmedForm({
       <p ref={question} className="summary" tabIndex={-1}>
         {summary}
       </p>
-      {request.problem ? <Refused problem={request.problem} /> : preview}
+      {request.problem ? <Refused problem={request.problem} /> : preview && <Preview {...trial} />}
       <div className="row">
-        <button type="button" onClick={back} disabled={request.busy}>
+        <button type="button" onClick={back} disabled={request.busy || trial.busy}>
           Back
         </button>
-        <button className="main" disabled={request.busy} onClick={(event) => event.detail > 1 && event.preventDefault()}>
+        <button className="main" disabled={blocked} onClick={(event) => event.detail > 1 && event.preventDefault()}>
           {confirm}
         </button>
       </div>

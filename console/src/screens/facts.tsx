@@ -4,7 +4,6 @@ import type { FactKind, FactListRow, FactToBook } from '../api';
 import { below, useAsk } from '../ask';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
-import { Preview } from '../parts/booking_preview';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { NumberField } from '../parts/number_field';
 import { Paged, usePaged } from '../parts/paged';
@@ -111,7 +110,7 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
     <CommandDialog
       title="Book income, a charge or a corporate action"
       summary={request && `Book this ${kind_title(kind).toLowerCase()}? ${given.join('. ')}.`}
-      preview={request && <Preview path="/facts/preview" body={request} />}
+      preview={request && { path: '/facts/preview', body: request }}
       confirm="Confirm booking"
       request={book}
       send={() => request && void book.run(request)}

@@ -3,7 +3,6 @@ import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
 import { below, useAsk } from '../ask';
 import { operates, useMe } from '../me';
-import { Preview } from '../parts/booking_preview';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
@@ -52,7 +51,7 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
     <CommandDialog
       title={`${verb} ${kind} ${number}`}
       summary={body.reason && `${verb} ${kind} ${number} (${title})?`}
-      preview={<Preview path="/reversals/preview" body={body} />}
+      preview={{ path: '/reversals/preview', body }}
       confirm="Confirm"
       request={reverse}
       send={() => void reverse.run(body)}
