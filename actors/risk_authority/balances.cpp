@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
@@ -84,12 +85,15 @@ void RiskAuthority::evolve(State& state, const CashAttributed& attributed) {
     sum += row.amount();
     if (row.subscription.empty() && attributed.currency.empty()) state.idle += row.amount();
   }
+  const EquityCheckpoint before = equity_checkpoint(state, EquityCause::cash_fact, attributed.fact, sum);
   risk_balances::add_cash(state, attributed.currency, sum);
+  // Funding is so frequent that it would displace all other checkpoints.
+  if (attributed.fact != 0 && sum != Money{} && attributed.kind != FactKind::funding) keep_checkpoint(state, before);
 }
 
 void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   using namespace risk_balances;
-  const Money before = equity(state);
+  EquityCheckpoint before = equity_checkpoint(state, EquityCause::position_fact, converted.fact);
   const bool is_split = converted.kind == FactKind::split && converted.new_shares != converted.old_shares;
   const bool is_late = state.products[converted.product].mark_at > converted.effective_at;
   Money cash;
@@ -109,11 +113,17 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   if (!converted.into.empty()) deliver(state, converted);
   if (converted.kind == FactKind::spin_off && state.previous_day) state.previous_day->positions.erase(converted.product);
   if (is_split) remember_split(state, converted);
-  if ((is_split && is_late) || converted.reversal) forget_false_equity(state, converted, before);
+  const bool is_fact = converted.kind != FactKind::opening_balance;
+  if (converted.reversal ? !is_fact : is_split && is_late) {
+    forget_false_equity(state, converted, before.equity);
+    before.day = std::min(before.day, converted.effective_at.ns / ns_per_day);
+  }
+  if (is_fact) (converted.reversal ? restore_checkpoint : keep_checkpoint)(state, before);
   ++state.conversions;
 }
 
 void RiskAuthority::evolve(State& state, const PositionsSettled& settled) {
+  keep_checkpoint(state, equity_checkpoint(state, EquityCause::position_fact, settled.fact));
   Money cash;
   change_product(state, settled.product, [&](ProductRisk& product) {
     for (const SettledRow& row : settled.rows) {

@@ -5,6 +5,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
+#include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/pending_entries.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
@@ -58,8 +59,7 @@ void move_cash(RiskState& state, Money amount) {
   const Money before = equity(state);
   state.cash += amount;
   state.day_start += amount;
-  const Money after = equity(state);
-  state.peak = before > Money{} && after >= Money{} ? scaled(state.peak, after, before) : state.peak + amount;
+  state.peak = peak_after_flow(state.peak, before, amount);
   raise_peak(state);
 }
 
@@ -268,7 +268,10 @@ void RiskAuthority::evolve(State& state, const InternalNettingSettled& settled) 
 void RiskAuthority::evolve(State& state, const InvestorLedgerUpdated& updated) {
   const bool flows = updated.reason == LedgerReason::deposit || updated.reason == LedgerReason::withdrawal;
   if (!flows) return;
+  const auto booked_at = static_cast<std::uint64_t>(updated.reverses.value_or(updated.at).ns);
+  const EquityCheckpoint before = equity_checkpoint(state, EquityCause::flow, booked_at, updated.amount);
   move_cash(state, updated.amount);
+  (updated.reverses ? restore_checkpoint : keep_checkpoint)(state, before);
   state.idle += updated.amount;
 }
 
@@ -322,15 +325,19 @@ void RiskAuthority::evolve(State& state, const DriftDetected& drift) {
 
 void RiskAuthority::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.kind == DriftKind::position) state.products[resolved.product].drift = {};
-  if (resolved.kind == DriftKind::cash && resolved.resolution == DriftResolution::assigned) {
+  if (resolved.resolution != DriftResolution::assigned) return;
+  const bool reverses = resolved.reverses != 0;
+  const EquityCheckpoint before = equity_checkpoint(state, EquityCause::drift, reverses ? resolved.reverses : resolved.drift);
+  if (resolved.kind == DriftKind::cash) {
     add_cash(state, resolved.cash_currency, resolved.amount);
     if (!resolved.subscription) state.idle += resolved.amount;
-    return raise_peak_if_flat(state);
+    raise_peak_if_flat(state);
+  } else {
+    trade(state, resolved.product, resolved.quantity, resolved.price, Money{});
+    const SubscriptionId taker = resolved.subscription.value_or(SubscriptionId{});
+    change_product(state, resolved.product, [&](ProductRisk& product) { add_to(product.assigned, taker, resolved.quantity); });
   }
-  if (resolved.resolution != DriftResolution::assigned) return;
-  trade(state, resolved.product, resolved.quantity, resolved.price, Money{});
-  const SubscriptionId taker = resolved.subscription.value_or(SubscriptionId{});
-  change_product(state, resolved.product, [&](ProductRisk& product) { add_to(product.assigned, taker, resolved.quantity); });
+  (reverses ? restore_checkpoint : keep_checkpoint)(state, before);
 }
 
 void RiskAuthority::evolve(State& state, const FillCorrected& corrected) {

@@ -1,0 +1,86 @@
+#include "actors/risk_authority/equity_checkpoints.hpp"
+
+#include <algorithm>
+#include <span>
+
+#include "actors/capital.hpp"
+#include "actors/risk_authority/exposure.hpp"
+
+namespace tally {
+namespace {
+
+constexpr bool keeps_equity_checkpoints(std::uint16_t rules) { return rules >= 7; }
+
+// The booking's checkpoint and all later ones. Empty if it is not kept.
+std::span<EquityCheckpoint> checkpoints_since(RiskState& state, const EquityCheckpoint& booking) {
+  const auto found = std::find_if(state.checkpoints.rbegin(), state.checkpoints.rend(), [&](const EquityCheckpoint& one) {
+    return one.cause == booking.cause && one.number == booking.number &&
+           (one.cause != EquityCause::flow || one.amount == -booking.amount);
+  });
+  if (found == state.checkpoints.rend()) return {};
+  return {std::prev(found.base()), state.checkpoints.end()};
+}
+
+Money peak_after_checkpoint(const EquityCheckpoint& one) {
+  return one.cause == EquityCause::flow ? peak_after_flow(one.peak, one.equity, one.amount) : one.peak;
+}
+
+// A false position was worth more at a high than it is now, so it is removed in proportion.
+Money high_without_mistake(Money high, const EquityCheckpoint& reversal, Money change) {
+  const bool scales = reversal.cause == EquityCause::position_fact && change < Money{};
+  return scales && high > reversal.equity ? peak_after_flow(high, reversal.equity, change) : high + change;
+}
+
+// Corrects the checkpoints, of which the first is the mistake's, and returns the peak after the last.
+Money replay_checkpoints(std::span<EquityCheckpoint> since, const EquityCheckpoint& reversal, Money change) {
+  Money peak = since.front().peak;
+  for (std::size_t i = 0; i < since.size(); ++i) {
+    const Money start = peak_after_checkpoint(since[i]), end = i + 1 < since.size() ? since[i + 1].peak : reversal.peak;
+    if (i > 0) {
+      since[i].peak = peak;
+      since[i].equity += change;
+      peak = peak_after_checkpoint(since[i]);
+      if (end < start) peak = peak_after_flow(peak, start, end - start);  // a late split has lowered it
+    }
+    if (end > start) peak = std::max(peak, high_without_mistake(end, reversal, change));
+  }
+  since.front().amount = {};
+  return peak;
+}
+
+}  // namespace
+
+Money peak_after_flow(Money peak, Money equity_before, Money amount) {
+  const Money after = equity_before + amount;
+  return equity_before > Money{} && after >= Money{} ? scaled(peak, after, equity_before) : peak + amount;
+}
+
+EquityCheckpoint equity_checkpoint(const RiskState& state, EquityCause cause, std::uint64_t number, Money amount) {
+  return {cause, number, state.day, equity(state), state.peak, amount};
+}
+
+void keep_checkpoint(RiskState& state, const EquityCheckpoint& before) {
+  if (!keeps_equity_checkpoints(state.rules)) return;
+  if (before.cause != EquityCause::flow)
+    if (const auto since = checkpoints_since(state, before); !since.empty()) {
+      since.front().amount += before.amount;
+      if (before.cause == EquityCause::cash_fact && since.front().amount == Money{}) restore_checkpoint(state, before);
+      return;
+    }
+  if (state.checkpoints.size() == equity_checkpoints_max) state.checkpoints.erase(state.checkpoints.begin());
+  state.checkpoints.push_back(before);
+}
+
+void restore_checkpoint(RiskState& state, const EquityCheckpoint& before) {
+  if (!keeps_equity_checkpoints(state.rules)) return;
+  const Money change = equity(state) - before.equity;
+  const auto since = checkpoints_since(state, before);
+  // A flow has shifted the day's opening equity already.
+  if (before.cause != EquityCause::flow && (since.empty() || since.front().day < state.day)) state.day_start += change;
+  if (!since.empty())
+    state.peak = replay_checkpoints(since, before, change);
+  else if (before.cause != EquityCause::flow && change < Money{})
+    state.peak = high_without_mistake(before.peak, before, change);
+}
+
+}  // namespace tally
