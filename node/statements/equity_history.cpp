@@ -34,7 +34,9 @@ Money sampled_money(double units, Money minimum_unit) {
 EquityHistory::EquityHistory()
     : prices_(books_, {}, nullptr),
       lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
-      all_(1) {}
+      late_(books_, prices_, [this](InvestorId investor) { return &book_of(investor).period; }) {
+  open_book();
+}
 
 void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& cancelled) {
   const Offset end = source.journal->committed(source.account);
@@ -66,6 +68,7 @@ void EquityHistory::fold(const Entry& entry) {
   for (Time next = EquitySamples::next_after(sampled_through_, newest_); next <= at;
        next = EquitySamples::next_after(next, newest_)) {
     samples_.add(sample(prices_, next), newest_);
+    late_.keep_prices(next);
     sampled_through_ = next;
   }
   const auto is_flow = [](const Event& event) { return std::holds_alternative<InvestorLedgerUpdated>(event.body); };
@@ -73,32 +76,34 @@ void EquityHistory::fold(const Entry& entry) {
   now_ = at;
   books_.offset = entry.offset;
   for (const Event& event : entry.events) fold(event.body);
-  for (Book* book : assessed_flows_) book->period.revalue_flow(prices_);
+  for (Book* book : assessed_flows_) book->period.revalue_flow(entry.offset, prices_);
   assessed_flows_.clear();
+  for (const auto& [index, since] : restated_) restate_growth(index, since);
+  restated_.clear();
 }
 
 void EquityHistory::fold(const Message& event) {
   if (const auto* product = std::get_if<ProductDefined>(&event); product && !books_.products.contains(product->product))
     products_.push_back(product->product);
   books_.fold(event);
-  late_.begin(event);
+  late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(all_.front().period);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
+    late_.keep_prices(now_);
     add_flow(book_of(flow->investor), *flow);
     add_flow(all_.front(), *flow);
   } else if (const auto* reached = std::get_if<PriceReached>(&event)) {
     books_.record({reached->product, reached->price, reached->source, reached->at, {}});
   } else if (const auto* assessed = std::get_if<FeesAssessed>(&event)) {
-    if (assessed->occasion == FeeOccasion::reversal)
-      for (const FeeBalance& row : assessed->rows) late_.take_corrected_fee(row, book_of(row.investor).period);
     for (const FeeBalance& row : assessed->rows)
       if (Book& book = book_of(row.investor); book.period.add_assessment(row, assessed->occasion, now_))
         assessed_flows_.push_back(&book);
   } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
     Book& book = book_of(shortfall->investor);
     close_flows(book);
-    book.period.flows.push_back({now_, -shortfall->amount, {}});
+    late_.keep_prices(now_);
+    book.period.add_shortfall(now_, books_.offset, shortfall->amount);
   } else if (const auto* closed = std::get_if<InvestorClosed>(&event)) {
     book_of(closed->investor).period.close(*closed);
   } else if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) {
@@ -117,7 +122,7 @@ void EquityHistory::fold_change(const LedgerChange& change) {
 void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
   const Money amount = flow.amount;
   close_flows(book);
-  book.period.add_flow(now_, flow, prices_);
+  book.period.add_flow(now_, books_.offset, flow, prices_);
   book.net_deposits += amount;
   if (book.first_flow.amount == Money{}) {
     book.first_flow = book.period.flows.back();
@@ -134,9 +139,43 @@ void EquityHistory::close_flows(Book& book) const {
   flows.erase(flows.begin());
 }
 
+void EquityHistory::open_book() {
+  const std::size_t index = all_.size();
+  all_.emplace_back().period.on_restated = [this, index](const EarningTime& earned, const ValueAt& change) {
+    restate_samples(index, earned, change);
+  };
+}
+
+void EquityHistory::restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change) {
+  for (EquitySample& one : samples_.after(earned.from)) {
+    if (index >= one.books.size() || (earned.kind == EarningKind::fee && one.entry < earned.entry)) continue;
+    SampledEquity& book = one.books[index];
+    book.late += sampled_units(change(one.at));
+    if (std::abs(book.late) >= std::abs(book.unassessed_fee)) book.unassessed_fee = 0;  // it may be a fee on the mistake
+  }
+  Time& since = restated_.try_emplace(index, earned.from).first->second;
+  since = std::min(since, earned.from);
+}
+
+// A sample precedes the flows of its instant. One that precedes all open flows keeps its return.
+void EquityHistory::restate_growth(std::size_t index, Time since) {
+  const std::vector<CashFlow>& flows = all_[index].period.flows;
+  if (flows.empty()) return;
+  const Money unit = books_.account.minimum_unit;
+  GrowthChain chain = all_[index].chain;
+  auto flow = flows.begin();
+  for (EquitySample& one : samples_.after(std::max(since, flow->at))) {
+    for (; flow != flows.end() && flow->at < one.at; ++flow) chain.add(*flow, unit);
+    if (index >= one.books.size()) continue;
+    SampledEquity& book = one.books[index];
+    const Money net = Money::from_units(static_cast<Int128>(book.equity - book.unassessed_fee + book.late));
+    book.growth = chain.growth(net, unit).value_or(NAN);
+  }
+}
+
 EquityHistory::Book& EquityHistory::book_of(InvestorId investor) {
   const auto [index, added] = book_index_.try_emplace(investor, all_.size());
-  if (added) all_.emplace_back();
+  if (added) open_book();
   return all_[index->second];
 }
 
@@ -174,7 +213,7 @@ std::vector<double> EquityHistory::product_prices(const ValuationPrices& prices,
 
 EquitySample EquityHistory::sample(ValuationPrices& prices, Time at) const {
   update_prices(prices, at);
-  EquitySample sample{at, {}, product_prices(prices, products_.size())};
+  EquitySample sample{at, {}, product_prices(prices, products_.size()), books_.offset};
   sample.books.reserve(all_.size());
   const Money unit = books_.account.minimum_unit;
   for (const Book& book : all_) {
@@ -182,7 +221,8 @@ EquitySample EquityHistory::sample(ValuationPrices& prices, Time at) const {
     for (const CashFlow& flow : book.period.flows) chain.add(flow, unit);
     const Money equity = book.period.portfolio.value(prices).equity();
     const Money net = book.period.performance_fee.rate == Ratio{} ? equity : book.period.net_equity(prices);
-    sample.books.push_back({sampled_units(equity), sampled_units(book.net_deposits), chain.growth(net, unit).value_or(NAN)});
+    sample.books.push_back({sampled_units(equity), sampled_units(book.net_deposits), chain.growth(net, unit).value_or(NAN),
+                            sampled_units(equity - net)});
   }
   return sample;
 }

@@ -1,6 +1,8 @@
 // Equity and time-weighted return over time, of each investor and of the account. It follows the journal incrementally, with the
 // books, prices and return formula of period statements. Its memory depends on the investors, not on the length of the journal.
 //
+// A late booking or a reversal restates the past returns. Past equity stays as it was booked.
+//
 // One thread at a time.
 #pragma once
 
@@ -56,6 +58,9 @@ class EquityHistory {
   void fold_change(const LedgerChange& change);
   void add_flow(Book& book, const InvestorLedgerUpdated& flow);
   void close_flows(Book& book) const;
+  void open_book();
+  void restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change);
+  void restate_growth(std::size_t index, Time since);
   Book& book_of(InvestorId investor);
   void follow_bars(BarTape* tape);
   void update_prices(ValuationPrices& prices, Time at) const;
@@ -65,12 +70,13 @@ class EquityHistory {
   AccountBooks books_;
   ValuationPrices prices_;  // as of the last entry
   LotLedger lots_;
-  LateAmounts late_{books_, prices_};
+  LateAmounts late_;
   BookingClock clock_{{}, {}};
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;
   std::vector<ProductId> products_;
-  std::vector<Book*> assessed_flows_;  // in the present entry
+  std::vector<Book*> assessed_flows_;     // in the present entry
+  std::map<std::size_t, Time> restated_;  // the books that it has restated, and since when
   std::map<SignalSourceId, StrategyVersionAdopted> strategies_;
 
   Time now_;         // of the last entry; zero until the account has a clock

@@ -1,5 +1,7 @@
 #include "node/statements/equity_samples.hpp"
 
+#include <algorithm>
+
 #include "market/calendar/zone.hpp"
 
 namespace tally {
@@ -30,6 +32,10 @@ void EquitySamples::add(EquitySample sample, Time newest) {
   samples_.push_back(std::move(sample));
   if (++added_ % samples_between_thinnings != 0) return;
   std::erase_if(samples_, [&](const EquitySample& one) { return one.at.ns % sample_step(newest - one.at) != 0; });
+}
+
+std::span<EquitySample> EquitySamples::after(Time time) {
+  return {std::ranges::upper_bound(samples_, time, {}, &EquitySample::at), samples_.end()};
 }
 
 void EquitySamples::erase_after(Time time) {

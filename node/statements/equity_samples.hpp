@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cmath>
+#include <span>
 #include <vector>
 
 #include "messages/ids.hpp"
@@ -14,13 +15,16 @@ namespace tally {
 struct SampledEquity {
   double equity = 0;  // this and the next are in units of Money
   double net_deposits = 0;
-  double growth = NAN;  // time-weighted, since the first deposit; NaN: undefined
+  double growth = NAN;        // time-weighted, since the first deposit; NaN: undefined
+  double unassessed_fee = 0;  // `growth` is measured on equity less this, plus `late`
+  double late = 0;            // booked afterwards for this time
 };
 
 struct EquitySample {
   Time at;
   std::vector<SampledEquity> books;  // in the order in which they were opened
   std::vector<double> prices;        // in the order in which the products were defined; 0: unknown
+  std::uint64_t entry = 0;           // the last one of the journal that it includes
 };
 
 class EquitySamples {
@@ -31,6 +35,7 @@ class EquitySamples {
   // Times ascend. Drops the samples that have become too old for their place on the grid.
   void add(EquitySample sample, Time newest);
   void erase_after(Time time);
+  std::span<EquitySample> after(Time time);
   const std::vector<EquitySample>& all() const { return samples_; }
 
  private:

@@ -8,103 +8,193 @@
 namespace tally {
 namespace {
 
+constexpr std::size_t first_bookings_max = 4'096;
+
+// Records `present` unless the number is known, or too old to be kept.
+FirstBooking first_booking(FirstBookings& known, std::uint64_t number, const FirstBooking& present) {
+  known.try_emplace(number, present);
+  if (known.size() > first_bookings_max) known.erase(known.begin());
+  return known.contains(number) ? known.at(number) : FirstBooking{};
+}
+
 // The share accrues at the next assessment, together with that on any other gain.
 void restate_provider_share(Money accrued, PeriodBook& investor, const ValuationPrices& prices) {
-  EarnedAmount share = std::exchange(investor.unassessed, {});
-  if (sign(accrued) * sign(share.amount) >= 0) return;
+  const EarnedAmount late = std::exchange(investor.unassessed, {});
+  if (sign(accrued) * sign(late.amount) >= 0) return;
   Ratio rate;
   for (const FeeBalance& fee : investor.fees)
     if (fee.kind == FactKind::provider_share) rate = std::max(rate, fee.rate);
-  const Money most = scaled(abs(share.amount), rate, Ratio::whole(1), Rounding::up);
-  share.amount = std::clamp(accrued, -most, most);
-  investor.restate(share, prices);
+  const Money most = scaled(abs(late.amount), rate, Ratio::whole(1), Rounding::up);
+  const Money share = investor.net_gain(std::clamp(accrued, -most, most), prices);
+  investor.restate(late.earned, [share](Time) { return share; });
 }
 
 bool has_withdrawn_since(const PeriodBook& investor, Time at) {
   return !investor.flows.empty() && investor.flows.back().at >= at && investor.flows.back().invested() < Money{};
 }
 
-// Until a late split is booked, the treasury values old shares at new prices, and may record a shortfall that never existed.
+// While a split is missing or false, the treasury values the wrong number of shares, and may record a shortfall that never
+// existed.
 void drop_false_shortfalls(PeriodBook& investor, Time split_at, Money correction) {
   for (auto flow = investor.flows.rbegin(); flow != investor.flows.rend() && flow->at >= split_at; ++flow)
     if (flow->amount == Money{} && flow->equity + correction >= Money{}) flow->role = FlowRole::mistake;
 }
 
+// The treasury restates fees from an amount's effective time on, and before rules 7 not at all. If the amount was earned earlier,
+// like a charge for a period, the fees on it are estimated in the valuations up to the returned time.
+Time fees_estimated_until(const LateAmountsState& state, const Message& event, const EarningTime& earned, Offset entry) {
+  if (state.assessments.empty()) return Time{INT64_MAX};
+  Time effective = earned.from;
+  if (const auto* cash = std::get_if<CashAttributed>(&event)) {
+    effective = cash->effective_at;
+    if (effective == cash->at && earned.entry == entry) return effective;
+  }
+  if (const auto* drift = std::get_if<DriftResolved>(&event))
+    effective = accounting::steps_of(state.drift_dates, *drift).front().at;
+  return earned.from < effective ? effective : Time{INT64_MIN};
+}
+
+template <class Key>
+PastPrice past_price(const std::map<Key, PastPriceSeries>& all, const Key& key, Time at) {
+  const auto series = all.find(key);
+  return series == all.end() ? PastPrice{} : series->second.at(at);
+}
+
 }  // namespace
 
-void LateAmounts::begin(const Message& event) {
-  if (const auto* reversed = std::get_if<BookingReversed>(&event)) mistake_at_ = reversed->booked_at;
-  if (const auto* corrected = std::get_if<FillCorrected>(&event)) filled_at_ = corrected->filled_at;
+void LateAmounts::keep_prices(Time at, bool at_bound) {
+  const auto keep = [&](PastPriceSeries& series, const DatedPrice& used) {
+    series.add({at, used.price, used.at, prices_.horizon(), at_bound});
+  };
+  for (const auto& [product, mark] : books_.marks) keep(state_.prices[product], prices_.price(product));
+  for (const ProductId product : state_.disputable) keep(state_.prices[product], prices_.price(product));
+  for (const auto& [currency, rate] : books_.rates) keep(state_.rates[currency], prices_.dated_rate(currency));
 }
 
-std::optional<EarnedAmount> LateAmounts::earned_by_fact(const LedgerChange& change) const {
-  const auto recorded = books_.facts.find(change.fact);
-  if (recorded == books_.facts.end()) return std::nullopt;  // a daily accrual or a fee
-  const Time from = std::min(recorded->second.fact->period_from.value_or(change.at), change.at);
-  return EarnedAmount{change.row->amount(), from, change.kind == FactKind::withholding_tax ? from : change.at};
-}
-
-// In the change's currency.
-std::optional<EarnedAmount> LateAmounts::earned_by(const LedgerChange& change, Multiplier multiplier,
-                                                   const PeriodBook& investor) const {
-  if (change.row) return earned_by_fact(change);
-  if (change.cause == ChangeCause::cash_drift) {
-    Time at = change.reversal ? mistake_at_ : change.at;
-    if (const auto& flat = investor.flat_since; flat && has_withdrawn_since(investor, *flat)) at = std::min(at, *flat);
-    return EarnedAmount{change.cash, at, at};
+void LateAmounts::begin(const Message& event, Offset entry) {
+  if (entry != entry_ || std::holds_alternative<FeesAssessed>(event)) fee_costs_ = {};
+  event_ = &event;
+  entry_ = entry;
+  if (const auto* reversed = std::get_if<BookingReversed>(&event)) {
+    state_.mistake_at = reversed->booked_at;
+    state_.reversed_at = reversed->at;
+  } else if (const auto* found = std::get_if<DriftDetected>(&event)) {
+    accounting::record_drift(state_.drift_dates, *found);
+    if (found->kind == DriftKind::position) state_.disputable.insert(found->product);
+  } else if (const auto* resolved = std::get_if<DriftResolved>(&event)) {
+    accounting::record_drift(state_.drift_dates, *resolved);
+  } else if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) {
+    take_corrected_fees(*basis);
+  } else if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split) {
+    before_split_ = state_.prices[split->product];
+    state_.prices[split->product].convert(*split, entry);
   }
-  // The closed period has valued the old shares at the new price.
-  const bool is_missed_split =
-      change.kind == FactKind::split && !books_.periods.empty() && change.at < books_.periods.back().closed.seal.to;
-  if (!change.reversal && !is_missed_split && !(change.reprices && filled_at_ != Time{})) return std::nullopt;
-  const Time at = change.reprices ? filled_at_ : change.reversal ? mistake_at_ : change.at;
-  const DatedPrice mark = prices_.price_at_bound_after(change.product, at);
-  EarnedAmount undone{change.cash + notional(mark.price, change.quantity, multiplier), at, at};
-  if (change.kind != FactKind::split) return undone;
-  if (mark.at <= change.at) return std::nullopt;  // the price was converted with the shares
-  // ValuationPrices already converts the prices for a split that is reversed later, except in closed periods.
-  if (prices_.expects_splits()) undone.until = books_.periods.empty() ? Time{INT64_MIN} : books_.periods.back().closed.seal.to;
-  return undone;
+}
+
+// None if the change counts when it is booked.
+std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change) {
+  const Time at = change.effective_at;
+  if (change.cause == ChangeCause::correction && at != Time{}) return EarningTime{at, at, entry_, EarningKind::income};
+  if (change.cause != ChangeCause::cash_fact && change.cause != ChangeCause::position_fact) return std::nullopt;
+  const auto recorded = books_.facts.find(change.fact);
+  if (recorded == books_.facts.end()) {
+    // An opening balance is taken back with its foreign cash, and a deposit or a withdrawal with its interest.
+    if (change.reversal || (change.kind == FactKind::conversion && at == state_.mistake_at)) return EarningTime{at, at, entry_};
+    if (change.kind == FactKind::interest && at == state_.reversed_at) return EarningTime{state_.mistake_at, at, entry_};
+    return std::nullopt;
+  }
+  const Time from = std::min(recorded->second.fact->period_from.value_or(at), at);
+  return EarningTime{from, change.kind == FactKind::withholding_tax ? from : at,
+                     first_booking(state_.facts, change.fact, {entry_}).entry,
+                     change.row ? EarningKind::income : EarningKind::holding};
 }
 
 void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
+  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return;
   if (change.row && change.kind == FactKind::provider_share && !change.row->earned)
     return restate_provider_share(change.row->amount(), investor, prices_);
-  if (change.kind == FactKind::split && change.quantity > Quantity{}) {
-    const Money value = notional(prices_.price(change.product).price, change.quantity, multiplier);
-    drop_false_shortfalls(investor, change.at, in_account_currency(value, prices_.rate(std::string(change.currency))));
+  Amounts amounts{{}, std::string(change.currency), change.product, multiplier, change.cash + change.unpaid, change.quantity};
+  if (change.converted && change.kind == FactKind::split) {
+    amounts.split = change.converted->before;
+    const Money value =
+        notional(change.reversal ? change.price : prices_.price(change.product).price, change.quantity, multiplier);
+    if (value > Money{}) drop_false_shortfalls(investor, change.at, in_account_currency(value, prices_.rate(amounts.currency)));
+  } else if (change.quantity != Quantity{}) {
+    state_.prices[change.product].start_with(change.price);
   }
-  auto earned = earned_by(change, multiplier, investor);
-  if (!earned || earned->amount == Money{}) return;
-  earned->amount = in_account_currency(earned->amount, prices_.rate(std::string(change.currency)));
-  sums_[{earned->from, earned->to, earned->until}] += earned->amount;
-  if (!investor.restate(*earned, prices_) || change.subscription.empty()) return;
-  earned->amount += investor.unassessed.amount;
-  investor.unassessed = *earned;
+  if (change.cause == ChangeCause::position_fact) state_.disputable.insert(change.product);
+  if (const auto* drift = std::get_if<DriftResolved>(event_)) return take_drift(*drift, std::move(amounts), investor);
+  if (const auto earned = earning_time(change)) {
+    amounts.earned = *earned;
+    restate(amounts, !change.subscription.empty(), investor);
+  }
 }
 
-// PeriodBook::restate has moved only the accrued fee with the reversed amount. This moves the fee that was charged on it.
-void LateAmounts::take_corrected_fee(const FeeBalance& row, PeriodBook& investor) const {
-  if (row.kind != FactKind::performance_fee || row.charged == Money{}) return;
-  const FeeBalance known = investor.performance_fee;
-  Money refund;
-  if (investor.end.at == PeriodBound{}.at) {
-    const Money before = investor.net_equity(prices_);
-    investor.performance_fee = row;
-    investor.performance_fee.accrued = known.accrued - row.charged;
-    refund = investor.net_equity(prices_) - before;
-  } else if (known.charged > Money{}) {  // the report has ended with a charge
-    const Money on_late = scaled(std::max(-investor.end.late, Money{}), known.rate, Ratio::whole(1), Rounding::up);
-    refund = std::clamp(-row.charged, Money{}, std::min(known.charged, on_late));
+void LateAmounts::take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor) {
+  const bool is_cash = drift.kind == DriftKind::cash;
+  FirstBooking first{entry_};
+  if (const auto& flat = investor.flat_since; is_cash && flat && has_withdrawn_since(investor, *flat)) first.earned_by = *flat;
+  first = first_booking(state_.drifts, drift.reverses != 0 ? drift.reverses : drift.drift, first);
+  std::vector<accounting::DriftStep> steps = accounting::steps_of(state_.drift_dates, drift);
+  // A difference in the balance that came and went was somebody else's, such as a deposit that was booked late.
+  if (is_cash && std::ranges::any_of(steps, [&](const auto& step) { return sign(step.amount) == -sign(drift.amount); }))
+    steps = {accounting::DriftStep{steps.back().at, {}, drift.amount}};
+  for (const accounting::DriftStep& step : steps) {
+    const Time at = std::min({step.at, first.earned_by, drift.reverses != 0 ? state_.mistake_at : step.at});
+    amounts.earned = {at, at, first.entry, is_cash ? EarningKind::income : EarningKind::holding};
+    amounts.cash = step.amount;
+    amounts.quantity = step.quantity;
+    restate(amounts, drift.subscription.has_value(), investor);
   }
-  investor.performance_fee.rate = {};  // a refund bears no fee
-  investor.restate({refund, mistake_at_, mistake_at_}, prices_);
-  investor.performance_fee = known;
+}
+
+void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
+  const Time at = basis.effective_at + (basis.occasion == FeeOccasion::day_end ? -1 : 0);  // within the day that it covers
+  const EarningTime assessed{at, at, first_booking(state_.assessments, basis.assessment, {entry_}).entry, EarningKind::fee};
+  std::map<InvestorId, Money> amounts;
+  fee_costs_.take(basis, books_.account.minimum_unit, [&](const FeeBasis& row, Money cost) {
+    amounts[row.investor] -= cost;
+    amounts[row.recipient] += cost;
+  });
+  for (const auto& one : amounts)
+    if (PeriodBook* book = find_book_(one.first)) book->restate(assessed, [&](Time) { return one.second; });
+}
+
+void LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
+  const auto sum = std::ranges::find_if(
+      sums_, [&](const Amounts& one) { return one.earned == amounts.earned && one.product == amounts.product; });
+  if (sum == sums_.end()) {
+    sums_.push_back(amounts);
+  } else {
+    sum->cash += amounts.cash;
+    sum->quantity += amounts.quantity;
+    sum->split += amounts.split;
+  }
+  const Time estimated_until = fees_estimated_until(state_, *event_, amounts.earned, entry_);
+  bool estimates = true;  // in every valuation
+  const bool changed = investor.restate(amounts.earned, [&](Time at) {
+    estimates = estimates && at <= estimated_until;
+    return at <= estimated_until ? investor.net_gain(value_at(amounts, at), prices_) : value_at(amounts, at);
+  });
+  if (changed && estimates && amounts.earned.from <= estimated_until && of_subscription && !investor.fees.empty())
+    investor.unassessed = {investor.unassessed.amount + value_at(amounts, Time{INT64_MAX}), amounts.earned};
+}
+
+// In the account's currency.
+Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
+  // Until the parent has a new price, a spin-off only divides its value.
+  if (const auto* spun = std::get_if<PositionsConverted>(event_); spun && spun->kind == FactKind::spin_off)
+    if (past_price(state_.prices, books_.facts.at(spun->fact).fact->product, at).quoted_at <= spun->effective_at + 1) return {};
+  const Money value =
+      amounts.cash - notional(before_split_.at(at).price, amounts.split, amounts.multiplier) +
+      notional(past_price(state_.prices, amounts.product, at).price, amounts.split + amounts.quantity, amounts.multiplier);
+  if (amounts.currency.empty()) return value;
+  const Price rate = past_price(state_.rates, amounts.currency, at).price;
+  return in_account_currency(value, rate != Price{} ? rate : prices_.rate(amounts.currency));
 }
 
 void LateAmounts::finish(PeriodBook& account) {
-  for (const auto& [times, amount] : sums_)
-    account.restate({amount, std::get<0>(times), std::get<1>(times), std::get<2>(times)}, prices_);
+  for (const Amounts& sum : sums_) account.restate(sum.earned, [&](Time at) { return value_at(sum, at); });
   sums_.clear();
 }
 

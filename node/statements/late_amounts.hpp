@@ -1,39 +1,92 @@
-// The time at which each ledger change was earned, for returns.
+// The time at which each ledger change was earned, and its value in each valuation since. Returns follow these.
 //
 //   a dividend and its tax          the ex-date
 //   interest or a charge            over its period
-//   a corrected price               the fill
-//   an assigned cash drift          now, or the investor's last exit if they have withdrawn since
-//   a reversal                      the booking that it takes back
-//   a provider's share of these     with the amount
+//   a split or a settlement         its effective time
+//   a bust or a corrected price     the fill
+//   an assigned drift               the broker's reports. Cash counts by the investor's last exit if they have withdrawn since
+//   a reversal                      as the booking that it takes back
+//   a corrected fee                 the assessment that the treasury has computed again
 #pragma once
 
+#include <set>
+
+#include "actors/accounting/drift_dates.hpp"
+#include "actors/treasury/fee_formula.hpp"
+#include "node/statements/past_prices.hpp"
 #include "node/statements/period_book.hpp"
 
 namespace tally {
 
+struct FirstBooking {
+  Offset entry = 0;
+  Time earned_by{INT64_MAX};
+};
+BOOST_DESCRIBE_STRUCT(FirstBooking, (), (entry, earned_by))
+
+using FirstBookings = std::map<std::uint64_t, FirstBooking>;  // the newest ones, by number
+
+struct LateAmountsState {
+  std::map<ProductId, PastPriceSeries> prices{};
+  std::map<std::string, PastPriceSeries> rates{};
+  std::set<ProductId> disputable{};  // a drift or a reversal may show that these were held, so they need prices too
+  accounting::DriftDates drift_dates{};
+  FirstBookings facts{};
+  FirstBookings drifts{};
+  FirstBookings assessments{};
+  Time mistake_at{};  // this and the next, of the last reversal
+  Time reversed_at{};
+};
+BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
+                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at))
+
 class LateAmounts {
  public:
+  using FindBook = std::function<PeriodBook*(InvestorId)>;  // null: there is none
+
   // Both outlive this object. `books` has each fact before its changes arrive.
-  LateAmounts(const AccountBooks& books, const ValuationPrices& prices) : books_(books), prices_(prices) {}
+  LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book)
+      : books_(books), prices_(prices), find_book_(std::move(find_book)) {}
+
+  // Call it at each valuation. Times never decrease.
+  void keep_prices(Time at, bool at_bound = false);
 
   // For each event, call begin(), then take() before each of its changes is booked, then finish().
-  void begin(const Message& event);
+  void begin(const Message& event, Offset entry);
   void take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
   void finish(PeriodBook& account);
 
-  // For each row of a reversal's fee assessment, before it is booked.
-  void take_corrected_fee(const FeeBalance& row, PeriodBook& investor) const;
+  const LateAmountsState& state() const { return state_; }
+  void restore(LateAmountsState state) { state_ = std::move(state); }
 
  private:
-  std::optional<EarnedAmount> earned_by_fact(const LedgerChange& change) const;
-  std::optional<EarnedAmount> earned_by(const LedgerChange& change, Multiplier multiplier, const PeriodBook& investor) const;
+  struct Amounts {
+    EarningTime earned{};
+    std::string currency{};
+    ProductId product{};
+    Multiplier multiplier = 1;
+    Money cash{};
+    Quantity quantity{};
+    Quantity split{};  // the position before a split
+  };
+
+  std::optional<EarningTime> earning_time(const LedgerChange& change);
+  void take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
+  void take_corrected_fees(const FeeBasisRecorded& basis);
+  void restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
+  Money value_at(const Amounts& amounts, Time at) const;
 
   const AccountBooks& books_;
   const ValuationPrices& prices_;
-  Time mistake_at_;                                     // of the booking that was reversed last
-  Time filled_at_;                                      // of the fill that was corrected last
-  std::map<std::tuple<Time, Time, Time>, Money> sums_;  // of the event, by the times of EarnedAmount
+  FindBook find_book_;
+  LateAmountsState state_;
+  RestatedFeeCosts fee_costs_;
+
+  // Of the present event.
+  const Message* event_ = nullptr;
+  Offset entry_ = 0;
+  PastPriceSeries before_split_;
+  std::vector<Amounts> sums_;
 };
 
 }  // namespace tally

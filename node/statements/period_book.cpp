@@ -17,7 +17,7 @@ Money net_of_performance_fee(const FeeBalance& fee, Money equity) {
 // Spreads an amount over its span by equity x time, so that hardly any falls on the days after a full withdrawal.
 class EarningCurve {
  public:
-  EarningCurve(const EarnedAmount& earned, const std::vector<CashFlow>& flows) : earned_(earned) {
+  EarningCurve(const EarningTime& earned, const std::vector<CashFlow>& flows) : earned_(earned) {
     if (earned.from >= earned.to) return;
     auto flow = std::ranges::upper_bound(flows, earned.from, {}, &CashFlow::at);
     if (flow != flows.begin()) --flow;
@@ -30,10 +30,9 @@ class EarningCurve {
   }
 
   // With `inclusive`, an amount of that very instant counts too.
-  Money before(Time at, bool inclusive) const {
-    if (at > earned_.until) return {};
-    if (total_ == 0) return earned_.to < at || (inclusive && earned_.to == at) ? earned_.amount : Money{};
-    return Money::from_units(prorated_units(earned_.amount.units(), weight_until(std::min(at, earned_.to)), total_));
+  Money before(Time at, bool inclusive, const ValueAt& value) const {
+    if (total_ == 0) return earned_.to < at || (inclusive && earned_.to == at) ? value(at) : Money{};
+    return Money::from_units(prorated_units(value(at).units(), weight_until(std::min(at, earned_.to)), total_));
   }
 
  private:
@@ -51,7 +50,7 @@ class EarningCurve {
     return step.weight_before + step.equity * ((at - step.at) / ns_per_s);
   }
 
-  EarnedAmount earned_;
+  EarningTime earned_;
   std::vector<Step> steps_;
   Int128 total_ = 0;
 };
@@ -62,12 +61,23 @@ Money PeriodBook::net_equity(const ValuationPrices& prices) const {
   return net_of_performance_fee(performance_fee, portfolio.value(prices).equity());
 }
 
-void PeriodBook::add_flow(Time at, const InvestorLedgerUpdated& moved, const ValuationPrices& prices) {
+Money PeriodBook::net_gain(Money gain, const ValuationPrices& prices) const {
+  if (performance_fee.rate == Ratio{}) return gain;
+  const Money equity = portfolio.value(prices).equity() + end.late;
+  return net_of_performance_fee(performance_fee, equity + gain) - net_of_performance_fee(performance_fee, equity);
+}
+
+void PeriodBook::add_shortfall(Time at, Offset entry, Money amount) {
+  flows.push_back({at, -amount, {}, {}, FlowRole::ordinary, entry});
+}
+
+void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices) {
   const bool reverses = moved.reverses && undo_flow(moved);
   const bool deposits = moved.amount > Money{} && !reverses;
   awaits_assessment = !reverses;
   if (deposits) closed_at.reset();
   CashFlow flow{at, deposits ? net_equity(prices) : portfolio.value(prices).equity(), moved.amount, moved.at};
+  flow.entry = entry;
   if (closed_at) flow.role = FlowRole::last;
   if (reverses) {
     flow.role = FlowRole::reversal;
@@ -88,6 +98,7 @@ bool PeriodBook::undo_flow(const InvestorLedgerUpdated& reversal) {
   for (std::size_t i = next; i < flows.size(); ++i) flows[i].equity += reversal.amount;
   for (PeriodBound* bound : {&period, &year, &end})
     if (bound->flows >= next) add_late(*bound, reversal.amount);
+  if (on_restated) on_restated({mistake->at, mistake->at}, [&](Time) { return reversal.amount; });
   return true;
 }
 
@@ -99,7 +110,10 @@ bool PeriodBook::add_assessment(const FeeBalance& row, FeeOccasion occasion, Tim
   return std::exchange(awaits_assessment, false) && occasion == FeeOccasion::flow && flows.back().at == at;
 }
 
-void PeriodBook::revalue_flow(const ValuationPrices& prices) { flows.back().equity = net_equity(prices) - flows.back().amount; }
+void PeriodBook::revalue_flow(Offset entry, const ValuationPrices& prices) {
+  flows.back().equity = net_equity(prices) - flows.back().amount;
+  flows.back().entry = entry;
+}
 
 int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
   if (change.row && change.row->earned) performance_fee.high_water_mark += change.row->amount();
@@ -108,23 +122,20 @@ int PeriodBook::add_change(const LedgerChange& change, Multiplier multiplier) {
   return opened;
 }
 
-// The performance fee on the amount moves with it. Nothing is earned before the first deposit.
-bool PeriodBook::restate(const EarnedAmount& earned, const ValuationPrices& prices) {
-  if (flows.empty() || earned.from > std::max({flows.back().at, period.at, year.at, end.at})) return false;
-  EarnedAmount net = earned;
-  net.to = std::max(earned.to, flows.front().at);
-  if (performance_fee.rate != Ratio{}) {
-    const Money equity = portfolio.value(prices).equity() + end.late;
-    net.amount =
-        net_of_performance_fee(performance_fee, equity + earned.amount) - net_of_performance_fee(performance_fee, equity);
-  }
-  const EarningCurve curve(net, flows);
-  bool withdrawn = false;  // an amount precedes a withdrawal of the same instant, and follows a deposit
+// Nothing but a recipient's fee is earned before the first deposit.
+bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
+  const bool starts_empty = !flows.empty() && flows.front().equity == Money{};
+  if (starts_empty && earned.kind != EarningKind::fee) earned.to = std::max(earned.to, flows.front().at);
+  const EarningCurve curve(earned, flows);
+  if (on_restated) on_restated(earned, [&](Time at) { return curve.before(at, false, value); });
+  if (earned.from > std::max({flows.empty() ? end.at : flows.back().at, period.at, year.at, end.at})) return false;
+  bool follows = false;  // within the same instant
   for (auto flow = std::ranges::lower_bound(flows, earned.from, {}, &CashFlow::at); flow != flows.end(); ++flow) {
-    withdrawn = withdrawn || (flow->at == net.to && flow->amount < Money{});
-    flow->equity += curve.before(flow->at, withdrawn);
+    if (flow->at == earned.to && !(starts_empty && flow == flows.begin()))
+      follows = follows || flow->entry >= earned.entry || (earned.kind == EarningKind::income && flow->amount < Money{});
+    flow->equity += curve.before(flow->at, follows, value);
   }
-  for (PeriodBound* bound : {&period, &year, &end}) add_late(*bound, curve.before(bound->at, false));
+  for (PeriodBound* bound : {&period, &year, &end}) add_late(*bound, curve.before(bound->at, false, value));
   return true;
 }
 

@@ -9,14 +9,28 @@
 
 namespace tally {
 
-// Income (> 0) or a cost, in the account's currency. It was earned over a span, or at one instant if both times are equal.
-struct EarnedAmount {
-  Money amount;
-  Time from;
-  Time to;
-  Time until{INT64_MAX};  // later valuations include it already
+// Income precedes a withdrawal of the same instant. Anything else keeps the order of the journal.
+enum class EarningKind : std::uint8_t { holding, income, fee };
+BOOST_DESCRIBE_ENUM(EarningKind, holding, income, fee)
+
+// A span, or one instant if both times are equal.
+struct EarningTime {
+  Time from{};
+  Time to{};
+  Offset entry = 0;  // of the first booking
+  EarningKind kind = EarningKind::holding;
+  bool operator==(const EarningTime&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(EarnedAmount, (), (amount, from, to, until))
+BOOST_DESCRIBE_STRUCT(EarningTime, (), (from, to, entry, kind))
+
+struct EarnedAmount {
+  Money amount{};
+  EarningTime earned{};
+};
+BOOST_DESCRIBE_STRUCT(EarnedAmount, (), (amount, earned))
+
+// A gain (> 0) or a cost in the account's currency, at the prices of a past valuation.
+using ValueAt = std::function<Money(Time)>;
 
 // The valuation at the start or the end of a period.
 struct PeriodBound {
@@ -52,21 +66,28 @@ struct PeriodBook {
   std::vector<DayEquity> curve;
   std::vector<StatementFee> fee_steps;
 
+  // For an owner with further valuations. It receives the change of equity at any time after `from`.
+  std::function<void(const EarningTime&, const ValueAt&)> on_restated{};
+
   // Equity less the performance fee on the gain since the last assessment.
   Money net_equity(const ValuationPrices& prices) const;
+  // A further gain less the performance fee on it.
+  Money net_gain(Money gain, const ValuationPrices& prices) const;
   // Books a deposit, a withdrawal or the reversal of one.
-  void add_flow(Time at, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
+  void add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
+  // Equity below zero makes the time-weighted return undefined, even between two cash flows.
+  void add_shortfall(Time at, Offset entry, Money amount);
   // Takes the reversed flow out of the returns. Returns false if it is not listed.
   bool undo_flow(const InvestorLedgerUpdated& reversal);
   // Returns true if it assesses the flow that was just booked. Call revalue_flow() at the end of that entry.
   bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
   // The treasury assesses fees just after a flow. They belong to the time before it. Otherwise a large deposit would dilute them,
   // and their rounding would be measured against the remainder of a withdrawal.
-  void revalue_flow(const ValuationPrices& prices);
+  void revalue_flow(Offset entry, const ValuationPrices& prices);
   // Returns what Portfolio::apply returns.
   int add_change(const LedgerChange& change, Multiplier multiplier);
   // Call it before the amount is booked. Returns false if no valuation has changed.
-  bool restate(const EarnedAmount& earned, const ValuationPrices& prices);
+  bool restate(EarningTime earned, const ValueAt& value);
   void close(const InvestorClosed& closed);
   void add_late(PeriodBound& bound, Money amount) const;
 };

@@ -23,9 +23,10 @@ struct StateAtClose {
   Offset next_entry = 1;
   std::set<std::pair<Offset, std::size_t>> pulled;
   ValuationPrices::TapePosition tape;
+  LateAmountsState late;
 };
 BOOST_DESCRIBE_STRUCT(StateAtClose, (),
-                      (books, lots, investors, account, held, shortfalls, now, year_from, next_entry, pulled, tape))
+                      (books, lots, investors, account, held, shortfalls, now, year_from, next_entry, pulled, tape, late))
 
 // A node accepts cache rows of a limited size from its readers. Row 0 has the size and hash of the state, and the others its
 // parts.
@@ -88,6 +89,7 @@ bool PeriodLedger::resume_from(std::size_t number) {
   StateAtClose& state = *cached;
   books_ = std::move(state.books);
   lots_.restore(state.lots);
+  late_.restore(std::move(state.late));
   investors_ = {state.investors.begin(), state.investors.end()};
   account_ = std::move(state.account);
   held_ = std::move(state.held);
@@ -104,9 +106,18 @@ bool PeriodLedger::resume_from(std::size_t number) {
 
 void PeriodLedger::cache_close(std::size_t number) {
   const ClosedPeriod& period = earlier_[number];
-  const StateAtClose state{
-      books_,      lots_.state(), {investors_.begin(), investors_.end()},      account_, held_, shortfalls_, now_, year_from_,
-      next_entry_, pulled_,       prices_.tape_position(period.closed.seal.to)};
+  const StateAtClose state{books_,
+                           lots_.state(),
+                           {investors_.begin(), investors_.end()},
+                           account_,
+                           held_,
+                           shortfalls_,
+                           now_,
+                           year_from_,
+                           next_entry_,
+                           pulled_,
+                           prices_.tape_position(period.closed.seal.to),
+                           late_.state()};
   CachedClose(source_, number, period, seal_.time_zone).write(state);
 }
 

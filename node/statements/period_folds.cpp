@@ -51,7 +51,7 @@ Price line_rate(const PeriodBook& book, const LedgerChange& change, bool reversa
 void PeriodLedger::fold(const Message& event) {
   books_.fold(event);
   prices_.pass_split(event);
-  late_.begin(event);
+  if (!is_first_layout()) late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(account_);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) return fold_flow(*flow);
@@ -63,10 +63,10 @@ void PeriodLedger::fold(const Message& event) {
   if (const auto* imported = std::get_if<BalancesImported>(&event)) import_key_ = imported->key;
 }
 
-// Equity below zero makes the time-weighted return undefined, even between two cash flows.
 void PeriodLedger::fold_shortfall(const ShortfallUpdated& shortfall) {
   if (shortfall.amount > Money{}) {
-    investors_[shortfall.investor].flows.push_back({now_, -shortfall.amount, {}});
+    late_.keep_prices(now_);
+    investors_[shortfall.investor].add_shortfall(now_, books_.offset, shortfall.amount);
     shortfalls_.insolvent.insert(shortfall.investor);
   } else {
     shortfalls_.insolvent.erase(shortfall.investor);
@@ -78,20 +78,28 @@ void PeriodLedger::fold_assessment(const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
     PeriodBook& book = investors_[row.investor];
     if (has_details(row.investor)) add_fee_step(book, row, assessed, books_.account.minimum_unit);
-    if (assessed.occasion == FeeOccasion::reversal && !is_first_layout()) late_.take_corrected_fee(row, book);
     if (book.add_assessment(row, assessed.occasion, now_)) assessed_flows_.push_back(&book);
   }
 }
 
+// The treasury assessed the fee without knowing of later splits. If it restates that fee, the valuation must not anticipate it.
 void PeriodLedger::revalue_flows() {
-  for (PeriodBook* book : assessed_flows_) book->revalue_flow(prices_);
+  const Offset horizon = prices_.horizon();
+  for (PeriodBook* book : assessed_flows_) {
+    const Money equity = book->portfolio.value(prices_).equity();
+    if (!late_.state().assessments.empty()) prices_.set_horizon(0);
+    book->revalue_flow(books_.offset, prices_);
+    book->flows.back().equity += equity - book->portfolio.value(prices_).equity();
+    prices_.set_horizon(horizon);
+  }
   assessed_flows_.clear();
 }
 
 void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   update_prices(now_, false);
+  late_.keep_prices(now_);
   PeriodBook& book = investors_[flow.investor];
-  for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, flow, prices_);
+  for (PeriodBook* one : {&book, &account_}) one->add_flow(now_, books_.offset, flow, prices_);
   if (is_first_layout() && flow.amount < Money{}) book.awaits_assessment = false;
   if (!shortfalls_.insolvent.empty()) shortfalls_.flows[flow.investor] += flow.amount;
   if (!has_details(flow.investor)) return;

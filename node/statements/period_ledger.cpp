@@ -108,7 +108,9 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
       zone_(seal_.time_zone),
       start_(index.started_at),
       prices_(books_, recorded_prices(source, earlier_, read_through_), closed_ ? nullptr : source.bars.get()),
-      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }) {
+      lots_(LotMatching::subscription, [this](const LedgerChange& change) { fold_change(change); }),
+      late_(books_, prices_,
+            [this](InvestorId investor) { return investors_.contains(investor) ? &investors_.at(investor) : nullptr; }) {
   if (seal_.layout > statement_layout)
     throw Failure("the period " + seal_.period + " was closed by a newer version of Tallystick. Use that version to read it");
   if (start_ == Time{})
@@ -157,10 +159,7 @@ void PeriodLedger::read_later_bookings() {
       if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event);
           flow && flow->reverses && investors_.contains(flow->investor))
         for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->undo_flow(*flow);
-      if (const auto* assessed = std::get_if<FeesAssessed>(&event); assessed && assessed->occasion == FeeOccasion::reversal)
-        for (const FeeBalance& row : assessed->rows)
-          if (investors_.contains(row.investor)) late_.take_corrected_fee(row, investors_.at(row.investor));
-      late_.begin(event);
+      late_.begin(event, entry.offset);
       for_each_ledger_change(event, take_change);
       late_.finish(account_);
     }
@@ -233,7 +232,7 @@ void PeriodLedger::cross(Time at) {
   if (bound || is_closed_end(at) || at == next_month_start(at + -1, zone_)) pull_accruals(at);
   now_ = at;
   update_prices(at, bound || at == year_start(seal_.from, zone_));
-  if (bound || is_closed_end(at)) prices_.keep_bound(at);
+  if (bound || new_year) late_.keep_prices(at, true);
   const auto restart = [&](PeriodBound PeriodBook::*start) {
     account_.*start = {account_.portfolio.value(prices_), account_.flows.size(), at};
     for (auto& [investor, book] : investors_) book.*start = {book.portfolio.value(prices_), book.flows.size(), at};
@@ -280,9 +279,10 @@ void PeriodLedger::update_prices(Time at, bool essential) {
   const bool closing = request_.purpose == LedgerPurpose::closing;
   if (closing && !read_through_.empty() && at < read_through_.rbegin()->first) return;
   priced_at_ = at;
-  std::vector<ProductId> products;
+  const std::set<ProductId>& disputable = late_.state().disputable;
+  std::vector<ProductId> products(disputable.begin(), disputable.end());
   for (const auto& [product, count] : held_)
-    if (count > 0) products.push_back(product);
+    if (count > 0 && !disputable.contains(product)) products.push_back(product);
   const std::vector<ValuationPrice> bars = prices_.newer_bars(at, products);
   if (closing && !essential && used_bars_.size() + bars.size() > (opened_ ? optional_bars_max : earlier_bars_max)) return;
   for (const ValuationPrice& bar : bars) prices_.apply(bar);

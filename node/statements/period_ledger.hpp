@@ -113,7 +113,7 @@ class PeriodLedger {
   AccountBooks books_;
   ValuationPrices prices_;
   LotLedger lots_;
-  LateAmounts late_{books_, prices_};
+  LateAmounts late_;
   std::unordered_map<InvestorId, PeriodBook> investors_;
   PeriodBook account_;
   std::map<ProductId, int> held_;  // the number of open positions

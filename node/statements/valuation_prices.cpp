@@ -122,15 +122,6 @@ void ValuationPrices::pass_split(const Message& event) {
     if (auto& bookings = splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
 }
 
-void ValuationPrices::keep_bound(Time at) {
-  bound_at_ = at;
-  for (const auto& [product, mark] : books_.marks) bound_prices_[product] = newest_price(product);
-}
-
-DatedPrice ValuationPrices::price_at_bound_after(ProductId product, Time at) const {
-  return at < bound_at_ && bound_prices_.contains(product) ? bound_prices_.at(product) : price(product);
-}
-
 DatedPrice ValuationPrices::price(ProductId product) const {
   DatedPrice newest = newest_price(product);
   const auto all = splits_.find(product);

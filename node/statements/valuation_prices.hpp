@@ -46,13 +46,9 @@ class ValuationPrices {
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
   // booked up to the horizon count, because a closed period cannot know the others.
   void expect_splits(const Journal& journal, Symbol account, Offset from);
-  bool expects_splits() const { return !splits_.empty(); }
   void pass_split(const Message& event);  // call it for each event that the books take
   void set_horizon(Offset horizon) { horizon_ = horizon; }
-
-  // A corrected position is valued as the last period's end valued it, if that is after `at`, and otherwise at the present price.
-  void keep_bound(Time at);
-  DatedPrice price_at_bound_after(ProductId product, Time at) const;
+  Offset horizon() const { return horizon_; }
 
   DatedPrice price(ProductId product) const;
   DatedPrice dated_rate(const std::string& currency) const;  // zero if none is known
@@ -70,8 +66,6 @@ class ValuationPrices {
 
   SplitBookings splits_;  // that the books have not taken yet
   Offset horizon_ = 0;
-  Time bound_at_;
-  std::map<ProductId, DatedPrice> bound_prices_;
 
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
