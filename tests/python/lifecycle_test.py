@@ -271,7 +271,8 @@ class LateAmounts(Fund):
         self.assertEqual(self.rate("ann", "2026-03"), 4.28)
         self.run_line("fact charge 10 --investor ann --from 2026-03-01 --date 2026-03-20")
         self.bar("2026-03-23")
-        self.assertAlmostEqual(self.rate("ann", "2026-03"), 4.2, delta=0.1)
+        # 4.18 % until the withdrawal. The remainder of 19 bears 2.3 cents of the charge, and a cent of rounding is 0.05 % of it.
+        self.assertAlmostEqual(self.rate("ann", "2026-03"), 4.06, delta=0.06)
 
     def test_an_amount_of_a_sealed_period_is_a_correction_in_the_next(self):
         self.leave(10499)
