@@ -78,11 +78,13 @@ class DrillTest(ProgramTest):
         self.write("prices.csv", "date,open,high,low,close,volume\n" + "".join(
             f"2024-01-{day:02},{close},{close}.25,{close},{close},1000\n" for day, close in enumerate(closes, 1)))
         self.tally("drill", "rehearse", "--bars", "ABC=prices.csv", "--strategy", "crossing", "--param", "fast=2",
-                   "--param", "slow=5", "--from", "2024-01-07", "--prepare-only", "--out", "out")
+                   "--param", "slow=5", "--param", "stop=0.2", "--from", "2024-01-07", "--prepare-only", "--out", "out")
         programs, plan = TALLY.resolve().parent, Plan(self.folder / "out")
+        backtest = BacktestRecord(programs, plan)
+        self.assertEqual([signal.direction for signal in backtest.signals], [1, -1])
         outage = Fault(stay_off, plan.steps[1] + DAY // 2, "", plan.steps[7])
         with mock.patch("tallystick.rehearsal.run.draw_faults", return_value=[outage]):
-            report = rehearse(programs, BacktestRecord(programs, plan), MockAdapter(), 1, 1)
+            report = rehearse(programs, backtest, MockAdapter(), 1, 1)
         self.assertEqual((report.passed, report.fills), (True, 2), report.text(""))
 
     def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
