@@ -46,6 +46,23 @@ Time month_before(const TreasuryState& state, Time at) {
   return at + -days * ns_per_day;
 }
 
+// Accruals begin with the first amount. Late news may show that earlier days of that month had one too.
+Time first_unposted_day(const TreasuryState& state, const AccountFact& fact, Time first_accrued) {
+  Time posted{INT64_MIN};
+  find_fact(state.facts, fact.product, [&](const FactRecord& record) {
+    const AccountFact& other = record.fact;
+    if (other.kind == fact.kind && other.currency == fact.currency && !other.investor &&
+        other.effective_at < first_accrued + ns_per_day)
+      posted = std::max({posted, other.effective_at, record.period ? record.period->to : posted});
+    return false;
+  });
+  constexpr std::int64_t half_day = ns_per_day / 2;
+  const std::int64_t month = month_number(state, first_accrued + half_day);
+  Time from = first_accrued;
+  while (from > posted && month_number(state, from + -half_day) == month) from = from + -ns_per_day;
+  return from;
+}
+
 // The days whose accruals a posting replaces.
 std::optional<std::pair<Time, Time>> accrued_days(const TreasuryState& state, const AccountFact& fact) {
   if (const auto known = state.facts.records.find(same_fact(state.facts, fact)); known != state.facts.records.end()) {
@@ -141,7 +158,8 @@ bool takes_past_mark(const AccountFact& fact) {
 CostPeriod cost_period_of(const TreasuryState& state, const AccountFact& fact, bool includes_end) {
   CostPeriod period{fact.period_from.value_or(fact.effective_at), fact.effective_at + (includes_end ? 1 : 0)};
   if (const auto accrued = accrued_days(state, fact)) {
-    std::tie(period.from, period.to) = *accrued;
+    period.from = first_unposted_day(state, fact, accrued->first);
+    period.to = accrued->second;
   } else if (!fact.period_from && fact.kind != FactKind::account_charge) {
     period.assumed = true;
     period.from = previous_posting(state, fact).value_or(month_before(state, fact.effective_at));
@@ -212,14 +230,15 @@ std::vector<FactHolder> period_holders(const TreasuryState& state, const Account
   return weighted_holders(net.empty() ? gross : net);
 }
 
-std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period,
+                                        const VisitAccrual& visit) {
   const accounting::AllocationTerms terms = allocation_terms(state, fact);
   const auto rates = std::ranges::find_if(state.interest, [&](const InterestTerms& one) {
     return one.days_per_year > 0 && (one.currency == state.currency ? "" : one.currency) == fact.currency;
   });
   HolderWeights missed;
   for (const auto first_day : {&PeriodChange::day, &PeriodChange::booked_day})
-    for_each_period_day(state, period, first_day, [&](const TreasuryState& books, Time) {
+    for_each_period_day(state, period, first_day, [&](const TreasuryState& books, Time end) {
       const std::vector<FactHolder> holders = day_balances(books, fact);
       std::vector<Money> amounts;
       if (fact.kind == FactKind::interest && rates != state.interest.end())
@@ -227,8 +246,11 @@ std::vector<FactHolder> missed_accruals(const TreasuryState& state, const Accoun
       if (const auto market = books.markets.find(fact.product); market != books.markets.end() && market->second.terms.borrow_rate)
         amounts = accounting::daily_borrow_fee(holders, market->second.price.value_or(Price{}), *market->second.terms.borrow_rate,
                                                terms);
-      for (std::size_t i = 0; i < amounts.size(); ++i)
-        missed[{holders[i].investor, holders[i].subscription}] += first_day == &PeriodChange::day ? amounts[i] : -amounts[i];
+      for (std::size_t i = 0; i < amounts.size(); ++i) {
+        const Money amount = first_day == &PeriodChange::day ? amounts[i] : -amounts[i];
+        missed[{holders[i].investor, holders[i].subscription}] += amount;
+        visit(end, holders[i], amount);
+      }
     });
   return weighted_holders(missed);
 }

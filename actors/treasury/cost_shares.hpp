@@ -48,8 +48,11 @@ class PeriodChangeSums {
 // The holders with their weights, ascending. Empty if nobody had a balance.
 std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period);
 
-// As weights: what the daily accruals have missed, because changes were booked after their days.
-std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period);
+using VisitAccrual = std::function<void(Time day_end, const FactHolder&, Money)>;
+
+// As weights: what the daily accruals have missed, because changes were booked after their days. It visits the terms of each sum.
+std::vector<FactHolder> missed_accruals(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period,
+                                        const VisitAccrual& visit);
 
 // The price per share after the booked splits that took effect before `until`.
 Price split_until(const TreasuryState& state, const PeriodMark& mark, Time until);

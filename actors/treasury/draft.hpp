@@ -6,6 +6,7 @@
 
 #include <functional>
 
+#include "actors/accounting/dated_changes.hpp"
 #include "actors/treasury/treasury.hpp"
 
 namespace tally {
@@ -55,6 +56,8 @@ class TreasuryDraft {
   // Keeps a ledger event for review(), if a booking may depend on it (restatement.cpp). The draft notes its own events.
   void note(Message event);
   std::vector<Message> late_events;
+  // For the fees: pairs of changes that move a posting's correction to the days on which it accrued.
+  std::vector<accounting::DatedChange> redated;
 
   // Restates what depends on the late events, records shortfalls, and clears the payouts that the events have released
   // (treasury.cpp).

@@ -19,15 +19,30 @@ bool changes_holders(const accounting::DatedChange& change, const AccountFact& f
   return change.at < holding_time(fact) + (follows_split ? 1 : 0);
 }
 
-void add_holders(const std::vector<FactHolder>& added, int factor, FactRecord& record) {
-  for (const FactHolder& holder : added)
+using DailyAccruals = std::map<std::tuple<Time, InvestorId, SubscriptionId>, Money>;
+
+void add_missed_accruals(const TreasuryState& state, const CostPeriod& period, int factor, FactRecord& record,
+                         DailyAccruals& days) {
+  const auto add_day = [&](Time end, const FactHolder& holder, Money amount) {
+    const Money added = factor < 0 ? -amount : amount;
+    days[{end, holder.investor, holder.subscription}] += added;
+    days[{record.fact.effective_at, holder.investor, holder.subscription}] -= added;
+  };
+  for (const FactHolder& holder : missed_accruals(state, record.fact, period, add_day))
     record.holders->push_back({holder.investor, holder.subscription, {}, factor < 0 ? -holder.weight : holder.weight});
 }
 
-std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange& change, TreasuryDraft& draft) {
+std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange& change, TreasuryDraft& draft,
+                                         const DailyAccruals& days = {}) {
   if (auto refused = validate_holders(state, change.after.fact, *change.after.holders)) return refused;
   if (change.after.holders == change.before->holders && change.after.fact == change.before->fact) return std::nullopt;
-  return book_change(state, change, draft);
+  if (auto refused = book_change(state, change, draft)) return refused;
+  for (const auto& [place, amount] : days) {
+    const auto& [end, investor, subscription] = place;
+    if (amount != Money{})
+      draft.redated.push_back({end + -1, investor, subscription, {}, change.after.fact.currency, {}, {}, amount});
+  }
+  return std::nullopt;
 }
 
 std::optional<FactRefusal> restate_holders(const TreasuryState& state, std::uint64_t number, const DatedChanges& late,
@@ -60,13 +75,14 @@ std::optional<FactRefusal> restate_period(const TreasuryState& state, std::uint6
 
   FactChange change{number, record, record};
   std::ranges::copy(added.changes, std::back_inserter(change.after.period->changes));
+  DailyAccruals days;
   if (record.accrued) {
-    add_holders(missed_accruals(draft.base(), record.fact, period), -1, change.after);
-    add_holders(missed_accruals(state, record.fact, *change.after.period), 1, change.after);
+    add_missed_accruals(draft.base(), period, -1, change.after, days);
+    add_missed_accruals(state, *change.after.period, 1, change.after, days);
   } else if (auto refused = complete_fact(state, change.after)) {
     return refused;
   }
-  return book_restated(state, change, draft);
+  return book_restated(state, change, draft, days);
 }
 
 template <class Restate>
@@ -145,7 +161,7 @@ void TreasuryDraft::note(Message event) {
 }
 
 void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
-  if (draft.late_events.empty() && !reversed) return;
+  if (draft.late_events.empty() && draft.redated.empty() && !reversed) return;
   DatedChanges late;
   std::vector<PositionsConverted> conversions;
   take_late_changes(draft, late, conversions);
@@ -162,18 +178,20 @@ void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
   // A month's accruals are posted at its end, before its fees are assessed. Their correction counts there too.
   for (accounting::DatedChange& change : late)
     if (change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) change.at = change.at + -1;
+  std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late));
   restate_fees(late, conversions, reversed, draft);
 }
 
 void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   const FactRecord& record = state.facts.records.at(number);
-  if (!record.accrued || record.period || record.fact.period_from != period.from) return;
+  if (!record.accrued || record.period || record.fact.period_from < period.from || record.fact.period_from > period.to) return;
   FactChange change{number, record, record};
   draft(PeriodLedgerRecorded{number, period, draft.now()});
   restate_or_alert(number, draft, [&] {
-    add_holders(missed_accruals(state, record.fact, period), 1, change.after);
-    return book_restated(state, change, draft);
+    DailyAccruals days;
+    add_missed_accruals(state, period, 1, change.after, days);
+    return book_restated(state, change, draft, days);
   });
 }
 

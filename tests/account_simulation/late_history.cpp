@@ -45,14 +45,18 @@ class Run {
       deliver_news(day_);
     }
     move_to(-1);
-    if (accrues_)
+    for (const Time end : {history_start + (7 * 24 + 10) * hour_ns, time_of(-1)})  // of January, and of the history
       for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee})
-        if (posts(kind)) book(posting(kind), 0);
+        if (accrues_ && posts(kind)) book(posting(kind, end), 0);
     deliver_news(INT32_MAX);
     move_to(0);
     show_prices();
     return results();
   }
+
+  // The correction of a fee is paid later than the fee would have been. Until then, that money earns interest and bears charges
+  // for somebody else.
+  Money tolerance() const { return has_fees_ && shares_by_balance_ ? Money::whole(1) : Money::from_units(1'000'000); }
 
  private:
   struct Holder {
@@ -213,8 +217,8 @@ class Run {
     tell(delay, [this, fact] { send(BookFact{key(), universe().operator_name, fact}); });
   }
 
-  AccountFact posting(FactKind kind) {
-    AccountFact fact{kind, time_of(-1), kind == FactKind::borrow_fee ? acme : ProductId{}};
+  AccountFact posting(FactKind kind, Time end) {
+    AccountFact fact{kind, end, kind == FactKind::borrow_fee ? acme : ProductId{}};
     fact.period_from = std::exchange(posted_.try_emplace(kind, history_start + -hour_ns).first->second, fact.effective_at);
     fact.broker_amount = -some_amount(random_, 200);
     if (kind == FactKind::interest && random_.chance(60)) fact.broker_amount = -*fact.broker_amount;
@@ -246,7 +250,7 @@ class Run {
     }
     for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee, FactKind::account_charge}) {
       if (accrues_ || !posts(kind) || !random_.chance(25)) continue;
-      const AccountFact fact = posting(kind);
+      const AccountFact fact = posting(kind, time_of(-1));
       book(fact, some_delay());
     }
   }
@@ -334,7 +338,7 @@ class Run {
   }
 
   const bool late_;
-  const bool accrues_;  // interest and borrow fees accrue daily, and are posted once at the end
+  const bool accrues_;  // interest and borrow fees accrue daily, and are posted at the end
   const bool has_fees_;
   const bool shares_by_balance_;  // there are interest and account charges
   Random random_;
@@ -362,8 +366,9 @@ class Run {
 void check_late_equals_on_time(std::uint64_t seed, HistoryLog& log) {
   HistoryLog punctual(LogDetail::none);
   const late_news::Results expected = late_news::Run(seed, false, punctual).play();
-  for (const auto& [name, found] : late_news::Run(seed, true, log).play())
-    if (abs(found - expected.at(name)) > Money::from_units(1'000'000))
+  late_news::Run late(seed, true, log);
+  for (const auto& [name, found] : late.play())
+    if (abs(found - expected.at(name)) >= late.tolerance())
       violate("late equals on time", name, "ends with", found, "instead of", expected.at(name));
 }
 
