@@ -130,6 +130,10 @@ class FeeReplay {
   void add_changes(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
     for (const accounting::DatedChange& change : news_.changes) {
       if (!precedes(change, basis)) continue;
+      // A fill at a bar's open is known only at its close. A day that ends in between has no price at which to value it.
+      if (change.cause == ChangeCause::fill && basis.occasion == FeeOccasion::day_end &&
+          mark_at(basis, repriced, change.product).at <= change.at)
+        continue;
       Money amount = change.cash + change.unpaid;
       if (!change.currency.empty() && change.currency != state_.currency)
         amount = in_account_currency(amount, rate_at(basis, change.currency));

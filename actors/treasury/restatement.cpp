@@ -40,7 +40,8 @@ std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange&
   for (const auto& [place, amount] : days) {
     const auto& [end, investor, subscription] = place;
     if (amount != Money{})
-      draft.redated.push_back({end + -1, investor, subscription, {}, change.after.fact.currency, {}, {}, amount});
+      draft.redated.push_back(
+          {end + -1, investor, subscription, {}, change.after.fact.currency, {}, {}, amount, ChangeCause::cash_fact});
   }
   return std::nullopt;
 }

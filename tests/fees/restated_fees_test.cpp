@@ -103,7 +103,7 @@ TEST_CASE("The fee history is bounded, and a day without rows still corrects the
   const Time start = a.rig.now;
   a.days(4);
   TreasuryState state = a.treasury();
-  const FeeNews news{{{start, InvestorId("ann"), {}, {}, "", {}, money("10000")}}};
+  const FeeNews news{{{start, InvestorId("ann"), {}, {}, "", {}, money("10000"), {}, ChangeCause::cash_fact}}};
   const auto expected = replay_fees(state, news).corrections;
   const auto add_rows = [&](std::size_t count, bool only_accrues) {
     for (const std::size_t rows : {count, std::size_t{1}})
@@ -128,4 +128,19 @@ TEST_CASE("News from before the fee history raises an alert") {
   a.days(403);
   REQUIRE(a.book(dividend).empty());
   CHECK(a.alerts("FEES_NOT_RESTATED") == 1);
+}
+
+TEST_CASE("A late fill changes only the fees of days that ended with a newer price") {
+  RestatedAccount a;
+  a.days(1);
+  const Time filled_at = a.rig.now + 1;
+  const FeeNews news{
+      {{filled_at, InvestorId("ann"), SubscriptionId("ann"), a.product, "", Quantity::whole(100), money("-9000")}}};
+  a.rig.market.clear();
+  a.days(2);
+  CHECK(replay_fees(a.treasury(), news).corrections.empty());
+  a.price("100");
+  a.days(1);
+  CHECK(replay_fees(a.treasury(), news).corrections.at({InvestorId("ann"), FactKind::management_fee, {}}).accrued ==
+        money("0.1"));
 }
