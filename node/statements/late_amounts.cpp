@@ -44,6 +44,7 @@ void drop_false_shortfalls(PeriodBook& investor, Time split_at, Money correction
 // like a charge for a period, the fees on it are estimated in the valuations up to the returned time.
 Time fees_estimated_until(const LateAmountsState& state, const Message& event, const EarningTime& earned, Offset entry) {
   if (state.assessments.empty()) return Time{INT64_MAX};
+  if (earned.reverses) return Time{INT64_MIN};  // PeriodBook::fact_parts includes the estimates
   Time effective = earned.from;
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
     effective = cash->effective_at;
@@ -104,9 +105,12 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
     return std::nullopt;
   }
   const Time from = std::min(recorded->second.fact->period_from.value_or(at), at);
-  return EarningTime{from, change.kind == FactKind::withholding_tax ? from : at,
+  return EarningTime{from,
+                     change.kind == FactKind::withholding_tax ? from : at,
                      first_booking(state_.facts, change.fact, {entry_}).entry,
-                     change.row ? EarningKind::income : EarningKind::holding};
+                     change.row ? EarningKind::income : EarningKind::holding,
+                     change.row ? change.fact : 0,
+                     recorded->second.status == FactStatus::reversed};
 }
 
 void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {

@@ -55,6 +55,21 @@ class EarningCurve {
   Int128 total_ = 0;
 };
 
+constexpr std::size_t facts_with_parts_max = 64;
+
+// Returns `amount`, or for a reversal the opposite of all that the fact has added to this valuation.
+Money record_fact_part(PeriodBook& book, const EarningTime& earned, ValuationId valuation, Money amount) {
+  if (earned.fact == 0 || valuation.first < earned.from || valuation.first > earned.to || valuation.second >= earned.entry)
+    return amount;
+  auto& parts = book.fact_parts[earned.fact];
+  if (!earned.reverses)
+    parts[valuation] += amount;
+  else if (parts.contains(valuation))
+    amount = -std::exchange(parts.at(valuation), {});
+  if (book.fact_parts.size() > facts_with_parts_max) book.fact_parts.erase(book.fact_parts.begin());
+  return amount;
+}
+
 }  // namespace
 
 Money PeriodBook::net_equity(const ValuationPrices& prices) const {
@@ -129,13 +144,21 @@ bool PeriodBook::restate(EarningTime earned, const ValueAt& value) {
   const EarningCurve curve(earned, flows);
   if (on_restated) on_restated(earned, [&](Time at) { return curve.before(at, false, value); });
   if (earned.from > std::max({flows.empty() ? end.at : flows.back().at, period.at, year.at, end.at})) return false;
+  std::pair<ValuationId, Money> last;
   bool follows = false;  // within the same instant
   for (auto flow = std::ranges::lower_bound(flows, earned.from, {}, &CashFlow::at); flow != flows.end(); ++flow) {
     if (flow->at == earned.to && !(starts_empty && flow == flows.begin()))
       follows = follows || flow->entry >= earned.entry || (earned.kind == EarningKind::income && flow->amount < Money{});
-    flow->equity += curve.before(flow->at, follows, value);
+    // The flows of one entry get the same part.
+    const ValuationId valuation{flow->at, flow->entry};
+    const Money amount = curve.before(flow->at, follows, value);
+    if (valuation != last.first || (!earned.reverses && amount != last.second))
+      last = {valuation, record_fact_part(*this, earned, valuation, amount)};
+    flow->equity += last.second;
   }
-  for (PeriodBound* bound : {&period, &year, &end}) add_late(*bound, curve.before(bound->at, false, value));
+  Offset index = 0;
+  for (PeriodBound* bound : {&period, &year, &end})
+    add_late(*bound, record_fact_part(*this, earned, {bound->at, index++}, curve.before(bound->at, false, value)));
   return true;
 }
 

@@ -19,9 +19,11 @@ struct EarningTime {
   Time to{};
   Offset entry = 0;  // of the first booking
   EarningKind kind = EarningKind::holding;
+  std::uint64_t fact = 0;  // of a cash fact
+  bool reverses = false;   // that fact
   bool operator==(const EarningTime&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(EarningTime, (), (from, to, entry, kind))
+BOOST_DESCRIBE_STRUCT(EarningTime, (), (from, to, entry, kind, fact, reverses))
 
 struct EarnedAmount {
   Money amount{};
@@ -42,6 +44,8 @@ struct PeriodBound {
 };
 BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late, later))
 
+using ValuationId = std::pair<Time, Offset>;  // with the entry of a flow, or the index of a bound
+
 struct PeriodBook {
   Portfolio portfolio;
   std::vector<CashFlow> flows;  // since inception
@@ -54,6 +58,9 @@ struct PeriodBook {
   std::optional<Time> flat_since;  // none: it has a position, or never had one
   std::optional<Time> closed_at;   // none: never closed, or deposited since
   EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
+  // The parts of recent cash facts in the valuations within their spans. They depend on equity, so a reversal cannot compute
+  // them.
+  std::map<std::uint64_t, std::map<ValuationId, Money>> fact_parts{};
   // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
   std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
 
@@ -93,6 +100,6 @@ struct PeriodBook {
 };
 BOOST_DESCRIBE_STRUCT(PeriodBook, (),
                       (portfolio, flows, year, performance_fee, fees, awaits_assessment, flat_since, closed_at, unassessed,
-                       booking_rates))
+                       booking_rates, fact_parts))
 
 }  // namespace tally

@@ -47,6 +47,11 @@ class ReportedAccount : public FactAccount {
                                                    {"cash offer", offer},        {"delisting", fact(FactKind::delisting)}};
     const std::uint64_t serial = treasury().bookings.count + 1;
     if (facts.contains(name)) book(facts.at(name));
+    if (name == "charge")
+      book({.kind = FactKind::account_charge,
+            .effective_at = rig.now,
+            .period_from = rig.now + -ns_per_day,
+            .broker_amount = money("-30000")});
     if (name == "deposit") deposit("ann", 9'000'000);
     if (name == "withdrawal") withdraw("ann", "20000");
     if (name == "fee") submit(ChargeFees{key(), ada});
@@ -89,8 +94,8 @@ void check_same_returns(const ReportedAccount& undone, const ReportedAccount& co
 }  // namespace
 
 TEST_CASE("A mistake that outlasts deposits and a month's end leaves the returns of an account without it") {
-  const std::string mistake =
-      GENERATE("split", "reverse split", "small split", "dividend", "cash offer", "delisting", "deposit", "withdrawal", "fee");
+  const std::string mistake = GENERATE("split", "reverse split", "small split", "dividend", "cash offer", "delisting", "deposit",
+                                       "withdrawal", "fee", "charge");
   const bool closes = GENERATE(false, true);
   if (closes && (mistake == "split" || mistake == "reverse split")) return;  // their price jump prevents the close
   CAPTURE(mistake, closes);
@@ -101,6 +106,7 @@ TEST_CASE("A mistake that outlasts deposits and a month's end leaves the returns
     a->set_fees();
     a->next_day("110");
     a->deposit("bob", 100'000);
+    a->deposit("ann", 100'000);
     if (a == &undone) booking = a->make_mistake(mistake);
     a->deposit("ann", 300'000);
     a->next_day("120");
