@@ -107,7 +107,7 @@ struct FeeBasis {
 BOOST_DESCRIBE_STRUCT(FeeBasis, (), (investor, kind, source, recipient, rate, equity, carried, outflow, terms, charged_by))
 
 // The inputs of an assessment, which the treasury keeps so that it can compute the fees again after late news or a reversal. A
-// further event with the same number replaces the rows and marks that it lists. It moves no money.
+// further event with the same number replaces marks and rows, and lists each row before and after. It moves no money.
 struct FeeBasisRecorded {
   static constexpr About about{475, 1, Layer::system, "system.allocation", "assessment at", all_fields, Speaker::shard, 7};
   std::uint64_t assessment = 0;  // the n-th of the account
@@ -116,7 +116,7 @@ struct FeeBasisRecorded {
   std::uint64_t bookings = 0;       // how many preceded it
   bool only_accrues = true;         // no period ends, no capital leaves and no terms change
   std::vector<FeeBasis> rows{};     // ascending by investor, then in the order in which the fees apply
-  std::vector<PeriodMark> marks{};  // of the products of these investors' subscriptions
+  std::vector<PeriodMark> marks{};  // at which the equity was measured
   Time at{};
 };
 BOOST_DESCRIBE_STRUCT(FeeBasisRecorded, (), (assessment, occasion, effective_at, bookings, only_accrues, rows, marks, at))

@@ -43,15 +43,13 @@ struct BookedMark {
 };
 BOOST_DESCRIBE_STRUCT(BookedMark, (), (price, priced_at, marked_at, price_after, priced_after, jumped_at, jumped_from, jumped_to))
 
-// The change of one fee balance that a booking has caused.
+// One fee that a booking has charged.
 struct BookedFee {
   InvestorId recipient{};
   Ratio rate{};
-  Money high_water_mark{};  // apart from the amount of a deposit or a withdrawal
   Money charged{};
-  Money accrued{};  // the management fee on the equity that the booking added, for the days since
 };
-BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, high_water_mark, charged, accrued))
+BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, charged))
 
 using CashPlace = std::pair<InvestorId, SubscriptionId>;
 
@@ -69,13 +67,11 @@ struct Booking {
   std::uint64_t transfer = 0;
   bool sent = false;  // an operator has ordered the withdrawal at the broker
   std::optional<IdempotencyKey> reversed_by{};
-  // For period-end fees: the part of an investor's gain that an earlier booking had caused.
-  std::map<std::pair<BookingId, InvestorId>, Money> gain_parts{};
   std::uint64_t assessment = 0;  // that charged `fees`
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
-                       gain_parts, assessment))
+                       assessment))
 
 // A serial number orders the bookings of all kinds.
 struct BookingRegister {
@@ -83,7 +79,7 @@ struct BookingRegister {
   std::map<std::uint64_t, Booking> kept{};  // by serial number
   std::map<BookingId, std::uint64_t> serials{};
   std::map<BookingKind, std::uint64_t> newest{};     // the highest number of each kind
-  std::uint64_t rows = 0;                            // rows, fees and gain parts in `kept`
+  std::uint64_t rows = 0;                            // rows and fees in `kept`
   std::uint64_t compared = 0;                        // `count` when the broker last reported its balance
   std::uint64_t assessing = 0;                       // the booking that the next fee payments belong to
   std::map<InvestorId, std::uint64_t> unassessed{};  // withdrawals whose fee assessment follows
