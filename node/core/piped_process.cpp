@@ -94,8 +94,10 @@ PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions option
   if (executable.empty())
     throw std::runtime_error("cannot find the program '" + command[0] + "'. Install it, or give its full path");
   command[0] = executable.string();
-  ChildOptions child{
-      .death_signal = 0, .own_process_group = true, .close_other_files = true, .environment = std::move(options.environment)};
+  ChildOptions child{.death_signal = options.death_signal,
+                     .own_process_group = true,
+                     .close_other_files = true,
+                     .environment = std::move(options.environment)};
   child.prepare = [&] {
     return ::dup2(streams_->input.theirs(), STDIN_FILENO) >= 0 && ::dup2(streams_->output.theirs(), STDOUT_FILENO) >= 0 &&
            ::dup2(streams_->errors.theirs(), STDERR_FILENO) >= 0 && ::chdir(options.directory.c_str()) == 0;

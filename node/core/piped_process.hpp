@@ -1,8 +1,8 @@
 // A child process that is driven through its standard streams. Internal: not part of the library's supported interface.
 //
 // Every call has a deadline and a bound on what it reads, so a child that hangs or floods its output cannot stop the caller.
-// The destructor kills the child and its process group. The child outlives the thread that started it, and learns of the end of
-// this process by the end of its input.
+// The destructor kills the child and its process group. Without a death signal, the child learns of the end of this process only
+// by the end of its input.
 #pragma once
 
 #include <chrono>
@@ -20,6 +20,7 @@ struct PipedOptions {
   std::filesystem::path directory = ".";                  // the child's working directory
   std::optional<std::vector<std::string>> environment{};  // NAME=VALUE; inherited if unset
   std::size_t output_bytes_max = std::size_t{1} << 20;    // per call
+  int death_signal = 0;                                   // as in ChildOptions
 };
 
 enum class PipeOutcome : std::uint8_t { done, ended, timed_out, flooded };
