@@ -109,6 +109,13 @@ class External(ExternalTest):
         self.await_fills()
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
+    def test_an_adapter_that_ignores_the_end_of_its_input_dies_with_the_host(self):
+        self.edit("broker.yaml", "[python3, adapter.py]", "[sh, -c, 'python3 adapter.py; exec sleep 90']")
+        self.start_host()
+        [adapter] = self.adapter_pids()
+        self.kill(self.host)
+        self.eventually(lambda: not contents(f"/proc/{adapter}/cmdline"))
+
     def test_random_kills_of_the_host_and_the_adapter_leave_the_books_equal(self):
         seed = int(os.environ.get("TALLY_SEED", random.randrange(10**6)))
         print(f"TALLY_SEED={seed}", file=sys.stderr)
