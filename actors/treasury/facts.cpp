@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/denial.hpp"
+#include "actors/treasury/calendar.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "market/boundary/possible.hpp"
@@ -163,6 +164,26 @@ std::optional<FactRefusal> take_ex_date(const TreasuryState& state, const BookFa
   return validate_holders(state, known, *record.holders);
 }
 
+// Fees from before the fee history can be neither restated nor reversed. The broker's own report is booked with an alert instead,
+// because a drift would not restate them either, and would lose the holders.
+std::optional<FactRefusal> check_fees_can_be_restated(const TreasuryState& state, const BookFact& command,
+                                                      const AccountFact& fact) {
+  const std::optional<Time> dropped = state.fees.history.dropped;
+  if (command.from_broker || !dropped || fact.effective_at >= *dropped || fact.kind == FactKind::ticker_change)
+    return std::nullopt;
+  const auto pays_fees = [&](InvestorId investor) {
+    const auto fees = state.fees.balances.find(investor);
+    return fees != state.fees.balances.end() && !fees->second.lines.empty();
+  };
+  if (command.holders ? std::ranges::none_of(*command.holders, pays_fees, &FactHolder::investor)
+                      : fact.investor && !pays_fees(*fact.investor))
+    return std::nullopt;
+  return FactRefusal{RuleId("FACT_TOO_OLD"),
+                     "the " + fact_title(fact) + " would change the fees up to " + local_date_text(state, *dropped) +
+                         ", which are too old to be restated or reversed. If its holders were still the same, date it after that "
+                         "day. Otherwise assign it to them as a drift (see `tally drift list`)"};
+}
+
 std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookFact& command, FactChange change,
                                          TreasuryDraft& draft) {
   FactRecord& record = change.after;
@@ -173,6 +194,8 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (std::max(fact.effective_at, fact.pay_at.value_or(Time{})) > draft.now() && state.facts.open.size() >= facts_open_max)
     return FactRefusal{RuleId("TOO_MANY_FACTS"), std::to_string(facts_open_max) +
                                                      " facts are already scheduled or unpaid. Book this one nearer to its date"};
+  if (restates_facts(draft.moment().rules))
+    if (auto refused = check_fees_can_be_restated(state, command, fact)) return refused;
   record.period = command.period;
   if (fact.effective_at > draft.now()) return book_change(state, change, draft);
   record.holders = command.holders;

@@ -122,11 +122,23 @@ TEST_CASE("The fee history is bounded, and a day without rows still corrects the
   CHECK(state.fees.history.kept.size() == 1);
 }
 
-TEST_CASE("News from before the fee history raises an alert") {
+TEST_CASE("A fact from before the fee history is denied to an operator, and booked with an alert if the broker reports it") {
   RestatedAccount a;
-  const AccountFact dividend = a.dividend("10");
+  AccountFact dividend = a.dividend("10");
   a.days(403);
+  const std::string before = a.figures();
+  CHECK(a.book(dividend) == "FACT_TOO_OLD");
+  CHECK(a.figures() == before);
+
+  REQUIRE(a.report(dividend).empty());
+  CHECK(a.got("ann", FactKind::dividend) == money("10000"));
+  CHECK(a.alerts("FEES_NOT_RESTATED") == 1);
+
+  dividend.per_unit = money("2");
+  dividend.effective_at = a.treasury().fees.history.dropped.value() + ns_per_day;
+  dividend.pay_at.reset();
   REQUIRE(a.book(dividend).empty());
+  CHECK(a.got("ann", FactKind::dividend) == money("12000"));
   CHECK(a.alerts("FEES_NOT_RESTATED") == 1);
 }
 
