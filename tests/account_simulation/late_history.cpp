@@ -7,6 +7,7 @@
 #include "node/paper/paper_account.hpp"
 #include "tests/account_simulation/accounting_broker.hpp"
 #include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/late_bounds.hpp"
 #include "tests/account_simulation/simulated_node.hpp"
 
 namespace tally::account_simulation {
@@ -54,9 +55,18 @@ class Run {
     return results();
   }
 
-  // The correction of a fee is paid later than the fee would have been. Until then, that money earns interest and bears charges
-  // for somebody else.
-  Money tolerance() const { return has_fees_ && shares_by_balance_ ? Money::whole(1) : Money::from_units(1'000'000); }
+  // By the names of the results. All others must be equal.
+  Results bounds(const Run& punctual) {
+    Results all;
+    const Money shares = share_difference_max(treasury(), costs_, punctual.costs_);
+    if (shares == Money{}) return all;
+    for (const auto& [investor, index] : treasury().account_index) {
+      all[sentence("the interest and charges of", investor)] = shares;
+      all[word(investor)] = all[sentence("the high-water mark of", investor)] =
+          equity_difference_max(treasury(), costs_, punctual.costs_, investor);
+    }
+    return all;
+  }
 
  private:
   struct Holder {
@@ -129,6 +139,7 @@ class Run {
   void observe(const Event& event) {
     log_.take_event(event);
     broker_.take_effect(event.body);
+    costs_.take(event.body);
     if (const auto* denied = std::get_if<CommandDenied>(&event.body)) violate("valid news is booked", denied->reason);
     if (const auto* stopped = std::get_if<EntityStopped>(&event.body);
         stopped && stopped->cause != SimulatedNode::injected_failure)
@@ -327,6 +338,10 @@ class Run {
     Results all{{"the paper account", paper_->equity()}};
     for (const InvestorStatement& investor : mirror.statement().investors) {
       all[word(investor.investor)] = investor.virtual_capital;
+      const Money shares = costs_.shares[investor.investor];
+      all[sentence("the interest and charges of", investor.investor)] = shares;
+      all[sentence(investor.investor, "before fees, interest and charges")] =
+          investor.virtual_capital - shares - costs_.fees[investor.investor];
       for (const SubscriptionStatement& line : investor.subscriptions)
         all[word(line.subscription)] = Money::parse(line.position.text());
     }
@@ -353,6 +368,7 @@ class Run {
   std::uint64_t keys_ = 0;
   Offset observed_ = 0;
   FillSplit last_fill_;
+  CostTrail costs_;
   std::vector<Holder> holders_;
   std::map<std::pair<int, std::uint64_t>, std::function<void()>> pending_;  // by day, then in random order
   std::map<ProductId, int> unsettled_until_;
@@ -364,12 +380,14 @@ class Run {
 }  // namespace late_news
 
 void check_late_equals_on_time(std::uint64_t seed, HistoryLog& log) {
-  HistoryLog punctual(LogDetail::none);
-  const late_news::Results expected = late_news::Run(seed, false, punctual).play();
-  late_news::Run late(seed, true, log);
-  for (const auto& [name, found] : late.play())
-    if (abs(found - expected.at(name)) >= late.tolerance())
-      violate("late equals on time", name, "ends with", found, "instead of", expected.at(name));
+  constexpr Money precision = Money::from_units(1'000'000);
+  HistoryLog silent(LogDetail::none);
+  late_news::Run punctual(seed, false, silent), late(seed, true, log);
+  const late_news::Results expected = punctual.play(), results = late.play();
+  late_news::Results bounds = late.bounds(punctual);
+  for (const auto& [name, found] : results)
+    if (abs(found - expected.at(name)) >= bounds[name] + precision)
+      violate("late equals on time", name, "ends with", found, "instead of", expected.at(name), "within", bounds[name]);
 }
 
 }  // namespace tally::account_simulation
