@@ -93,6 +93,35 @@ void book_period_change(const TreasuryState& state, const PeriodChange& change, 
   if (books.markets.at(change.product).holders.at(change.subscription).position != Quantity{}) product = change.product;
 }
 
+// A price that a reversed fact had converted. The accruals of the days from `first_day` until before `restored_day` used it,
+// unless a newer one had arrived.
+struct MistakenPrice {
+  PeriodMark mark{};
+  std::uint32_t first_day = 0;
+  std::uint32_t restored_day = 0;
+};
+
+// The reversal is the first late change of the fact's positions that has the fact's date.
+std::vector<MistakenPrice> mistaken_prices(const TreasuryState& state, const CostPeriod& period) {
+  std::vector<MistakenPrice> prices;
+  for (const auto& [serial, booking] : state.bookings.kept) {
+    if (!booking.reversed_by || booking.id.kind != BookingKind::fact || booking.marks.empty()) continue;
+    const auto record = state.facts.records.find(booking.id.number);
+    if (record == state.facts.records.end()) continue;
+    const std::uint32_t dated = period_day_of(period, record->second.fact.effective_at),
+                        first = period_day_of(period, booking.at);
+    std::uint32_t restored = UINT32_MAX;
+    for (const PeriodChange& change : period.changes)
+      if (change.day == dated && change.booked_day > first && change.quantity != Quantity{} &&
+          booking.rows.contains({change.investor, change.subscription}))
+        restored = std::min(restored, change.booked_day);
+    for (const auto& [product, mark] : booking.marks)
+      if (restored != UINT32_MAX && mark.price_after && mark.price_after != mark.price)
+        prices.push_back({{product, mark.priced_after, *mark.price_after}, first, restored});
+  }
+  return prices;
+}
+
 // Visits the books at the end of each day. `first_day` selects from when a change counts. A product without a recorded mark has
 // its present price.
 void for_each_period_day(const TreasuryState& state, const CostPeriod& period, std::uint32_t PeriodChange::*first_day,
@@ -106,6 +135,7 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
   auto change = changes.begin();
   auto mark = period.marks.begin();
   std::map<ProductId, PeriodMark> marks;
+  const auto mistakes = first_day == &PeriodChange::booked_day ? mistaken_prices(state, period) : std::vector<MistakenPrice>();
   for (std::uint32_t day = 0; day < period.days; ++day) {
     const Time end = period_day_end(period, day);
     for (; change != changes.end() && (*change).*first_day <= day; ++change) book_period_change(state, *change, books);
@@ -114,6 +144,10 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
       if (mark->rate != Price{}) books.rates[books.markets[mark->product].terms.currency].price = mark->rate;
     }
     for (const auto& [product, newest] : marks) books.markets[product].price = split_until(state, newest, end);
+    for (const MistakenPrice& mistake : mistakes)
+      if (const auto newest = marks.find(mistake.mark.product);
+          mistake.first_day <= day && day < mistake.restored_day && newest != marks.end() && newest->second.at <= mistake.mark.at)
+        books.markets[newest->first].price = mistake.mark.price;
     visit(books, end);
   }
 }
@@ -183,7 +217,9 @@ std::uint32_t period_day_of(const CostPeriod& period, Time at) {
 void PeriodChangeSums::add(const accounting::DatedChange& change, Time booked_at) {
   const std::uint32_t day = period_day_of(period_, change.at);
   if (day == period_.days) return;
-  if (fact_.kind == FactKind::borrow_fee && (change.product != fact_.product || change.quantity == Quantity{})) return;
+  // Only the delivered shares show for how long a spin-off has lowered the product's price.
+  const bool concerns_product = change.product == fact_.product || change.kind == FactKind::spin_off;
+  if (fact_.kind == FactKind::borrow_fee && (!concerns_product || change.quantity == Quantity{})) return;
   if (fact_.kind == FactKind::interest && change.currency != fact_.currency) return;
   // The reversal of a transfer corrects the accruals itself.
   const std::uint32_t booked = change.cause == ChangeCause::transfer ? day : std::max(day, period_day_of(period_, booked_at));

@@ -5,8 +5,10 @@
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
+#include "node/admission/fact_holders.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "tests/account_simulation/generators.hpp"
+#include "tests/account_simulation/late_bounds.hpp"
 
 namespace tally::account_simulation {
 namespace undo_steps {
@@ -27,13 +29,15 @@ class AccountCopy {
   ShardReading& states() { return reading_; }
   IdempotencyKey key() { return world_.next_key(); }
   Time now() const { return now_; }
+  const CostTrail& costs() const { return costs_; }
 
   // Approves the input if necessary, and returns its denial.
   std::optional<CommandDenied> submit(Message input) {
     std::optional<CommandDenied> denial;
     for (std::vector<Message> inputs{std::move(input)}; !inputs.empty();)
-      for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
-        for (const Event& event : entry.events) {
+      for (Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
+        for (const Event& event : entries_.emplace_back(std::move(entry)).events) {
+          costs_.take(event.body);
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
           if (const auto* failed = std::get_if<EntityStopped>(&event.body))
             violate(undo_invariant, text_of(failed->entity), failed->cause);
@@ -44,18 +48,48 @@ class AccountCopy {
     return denial;
   }
 
-  void end_days(std::int64_t count) {
-    for (; count > 0 && treasury().day_end; --count) {
-      now_ = std::max(now_, *treasury().day_end);
-      submit(DeadlineReached{{EntityKind::treasury, universe().account.symbol()}, "day", *treasury().day_end});
-    }
+  void end_day() {
+    if (!treasury().day_end) return;
+    now_ = std::max(now_, *treasury().day_end);
+    submit(DeadlineReached{{EntityKind::treasury, universe().account.symbol()}, "day", *treasury().day_end});
+  }
+
+  void post(const AccountFact& posting) {
+    BookFact command{key(), {}, posting, {}, true};
+    const Symbol account = universe().account.symbol();
+    complete_fact(command, world_.journal(), account, now_, reading_, world_.journal().end(account), entries_);
+    submit(std::move(command));
   }
 
  private:
   AccountingWorld& world_;
   ShardReading reading_;
   Time now_;
+  CostTrail costs_;
+  std::vector<Entry> entries_;  // they follow the world's journal
 };
+
+// The broker knows nothing of the mistake, so it posts the amounts that have accrued without it.
+void post_accrued_costs(AccountCopy& undone, AccountCopy& control, Time since) {
+  std::map<std::tuple<Time, FactKind, ProductId, std::string>, AccountFact> postings;
+  for (AccountCopy* copy : {&control, &undone}) {
+    const auto add = [&](AccountFact fact, Time from, Money amount) {
+      fact.period_from = from;
+      fact.broker_amount = Money{};
+      AccountFact& posting =
+          postings.try_emplace({fact.effective_at, fact.kind, fact.product, fact.currency}, fact).first->second;
+      if (copy == &control) *posting.broker_amount += amount;
+    };
+    for (const auto& [number, record] : copy->treasury().facts.records)
+      if (record.accrued && record.fact.effective_at > since)
+        for (const FactHolder& holder : *record.holders) add(record.fact, *record.fact.period_from, holder.weight);
+    for (const auto& [cost, accrual] : copy->treasury().facts.accruals)
+      for (const auto& [holder, amount] : accrual.amounts)
+        add({cost.kind, copy->now(), cost.product, cost.currency}, accrual.from, amount);
+  }
+  for (const auto& [cost, posting] : postings)
+    for (AccountCopy* copy : {&control, &undone}) copy->post(posting);
+}
 
 AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random) {
   static constexpr std::array kinds{FactKind::split,    FactKind::split,          FactKind::delisting, FactKind::cash_offer,
@@ -135,8 +169,12 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   if (mistaken.submit(some_mistake(mistaken, control, random)) || mistaken.treasury().bookings.count != serial) return;
   const BookingId id = mistaken.treasury().bookings.kept.at(serial).id;
   const std::string name = booking_name(id);
-  const std::int64_t days = is_flow(id.kind) || !world.accrues() ? random.below(3) : 0;
-  for (AccountCopy* copy : {&mistaken, &control}) copy->end_days(days);
+  const std::int64_t days = random.below(3);
+  Money fee_interest;
+  for (std::int64_t day = 0; day < days; ++day) {
+    fee_interest += daily_interest_on_fees(control.treasury(), mistaken.costs(), control.costs());
+    for (AccountCopy* copy : {&mistaken, &control}) copy->end_day();
+  }
 
   const ReverseBooking undo{world.next_key(), universe().operator_name, id.kind, id.number, "a mistake"};
   world.log().take_input(undo);
@@ -146,8 +184,10 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
     return;
   }
   compare_subscriptions(mistaken, control, name);
-  // Each day's interest and fees are rounded. A converted price is rounded to 1e-9.
-  const Money tolerance = fraction_of(one_cent, 1 + 300 * days, 100);
+  // The reversal of a deposit or a withdrawal corrects the accruals at once.
+  if (world.accrues() && days > 0 && !is_flow(id.kind)) post_accrued_costs(mistaken, control, world.now());
+  // Each day's interest and fees are rounded. A converted price is rounded to 1e-9. A fee is refunded without interest.
+  const Money tolerance = fraction_of(one_cent, 1 + 300 * days, 100) + fee_interest;
   std::map<std::string, Money> expected = investor_figures(control.treasury());
   for (const auto& [figure, amount] : investor_figures(mistaken.treasury()))
     if (abs(amount - expected[figure]) > tolerance)
