@@ -763,6 +763,7 @@ export interface OpeningPreview {
   differs: boolean;
   repeated: boolean;
   booked: boolean;
+  transfer: Whole;
 }
 
 export interface OpeningTable {
@@ -1266,7 +1267,7 @@ export interface TraceStage {
   records: TraceRecord[];
 }
 
-export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge";
+export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge" | "opening";
 
 export interface TransferPolicy {
   enabled: boolean;
