@@ -1,4 +1,5 @@
 // How a subscription records what happened. Nothing here judges.
+#include "actors/entry_obstacles.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include "actors/given_back.hpp"
@@ -309,8 +310,11 @@ void Subscription::evolve(State& state, const IntentReleased& released) {
   if (unsized) state.pending.reset();
   state.rejection = broker_rejection(released);
   const bool is_entry = wishes::opens(*state.intent) && state.heard && sign(state.intent->open) == state.heard->direction.value;
+  // A temporary obstacle does not explain why a cancelled entry stays missed.
+  const bool was_cancelled = is_entry && state.missed && state.missed->intent == 0 && state.heard->has_window &&
+                             !state.heard->expires_at && temporary_obstacle(released.rule, released.reason);
   if (is_entry && state.intent->withdrawn) state.missed = MissedEntry{rules::withdrawal, rules::withdrawal_text};
-  else if (unsized || is_entry)
+  else if (unsized || (is_entry && !was_cancelled))
     state.missed = MissedEntry{released.rule, unsized ? released.reason : "", released.intent.number};
   if (is_entry) wishes::note_released_entry(state, released);
   state.intent->released += released.quantity;

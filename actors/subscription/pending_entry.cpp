@@ -123,8 +123,11 @@ void note_released_entry(State& state, const IntentReleased& released) {
     state.missed = {RuleId("ORDER_RESOLVED"), "an operator ended its order. `tally subscription enter` sends a new one"};
     return;
   }
-  const bool by_broker = released.rule.text() == order_cancelled_code && !state.intent->cancelling;
-  if (by_broker && state.heard->has_window) state.heard->split_size = abs(state.position + outstanding(state));
+  if (state.intent->cancelling || !state.heard->has_window) return;
+  if (state.intent->new_shares != 0 && !state.intent->newer_signal)
+    state.heard->split_size = abs(state.position + rest_after_conversion(state));
+  else if (released.rule.text() == order_cancelled_code)
+    state.heard->split_size = abs(state.position + outstanding(state));
 }
 
 void convert_waiting_entry(State& state, const PositionsConverted& split) {

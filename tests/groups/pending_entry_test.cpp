@@ -68,6 +68,13 @@ struct EntryAccount : MultiProductAccount {
     rig.venue.take(order);
     return order.order;
   }
+  void reject_as_lost(const ClientOrderId& order) {
+    ExecutionReported report = rig.venue.cancel(order, rig.now);
+    rig.to_venue.clear();  // there is nothing to cancel
+    report.type = ExecutionType::rejected;
+    report.text = "NOT_AT_VENUE: the broker has no record of it";
+    rig.submit(report);
+  }
   std::size_t orders() const { return rig.all<OrderCommanded>().size(); }
 };
 
@@ -345,17 +352,34 @@ TEST_CASE("An entry that is queued behind an open exit expires too") {
 }
 
 TEST_CASE("A split converts the size of a pending entry like that of an open order") {
+  const bool during_attempt = GENERATE(false, true);
   EntryAccount account;
-  account.price("A", "950");
-  account.defer_long();  // 10.5 shares, rounded down
+  account.unfilled = {"A"};
+  account.price("A", "950");  // 10.5 shares, rounded down
+  if (during_attempt)
+    account.rig.submit(account.timed("A", 1));
+  else
+    account.defer_long();
+  const ClientOrderId order = during_attempt ? account.take_order() : ClientOrderId();
   account.rig.market.erase(ProductId("A"));
   account.wait_seconds(1);
   AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
   split.new_shares = 2;
   split.old_shares = 1;
-  REQUIRE(account.book(split).empty());
+  account.rig.submit(BookFact{account.key(), ada, split});
+  if (during_attempt) account.reject_as_lost(order);
   account.wait_seconds(10);
   CHECK(account.rig.last<IntentCreated>().open == Quantity::whole(20));
+}
+
+TEST_CASE("If a halt cancels an entry whose order was lost, the halt is listed as the reason") {
+  EntryAccount account;
+  account.rig.submit(account.timed("A", 1));
+  const ClientOrderId order = account.take_order();
+  account.rig.submit(HaltTrading{account.key(), ada, "test", {}});
+  account.reject_as_lost(order);
+  CHECK(account.rig.last<IntentReleased>().rule.text() == "ORDER_REJECTED");
+  CHECK(account.of("A").missed->reason.starts_with("a halt"));
 }
 
 TEST_CASE("An exit that waits for the open is a warning, and becomes critical if it is rejected then") {
