@@ -34,7 +34,7 @@ struct LateAmountsState {
   FirstBookings facts{};
   FirstBookings drifts{};
   FirstBookings assessments{};
-  Time mistake_at{};  // this and the next, of the last reversal
+  Time mistake_at{};  // when the most recently reversed booking was made
   Time reversed_at{};
 };
 BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
@@ -82,7 +82,7 @@ class LateAmounts {
   LateAmountsState state_;
   RestatedFeeCosts fee_costs_;
 
-  // Of the present event.
+  // These describe the event that is being processed.
   const Message* event_ = nullptr;
   Offset entry_ = 0;
   PastPriceSeries before_split_;
