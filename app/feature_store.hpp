@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 
 namespace tally::training {
 

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "bench/account.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 #include "node/control/control_server.hpp"
 #include "node/operations/journal_operations.hpp"
 #include "node/control/line_socket.hpp"
@@ -131,7 +131,7 @@ int main(int argc, char** argv) {
   const DataDirectory data{directory.path()};
   std::string token;
   {
-    People people(data);
+    Users people(data);
     people.add("bench", Role::operator_, "", "for this run alone", "bench");
     token = people.make_token("bench", {.what = "bench"}, "bench").secret;
   }

@@ -79,7 +79,7 @@ target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_
 tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
-foreach(folder advice app backtest backup cluster feeds files first_hour metrics option_chains paper people profile
+foreach(folder advice app backtest backup cluster feeds files first_hour metrics option_chains paper users profile
                recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
                venue_process statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 
 namespace tally::training {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "strategy/advice/model.hpp"
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 #include "training/xgboost.hpp"
 
 namespace tally::training {

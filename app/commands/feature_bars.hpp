@@ -6,7 +6,7 @@
 
 #include "app/commands/bar_source.hpp"
 #include "app/commands/command.hpp"
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 
 namespace tally {
 

@@ -3,10 +3,10 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "app/commands/asked_password.hpp"
+#include "app/commands/password_prompt.hpp"
 #include "files/time_text.hpp"
-#include "gateway/people/audit_log.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/audit_log.hpp"
+#include "gateway/users/users.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "node/access/node_access.hpp"
 #include "node/users/user_sync.hpp"
@@ -24,7 +24,7 @@ struct UserOptions {
   AuditQuery audit;
 };
 
-json::object token_json(const People::Token& token) {
+json::object token_json(const Users::Token& token) {
   json::object row{{"id", token.id}, {"what", token.what}, {"role", text_of(token.role)}};
   if (!token.of.empty()) row["of"] = token.of;
   row["made"] = exact_iso_time(token.made);
@@ -33,21 +33,21 @@ json::object token_json(const People::Token& token) {
   return row;
 }
 
-json::object person_json(const People::Person& person) {
+json::object person_json(const Users::User& person) {
   json::object row{{"name", person.name}, {"role", text_of(person.role)}};
   if (!person.of.empty()) row["of"] = person.of;
   row["password"] = person.password;
   row["since"] = exact_iso_time(person.since);
   if (person.last_login) row["last_login"] = exact_iso_time(*person.last_login);
   json::array& tokens = row["tokens"].emplace_array();
-  for (const People::Token& token : person.tokens) tokens.push_back(token_json(token));
+  for (const Users::Token& token : person.tokens) tokens.push_back(token_json(token));
   return row;
 }
 
-void list_people(const CommandLine& line, People& people) {
+void list_people(const CommandLine& line, Users& people) {
   Table table({{"NAME"}, {"ROLE"}, {"PASSWORD"}, {"TOKENS", true}, {"LAST LOGIN"}});
   json::array rows;
-  for (const People::Person& person : people.list()) {
+  for (const Users::User& person : people.list()) {
     table.row({person.name, text_of(person.role, person.of), person.password ? "yes" : "none",
                std::to_string(person.tokens.size()), person.last_login ? iso_time(*person.last_login) : "never"});
     rows.push_back(person_json(person));
@@ -58,8 +58,8 @@ void list_people(const CommandLine& line, People& people) {
     print(line, json::object{{"people", std::move(rows)}}, table);
 }
 
-People::Person person_called(People& people, const std::string& name) {
-  for (People::Person& person : people.list())
+Users::User person_called(Users& people, const std::string& name) {
+  for (Users::User& person : people.list())
     if (person.name == name) return std::move(person);
   throw CommandFailed(exit_not_found, "there is no user '" + name + "'. `tally user list` lists all users.");
 }
@@ -73,7 +73,7 @@ void replicate_user_change(const CommandLine& line) {
               << ". They get it when they are connected to a node that has it (see `tally cluster status`).\n";
 }
 
-void print_audit_log(const CommandLine& line, People& people, const UserOptions& asked) {
+void print_audit_log(const CommandLine& line, Users& people, const UserOptions& asked) {
   const AuditPage page = audit_page(*people.directory(), asked.audit);
   Table table({{"TIME"}, {"NODE"}, {"EVENT"}, {"DETAILS"}});
   for (const AuditRow& row : page.rows)
@@ -84,9 +84,9 @@ void print_audit_log(const CommandLine& line, People& people, const UserOptions&
 }
 
 // Prints the user after a change.
-void say(const CommandLine& line, People& people, const std::string& name) {
+void say(const CommandLine& line, Users& people, const std::string& name) {
   replicate_user_change(line);
-  const People::Person person = person_called(people, name);
+  const Users::User person = person_called(people, name);
   if (line.json)
     print_json(person_json(person));
   else
@@ -95,18 +95,18 @@ void say(const CommandLine& line, People& people, const std::string& name) {
                                   : " and needs an API token (see `tally user token --help`).\n");
 }
 
-void list_tokens(const CommandLine& line, const People::Person& person) {
+void list_tokens(const CommandLine& line, const Users::User& person) {
   Table table({{"ID"}, {"DESCRIPTION"}, {"ROLE"}, {"EXPIRES"}});
-  for (const People::Token& token : person.tokens)
+  for (const Users::Token& token : person.tokens)
     table.row({token.id, token.what, text_of(token.role, token.of), iso_date(token.expires)});
   print(line, person_json(person).at("tokens"), table);
 }
 
 // The secret is all there is on standard output, so that a script can keep it.
-void make_token(const CommandLine& line, People& people, const UserOptions& asked) {
-  People::TokenWish wish{asked.what, asked.days, {}, asked.of};
+void make_token(const CommandLine& line, Users& people, const UserOptions& asked) {
+  Users::TokenRequest wish{asked.what, asked.days, {}, asked.of};
   if (!asked.role.empty()) wish.role = role_of(asked.role);
-  const People::MadeToken made = people.make_token(asked.name, wish, line.by);
+  const Users::MadeToken made = people.make_token(asked.name, wish, line.by);
   replicate_user_change(line);
   if (line.json) {
     json::object row = token_json(made.token);
@@ -119,7 +119,7 @@ void make_token(const CommandLine& line, People& people, const UserOptions& aske
             << ". To revoke it, run: tally user token " << asked.name << " --revoke " << made.token.id << '\n';
 }
 
-void user_token(const CommandLine& line, People& people, const UserOptions& asked) {
+void user_token(const CommandLine& line, Users& people, const UserOptions& asked) {
   if (!asked.what.empty()) return make_token(line, people, asked);
   if (!asked.revoke.empty()) {
     people.revoke_token(asked.name, asked.revoke, line.by);
@@ -128,14 +128,14 @@ void user_token(const CommandLine& line, People& people, const UserOptions& aske
   list_tokens(line, person_called(people, asked.name));
 }
 
-using Does = void (*)(const CommandLine&, People&, const UserOptions&);
+using Does = void (*)(const CommandLine&, Users&, const UserOptions&);
 
 // A command about the people of a data directory, whether or not a console runs there.
 Command people_command(Command group, const char* name, const char* what, CommandLine& line,
                        const std::shared_ptr<UserOptions>& asked, Does does) {
   Command command = add_command(group, name, what, line);
   command.callback([asked, does, &line] {
-    People people(data_directory(line.where));
+    Users people(data_directory(line.where));
     does(line, people, *asked);
   });
   return command;
@@ -163,9 +163,9 @@ void add_user_commands(Command app, CommandLine& line) {
   constexpr const char* of =
       "Investor (for the role investor) or signal source (for the role provider) whose data the user may access";
 
-  Command add = people_command(group, "add", "Add a user", line, asked, [](const auto& cli, People& people, const auto& who) {
+  Command add = people_command(group, "add", "Add a user", line, asked, [](const auto& cli, Users& people, const auto& who) {
     std::optional<std::string> password;
-    if (!who.no_password) password = asked_password(who.name, who.password_file);
+    if (!who.no_password) password = prompt_for_password(who.name, who.password_file);
     people.add(who.name, *role_of(who.role), who.of, password, cli.by);
     say(cli, people, who.name);
   });
@@ -175,13 +175,13 @@ void add_user_commands(Command app, CommandLine& line) {
   password_option(add, *asked);
   add.add_flag("--no-password", asked->no_password, "Create the user without a password, for programs that use API tokens");
 
-  people_command(group, "list", "List users and their roles", line, asked, [](const auto& cli, People& people, const auto&) {
+  people_command(group, "list", "List users and their roles", line, asked, [](const auto& cli, Users& people, const auto&) {
     list_people(cli, people);
   }).example("tally user list");
 
   Command remove =
       people_command(group, "remove", "Remove a user. The user is logged out everywhere, and the user's API tokens are revoked.",
-                     line, asked, [](const auto& cli, People& people, const auto& who) {
+                     line, asked, [](const auto& cli, Users& people, const auto& who) {
                        people.remove(who.name, cli.by);
                        replicate_user_change(cli);
                        list_people(cli, people);
@@ -191,7 +191,7 @@ void add_user_commands(Command app, CommandLine& line) {
 
   Command role = people_command(group, "role",
                                 "Change a user's role. The user is logged out everywhere, and the user's API tokens are revoked.",
-                                line, asked, [](const auto& cli, People& people, const auto& who) {
+                                line, asked, [](const auto& cli, Users& people, const auto& who) {
                                   people.change_role(who.name, *role_of(who.role), who.of, cli.by);
                                   say(cli, people, who.name);
                                 });
@@ -200,9 +200,9 @@ void add_user_commands(Command app, CommandLine& line) {
   scope_options(role, *asked, "New role", of).required();
 
   Command password = people_command(group, "password", "Change a user's password. The user is logged out everywhere.", line,
-                                    asked, [](const auto& cli, People& people, const auto& who) {
+                                    asked, [](const auto& cli, Users& people, const auto& who) {
                                       person_called(people, who.name);
-                                      people.set_password(who.name, asked_password(who.name, who.password_file), cli.by);
+                                      people.set_password(who.name, prompt_for_password(who.name, who.password_file), cli.by);
                                       say(cli, people, who.name);
                                     });
   password.example("tally user password ada");
@@ -217,7 +217,7 @@ void add_user_commands(Command app, CommandLine& line) {
       .example("tally user token charts --revoke a9ad086b4a67");
   name_option(token, *asked);
   token.add_option("--description,--what", asked->what, "Create a token with this description. The token is printed only once.");
-  token.add_option("--expires", asked->days, "Lifetime of the new token in days").within(1, People::days_max).shows_default();
+  token.add_option("--expires", asked->days, "Lifetime of the new token in days").within(1, Users::days_max).shows_default();
   scope_options(token, *asked, "Restrict an operator's token to this role",
                 "With --role, the investor or signal source whose data the token may access");
   token.add_option("--revoke", asked->revoke, "Revoke the token with this id, and all tokens that were created with it");

@@ -9,7 +9,7 @@
 #include <iostream>
 
 #include "app/broker/adapter_install.hpp"
-#include "app/commands/asked_password.hpp"
+#include "app/commands/password_prompt.hpp"
 #include "app/exit_code.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/broker/key_file.hpp"

@@ -1,6 +1,6 @@
 // Polls an endpoint for a chart. The previous response stays on screen while the next one loads.
 import { useEffect, useState } from 'react';
-import { ask } from './ask';
+import { request } from './request';
 import { useRoute } from './route';
 import { full_path, type Named } from './watch_path';
 import type { Problem } from './wire';
@@ -23,7 +23,7 @@ export function useChartData<Data>(path: string | false, named: Named): ChartDat
     const poll = async (): Promise<void> => {
       let pause = refresh_ms;
       try {
-        const data = await ask<Data>('GET', full);
+        const data = await request<Data>('GET', full);
         if (!ended) set_state({ subject, data });
       } catch (thrown) {
         const problem = thrown as Problem;

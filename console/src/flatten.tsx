@@ -1,7 +1,7 @@
 // Closing what is held, at the market: a decision of its own, never a part of Stop.
 import { useState } from 'react';
 import type { FlattenTold } from './api';
-import { below, useAsk } from './ask';
+import { below, useRequest } from './request';
 import { Quantity } from './parts/figures';
 import { Refused } from './parts/shown';
 
@@ -9,7 +9,7 @@ type Scope = { kind: 'investor' | 'subscription' | 'source'; name: string };
 
 export function Flatten({ scope }: { scope?: Scope }): JSX.Element {
   const [sure, set_sure] = useState(false);
-  const close = useAsk((key) => below<FlattenTold>('/flatten', { confirm: true, ...(scope && { scope }) }, key));
+  const close = useRequest((key) => below<FlattenTold>('/flatten', { confirm: true, ...(scope && { scope }) }, key));
   if (close.answer) return <ClosingPositions of={close.answer} />;
   return (
     <div className="row">

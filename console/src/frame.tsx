@@ -1,9 +1,9 @@
 // What is always there: menu, account, search, age of the data, Stop, the time bar. The screen is in the middle.
 import { useEffect, useRef, useState } from 'react';
 import type { AccountHere } from './api';
-import { useAsked } from './ask';
+import { useFetched } from './request';
 import { places_of } from './decimal';
-import { Mark } from './enter';
+import { Mark } from './login';
 import { Help, useKeys } from './keys';
 import { useMe } from './me';
 import { Currency, MoneyPlaces } from './parts/figures';
@@ -22,7 +22,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const me = useMe();
   const route = useRoute();
   const [loading, set_loading] = useState(true);
-  const accounts = useAsked<{ rows: AccountHere[] }>('/accounts', loading ? 1000 : 15_000);
+  const accounts = useFetched<{ rows: AccountHere[] }>('/accounts', loading ? 1000 : 15_000);
   const all = accounts.answer?.rows ?? [];
   const { minimum_unit: unit, currency = '' } = all.find(({ account }) => account === route.account) ?? {};
   const screens = screens_of(me.role);

@@ -3,8 +3,8 @@ import './style.css'; // first, so that the styles of the components override it
 import { useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 import type { Me } from './api';
-import { ask } from './ask';
-import { First, Login } from './enter';
+import { request } from './request';
+import { First, Login } from './login';
 import { Frame } from './frame';
 import { MeContext } from './me';
 import { Loading, Refused } from './parts/shown';
@@ -21,7 +21,7 @@ function Page(): JSX.Element {
     if (me || token) return undefined;
     let timer = 0;
     const look = (): void => {
-      ask<Me>('GET', '/me').then(entered, (refused: Problem) => {
+      request<Me>('GET', '/me').then(entered, (refused: Problem) => {
         const unknown = refused.status === 401;
         set_problem(unknown ? undefined : refused);
         if (unknown) set_me(null);
@@ -38,7 +38,7 @@ function Page(): JSX.Element {
   // A login ends while the page is open: the stream is cut, and the server says why when it is asked.
   const { phase } = useLink();
   useEffect(() => {
-    if (me && phase === 'cut') ask<Me>('GET', '/me').catch((refused: Problem) => refused.status === 401 && set_me(null));
+    if (me && phase === 'cut') request<Me>('GET', '/me').catch((refused: Problem) => refused.status === 401 && set_me(null));
   }, [phase]);
 
   const entered = (who: Me): void => {
@@ -48,7 +48,7 @@ function Page(): JSX.Element {
     set_me(who);
   };
   const leave = async (): Promise<void> => {
-    await ask('POST', '/logout').catch(() => undefined);
+    await request('POST', '/logout').catch(() => undefined);
     set_me(null);
   };
 

@@ -13,7 +13,7 @@ import { Investors } from './screens/investors';
 import { Journal } from './screens/journal';
 import { Now } from './screens/now';
 import { Orders } from './screens/orders';
-import { People } from './screens/people';
+import { Users } from './screens/users';
 import { Replay } from './screens/replay';
 import { Risk } from './screens/risk';
 import { Signals } from './screens/signals';
@@ -55,8 +55,8 @@ export const screens: Screen[] = [
   { name: 'drills', title: 'Drills', key: 'd', roles: staff, view: Drills },
   { name: 'replay', title: 'Replay', key: 'v', roles: staff, view: Replay },
   { name: 'cluster', title: 'Cluster', key: 'c', roles: staff, view: Cluster },
-  { name: 'people', title: 'Users', key: 'p', roles: staff, view: People },
-  { name: 'people', title: 'My login', key: 'p', roles: ['investor', 'provider'], view: People },
+  { name: 'people', title: 'Users', key: 'p', roles: staff, view: Users },
+  { name: 'people', title: 'My login', key: 'p', roles: ['investor', 'provider'], view: Users },
   { name: 'audit', title: 'Audit log', key: 'u', roles: staff, view: Audit },
 ];
 

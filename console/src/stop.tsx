@@ -1,7 +1,7 @@
 // The Halt and Resume buttons. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
 import type { RearmTold, StopTold } from './api';
-import { below, useAsk } from './ask';
+import { below, useRequest } from './request';
 import { Flatten } from './flatten';
 import { operates, useMe } from './me';
 import { Dialog } from './parts/dialog';
@@ -13,7 +13,7 @@ export function Stop(): JSX.Element | null {
   const me = useMe();
   const { account } = useRoute();
   const [open, set_open] = useState(false);
-  const stop = useAsk((key) => below<StopTold>('/stop', {}, key));
+  const stop = useRequest((key) => below<StopTold>('/stop', {}, key));
   if (!operates(me) || !account) return null;
   const press = (): void => {
     set_open(true);
@@ -99,7 +99,7 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
 
 function Rearm({ done }: { done?: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
-  const rearm = useAsk((key, why: string) => below<RearmTold>('/rearm', { reason: why }, key));
+  const rearm = useRequest((key, why: string) => below<RearmTold>('/rearm', { reason: why }, key));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await rearm.run(reason)) done?.();

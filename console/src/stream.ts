@@ -49,7 +49,7 @@ export class Stream {
     socket.onopen = () => {
       this.say_link({ phase: 'open', since: Date.now() });
       for (const watch of this.watches.values()) watch.held = cut(watch.held);
-      this.ask([...this.watches.values()].filter((watch) => !watch.held.problem));
+      this.request([...this.watches.values()].filter((watch) => !watch.held.problem));
     };
     socket.onmessage = (message) => this.hear(parse_exactly(String(message.data)) as Frame);
     socket.onclose = () => this.socket === socket && this.lost();
@@ -81,7 +81,7 @@ export class Stream {
       watch = { id: this.next_id++, path, held: nothing, listeners: new Set() };
       this.watches.set(path, watch);
       this.by_id.set(watch.id, watch);
-      this.ask([watch]);
+      this.request([watch]);
     }
     const kept = watch;
     clearTimeout(kept.leaving);
@@ -117,7 +117,7 @@ export class Stream {
     for (const listener of [...this.status_listeners]) listener();
   }
 
-  private ask(watches: Watch[]): void {
+  private request(watches: Watch[]): void {
     if (!watches.length) return;
     this.send({ watch: watches.map(({ id, path, held }) => (held.place ? { id, path, since: held.place } : { id, path })) });
   }

@@ -134,10 +134,10 @@ export function TimeBar(): JSX.Element | null {
 
 /** Says which moment it is; pressed, it takes another one. */
 function Moment({ when }: { when: string }): JSX.Element {
-  const [asked, ask] = useState<string>();
+  const [asked, request] = useState<string>();
   if (asked === undefined) {
     return (
-      <button className="quiet figure" onClick={() => ask(to_input(when))} title="Go to a date and time">
+      <button className="quiet figure" onClick={() => request(to_input(when))} title="Go to a date and time">
         <span>{day(when)}</span> <strong>{clock(when)}</strong>
         <span className="wide"> {zone_name(when)}</span>
       </button>
@@ -146,7 +146,7 @@ function Moment({ when }: { when: string }): JSX.Element {
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     if (asked) go({ at: from_input(asked) });
-    ask(undefined);
+    request(undefined);
   };
   return (
     <form className="row" onSubmit={submit}>
@@ -156,8 +156,8 @@ function Moment({ when }: { when: string }): JSX.Element {
         aria-label={`Date and time (${zone_name(when)})`}
         value={asked}
         autoFocus
-        onChange={(event) => ask(event.target.value)}
-        onKeyDown={(event) => event.key === 'Escape' && ask(undefined)}
+        onChange={(event) => request(event.target.value)}
+        onKeyDown={(event) => event.key === 'Escape' && request(undefined)}
       />
       <button className="main">Go</button>
     </form>

@@ -9,7 +9,7 @@
 
 #include "gateway/http/http_server.hpp"
 #include "gateway/mirror/mirrors.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 #include "gateway/reads/read.hpp"
 #include "gateway/runs/runs.hpp"
 #include "gateway/wire/api_read.hpp"
@@ -23,7 +23,7 @@ struct RequestContext {
   const Named& named;
   const Principal& who;  // has an empty name if the request is unauthenticated
   Mirrors& mirrors;
-  People& people;
+  Users& people;
   const DataDirectory& data;
   Runs& runs;
 };
@@ -58,7 +58,7 @@ HttpAnswer run_action(const Action& action, const RequestContext& context);
 const std::vector<Action>& actions();
 
 // The sections of the table.
-std::vector<Action> people_actions();
+std::vector<Action> user_actions();
 std::vector<Action> audit_actions();
 std::vector<Action> command_actions();
 std::vector<Action> webhook_actions();

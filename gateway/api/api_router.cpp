@@ -8,7 +8,7 @@
 
 #include "gateway/api/api_description.hpp"
 #include "gateway/api/session_cookie.hpp"
-#include "gateway/people/peer_address.hpp"
+#include "gateway/users/peer_address.hpp"
 #include "gateway/status/console_status.hpp"
 #include "gateway/status/readiness.hpp"
 #include "gateway/wire/problem.hpp"
@@ -54,7 +54,7 @@ Problem problem_here(const std::exception& error) {
 
 }  // namespace
 
-ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, People& people, Watches& watches, Runs& runs, Settings settings)
+ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& people, Watches& watches, Runs& runs, Settings settings)
     : data_(data), mirrors_(mirrors), people_(people), watches_(watches), runs_(runs), settings_(std::move(settings)) {}
 
 ApiRouter::~ApiRouter() { stop(); }

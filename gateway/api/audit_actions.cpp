@@ -1,6 +1,6 @@
 // The endpoint of the audit log.
 #include "gateway/api/action.hpp"
-#include "gateway/people/audit_log.hpp"
+#include "gateway/users/audit_log.hpp"
 
 namespace tally {
 namespace {

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <map>
 
-#include "gateway/people/secret.hpp"
+#include "gateway/users/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

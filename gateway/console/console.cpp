@@ -7,7 +7,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "gateway/console/page_files.hpp"
 #include "gateway/api/api_router.hpp"
-#include "gateway/people/console_certificate.hpp"
+#include "gateway/users/console_certificate.hpp"
 #include "node/control/line_socket.hpp"
 
 namespace tally {
@@ -94,7 +94,7 @@ class Console::Components {
   }
 
   Mirrors mirrors_;
-  People people_;
+  Users people_;
   Watches watches_;
   Runs runs_;
   ApiRouter router_;

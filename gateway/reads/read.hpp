@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "gateway/mirror/account_mirror.hpp"
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "gateway/wire/api_type.hpp"
 #include "node/core/failure.hpp"

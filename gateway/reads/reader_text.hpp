@@ -8,7 +8,7 @@
 #include <string>
 
 #include "gateway/mirror/account_mirror.hpp"
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 #include "messages/entry.hpp"
 #include "node/storage/shard_reading.hpp"
 

@@ -5,7 +5,7 @@
 #pragma once
 
 #include "gateway/mirror/mirrors.hpp"
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 
 namespace tally {
 

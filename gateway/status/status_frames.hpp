@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 #include "messages/message.hpp"
 
 namespace tally {

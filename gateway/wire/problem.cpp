@@ -2,7 +2,7 @@
 
 #include <boost/json.hpp>
 
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 #include "files/time_text.hpp"
 #include "messages/json.hpp"
 #include "messages/utf8.hpp"

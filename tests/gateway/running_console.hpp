@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "gateway/console/console.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 #include "node/control/control_server.hpp"
 #include "node/control/line_socket.hpp"
 #include "node/operations/node_operations.hpp"
@@ -95,8 +95,8 @@ class RunningConsole {
     settings.public_origin = public_origin;
     return settings;
   }
-  static PeopleSettings quick() {
-    PeopleSettings settings;
+  static UsersSettings quick() {
+    UsersSettings settings;
     settings.cost.log2_n = 4;
     return settings;
   }
@@ -107,7 +107,7 @@ class RunningConsole {
   ControlServer control_;
 
  public:
-  People people;
+  Users people;
 
  private:
   Console console_;

@@ -7,7 +7,7 @@
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 #include "training/drift_limits.hpp"
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 
 using namespace tally;
 

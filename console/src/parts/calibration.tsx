@@ -1,5 +1,5 @@
 // Whether confidences come true: of all that were said at about one height, how many were right. On the line: as often as said.
-import type { Tenth } from '../ask_model';
+import type { Tenth } from '../request_model';
 
 const size = 160;
 const at = (share: string): number => Number(share) * size;

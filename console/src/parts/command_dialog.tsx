@@ -1,6 +1,6 @@
 // A dialog that sends one command: fields, then a summary to confirm, then the server's description of the outcome.
 import { useId, type ReactNode } from 'react';
-import type { Doing } from '../ask';
+import type { Doing } from '../request';
 import { capitalized, sentence } from '../rules';
 import type { PreviewRequest } from './booking_preview';
 import { ConfirmedForm } from './confirmed_form';

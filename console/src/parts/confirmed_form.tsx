@@ -1,7 +1,7 @@
 // A form that moves money, in two steps: the user fills it in, then confirms a summary. Nothing is sent before the confirmation.
 import { useEffect, useRef, useState, type FormEvent, type ReactNode } from 'react';
 import type { BookingPreview } from '../api';
-import { below, useAsk } from '../ask';
+import { below, useRequest } from '../request';
 import type { Problem } from '../wire';
 import { Preview, type PreviewRequest } from './booking_preview';
 import { Refused } from './shown';
@@ -22,7 +22,7 @@ export function ConfirmedForm({
   children: ReactNode;
 }): JSX.Element {
   const [reviewing, set_reviewing] = useState(false);
-  const trial = useAsk((key, { path, body }: PreviewRequest) => below<BookingPreview>(path, body, key));
+  const trial = useRequest((key, { path, body }: PreviewRequest) => below<BookingPreview>(path, body, key));
   const blocked = request.busy || (preview !== undefined && !trial.answer);
   const question = useRef<HTMLParagraphElement>(null);
   // The focus goes to the summary and not to the button, so that pressing Enter twice confirms nothing.

@@ -3,7 +3,7 @@
 //   <Paged of={fills} empty="No fills yet.">{({ rows, all }) => <Table rows={rows} all={all} ... />}</Paged>
 import { useState, type ReactNode } from 'react';
 import type { Reads } from '../api';
-import { ask } from '../ask';
+import { request } from '../request';
 import { useRoute } from '../route';
 import { useWatch, type RowOf, type Watch } from '../watch';
 import { full_path, type Named } from '../watch_path';
@@ -26,7 +26,7 @@ export async function all_pages<Row>(path: string): Promise<Row[]> {
   const rows: Row[] = [];
   const first = `${path}${path.includes('?') ? '&' : '?'}limit=${page_rows_max}`;
   for (let next = first; ;) {
-    const page = await ask<{ rows: Row[]; next?: string }>('GET', next);
+    const page = await request<{ rows: Row[]; next?: string }>('GET', next);
     rows.push(...page.rows);
     if (!page.next) return rows;
     if (rows.length >= download_rows_max) throw too_many_rows;

@@ -23,7 +23,7 @@ export function Shown<Row>({
   return <Empty>{empty}</Empty>;
 }
 
-/** The same for what is asked for again and again (useAsked): what was known last stays while nobody answers. */
+/** The same for what is asked for again and again (useFetched): what was known last stays while nobody answers. */
 export function Asked<Answer>({
   of: { answer, problem },
   children,

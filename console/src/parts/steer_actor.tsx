@@ -1,7 +1,7 @@
 // What an operator can do for an actor that stopped: let it go on, or set the entry that it fails on aside.
 import { useState, type FormEvent } from 'react';
 import type { ActorState, CommandTold } from '../api';
-import { command, useAsk, type Doing } from '../ask';
+import { command, useRequest, type Doing } from '../request';
 import { operates, useMe } from '../me';
 import { useRoute } from '../route';
 import { sentence } from '../rules';
@@ -13,8 +13,8 @@ export function SteerActor({ actor }: { actor: ActorState }): JSX.Element | null
   const me = useMe();
   const { at } = useRoute();
   const [open, set_open] = useState<'resume' | 'aside'>();
-  const resume = useAsk((key) => command({ message: 'EntityResumed', entity: actor.entity }, key));
-  const aside = useAsk((key, input: string, cause: string) =>
+  const resume = useRequest((key) => command({ message: 'EntityResumed', entity: actor.entity }, key));
+  const aside = useRequest((key, input: string, cause: string) =>
     command({ message: 'InputQuarantined', entity: actor.entity, input: Number(input), cause: `${me.name}: ${cause}` }, key),
   );
   const close = (): void => set_open(undefined);

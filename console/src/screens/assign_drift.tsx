@@ -1,7 +1,7 @@
 // The dialog that assigns a reconciliation break: to one subscription, to all holders pro rata, or in shares of either sign.
 import { useContext, useState } from 'react';
 import type { DriftRow } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { compare, signed, sum } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
@@ -31,7 +31,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const [reason, set_reason] = useState('');
   const [typed, set_typed] = useState<Record<string, string>>({});
   const price = useNumber('', { sign: 'any' });
-  const assign = useAsk((key, fields: object) =>
+  const assign = useRequest((key, fields: object) =>
     command({ message: 'ResolveDrift', drift: Number(drift.drift), ...fields }, key),
   );
 

@@ -1,6 +1,6 @@
 // The audit log: logins, and changes to users and tokens, from every node.
 import type { AuditEvent, AuditPage, AuditRow } from '../api';
-import { useAsked } from '../ask';
+import { useFetched } from '../request';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { all_pages, PageButtons, useCursor } from '../parts/paged';
 import { Asked, Empty } from '../parts/shown';
@@ -48,7 +48,7 @@ export function Audit(): JSX.Element {
   const [cursor, pager] = useCursor(list);
   query.set('limit', '100');
   if (cursor) query.set('cursor', cursor);
-  const page = useAsked<AuditPage>(`/audit?${query}`);
+  const page = useFetched<AuditPage>(`/audit?${query}`);
   return (
     <>
       <h1>Audit log</h1>

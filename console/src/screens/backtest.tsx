@@ -1,7 +1,7 @@
 // One backtest: what it earned and cost, how it went, and where it differs from another one.
 import { useEffect, useState } from 'react';
 import type { RunDetail } from '../api';
-import { useAsked } from '../ask';
+import { useFetched } from '../request';
 import { differences, compared, figure_text, figures, is_result, is_trials, type Result, type Trials } from '../backtest_result';
 import { operates, useMe } from '../me';
 import { EquityLines, type Curve } from '../parts/equity_lines';
@@ -196,7 +196,7 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
 }
 
 function Against({ here: first, other }: { here: RunDetail; other: string }): JSX.Element {
-  const { answer: second, problem } = useAsked<RunDetail>(`/runs/${encodeURIComponent(other)}`, 3_600_000);
+  const { answer: second, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(other)}`, 3_600_000);
   const curves = [useCurve(first), useCurve(second)].filter((curve): curve is Curve => curve !== undefined);
   if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
   if (!is_result(first.result) || !is_result(second.result))

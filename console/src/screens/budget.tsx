@@ -1,6 +1,6 @@
 // What may be open in the whole account because of one source: a share of all that may be. The risk authority knows both.
 import { useState, type FormEvent } from 'react';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { percent, rounded, times } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
@@ -75,7 +75,7 @@ function Change({ source, budgets, close }: { source: string; budgets: Budgets; 
   const share = usePercentage(budgets.share(source), 'not negative', '100');
   const [on, set_on] = useState(budgets.on);
   const right = share.problem === undefined;
-  const change = useAsk((key, weight: string | undefined, binds: boolean) =>
+  const change = useRequest((key, weight: string | undefined, binds: boolean) =>
     command({ message: 'ChangeBudgets', on: binds, budgets: [{ source, ...(weight !== undefined && { weight }) }] }, key),
   );
   const submit = async (event: FormEvent): Promise<void> => {

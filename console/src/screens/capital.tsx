@@ -1,7 +1,7 @@
 // Dialogs that move an investor's cash into a subscription and back, and that add a subscription.
 import { useState } from 'react';
 import type { CommandTold } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { percent } from '../decimal';
 import { fresh_name } from '../fresh_name';
 import { ConfirmedForm } from '../parts/confirmed_form';
@@ -15,7 +15,7 @@ type Props = { investor: string; free: string; close: () => void };
 
 export function PutToWork({ investor, free, subscriptions, close }: Props & { subscriptions: string[] }): JSX.Element {
   const [subscription, choose] = useState(subscriptions[0] ?? '');
-  const pay = useAsk((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
+  const pay = useRequest((key, amount: string) => command({ message: 'AllotCapital', investor, subscription, amount }, key));
   return (
     <Pay
       title="Allocate capital"
@@ -53,7 +53,7 @@ export function TakeBack({
   subscription: string;
   close: () => void;
 }): JSX.Element {
-  const pay = useAsk((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
+  const pay = useRequest((key, amount: string) => command({ message: 'ReleaseCapital', investor, subscription, amount }, key));
   return (
     <Pay
       title={`Release capital from ${subscription}`}
@@ -89,7 +89,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const capital = useAmount();
   const risk = usePercentage('0.01');
   const leverage = useNumber('1');
-  const follow = useAsk<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
+  const follow = useRequest<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
   // The name is fixed at the first attempt, so that a retry cannot add a second subscription.
   const [attempt, set_attempt] = useState<{ product: string; name: string }>();
   const send = async (): Promise<void> => {

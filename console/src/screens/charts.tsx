@@ -1,5 +1,5 @@
 // Price charts of any product that the user may see. The choices are kept in the address.
-import { useStrategies } from '../ask_strategy';
+import { useStrategies } from '../request_strategy';
 import { sees_all, useMe } from '../me';
 import { PriceChart } from '../parts/price_chart';
 import { Shown } from '../parts/shown';

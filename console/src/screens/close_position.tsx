@@ -1,7 +1,7 @@
 // Closing the position of one subscription at the market price.
 import { useState } from 'react';
 import type { FlattenTold, SubscriptionStatement } from '../api';
-import { below, useAsk } from '../ask';
+import { below, useRequest } from '../request';
 import { sign, size } from '../decimal';
 import { ClosingPositions } from '../flatten';
 import { useMe } from '../me';
@@ -26,7 +26,7 @@ export function ClosePosition({ line }: { line: SubscriptionStatement }): JSX.El
 
 function Confirmation({ line, close }: { line: SubscriptionStatement; close: () => void }): JSX.Element {
   const path = `/subscriptions/${encodeURIComponent(line.subscription)}/close`;
-  const request = useAsk((key) => below<FlattenTold>(path, { confirm: true }, key));
+  const request = useRequest((key) => below<FlattenTold>(path, { confirm: true }, key));
   return (
     <Dialog title={`Close the position of ${line.subscription}`} close={close}>
       {request.answer ? (

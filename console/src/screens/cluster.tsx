@@ -1,6 +1,6 @@
 // The nodes that carry the accounts: who leads what, how they hear each other, and another one to lead.
 import { useState, type FormEvent } from 'react';
-import { ask, useAsk, useAsked } from '../ask';
+import { request, useRequest, useFetched } from '../request';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Asked, Empty, Refused } from '../parts/shown';
@@ -43,7 +43,7 @@ type Together = {
 
 export function Cluster(): JSX.Element {
   const { at } = useRoute();
-  const cluster = useAsked<Alone | Together>('/cluster', 2000);
+  const cluster = useFetched<Alone | Together>('/cluster', 2000);
   return (
     <>
       <Asked of={cluster}>
@@ -234,7 +234,7 @@ function HandOver({
   const leader = groups.find(({ shard }) => shard === account)?.leader;
   const able = nodes.filter(({ name, duty, reachable }) => duty === 'voter' && reachable && name !== leader);
   const [to, set_to] = useState(able[0]?.name ?? '');
-  const hand = useAsk((_key, wish: object) => ask<object>('POST', '/cluster/leader', wish));
+  const hand = useRequest((_key, wish: object) => request<object>('POST', '/cluster/leader', wish));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await hand.run({ to, ...(account !== null && { account }) })) again();

@@ -1,6 +1,6 @@
 // The dialog that converts a subscription's cash between the account's currency and its product's.
 import type { HoldingRow, SubscriptionStatement } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { sign, size } from '../decimal';
 import { CommandDialog } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
@@ -12,7 +12,7 @@ export function Convert({ line, holding: { investor, subscription }, close }: Pr
   const { currency } = line;
   const amount = useNumber('', { sign: 'any' });
   const { value } = amount;
-  const convert = useAsk((key, fields: object) => command({ message: 'ConvertCash', investor, subscription, ...fields }, key));
+  const convert = useRequest((key, fields: object) => command({ message: 'ConvertCash', investor, subscription, ...fields }, key));
   const summary = value
     ? sign(value) !== 0 && `${sign(value) > 0 ? 'Buy' : 'Sell'} ${size(value)} ${currency} for ${subscription} at the market?`
     : !amount.problem && `Bring the ${currency} balance of ${subscription} to zero at the market?`;

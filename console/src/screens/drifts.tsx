@@ -1,7 +1,7 @@
 // Where the market's records differ from ours: what it is, what to try first, and who has to carry it.
 import { useContext, useState } from 'react';
 import type { DriftRow as Drift } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Currency } from '../parts/figures';
 import { Refused } from '../parts/shown';
@@ -16,7 +16,7 @@ export function Drifts(): JSX.Element | null {
   const currency = useContext(Currency);
   const open = useWatch('drifts').rows.filter((drift) => drift.open);
   const [chosen, choose] = useState<Drift>();
-  const compare = useAsk((key) => command({ message: 'RequestReconciliation', cause: 'operator' }, key));
+  const compare = useRequest((key) => command({ message: 'RequestReconciliation', cause: 'operator' }, key));
   if (!open.length) return null;
   return (
     <section className="drifts">

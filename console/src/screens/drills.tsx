@@ -1,7 +1,7 @@
 // Faults on purpose, against a simulated account of their own: which there are, and what the last of each found.
 import { useState } from 'react';
 import type { DrillOffered, Run, RunChoices } from '../api';
-import { useAsked } from '../ask';
+import { useFetched } from '../request';
 import { operates, useMe } from '../me';
 import { useFilter } from '../parts/filter';
 import { Loading, Refused } from '../parts/shown';
@@ -29,7 +29,7 @@ const group_of = ({ name }: DrillOffered): string => groups.find(({ of }) => of.
 
 function All(): JSX.Element {
   const me = useMe();
-  const { answer: choices, problem } = useAsked<RunChoices>('/runs/choices', 3_600_000);
+  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 3_600_000);
   const { runs = [] } = useRuns('drill');
   const start = useStart('drills');
   const [nodes, set_nodes] = useState(3);

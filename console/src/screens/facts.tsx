@@ -1,7 +1,7 @@
 // Dividends, splits, charges and settlements: the register, each one's allocation, and the dialogs that book and reverse them.
 import { useState } from 'react';
 import type { FactKind, FactListRow, FactToBook } from '../api';
-import { below, useAsk } from '../ask';
+import { below, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
@@ -93,7 +93,7 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
 function BookFact({ close }: { close: () => void }): JSX.Element {
   const [kind, set_kind] = useState<FactKind>('dividend');
   const [typed, set_typed] = useState<Record<string, string>>({});
-  const book = useAsk((key, body: FactToBook) => below<Outcome>('/facts', body, key));
+  const book = useRequest((key, body: FactToBook) => below<Outcome>('/facts', body, key));
   const known = {
     product: useWatch('prices').rows.map((row) => row.product),
     investor: useWatch('investors').rows.map((row) => row.investor),

@@ -1,7 +1,7 @@
 // Fee terms and each investor's accrued fees and high-water marks.
 import { useState } from 'react';
 import type { FactKind, FeeTerms } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { operates, useMe } from '../me';
@@ -143,7 +143,7 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   const rate = usePercentage('', 'not negative');
   const payers = useInvestorChoices('All investors without their own terms');
   const sources = useWatch('subscriptions').rows.map((row) => row.source);
-  const set = useAsk((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
+  const set = useRequest((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
   const source = kind === 'provider_share' ? typed_source.trim() : '';
   const of_kind = useWatch('fees/terms').rows.filter((row) => row.kind === kind && row.source === source);
   const present = of_kind.find((row) => row.investor === investor) ?? of_kind.find((row) => !row.investor);
@@ -191,7 +191,7 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
 function ChargeFees({ close }: { close: () => void }): JSX.Element {
   const [investor, set_investor] = useState('');
   const payers = useInvestorChoices('All investors');
-  const charge = useAsk((key, payer: string) => command({ message: 'ChargeFees', investor: payer }, key));
+  const charge = useRequest((key, payer: string) => command({ message: 'ChargeFees', investor: payer }, key));
   return (
     <CommandDialog
       title="Charge accrued fees"

@@ -1,7 +1,7 @@
 // Rotation groups: one pool of capital and a number of slots for the signals of one source in many products.
 import { useState } from 'react';
 import type { GroupRow } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { sign, size } from '../decimal';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
@@ -50,7 +50,7 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const capital = useAmount();
   const slots = useNumber('2', { places: 0 });
   const leverage = useNumber('1');
-  const add = useAsk((key, body: object) => command({ message: 'AddGroup', investor, ...body }, key));
+  const add = useRequest((key, body: object) => command({ message: 'AddGroup', investor, ...body }, key));
   const products = products_in(listed);
   const summary = group && source && products.length > 0 && capital.value && slots.value && leverage.value && (
     <>
@@ -96,7 +96,7 @@ function ChangeGroup({ of: row, close }: { of: GroupRow; close: () => void }): J
   const [listed, set_listed] = useState('');
   const slots = useNumber(row.slots, { places: 0 });
   const capital = useAmount('0', 'any');
-  const change = useAsk((key, body: object) =>
+  const change = useRequest((key, body: object) =>
     command({ message: 'ChangeGroup', group: row.group, investor: row.investor, ...body }, key),
   );
   const products = products_in(listed);

@@ -1,6 +1,6 @@
 // The dialog that edits the account's risk limits.
 import { useState, type FormEvent } from 'react';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
@@ -40,7 +40,7 @@ function LimitsDialog({ limits, close }: { limits: Limits; close: () => void }):
   const fields = Object.entries(inputs).map(([name, field]) => ({ name, ...field }));
   const edited = fields.filter(({ name, input }) => (input.value ?? '') !== before(name));
   const ready = edited.length > 0 && fields.every(({ input }) => input.problem === undefined);
-  const change = useAsk((key, next: Limits, only: string[]) => command({ message: 'ChangeLimits', limits: next, only }, key));
+  const change = useRequest((key, next: Limits, only: string[]) => command({ message: 'ChangeLimits', limits: next, only }, key));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     const next: Limits = {};

@@ -1,7 +1,7 @@
 // The subscriptions whose position differs from their source's direction, and the late entry for those that missed a signal.
 import { useState } from 'react';
 import type { PositionMismatch } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Quantity } from '../parts/figures';
@@ -57,7 +57,7 @@ export function Mismatches(): JSX.Element {
 }
 
 function LateEntry({ row, close }: { row: PositionMismatch; close: () => void }): JSX.Element {
-  const request = useAsk((key) => command({ message: 'EnterLate', subscription: row.subscription }, key));
+  const request = useRequest((key) => command({ message: 'EnterLate', subscription: row.subscription }, key));
   return (
     <Dialog title={`Late entry for ${row.subscription}`} close={close}>
       {request.answer ? (

@@ -1,7 +1,7 @@
 // The models that advise strategies: what each says, what it withheld and what that saved or cost, whether it keeps its word, and
 // the market as it sees it.
-import { switch_model, useModels, type Damped, type Feature, type Mode, type Model, type ModelProduct } from '../ask_model';
-import { useAsk } from '../ask';
+import { switch_model, useModels, type Damped, type Feature, type Mode, type Model, type ModelProduct } from '../request_model';
+import { useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Calibration } from '../parts/calibration';
 import { Refused } from '../parts/shown';
@@ -84,7 +84,7 @@ function One({ of: model }: { of: Model }): JSX.Element {
 function Switches({ of: { model, mode, before } }: { of: Model }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
-  const change = useAsk(switch_model);
+  const change = useRequest(switch_model);
   if (!operates(me) || at) return null;
   const button = (to: Mode | 'back', text: string, title: string): JSX.Element => (
     <button onClick={() => void change.run(model, to)} disabled={change.busy} title={title}>

@@ -1,13 +1,13 @@
 // The dialog that sets the name on an investor's statements.
 import { useState } from 'react';
 import type { StatementRow } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { CommandDialog, TextField } from '../parts/command_dialog';
 
 export function NameInvestor({ of: { investor, name }, close }: { of: StatementRow; close: () => void }): JSX.Element {
   const [typed, set_typed] = useState(name);
   const next = typed.trim();
-  const rename = useAsk((key, text: string) => command({ message: 'NameInvestor', investor, name: text }, key));
+  const rename = useRequest((key, text: string) => command({ message: 'NameInvestor', investor, name: text }, key));
   return (
     <CommandDialog
       title={`Display name of ${investor}`}

@@ -1,7 +1,7 @@
 // Writing a backtest's configuration: from an example or an earlier run, with the files that may be read at hand.
 import { useEffect, useRef, useState } from 'react';
 import type { RunChoices, RunDetail } from '../api';
-import { ask, useAsked } from '../ask';
+import { request, useFetched } from '../request';
 import { operates, useMe } from '../me';
 import { Empty, Loading, Refused } from '../parts/shown';
 import { go, useRoute } from '../route';
@@ -12,7 +12,7 @@ export function NewBacktest(): JSX.Element {
   const me = useMe();
   const { query } = useRoute();
   const like = query.get('like');
-  const { answer: choices, problem } = useAsked<RunChoices>('/runs/choices', 3_600_000);
+  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 3_600_000);
   const [config, set_config] = useState<string>();
   const [refused, refuse] = useState<Problem>();
   const [earlier, set_earlier] = useState(''); // why the run that this one begins with failed
@@ -21,7 +21,7 @@ export function NewBacktest(): JSX.Element {
 
   useEffect(() => {
     if (like)
-      ask<RunDetail>('GET', `/runs/${encodeURIComponent(like)}`).then(({ run, asked }) => {
+      request<RunDetail>('GET', `/runs/${encodeURIComponent(like)}`).then(({ run, asked }) => {
         set_config(asked.config ?? '');
         if (run.state === 'failed') set_earlier(plainly(run.outcome));
       }, refuse);

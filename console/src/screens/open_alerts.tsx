@@ -1,5 +1,5 @@
 // Critical alerts that nobody has acknowledged. The notifier repeats each of them until an operator does.
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
@@ -13,7 +13,7 @@ export function OpenAlerts(): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
   const { rows } = useWatch('alerts/open');
-  const acknowledge = useAsk((key, which: object) => command({ message: 'AlertAcknowledged', ...which }, key));
+  const acknowledge = useRequest((key, which: object) => command({ message: 'AlertAcknowledged', ...which }, key));
   if (rows.length === 0) return null;
   return (
     <section className="open-alerts">

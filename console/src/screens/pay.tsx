@@ -1,7 +1,7 @@
 // Dialogs for deposits and withdrawals, and the amount dialog that they share with capital.tsx.
 import { useState, type ReactNode } from 'react';
 import type { StatementRow } from '../api';
-import { below, command, useAsk, type Doing } from '../ask';
+import { below, command, useRequest, type Doing } from '../request';
 import { operates, useMe } from '../me';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
@@ -12,7 +12,7 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   const me = useMe();
   const tracked = useWatch('transfers/policy').row?.enabled;
   const [reference, set_reference] = useState('');
-  const pay = useAsk((key, amount: string): Promise<Outcome> =>
+  const pay = useRequest((key, amount: string): Promise<Outcome> =>
     operates(me)
       ? command({ message: 'DepositFunds', investor, amount }, key)
       : below<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
@@ -60,7 +60,7 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
 export function NewInvestor({ close }: { close: () => void }): JSX.Element {
   const [name, set_name] = useState('');
   const investor = name.trim();
-  const pay = useAsk((key, amount: string) => command({ message: 'DepositFunds', investor, amount }, key));
+  const pay = useRequest((key, amount: string) => command({ message: 'DepositFunds', investor, amount }, key));
   return (
     <Pay
       title="New investor"
@@ -90,7 +90,7 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
   const tracked = useWatch('transfers/policy').row?.enabled;
   const [typed_payee, set_payee] = useState('');
   const payee = typed_payee.trim();
-  const pay = useAsk((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate, payee }, key));
+  const pay = useRequest((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate, payee }, key));
   return (
     <Pay
       title="Withdraw funds"

@@ -1,7 +1,7 @@
 // One person who gets in: their tokens for programs, their password, and the end of it.
 import { useState, type FormEvent } from 'react';
 import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
-import { ask, useAsk } from '../ask';
+import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
@@ -88,7 +88,7 @@ type TokenProps = { of: TokenRow; owner: PersonRow; may: boolean; revoked: (chan
 
 function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
   const [sure, set_sure] = useState(false);
-  const end = useAsk(() => ask<UserChange>('DELETE', `${path_of(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
+  const end = useRequest(() => request<UserChange>('DELETE', `${path_of(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
   const parent = owner.tokens.find(({ id }) => id === token.parent);
   const less = token.role !== owner.role || token.of !== owner.of;
   return (
@@ -120,7 +120,7 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   const [days, set_days] = useState('90');
   const [role, set_role] = useState('');
   const [of, set_of] = useState('');
-  const make = useAsk((_key, wish: object) => ask<TokenMade>('POST', `${path_of(person.name)}/tokens`, wish));
+  const make = useRequest((_key, wish: object) => request<TokenMade>('POST', `${path_of(person.name)}/tokens`, wish));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await make.run({ what, days: Number(days), ...(role && { role, ...(of && { of }) }) })) again();
@@ -182,8 +182,8 @@ function Password(): JSX.Element {
   const me = useMe();
   const [old, set_old] = useState('');
   const [fresh, set_fresh] = useState('');
-  const change = useAsk((_key, before: string, after: string) =>
-    ask<UserChange>('POST', '/password', { old: before, fresh: after }),
+  const change = useRequest((_key, before: string, after: string) =>
+    request<UserChange>('POST', '/password', { old: before, fresh: after }),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -228,7 +228,7 @@ function Password(): JSX.Element {
 
 function Remove({ name, exists, again }: { name: string; exists: boolean; again: () => void }): JSX.Element | null {
   const [open, set_open] = useState(false);
-  const remove = useAsk(() => ask<UserChange>('DELETE', path_of(name)));
+  const remove = useRequest(() => request<UserChange>('DELETE', path_of(name)));
   const leave = (): void => {
     again();
     go({ screen: 'people', rest: [] });

@@ -2,7 +2,7 @@
 // looks.
 import { useEffect, useState, type ReactNode } from 'react';
 import type { Run, RunAsked, RunDetail, RunFile, RunKind, RunList, RunState } from '../api';
-import { ask, useAsk, useAsked } from '../ask';
+import { request, useRequest, useFetched } from '../request';
 import { operates, useMe } from '../me';
 import { Loading, Refused } from '../parts/shown';
 import { When } from '../parts/when';
@@ -15,7 +15,7 @@ export const over = ({ state }: Run): boolean => state !== 'waiting' && state !=
 /** Looked at often while something moves, and now and then otherwise. */
 export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem: JSX.Element | undefined; again: () => void } {
   const [moves, set_moves] = useState(true);
-  const { answer, problem, again } = useAsked<RunList>('/runs', moves ? 1000 : 5000);
+  const { answer, problem, again } = useFetched<RunList>('/runs', moves ? 1000 : 5000);
   useEffect(() => {
     if (answer) set_moves(answer.rows.some((run) => !over(run)));
   }, [answer]);
@@ -24,9 +24,9 @@ export function useRuns(...kinds: RunKind[]): { runs: Run[] | undefined; problem
 }
 
 /** Starts one, and goes to it. */
-export function useStart(screen: string): ReturnType<typeof useAsk<Run, [RunAsked]>> {
-  return useAsk(async (key, asked: RunAsked) => {
-    const run = await ask<Run>('POST', '/runs', asked, key);
+export function useStart(screen: string): ReturnType<typeof useRequest<Run, [RunAsked]>> {
+  return useRequest(async (key, asked: RunAsked) => {
+    const run = await request<Run>('POST', '/runs', asked, key);
     go({ screen, rest: [run.id], query: new URLSearchParams() });
     return run;
   });
@@ -60,9 +60,9 @@ const took = ({ began_at, ended_at }: Run): string | undefined =>
 /** The top of one run: what it is, how it stands, and what can be done with it. */
 export function RunHead({ of: run, back, children }: { of: Run; back: string; children?: ReactNode }): JSX.Element {
   const me = useMe();
-  const stop = useAsk(() => ask('POST', `/runs/${run.id}/stop`));
-  const remove = useAsk(async () => {
-    await ask('DELETE', `/runs/${run.id}`);
+  const stop = useRequest(() => request('POST', `/runs/${run.id}/stop`));
+  const remove = useRequest(async () => {
+    await request('DELETE', `/runs/${run.id}`);
     go({ screen: back, rest: [], query: new URLSearchParams() }, true);
   });
   const problem = stop.problem ?? remove.problem;
@@ -145,7 +145,7 @@ export const Files = ({ of: run, files }: { of: Run; files: RunFile[] }): JSX.El
 /** One run with all of it, looked at often until it has ended: then it changes no more. */
 export function Whole({ id, children }: { id: string; children: (detail: RunDetail) => ReactNode }): JSX.Element {
   const [ended, set_ended] = useState(false);
-  const { answer, problem } = useAsked<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 3_600_000 : 500);
+  const { answer, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 3_600_000 : 500);
   useEffect(() => {
     if (answer && over(answer.run)) set_ended(true);
   }, [answer]);

@@ -8,7 +8,7 @@ import { ms_of } from '../time';
 import { just_after, range_covering } from '../time_range';
 import { useWatch } from '../watch';
 import { says } from './signal_parts';
-import { WishTable } from './wish_parts';
+import { IntentTable } from './intent_parts';
 
 export function SignalStory({ source, name }: { source: string; name: string }): JSX.Element {
   const { query } = useRoute();
@@ -54,7 +54,7 @@ export function SignalStory({ source, name }: { source: string; name: string }):
             : 'The signal was not found. Select it from the list of signals.'
         }
       >
-        {() => <WishTable rows={rows} />}
+        {() => <IntentTable rows={rows} />}
       </Shown>
     </>
   );

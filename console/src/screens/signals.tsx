@@ -1,7 +1,7 @@
 // What a signal provider said, who follows it, and a new word.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold } from '../api';
-import { below, useAsk } from '../ask';
+import { below, useRequest } from '../request';
 import { useMe } from '../me';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { NumberField, usePercentage } from '../parts/number_field';
@@ -41,7 +41,7 @@ function Send(): JSX.Element {
   const [product, set_product] = useState('');
   const [direction, set_direction] = useState<number>();
   const stop = usePercentage('0.01');
-  const send = useAsk<CommandTold, [object]>((key, signal) => below('/signals', signal, key));
+  const send = useRequest<CommandTold, [object]>((key, signal) => below('/signals', signal, key));
   const chosen = product || prices[0]?.product;
   const needs_stop = direction !== 0;
   const right = chosen !== undefined && direction !== undefined && (!needs_stop || stop.value !== undefined);

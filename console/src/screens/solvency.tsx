@@ -1,7 +1,7 @@
 // The rules that protect other investors' money, on one investor's page: shortfalls, held withdrawals and ceilings.
 import { useState, type FormEvent } from 'react';
 import type { StatementRow } from '../api';
-import { command, useAsk, type Command } from '../ask';
+import { command, useRequest, type Command } from '../request';
 import { minus, percent, sign } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
@@ -18,7 +18,7 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
   const { investor, shortfall, held_back, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
   const me = useMe();
   const { at } = useRoute();
-  const request = useAsk((key, body: Command) => command(body, key));
+  const request = useRequest((key, body: Command) => command(body, key));
   const [checked, check] = useState<string>(); // the product whose price awaits a second click
   const other_holdback = minus(held_back, shortfall_share);
   const held = statement.subscriptions.filter(({ position }) => sign(position) !== 0);
@@ -118,7 +118,7 @@ function CeilingDialog({ of: statement, close }: Props & { close: () => void }):
     ...(risk.value && risk.value !== risk_ceiling && { risk_fraction: risk.value }),
   };
   const ready = !leverage.problem && !risk.problem && Object.keys(edits).length > 0;
-  const change = useAsk((key, fields: object) => command({ message: 'SetInvestorCeiling', investor, ...fields }, key));
+  const change = useRequest((key, fields: object) => command({ message: 'SetInvestorCeiling', investor, ...fields }, key));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (ready && (await change.run(edits))) close();

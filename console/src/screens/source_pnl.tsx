@@ -1,6 +1,6 @@
 // P&L by strategy and by signal provider, summed over the subscriptions that follow each.
 import type { SourcePnlRow } from '../api';
-import { useStrategies } from '../ask_strategy';
+import { useStrategies } from '../request_strategy';
 import { negative } from '../decimal';
 import { Gain, Money } from '../parts/figures';
 import { Shown } from '../parts/shown';

@@ -1,7 +1,7 @@
 // Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
 import { useEffect, useState, type FormEvent } from 'react';
 import type { ClosedSeal, InvestorReturns, PeriodToClose, ReturnsReport } from '../api';
-import { ask, below, useAsk } from '../ask';
+import { request, below, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Gain, Money, Share } from '../parts/figures';
@@ -84,7 +84,7 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
     `/accounts/${encodeURIComponent(account)}${investor ? `/investors/${encodeURIComponent(investor)}` : ''}` +
     `/${report}/${encodeURIComponent(period)}`;
   const own = sees_all(me) ? undefined : me.of;
-  const { run, answer, problem } = useAsk(() => ask<ReturnsReport>('GET', path(own, 'returns')));
+  const { run, answer, problem } = useRequest(() => request<ReturnsReport>('GET', path(own, 'returns')));
   useEffect(() => void run(), [run, account]);
   if (problem) return <Refused problem={problem} />;
   if (!answer) return <Loading />;
@@ -162,7 +162,7 @@ function ClosePeriod({ offered, close }: { offered: string[]; close: () => void 
   const [period, set_period] = useState(offered[0] ?? '');
   const [note, set_note] = useState('');
   const [allow_stale, set_allow_stale] = useState(false);
-  const request = useAsk(async (key, body: PeriodToClose): Promise<Outcome> => {
+  const request = useRequest(async (key, body: PeriodToClose): Promise<Outcome> => {
     const { seal, repeated } = await below<ClosedSeal>('/periods', body, key);
     const closed = repeated ? `${seal.period} was already closed` : `${seal.period} is closed`;
     return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks: [] };

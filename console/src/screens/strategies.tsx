@@ -1,6 +1,6 @@
 // The strategies that the node runs: what each wants, what it has open, and its switch. One of them in full: strategy.tsx.
-import { read_files_again, useStrategies } from '../ask_strategy';
-import { useAsk } from '../ask';
+import { read_files_again, useStrategies } from '../request_strategy';
+import { useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Money } from '../parts/figures';
 import { Empty, Refused, Shown } from '../parts/shown';
@@ -21,7 +21,7 @@ function All(): JSX.Element {
   const { at } = useRoute();
   const strategies = useStrategies();
   const budgets = useBudgets();
-  const again = useAsk(read_files_again);
+  const again = useRequest(read_files_again);
   return (
     <>
       <header className="head">

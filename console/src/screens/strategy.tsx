@@ -1,7 +1,7 @@
 // One strategy: its switch, what it wants and by which line of its file, what it may have open, and who follows it.
 import type { FiredRow, StrategySource } from '../api';
-import { useAsk } from '../ask';
-import { switch_strategy, useStrategies, type Strategy } from '../ask_strategy';
+import { useRequest } from '../request';
+import { switch_strategy, useStrategies, type Strategy } from '../request_strategy';
 import { Flatten } from '../flatten';
 import { operates, useMe } from '../me';
 import { EntryLink } from '../parts/entry_link';
@@ -66,7 +66,7 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
 function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
-  const change = useAsk(switch_strategy);
+  const change = useRequest(switch_strategy);
   if (!operates(me) || at) return null;
   return (
     <>

@@ -1,5 +1,5 @@
 // What is said of a strategy wherever it stands: its switch, what it wants, what was held back.
-import type { Strategy } from '../ask_strategy';
+import type { Strategy } from '../request_strategy';
 import { useCondition } from '../status';
 
 export const OfNow = (): JSX.Element => (

@@ -1,7 +1,7 @@
 // A subscription's settings: its sizing terms, its loss limit, and whether it is enabled. Only the loss limit closes a position.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold, HoldingRow as Holding, SubscriptionStatement } from '../api';
-import { command, useAsk, type Doing } from '../ask';
+import { command, useRequest, type Doing } from '../request';
 import { compare, percent } from '../decimal';
 import { operates, useMe } from '../me';
 import { ConfirmedForm } from '../parts/confirmed_form';
@@ -24,7 +24,7 @@ type Props = { line: SubscriptionStatement; holding: Holding };
 
 /** The server takes only the fields named in `only`, so a page that is out of date cannot undo another change. */
 function useChange({ subscription, investor, risk_fraction, leverage_max }: Holding): Doing<CommandTold, [Edits]> {
-  return useAsk((key, edits: Edits) => {
+  return useRequest((key, edits: Edits) => {
     const { loss_limit, auto_convert, ...terms } = edits;
     return command(
       {

@@ -1,7 +1,7 @@
 // Deposits, withdrawals and changes that wait for an operator, and the policy that decides which need a second one.
 import { useState } from 'react';
 import type { TransferPolicy, TransferRow } from '../api';
-import { command, useAsk } from '../ask';
+import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
@@ -127,7 +127,7 @@ function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step
   const me = useMe();
   const [note, set_note] = useState('');
   const arrived = useAmount(transfer.amount);
-  const request = useAsk((key, fields: object) =>
+  const request = useRequest((key, fields: object) =>
     command(
       { message: step === 'cancel' ? 'CancelTransfer' : 'AdvanceTransfer', transfer: Number(transfer.number), ...fields },
       key,
@@ -169,7 +169,7 @@ function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step
 function EditPolicy({ of: before, close }: { of: TransferPolicy; close: () => void }): JSX.Element {
   const [enabled, set_enabled] = useState(before.enabled);
   const above = useAmount(before.approval_above, 'not negative');
-  const set = useAsk((key, policy: object) => command({ message: 'SetTransferPolicy', policy }, key));
+  const set = useRequest((key, policy: object) => command({ message: 'SetTransferPolicy', policy }, key));
   const policy = { enabled, ...(enabled && above.value !== undefined && { approval_above: above.value }) };
   return (
     <CommandDialog

@@ -1,7 +1,7 @@
 // The recent bookings of all kinds, and the dialog that reverses one.
 import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
-import { below, useAsk } from '../ask';
+import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Paged, usePaged } from '../parts/paged';
@@ -45,7 +45,7 @@ type Props = { of: { kind: BookingKind; number: string; title: string }; verb?: 
 
 export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', close }: Props): JSX.Element {
   const [reason, set_reason] = useState('');
-  const reverse = useAsk((key, sent: object) => below<Outcome>('/reversals', sent, key));
+  const reverse = useRequest((key, sent: object) => below<Outcome>('/reversals', sent, key));
   const body = { kind, number: Number(number), reason: reason.trim() };
   return (
     <CommandDialog

@@ -11,8 +11,8 @@ import { capitalized } from '../rules';
 import { useWatch } from '../watch';
 import { SignalTable } from './signal_parts';
 import { SignalStory } from './signal_story';
-import { kinds, WishTable } from './wish_parts';
-import { WishStory } from './wish_story';
+import { kinds, IntentTable } from './intent_parts';
+import { IntentTimeline } from './intent_timeline';
 
 const own = { trades: 'Fills', wishes: 'Intents' };
 const lists = { ...own, signals: 'Signals' };
@@ -23,7 +23,7 @@ export function Why(): JSX.Element {
     rest: [what, source, ...key],
   } = useRoute();
   if (what === 'signal' && source) return <SignalStory source={source} name={key.join('/')} />;
-  return what ? <WishStory key={what} intent={what} /> : <Begin />;
+  return what ? <IntentTimeline key={what} intent={what} /> : <Begin />;
 }
 
 function Begin(): JSX.Element {
@@ -93,7 +93,7 @@ function Wishes({ filters }: { filters: Filters }): JSX.Element {
   const none = 'There are no intents (requested position changes) yet, because no trading signal has led to a trade.';
   return (
     <Paged of={intents} empty={filters.active ? no_match : none}>
-      {(page) => <WishTable {...page} />}
+      {(page) => <IntentTable {...page} />}
     </Paged>
   );
 }

@@ -1,12 +1,12 @@
 // Who gets in, and who does not. Passwords cost next to nothing here.
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 
 #include <sys/stat.h>
 
 #include <atomic>
 #include <thread>
 
-#include "gateway/people/audit_log.hpp"
+#include "gateway/users/audit_log.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"
@@ -27,11 +27,11 @@ class House {
     people->add("bea", Role::investor, "bea", good, "test");
   }
 
-  std::unique_ptr<People> open() {
-    PeopleSettings settings;
+  std::unique_ptr<Users> open() {
+    UsersSettings settings;
     settings.cost = {4, 1, 1};
     settings.now = [this] { return now; };
-    return std::make_unique<People>(data(), settings);
+    return std::make_unique<Users>(data(), settings);
   }
   DataDirectory data() const { return {directory_.path() / "data"}; }
   std::filesystem::path file() const { return user_log_file(data()); }
@@ -47,7 +47,7 @@ class House {
 
  public:
   Time now{1'704'153'600 * ns_per_s};
-  std::unique_ptr<People> people;
+  std::unique_ptr<Users> people;
 };
 
 unsigned mode_of(const std::filesystem::path& file) {
@@ -60,7 +60,7 @@ unsigned mode_of(const std::filesystem::path& file) {
 
 TEST_CASE("Somebody gets in by name and password, and is who they are") {
   House house;
-  const People::LetIn in = house.people->log_in("bea", good, away);
+  const Users::LetIn in = house.people->log_in("bea", good, away);
   CHECK(in.who.role == Role::investor);
   CHECK(in.who.of == "bea");
   const auto who = house.people->by_session(in.cookie);
@@ -161,7 +161,7 @@ TEST_CASE("A console that starts anew throws nobody out, and lets nobody back in
 TEST_CASE("Who has many sessions loses the oldest") {
   House house;
   std::vector<std::string> cookies;
-  for (std::size_t i = 0; i <= People::sessions_max; ++i) cookies.push_back(house.people->log_in("bea", good, away).cookie);
+  for (std::size_t i = 0; i <= Users::sessions_max; ++i) cookies.push_back(house.people->log_in("bea", good, away).cookie);
   CHECK_FALSE(house.people->by_session(cookies[0]));
   CHECK(house.people->by_session(cookies[1]));
   CHECK(house.people->by_session(cookies.back()));
@@ -227,7 +227,7 @@ TEST_CASE("There is always an operator") {
 
 TEST_CASE("A token reaches no further than who has it, until it is over or revoked") {
   House house;
-  People& people = *house.people;
+  Users& people = *house.people;
   const auto own = people.make_token("bea", {"export", 30}, "ada");
   const auto hook = people.make_token("ada", {"charts", 2, Role::provider, "tv-btc"}, "ada");
   const auto who = people.by_token(hook.secret);
@@ -254,7 +254,7 @@ TEST_CASE("The first operator comes by a link that works once, on this machine, 
   House house;
   CHECK(house.people->first_token().empty());
   TemporaryDirectory fresh;
-  People people({fresh.path()}, {{4, 1, 1}});
+  Users people({fresh.path()}, {{4, 1, 1}});
   const std::string old = people.first_token(), token = people.first_token();
   REQUIRE(token.size() == 64);
   CHECK_THROWS_AS(people.first(token, "ada", good, away), Denied);
@@ -269,9 +269,9 @@ TEST_CASE("The first operator comes by a link that works once, on this machine, 
 
 TEST_CASE("A link is of no use once somebody else made an operator") {
   TemporaryDirectory fresh;
-  People people({fresh.path()}, {{4, 1, 1}});
+  Users people({fresh.path()}, {{4, 1, 1}});
   const std::string token = people.first_token();
-  People({fresh.path()}, {{4, 1, 1}}).add("ada", Role::operator_, "", good, "root");
+  Users({fresh.path()}, {{4, 1, 1}}).add("ada", Role::operator_, "", good, "root");
   CHECK_THROWS_AS(people.first(token, "eve", good, here), Denied);
   CHECK(people.list().size() == 1);
 }
@@ -319,7 +319,7 @@ TEST_CASE("What cannot be somebody is refused in words") {
 
 TEST_CASE("There is an end to people and tokens") {
   House house;
-  for (std::size_t i = 0; i < People::tokens_max; ++i) house.people->make_token("bea", {"export", 30}, "ada");
+  for (std::size_t i = 0; i < Users::tokens_max; ++i) house.people->make_token("bea", {"export", 30}, "ada");
   CHECK_THROWS_WITH(house.people->make_token("bea", {"export", 30}, "ada"), ContainsSubstring("32 tokens"));
   house.now = house.now + 30 * ns_per_day;  // those that are over make room
   CHECK_NOTHROW(house.people->make_token("bea", {"export", 30}, "ada"));
@@ -327,8 +327,8 @@ TEST_CASE("There is an end to people and tokens") {
 
 TEST_CASE("Revoking a token revokes the tokens that were created with it, for any user") {
   House house;
-  People& people = *house.people;
-  const auto with = [&](const People::MadeToken& token) { return Requester(*people.by_token(token.secret), away); };
+  Users& people = *house.people;
+  const auto with = [&](const Users::MadeToken& token) { return Requester(*people.by_token(token.secret), away); };
   const auto root = people.make_token("ada", {"root", 30}, "test"), other = people.make_token("ada", {"other", 30}, "test");
   const auto child = people.make_token("bea", {"child", 90}, with(root));
   const auto grandchild = people.make_token("bea", {"grandchild", 90}, with(child));
@@ -344,7 +344,7 @@ TEST_CASE("Revoking a token revokes the tokens that were created with it, for an
 TEST_CASE("An investor cannot fill the user log, and can always revoke") {
   House house;
   const Requester bea(house.people->log_in("bea", good, away).who, away);
-  for (std::size_t i = 0; i < People::daily_changes_max / 2 - 1; ++i)
+  for (std::size_t i = 0; i < Users::daily_changes_max / 2 - 1; ++i)
     house.people->revoke_token("bea", house.people->make_token("bea", {"loop", 1}, bea).token.id, bea);
   house.people->make_token("bea", {"kept", 1}, bea);
   const auto last = house.people->make_token("bea", {"last", 1}, bea);
@@ -357,10 +357,10 @@ TEST_CASE("Only many failed logins raise an alert") {
   std::atomic<std::int64_t> seconds = 1'704'153'600;
   std::vector<AlertTriggered> alerts;
   {
-    PeopleSettings settings{{4, 1, 1}};
+    UsersSettings settings{{4, 1, 1}};
     settings.now = [&] { return Time{seconds * ns_per_s}; };
     settings.record = [&](const AlertTriggered& alert) { alerts.push_back(alert); };
-    People people({directory.path()}, settings);
+    Users people({directory.path()}, settings);
     people.add("ada", Role::operator_, "", good, "test");
     people.log_in("ada", good, here);
     for (int i = 0; i < 12; ++i) {
@@ -401,7 +401,7 @@ TEST_CASE("Many who come, go, ask and change at once see each what they did") {
     threads.emplace_back([&, name = "p" + std::to_string(i)] {
       busy->add(name, Role::investor, name, good, "test");
       for (int round = 0; round < 5; ++round) {
-        const People::LetIn in = busy->log_in(name, good, here);
+        const Users::LetIn in = busy->log_in(name, good, here);
         const auto token = busy->make_token(name, {"export", 1}, name);
         const auto who = busy->by_session(in.cookie);
         if (!who || who->of != name || !busy->still_in(*who) || !busy->by_token(token.secret)) ++wrong;

@@ -1,4 +1,4 @@
-#include "training/questions.hpp"
+#include "training/samples.hpp"
 
 #include <algorithm>
 #include <map>

@@ -18,10 +18,10 @@
 #include <thread>
 #include <vector>
 
-#include "gateway/people/failed_logins.hpp"
-#include "gateway/people/login_pauses.hpp"
-#include "gateway/people/password.hpp"
-#include "gateway/people/user_directory.hpp"
+#include "gateway/users/failed_logins.hpp"
+#include "gateway/users/login_pauses.hpp"
+#include "gateway/users/password.hpp"
+#include "gateway/users/user_directory.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -34,7 +34,7 @@ struct TooManyLogins : TryAgain {
   std::int64_t pause_s;  // until the next attempt is accepted
 };
 
-struct PeopleSettings {
+struct UsersSettings {
   PasswordCost cost = {};
   std::int64_t idle_ns = ns_per_day / 2;  // a session ends after this long without a request
   std::int64_t session_ns = 7 * ns_per_day;
@@ -54,7 +54,7 @@ struct Requester {
   std::optional<Principal> principal;
 };
 
-class People {
+class Users {
  public:
   static constexpr std::size_t people_max = 1'000;
   static constexpr std::size_t tokens_max = 32, sessions_max = UserDirectory::sessions_max;  // of one user
@@ -64,10 +64,10 @@ class People {
   static constexpr int waiting_max = 8;                // logins; passwords are hashed one at a time
   static constexpr int days_max = 3'650;
 
-  explicit People(const DataDirectory& data, PeopleSettings settings = {});
-  ~People();  // records when sessions were last used
-  People(const People&) = delete;
-  People& operator=(const People&) = delete;
+  explicit Users(const DataDirectory& data, UsersSettings settings = {});
+  ~Users();  // records when sessions were last used
+  Users(const Users&) = delete;
+  Users& operator=(const Users&) = delete;
 
   using Directory = std::shared_ptr<const UserDirectory>;
   Directory directory();
@@ -103,7 +103,7 @@ class People {
     Time made, expires;
     std::string parent;  // the id of the token that created it, if one did
   };
-  struct Person {
+  struct User {
     std::string name;
     Role role = Role::investor;
     std::string of;
@@ -112,7 +112,7 @@ class People {
     std::optional<Time> last_login;
     std::vector<Token> tokens;
   };
-  std::vector<Person> list();  // by name
+  std::vector<User> list();  // by name
 
   void add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
            const Requester& by);
@@ -122,7 +122,7 @@ class People {
   // Ends the user's sessions.
   void set_password(const std::string& name, std::string_view password, const Requester& by);
 
-  struct TokenWish {
+  struct TokenRequest {
     std::string what;  // the description
     int days = 90;     // a token that is created with a token expires no later than that one
     // An operator's token may be restricted to another role. Any other token has the role of its user.
@@ -133,7 +133,7 @@ class People {
     std::string secret;  // shown once, because only its hash is stored
     Token token;
   };
-  MadeToken make_token(const std::string& name, const TokenWish& wish, const Requester& by);
+  MadeToken make_token(const std::string& name, const TokenRequest& wish, const Requester& by);
   // Also revokes the tokens that were created with it, and theirs.
   void revoke_token(const std::string& name, const std::string& id, const Requester& by);
 
@@ -164,7 +164,7 @@ class People {
   PasswordHash hashed(std::string_view password);
   PasswordHash prove(const std::string& name, std::string_view password, const std::string& address);
 
-  const PeopleSettings settings_;
+  const UsersSettings settings_;
   const PasswordHash nobody_;  // the password of an unknown name is compared with this
   const std::string node_;
   UserLog log_;

@@ -1,4 +1,4 @@
-#include "gateway/people/audit_log.hpp"
+#include "gateway/users/audit_log.hpp"
 
 #include <algorithm>
 #include <charconv>

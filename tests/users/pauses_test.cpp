@@ -4,11 +4,11 @@
 #include <atomic>
 #include <thread>
 
-#include "gateway/people/audit_log.hpp"
-#include "gateway/people/failed_logins.hpp"
-#include "gateway/people/login_pauses.hpp"
-#include "gateway/people/peer_address.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/audit_log.hpp"
+#include "gateway/users/failed_logins.hpp"
+#include "gateway/users/login_pauses.hpp"
+#include "gateway/users/peer_address.hpp"
+#include "gateway/users/users.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"
 
@@ -113,9 +113,9 @@ TEST_CASE("Failed logins become few events, which count them all") {
 TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause costs no look at a password") {
   TemporaryDirectory directory;
   Time now = start;
-  PeopleSettings settings{{4, 1, 1}};
+  UsersSettings settings{{4, 1, 1}};
   settings.now = [&] { return now; };
-  std::optional<People> people(std::in_place, DataDirectory{directory.path()}, settings);
+  std::optional<Users> people(std::in_place, DataDirectory{directory.path()}, settings);
   people->add("ada", Role::operator_, "", "correct horse", "test");
   for (const std::string name : {"ada", "zoe"}) {
     for (int i = 0; i < 3; ++i) CHECK_THROWS_AS(people->log_in(name, "wrong horse", "10.0.0.7"), NotLetIn);
@@ -140,9 +140,9 @@ TEST_CASE("Who guesses is paused, whether the name is known or not, and a pause 
 
 TEST_CASE("Who guesses many times at once has no more tries than who guesses one after the other") {
   TemporaryDirectory directory;
-  PeopleSettings settings{{13, 8, 1}};  // slow enough for all to be there before the first is answered
+  UsersSettings settings{{13, 8, 1}};  // slow enough for all to be there before the first is answered
   settings.now = [] { return start; };
-  People people({directory.path()}, settings);
+  Users people({directory.path()}, settings);
   people.add("ada", Role::operator_, "", "correct horse", "test");
   std::atomic<int> wrong = 0, paused = 0;
   std::vector<std::thread> guesses;

@@ -10,7 +10,7 @@ import { to } from '../route';
 import { range_covering } from '../time_range';
 import { useWatch } from '../watch';
 import { signal_address } from './signal_parts';
-import { kinds, outcome, turn } from './wish_parts';
+import { kinds, outcome, turn } from './intent_parts';
 
 /** The heading of each stage of a trace. */
 const headings: Record<string, string> = {
@@ -23,7 +23,7 @@ const headings: Record<string, string> = {
   S07: 'Outcome',
 };
 
-export function WishStory({ intent }: { intent: string }): JSX.Element {
+export function IntentTimeline({ intent }: { intent: string }): JSX.Element {
   const [subscription = '', number = ''] = intent.split('#');
   const trace = useWatch('intents/{subscription}/{number}', { subscription, number });
   const range = range_covering(trace.row?.stages.flatMap(({ records }) => records.map(({ at }) => at)) ?? []);

@@ -1,7 +1,7 @@
 // Who gets in, and as what. Whoever does not see everybody sees themselves: tokens and password.
 import { useState, type FormEvent } from 'react';
 import type { PeopleRow, PersonRow, UserChange } from '../api';
-import { ask, new_key, useAsk, useAsked } from '../ask';
+import { request, new_key, useRequest, useFetched } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { useFilter } from '../parts/filter';
@@ -13,10 +13,10 @@ import { day } from '../time';
 import { PersonPage } from './person';
 import { is_of, reach, Role, role_text } from './role';
 
-export function People(): JSX.Element {
+export function Users(): JSX.Element {
   const me = useMe();
   const { rest } = useRoute();
-  const people = useAsked<PeopleRow>('/people');
+  const people = useFetched<PeopleRow>('/people');
   const name = sees_all(me) ? rest[0] : me.name;
   return (
     <Asked of={people}>
@@ -81,7 +81,7 @@ function Add({ close, again }: { close: () => void; again: () => void }): JSX.El
   const [role, set_role] = useState('investor');
   const [of, set_of] = useState('');
   const [password, set_password] = useState(() => new_key().slice(0, 16));
-  const add = useAsk((_key, person: object) => ask<UserChange>('POST', '/people', person));
+  const add = useRequest((_key, person: object) => request<UserChange>('POST', '/people', person));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (await add.run({ name, role, ...(is_of(role) && { of }), ...(password && { password }) })) again();

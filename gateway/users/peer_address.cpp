@@ -1,4 +1,4 @@
-#include "gateway/people/peer_address.hpp"
+#include "gateway/users/peer_address.hpp"
 
 #include <arpa/inet.h>
 

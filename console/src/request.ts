@@ -19,7 +19,7 @@ const unheard: Problem = {
 };
 
 /** One request. What was refused is thrown as the server's Problem. */
-export async function ask<Result>(
+export async function request<Result>(
   method: 'GET' | 'POST' | 'DELETE',
   path: string,
   body?: unknown,
@@ -44,7 +44,7 @@ export async function ask<Result>(
 
 /** A change below the chosen account: below('/stop', {reason}). */
 export const below = <Result>(path: string, body: unknown, key: string): Promise<Result> =>
-  ask<Result>('POST', `/accounts/${encodeURIComponent(here().account)}${path}`, body, key);
+  request<Result>('POST', `/accounts/${encodeURIComponent(here().account)}${path}`, body, key);
 
 export const command = (body: Command, key: string): Promise<CommandTold> => below<CommandTold>('/commands', body, key);
 
@@ -56,9 +56,9 @@ export type Doing<Result, Args extends unknown[]> = {
   forget: () => void;
 };
 
-/** For a button: const deposit = useAsk((key, amount: string) => command({...}, key)). As long as the outcome of the same
+/** For a button: const deposit = useRequest((key, amount: string) => command({...}, key)). As long as the outcome of the same
  *  wish is unknown, pressing again uses the same key. */
-export function useAsk<Result, Args extends unknown[]>(
+export function useRequest<Result, Args extends unknown[]>(
   what: (key: string, ...args: Args) => Promise<Result>,
 ): Doing<Result, Args> {
   const [state, set_state] = useState<{ busy: boolean; answer?: Result; problem?: Problem }>({ busy: false });
@@ -87,7 +87,7 @@ export function useAsk<Result, Args extends unknown[]>(
 }
 
 /** What is asked for again and again, for whatever the stream does not tell: the accounts, the cluster, people. */
-export function useAsked<Result>(
+export function useFetched<Result>(
   path: string,
   every_ms = 5000,
 ): { answer: Result | undefined; problem: Problem | undefined; again: () => void } {
@@ -95,7 +95,7 @@ export function useAsked<Result>(
   const wanted = useRef(path); // a late response for an earlier path is dropped
   wanted.current = path;
   const look = useCallback(() => {
-    ask<Result>('GET', path).then(
+    request<Result>('GET', path).then(
       (answer) => wanted.current === path && set_state({ answer }),
       (problem: Problem) => wanted.current === path && set_state((before) => ({ ...before, problem })),
     );

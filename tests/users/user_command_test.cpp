@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "app/exit_code.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"
@@ -13,9 +13,9 @@ using namespace tally;
 
 namespace {
 
-class Users {
+class UserCommand {
  public:
-  Users() { std::ofstream(file("password")) << "correct horse\nnot this line\n"; }
+  UserCommand() { std::ofstream(file("password")) << "correct horse\nnot this line\n"; }
 
   Ended operator()(const std::string& arguments) const {
     return run_command(TALLY_BINARY_DIR "/tally user " + arguments + " --data " + data().path.string() + " < /dev/null",
@@ -60,13 +60,13 @@ std::pair<std::string, int> typed(const std::vector<std::string>& arguments, con
 
 }  // namespace
 
-TEST_CASE("People come and go by command, and a console goes by them") {
-  const Users user;
+TEST_CASE("Users come and go by command, and a console goes by them") {
+  const UserCommand user;
   CHECK(user("list").out.find("There are no users yet") == 0);
   CHECK(user("add ada --role operator" + user.with_password()).out ==
         "User ada has the role operator and logs in with a password.\n");
-  People console(user.data());
-  const People::LetIn in = console.log_in("ada", "correct horse", "127.0.0.1");
+  Users console(user.data());
+  const Users::LetIn in = console.log_in("ada", "correct horse", "127.0.0.1");
   CHECK(user("remove ada").code == exit_denied);
   CHECK(user("add eve --role operator" + user.with_password()).code == exit_done);
   CHECK(user("remove ada").code == exit_done);
@@ -76,13 +76,13 @@ TEST_CASE("People come and go by command, and a console goes by them") {
 }
 
 TEST_CASE("A token is all there is on standard output, works, and ends when it is revoked") {
-  const Users user;
+  const UserCommand user;
   CHECK(user("add charts --role provider --of tv-btc --no-password").code == exit_done);
   const Ended made = user("token charts --what 'alerts of the site' --expires 90");
   REQUIRE(made.code == exit_done);
   const std::string secret = made.out.substr(0, made.out.size() - 1);
   CHECK(made.err.find(secret) == std::string::npos);
-  People console(user.data());
+  Users console(user.data());
   const auto who = console.by_token(secret);
   REQUIRE(who);
   CHECK(who->of == "tv-btc");
@@ -93,7 +93,7 @@ TEST_CASE("A token is all there is on standard output, works, and ends when it i
 }
 
 TEST_CASE("A password is asked for on a terminal, twice, and never shown") {
-  const Users user;
+  const UserCommand user;
   const std::string program = TALLY_BINARY_DIR "/tally", data = user.data().path.string();
   const std::vector<std::string> add = {program, "user", "add", "ada", "--role", "operator", "--data", data};
   CHECK(user("add ada --role operator").code == exit_usage);  // no terminal, no file
@@ -107,5 +107,5 @@ TEST_CASE("A password is asked for on a terminal, twice, and never shown") {
                                          "correct horse\r"});  // Backspace, Ctrl-U
   CHECK(code == exit_done);
   CHECK(shown.find("correct") == std::string::npos);
-  CHECK_NOTHROW(People(user.data()).log_in("ada", "correct horse", "127.0.0.1"));
+  CHECK_NOTHROW(Users(user.data()).log_in("ada", "correct horse", "127.0.0.1"));
 }

@@ -13,7 +13,7 @@
 #include <map>
 #include <set>
 
-#include "gateway/people/principal.hpp"
+#include "gateway/users/principal.hpp"
 #include "node/users/user_log.hpp"
 
 namespace tally {

@@ -1,4 +1,4 @@
-#include "gateway/people/secret.hpp"
+#include "gateway/users/secret.hpp"
 
 #include <sys/random.h>
 

@@ -1,5 +1,5 @@
 // The models that advise the account's strategies, as the node tells them (`tally model list --json`), and what can be done to them.
-import { below } from './ask';
+import { below } from './request';
 import { useWatch, type Watch } from './watch';
 
 export type Tenth = { rows: number; said: string; came: string }; // confidences of about the same height, and how many came true

@@ -1,4 +1,4 @@
-#include "gateway/people/failed_logins.hpp"
+#include "gateway/users/failed_logins.hpp"
 
 #include "files/time_text.hpp"
 

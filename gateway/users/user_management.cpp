@@ -1,9 +1,9 @@
-// The changes that People makes to users and tokens. Each is validated under the log's lock, and becomes one record.
+// The changes that Users makes to users and tokens. Each is validated under the log's lock, and becomes one record.
 #include <algorithm>
 
 #include "files/time_text.hpp"
-#include "gateway/people/people.hpp"
-#include "gateway/people/secret.hpp"
+#include "gateway/users/users.hpp"
+#include "gateway/users/secret.hpp"
 #include "messages/utf8.hpp"
 
 namespace tally {
@@ -34,7 +34,7 @@ void refuse_unless_scope(Role role, const std::string& of) {
 
 void refuse_unless_what(std::string_view what) {
   const bool printable = std::none_of(what.begin(), what.end(), [](char c) { return static_cast<unsigned char>(c) < ' '; });
-  if (what.empty() || what.size() > People::what_max || !printable || as_utf8(what) != what)
+  if (what.empty() || what.size() > Users::what_max || !printable || as_utf8(what) != what)
     throw BadRequest("the token description must be a single line of 1 to 100 bytes");
 }
 
@@ -51,7 +51,7 @@ void refuse_last_operator(const UserDirectory& users, const StoredUser& user) {
 // Changes stay in the log for good. Removals and revocations are not limited, because each needs an earlier addition.
 void refuse_too_many_changes(const UserLogContents& log, const UserRecord& record, const Requester& by) {
   if (record.is_activity() || record.event == AuditEvent::user_removed || record.event == AuditEvent::token_revoked) return;
-  if (log.records.size() - log.activity >= People::changes_max)
+  if (log.records.size() - log.activity >= Users::changes_max)
     throw Denied(
         "the user log has reached its limit of 200,000 changes. Stop all nodes, move console/users.log away on each, "
         "and add the users again");
@@ -59,18 +59,18 @@ void refuse_too_many_changes(const UserLogContents& log, const UserRecord& recor
   const auto today = std::ranges::count_if(log.records, [&](const UserRecordPtr& earlier) {
     return earlier->credential && earlier->by == by.name && record.at < earlier->at + ns_per_day;
   });
-  if (static_cast<std::size_t>(today) >= People::daily_changes_max)
+  if (static_cast<std::size_t>(today) >= Users::daily_changes_max)
     throw Denied("you have reached the limit of 200 changes to tokens and passwords in 24 hours. Try later, or ask an operator");
 }
 
-People::Token shown(const StoredToken& token) {
+Users::Token shown(const StoredToken& token) {
   return {id_of_secret(token.hash), token.what, stored_role(token.role), token.of, token.made, token.expires,
           token.parent.value_or("")};
 }
 
 }  // namespace
 
-UserRecord People::new_record(AuditEvent event, const std::string& user, std::string text) const {
+UserRecord Users::new_record(AuditEvent event, const std::string& user, std::string text) const {
   UserRecord record;
   record.at = now();
   record.event = event;
@@ -80,7 +80,7 @@ UserRecord People::new_record(AuditEvent event, const std::string& user, std::st
   return record;
 }
 
-void People::commit(UserRecord record, const Requester& by, const Decide& decide) {
+void Users::commit(UserRecord record, const Requester& by, const Decide& decide) {
   log_.append(settings_.now(), [&](const UserLog::Contents& log) {
     const Directory users = directory_of(log);
     record.by = by.name;
@@ -95,18 +95,18 @@ void People::commit(UserRecord record, const Requester& by, const Decide& decide
   });
 }
 
-std::vector<People::Person> People::list() {
+std::vector<Users::User> Users::list() {
   const Directory users = directory();
-  std::vector<Person> people;
+  std::vector<User> people;
   for (const auto& [name, user] : users->users()) {
-    Person person{name, user.role, user.of, user.password.has_value(), user.since, user.last_login, {}};
+    User person{name, user.role, user.of, user.password.has_value(), user.since, user.last_login, {}};
     std::ranges::transform(user.tokens, std::back_inserter(person.tokens), shown);
     people.push_back(std::move(person));
   }
   return people;
 }
 
-void People::add_user(UserRecord record, const Requester& by, bool first_operator) {
+void Users::add_user(UserRecord record, const Requester& by, bool first_operator) {
   refuse_unless_name(record.user, "the username");
   commit(std::move(record), by, [first_operator](const UserDirectory& users, UserRecord& added) {
     if (first_operator && users.operators() > 0) throw Denied("an operator already exists. Ask them to add you as a user");
@@ -115,8 +115,8 @@ void People::add_user(UserRecord record, const Requester& by, bool first_operato
   });
 }
 
-void People::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
-                 const Requester& by) {
+void Users::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
+                const Requester& by) {
   refuse_unless_name(name, "the username");
   refuse_unless_scope(role, of);
   if (!password && role == Role::operator_)
@@ -129,12 +129,12 @@ void People::add(const std::string& name, Role role, const std::string& of, std:
   add_user(std::move(added), by, false);
 }
 
-void People::remove(const std::string& name, const Requester& by) {
+void Users::remove(const std::string& name, const Requester& by) {
   commit(new_record(AuditEvent::user_removed, name, "User " + name + " was removed by " + by.name + "."), by,
          [&](const UserDirectory& users, UserRecord&) { refuse_last_operator(users, existing_user(users, name)); });
 }
 
-void People::change_role(const std::string& name, Role role, const std::string& of, const Requester& by) {
+void Users::change_role(const std::string& name, Role role, const std::string& of, const Requester& by) {
   refuse_unless_scope(role, of);
   const std::string text = "The role of user " + name + " was changed by " + by.name + " to " + role_in_words(role, of) + ".";
   commit(new_record(AuditEvent::role_changed, name, text), by, [&](const UserDirectory& users, UserRecord& record) {
@@ -147,14 +147,14 @@ void People::change_role(const std::string& name, Role role, const std::string& 
   });
 }
 
-void People::set_password(const std::string& name, std::string_view password, const Requester& by) {
+void Users::set_password(const std::string& name, std::string_view password, const Requester& by) {
   UserRecord change =
       new_record(AuditEvent::password_changed, name, "The password of user " + name + " was changed by " + by.name + ".");
   change.password = hashed(password);
   commit(std::move(change), by, [&](const UserDirectory& users, UserRecord&) { existing_user(users, name); });
 }
 
-People::MadeToken People::make_token(const std::string& name, const TokenWish& wish, const Requester& by) {
+Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& wish, const Requester& by) {
   refuse_unless_what(wish.what);
   if (wish.days < 1 || wish.days > days_max) throw BadRequest("the token lifetime must be 1 to 3,650 days");
   if (wish.role) refuse_unless_scope(*wish.role, wish.of);
@@ -188,7 +188,7 @@ People::MadeToken People::make_token(const std::string& name, const TokenWish& w
   return {secret, shown(token)};
 }
 
-void People::revoke_token(const std::string& name, const std::string& id, const Requester& by) {
+void Users::revoke_token(const std::string& name, const std::string& id, const Requester& by) {
   const std::string text = "API token " + id + " of user " + name + " was revoked by " + by.name + ".";
   commit(new_record(AuditEvent::token_revoked, name, text), by, [&](const UserDirectory& users, UserRecord& record) {
     if (!existing_user(users, name).token(id))

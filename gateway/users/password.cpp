@@ -1,4 +1,4 @@
-#include "gateway/people/password.hpp"
+#include "gateway/users/password.hpp"
 
 #include <openssl/crypto.h>
 #include <openssl/err.h>
@@ -6,7 +6,7 @@
 
 #include <stdexcept>
 
-#include "gateway/people/secret.hpp"
+#include "gateway/users/secret.hpp"
 #include "messages/hex.hpp"
 
 namespace tally {

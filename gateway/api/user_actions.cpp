@@ -102,7 +102,7 @@ Role role_named(const std::string& text) {
 
 Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
 
-TokenRow row_of(const People::Token& token) {
+TokenRow row_of(const Users::Token& token) {
   return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires, token.parent};
 }
 
@@ -116,7 +116,7 @@ void refuse_restricted_token(const Principal& who, const std::string& request) {
                     ". Log in with your password instead");
 }
 
-HttpAnswer let_in(const RequestContext& context, const People::LetIn& in) {
+HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
   HttpAnswer answer = json_response(me_of(in.who));
   answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, browser_uses_tls(context.request)));
   return answer;
@@ -151,12 +151,12 @@ HttpAnswer list(RequestContext& context) {
   const Principal& who = context.who;
   const bool all = sees_everything(who);
   PeopleRow people;
-  for (const People::Person& one : context.people.list()) {
+  for (const Users::User& one : context.people.list()) {
     if (!all && one.name != who.name) continue;
     PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}};
     const bool token_only = !all && who.restricted;
     if (token_only) row = {who.name, std::string(text_of(who.role)), who.of, false, one.since, {}, {}};
-    for (const People::Token& token : one.tokens)
+    for (const Users::Token& token : one.tokens)
       if (!token_only || token.id == who.session) row.tokens.push_back(row_of(token));
     people.rows.push_back(std::move(row));
   }
@@ -201,12 +201,12 @@ HttpAnswer make_token(RequestContext& context) {
   refuse_others(context);
   refuse_restricted_token(context.who, "create tokens");
   const auto asked = parse_body<TokenAsked>(context);
-  People::TokenWish wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
+  Users::TokenRequest wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
   if (asked.role) wish.role = role_named(*asked.role);
-  for (const People::Person& owner : context.people.list())
+  for (const Users::User& owner : context.people.list())
     if (owner.name == context.named.text("name") && owner.name != context.who.name)
       refuse_second_identity(context, wish.role.value_or(owner.role), "tally user token");
-  const People::MadeToken made = context.people.make_token(context.named.text("name"), wish, requester_of(context));
+  const Users::MadeToken made = context.people.make_token(context.named.text("name"), wish, requester_of(context));
   return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
 
@@ -219,7 +219,7 @@ HttpAnswer revoke_token(RequestContext& context) {
 
 }  // namespace
 
-std::vector<Action> people_actions() {
+std::vector<Action> user_actions() {
   using api::type_of;
   const api::TypePtr change = type_of<UserChange>();
   return {

@@ -1,4 +1,4 @@
-#include "gateway/people/console_certificate.hpp"
+#include "gateway/users/console_certificate.hpp"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>

@@ -1,5 +1,5 @@
 // The strategies of the account, as the node tells them (`tally strategy list --json`), and what can be done to them.
-import { below } from './ask';
+import { below } from './request';
 import { useWatch, type Watch } from './watch';
 
 export type Strategy = {

@@ -1,11 +1,11 @@
 // Before somebody is known: log in, or found the first operator with the link that the first start printed.
 import { useState, type FormEvent } from 'react';
 import type { Me } from './api';
-import { ask, useAsk } from './ask';
+import { request, useRequest } from './request';
 import { Refused } from './parts/shown';
 
 export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
-  const login = useAsk((_key, name: string, password: string) => ask<Me>('POST', '/login', { name, password }));
+  const login = useRequest((_key, name: string, password: string) => request<Me>('POST', '/login', { name, password }));
   const [name, set_name] = useState('');
   const [password, set_password] = useState('');
   const submit = async (event: FormEvent): Promise<void> => {
@@ -26,7 +26,7 @@ export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
 }
 
 export function First({ token, entered }: { token: string; entered: (me: Me) => void }): JSX.Element {
-  const first = useAsk((_key, name: string, password: string) => ask<Me>('POST', '/first', { token, name, password }));
+  const first = useRequest((_key, name: string, password: string) => request<Me>('POST', '/first', { token, name, password }));
   const [name, set_name] = useState('');
   const [password, set_password] = useState('');
   const submit = async (event: FormEvent): Promise<void> => {

@@ -13,7 +13,7 @@ export const kinds: Record<FillRow['kind'], string> = {
   correction: 'broker correction',
 };
 
-export const WishTable = ({ rows, all }: { rows: IntentRow[]; all?: () => Promise<IntentRow[]> }): JSX.Element => (
+export const IntentTable = ({ rows, all }: { rows: IntentRow[]; all?: () => Promise<IntentRow[]> }): JSX.Element => (
   <Table
     label="Intents"
     rows={rows}

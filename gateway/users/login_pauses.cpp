@@ -1,8 +1,8 @@
-#include "gateway/people/login_pauses.hpp"
+#include "gateway/users/login_pauses.hpp"
 
 #include <algorithm>
 
-#include "gateway/people/peer_address.hpp"
+#include "gateway/users/peer_address.hpp"
 
 namespace tally {
 

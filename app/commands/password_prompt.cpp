@@ -1,4 +1,4 @@
-#include "app/commands/asked_password.hpp"
+#include "app/commands/password_prompt.hpp"
 
 #include <termios.h>
 #include <unistd.h>
@@ -60,7 +60,7 @@ std::string typed_secret(const std::string& question) {
   throw CommandFailed(exit_failed, "password entry was cancelled. Nothing was changed.");
 }
 
-std::string asked_password(const std::string& whose, const std::optional<std::filesystem::path>& file) {
+std::string prompt_for_password(const std::string& whose, const std::optional<std::filesystem::path>& file) {
   if (!file) {
     std::string password = typed_secret("Password for " + whose);
     if (typed_secret("Repeat the password") != password)

@@ -11,6 +11,6 @@ namespace tally {
 std::string typed_secret(const std::string& question);
 
 // Asks twice on the terminal, and shows nothing. Of a file its first line counts. Throws CommandFailed.
-std::string asked_password(const std::string& whose, const std::optional<std::filesystem::path>& file);
+std::string prompt_for_password(const std::string& whose, const std::optional<std::filesystem::path>& file);
 
 }  // namespace tally

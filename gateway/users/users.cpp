@@ -1,4 +1,4 @@
-#include "gateway/people/people.hpp"
+#include "gateway/users/users.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -7,22 +7,22 @@
 #include <condition_variable>
 
 #include "files/wall_time.hpp"
-#include "gateway/people/peer_address.hpp"
-#include "gateway/people/secret.hpp"
+#include "gateway/users/peer_address.hpp"
+#include "gateway/users/secret.hpp"
 
 namespace tally {
 namespace {
 
 constexpr auto people_maintenance_interval = std::chrono::seconds(1);
 
-PeopleSettings with_clock(PeopleSettings settings) {
+UsersSettings with_clock(UsersSettings settings) {
   if (!settings.now) settings.now = wall_time;
   return settings;
 }
 
 void refuse_unless_password(std::string_view password) {
-  if (password.size() < People::password_min) throw BadRequest("the password must have at least 8 characters");
-  if (password.size() > People::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
+  if (password.size() < Users::password_min) throw BadRequest("the password must have at least 8 characters");
+  if (password.size() > Users::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
 }
 
 Principal principal_of(const StoredUser& user, const StoredToken& token) {
@@ -42,9 +42,9 @@ void log_people_failure(const char* what, const std::function<void()>& work) {
 }  // namespace
 
 // The turn to hash a password. The number of callers that wait for it is bounded.
-class People::Turn {
+class Users::Turn {
  public:
-  explicit Turn(People& people) : waiting_(people.waiting_) {
+  explicit Turn(Users& people) : waiting_(people.waiting_) {
     if (++waiting_ > waiting_max) {
       --waiting_;
       throw TooManyLogins("too many logins are in progress. Try again in a moment", 2);
@@ -60,7 +60,7 @@ class People::Turn {
   std::unique_lock<std::mutex> turn_;
 };
 
-People::People(const DataDirectory& data, PeopleSettings settings)
+Users::Users(const DataDirectory& data, UsersSettings settings)
     : settings_(with_clock(std::move(settings))),
       nobody_(unknown_password(settings_.cost)),
       node_(cluster_node_name(data)),
@@ -68,16 +68,16 @@ People::People(const DataDirectory& data, PeopleSettings settings)
   if (settings_.record) maintenance_ = std::jthread([this](const std::stop_token& stopping) { maintain(stopping); });
 }
 
-People::~People() {
+Users::~Users() {
   maintenance_ = {};
   log_people_failure("record the use of sessions", [this] { record_session_use(1); });
   record_failed_logins();
   log_people_failure("raise the alert about failed logins", [this] { raise_alert(); });
 }
 
-People::Directory People::directory() { return directory_of(log_.read()); }
+Users::Directory Users::directory() { return directory_of(log_.read()); }
 
-People::Directory People::directory_of(const UserLog::Contents& log) {
+Users::Directory Users::directory_of(const UserLog::Contents& log) {
   const std::scoped_lock lock(folding_);
   if (!directory_ || directory_->log() != log) directory_ = std::make_shared<const UserDirectory>(log);
   return directory_;
@@ -85,7 +85,7 @@ People::Directory People::directory_of(const UserLog::Contents& log) {
 
 // ---- Maintenance
 
-void People::maintain(const std::stop_token& stopping) {
+void Users::maintain(const std::stop_token& stopping) {
   std::mutex mutex;
   std::condition_variable_any never_notified;
   std::unique_lock lock(mutex);
@@ -100,7 +100,7 @@ void People::maintain(const std::stop_token& stopping) {
   }
 }
 
-void People::record_failed_logins() {
+void Users::record_failed_logins() {
   std::unique_lock lock(mutex_);
   const std::optional<AlertTriggered> due = failures_.due(now());
   if (!due) return;
@@ -115,7 +115,7 @@ void People::record_failed_logins() {
   });
 }
 
-void People::raise_alert() {
+void Users::raise_alert() {
   std::unique_lock lock(mutex_);
   const std::optional<AlertTriggered> alert = alert_;
   lock.unlock();
@@ -127,7 +127,7 @@ void People::raise_alert() {
 
 // Records each use that is at least `unrecorded_ns` later than the one in the log, so that the session survives a restart or a
 // failover. Forgets the sessions that have ended.
-void People::record_session_use(std::int64_t unrecorded_ns) {
+void Users::record_session_use(std::int64_t unrecorded_ns) {
   std::unique_lock lock(mutex_);
   std::map<std::string, Time, std::less<>> ended = used_;
   lock.unlock();
@@ -149,14 +149,14 @@ void People::record_session_use(std::int64_t unrecorded_ns) {
 
 // ---- Sessions and tokens
 
-Time People::end_of(const StoredSession& session) {
+Time Users::end_of(const StoredSession& session) {
   const std::scoped_lock lock(mutex_);
   const auto used = used_.find(session.hash);
   const Time last = used == used_.end() ? session.used : std::max(session.used, used->second);
   return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
 }
 
-People::LetIn People::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address) {
+Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address) {
   const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
   UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
   login.address = address;
@@ -172,7 +172,7 @@ People::LetIn People::begin_session(const std::string& name, const PasswordHash&
   return in;
 }
 
-std::optional<Principal> People::by_session(std::string_view cookie) {
+std::optional<Principal> Users::by_session(std::string_view cookie) {
   const Directory users = directory();
   const std::string hash = hash_of_secret(cookie);
   for (const auto& [name, user] : users->users())
@@ -186,7 +186,7 @@ std::optional<Principal> People::by_session(std::string_view cookie) {
   return std::nullopt;
 }
 
-std::optional<Principal> People::by_token(std::string_view token) {
+std::optional<Principal> Users::by_token(std::string_view token) {
   const Directory users = directory();
   const std::string hash = hash_of_secret(token);
   for (const auto& [name, user] : users->users())
@@ -195,9 +195,9 @@ std::optional<Principal> People::by_token(std::string_view token) {
   return std::nullopt;
 }
 
-bool People::still_in(const Principal& who) { return is_valid(*directory(), who); }
+bool Users::still_in(const Principal& who) { return is_valid(*directory(), who); }
 
-bool People::is_valid(const UserDirectory& users, const Principal& who) {
+bool Users::is_valid(const UserDirectory& users, const Principal& who) {
   const StoredUser* user = users.find(who.name);
   if (!user) return false;
   if (const StoredSession* session = user->session(who.session)) return end_of(*session) > now();  // a role change ends it
@@ -205,7 +205,7 @@ bool People::is_valid(const UserDirectory& users, const Principal& who) {
   return token && token->expires > now();
 }
 
-void People::log_out(const Principal& who, const std::string& address) {
+void Users::log_out(const Principal& who, const std::string& address) {
   if (who.by_token || !still_in(who)) return;
   UserRecord logout = new_record(AuditEvent::logout, who.name, "User " + who.name + " logged out.");
   logout.address = address;
@@ -215,7 +215,7 @@ void People::log_out(const Principal& who, const std::string& address) {
 
 // ---- Passwords
 
-void People::refuse_in_pause(const std::string& name, const std::string& address) {
+void Users::refuse_in_pause(const std::string& name, const std::string& address) {
   const std::scoped_lock lock(mutex_);
   const std::int64_t pause_s = pauses_.pause_s(name, address, now());
   if (pause_s > 0)
@@ -223,14 +223,14 @@ void People::refuse_in_pause(const std::string& name, const std::string& address
         "too many failed logins. Try again in " + std::to_string(pause_s) + (pause_s == 1 ? " second" : " seconds"), pause_s);
 }
 
-PasswordHash People::hashed(std::string_view password) {
+PasswordHash Users::hashed(std::string_view password) {
   refuse_unless_password(password);
   const Turn turn(*this);
   return hash_password(password, settings_.cost);
 }
 
 // Returns the hash that the password matched. An unknown name takes as long as a known one.
-PasswordHash People::prove(const std::string& name, std::string_view password, const std::string& address) {
+PasswordHash Users::prove(const std::string& name, std::string_view password, const std::string& address) {
   refuse_in_pause(name, address);  // before it takes a place in the queue
   const Directory users = directory();
   const StoredUser* person = users->find(name);
@@ -251,12 +251,12 @@ PasswordHash People::prove(const std::string& name, std::string_view password, c
   throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
 }
 
-People::LetIn People::log_in(const std::string& name, std::string_view password, const std::string& address) {
+Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address) {
   const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
   return begin_session(bounded, prove(bounded, password, address), address);
 }
 
-void People::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
+void Users::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
   refuse_unless_password(fresh);
   const PasswordHash proven = prove(who.name, old, address), next = hashed(fresh);
   UserRecord change = new_record(AuditEvent::password_changed, who.name, "User " + who.name + " changed their password.");
@@ -269,7 +269,7 @@ void People::change_password(const Principal& who, std::string_view old, std::st
 
 // ---- The first start
 
-std::string People::first_token() {
+std::string Users::first_token() {
   if (directory()->operators() > 0) return {};
   std::string secret = fresh_secret();
   const std::scoped_lock lock(mutex_);
@@ -277,8 +277,8 @@ std::string People::first_token() {
   return secret;
 }
 
-People::LetIn People::first(std::string_view token, const std::string& name, std::string_view password,
-                            const std::string& address) {
+Users::LetIn Users::first(std::string_view token, const std::string& name, std::string_view password,
+                          const std::string& address) {
   if (!is_this_machine(address))
     throw Denied("the first operator cannot be created remotely. Open the setup link on the machine that runs the console");
   {

@@ -5,8 +5,8 @@
 #include <fstream>
 #include <random>
 
-#include "gateway/people/audit_log.hpp"
-#include "gateway/people/people.hpp"
+#include "gateway/users/audit_log.hpp"
+#include "gateway/users/users.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
@@ -24,16 +24,16 @@ class Replicas {
  public:
   Replicas() {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
-      PeopleSettings settings{{4, 1, 1}};
+      UsersSettings settings{{4, 1, 1}};
       settings.now = [this, i] { return Time{(++seconds_ + skew_s[i]) * ns_per_s}; };
-      nodes_[i] = std::make_unique<People>(data(i), settings);
+      nodes_[i] = std::make_unique<Users>(data(i), settings);
     }
     nodes_[0]->add("ada", Role::operator_, "", password, "test");
     nodes_[0]->add("eve", Role::operator_, "", password, "test");
     heal();
   }
 
-  People& operator[](std::size_t node) { return *nodes_.at(node); }
+  Users& operator[](std::size_t node) { return *nodes_.at(node); }
   DataDirectory data(std::size_t node) const { return {directory_.path() / std::to_string(node)}; }
 
   void send(std::size_t from, std::size_t to) {
@@ -49,11 +49,11 @@ class Replicas {
  private:
   TemporaryDirectory directory_;
   std::int64_t seconds_ = 1'704'153'600;
-  std::array<std::unique_ptr<People>, 3> nodes_;
+  std::array<std::unique_ptr<Users>, 3> nodes_;
 };
 
-std::string state_of(People& people) {
-  const People::Directory directory = people.directory();
+std::string state_of(Users& people) {
+  const Users::Directory directory = people.directory();
   std::string text = boost::json::serialize(api::json_of(audit_page(*directory, {})));
   for (const auto& [name, user] : directory->users()) {
     text.append(name).append(text_of(user.role)).append(user.password->hash);
@@ -68,7 +68,7 @@ std::string state_of(People& people) {
 TEST_CASE("A user who was removed gains nothing at a node that did not know it yet") {
   Replicas nodes;
   nodes[0].remove("eve", "test");
-  const People::LetIn eve = nodes[2].log_in("eve", password, client);
+  const Users::LetIn eve = nodes[2].log_in("eve", password, client);
   nodes[2].add("spare", Role::operator_, "", password, {eve.who, client});
   const auto token = nodes[2].make_token("ada", {"for later", 30}, {eve.who, client});
   const auto spare = nodes[2].make_token("spare", {"too", 30}, {nodes[2].log_in("spare", password, client).who, client});
@@ -89,7 +89,7 @@ TEST_CASE("A revocation reaches tokens and sessions of another partition, whatev
   nodes[0].revoke_token("eve", parent.token.id, "test");
   nodes[0].set_password("ada", "battery staple", "test");
   const auto child = nodes[2].make_token("eve", {"child", 30}, {*nodes[2].by_token(parent.secret), client});
-  const People::LetIn ada = nodes[2].log_in("ada", password, client);
+  const Users::LetIn ada = nodes[2].log_in("ada", password, client);
   nodes[2].change_password(ada.who, password, "chosen by a thief", client);
   nodes.heal();
   CHECK_FALSE(nodes[2].by_token(child.secret));
@@ -119,7 +119,7 @@ TEST_CASE("Nodes agree after random changes and partitions, and no revoked token
   nodes.heal();
   for (int step = 0; step < 100; ++step) {
     const std::size_t at = random() % 3, action = random() % 12;
-    People& node = nodes[at];
+    Users& node = nodes[at];
     const std::string name = std::array{"eve", "pia", "pia"}[random() % 3];
     std::string token;  // a random one of those that are valid at this node
     for (const std::string& candidate : tokens)
@@ -151,12 +151,12 @@ TEST_CASE("A write that a crash cut short is ignored, and the next write replace
   std::ofstream(user_log_file(nodes.data(0)), std::ios::app) << R"(0badf00d {"id":"01)";
   CHECK(nodes[0].list().size() == 2);
   nodes[0].remove("eve", "test");
-  CHECK(People(nodes.data(0)).list().size() == 1);
+  CHECK(Users(nodes.data(0)).list().size() == 1);
 }
 
 TEST_CASE("Old logins move to the archive, do not return from another node, and reopen no session") {
   Replicas nodes;
-  const People::LetIn eve = nodes[0].log_in("eve", password, client);
+  const Users::LetIn eve = nodes[0].log_in("eve", password, client);
   nodes[0].log_out(eve.who);
   for (int i = 0; i < 12; ++i) nodes[0].log_in("ada", password, client);
   const UserLog::Contents complete = nodes[0].directory()->log();

@@ -1,10 +1,10 @@
-#include "gateway/people/user_directory.hpp"
+#include "gateway/users/user_directory.hpp"
 
 #include <algorithm>
 #include <tuple>
 #include <utility>
 
-#include "gateway/people/secret.hpp"
+#include "gateway/users/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
