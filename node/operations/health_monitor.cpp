@@ -18,9 +18,10 @@ constexpr int refresh_pause_factor = 30;  // reading the account's state takes a
 std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
   constexpr int samples_max = 15;
   constexpr std::chrono::milliseconds sample_interval{20};
+  const Time deadline = wall_clock() + ns_per_s;  // after a jump of the clock, the last report is out of date
   for (int sample = 1;; ++sample) {
     std::vector<StrategyProgress> progress = runner.progress();
-    if (sample == samples_max ||
+    if (sample == samples_max || wall_clock() >= deadline ||
         std::ranges::count(progress, StrategyProgress::State::catching_up, &StrategyProgress::state) == 0)
       return progress;
     std::this_thread::sleep_for(sample_interval);
