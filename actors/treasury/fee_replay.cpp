@@ -127,13 +127,18 @@ class FeeReplay {
     }
   }
 
+  // Valued at an older price, a fill would show a gain or a loss that nobody has had. At a day's end, a price with the fill's own
+  // timestamp is older too: it is the close of the bar before the one at whose open the order was filled.
+  bool is_unpriced_fill(const accounting::DatedChange& change, const FeeBasisRecorded& basis,
+                        const std::vector<PeriodMark>& repriced) const {
+    if (change.cause != ChangeCause::fill) return false;
+    const Time priced_at = mark_at(basis, repriced, change.product).at;
+    return priced_at < change.at || (priced_at == change.at && basis.occasion == FeeOccasion::day_end);
+  }
+
   void add_changes(const FeeBasisRecorded& basis, const std::vector<PeriodMark>& repriced, EquityChanges& equities) const {
     for (const accounting::DatedChange& change : news_.changes) {
-      if (!precedes(change, basis)) continue;
-      // A fill at a bar's open is known only at its close. A day that ends in between has no price at which to value it.
-      if (change.cause == ChangeCause::fill && basis.occasion == FeeOccasion::day_end &&
-          mark_at(basis, repriced, change.product).at <= change.at)
-        continue;
+      if (!precedes(change, basis) || is_unpriced_fill(change, basis, repriced)) continue;
       Money amount = change.cash + change.unpaid;
       if (!change.currency.empty() && change.currency != state_.currency)
         amount = in_account_currency(amount, rate_at(basis, change.currency));

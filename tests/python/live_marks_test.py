@@ -12,7 +12,7 @@ from unittest import mock
 
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import Connection, MockAdapter
-from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
+from tallystick.rehearsal.broker import BrokerError, BrokerRules, Fill, MockBroker
 from tallystick.rehearsal.clock import DAY, HOUR, SECOND, ShiftedClock, from_iso
 from tallystick.rehearsal.plan import Bar, Product
 from tallystick.rehearsal.stack import Stack
@@ -32,6 +32,10 @@ def stock_market():
         facts=[{"kind": "split", "product": "SPY", "effective_at": MONDAY + 10 * DAY, "new_shares": 11, "old_shares": 10}],
         products={"SPY": Product(Decimal(1), Decimal("0.01"), Decimal(1))}, strategies=[],
         backtest={"venue": costs}, profile={"account": {}, "venue": {}, "storage": {}})
+
+
+def backdated_fill(name, order, price, fee, time, rounding):
+    return Fill(name, order, price, fee, time - 5 * SECOND, rounding)
 
 
 class LiveMarks(ProgramTest):
@@ -119,8 +123,10 @@ class LiveMarks(ProgramTest):
 
     def test_a_month_that_ends_in_an_outage_is_valued_at_its_close_although_the_broker_directory_is_lost(self):
         self.command("fee", "set", "--performance", "0.2", "--to", "manager", "--period", "month")
-        self.signal("ann", "long")
-        self.until(lambda: self.broker.fills)
+        # The broker's clock is behind, so the fill seems to precede the fee terms, which knew only Friday's price.
+        with mock.patch("tallystick.rehearsal.broker.Fill", backdated_fill):
+            self.signal("ann", "long")
+            self.until(lambda: self.broker.fills)
         self.go_to(1, 0)
         self.until(lambda: self.closes() == {0: 101})
 
