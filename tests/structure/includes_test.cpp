@@ -76,8 +76,9 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
     if (under(include.what, {"rocksdb/"})) CHECK(under(include.file, {"persistence/"}));
     if (under(include.what, {"boost/beast", "boost/asio"})) CHECK(under(include.file, {"gateway/", "venues/", "node/", "app/"}));
     const bool sockets =
-        under(include.what, {"boost/beast", "boost/asio", "openssl/", "sys/socket", "venues/secured_line.hpp"});
-    if (sockets && under(include.file, {"venues/"}) && include.file != "venues/secured_line.hpp")
+        under(include.what, {"boost/beast", "boost/asio", "openssl/", "sys/socket",
+                             "venues/secured_line.hpp", "venues/tls_client.hpp"});
+    if (sockets && under(include.file, {"venues/"}) && !under(include.file, {"venues/secured_line.hpp", "venues/tls_client.hpp"}))
       CHECK(include.file.ends_with("/connection.cpp"));
     if (under(include.what, {"spdlog/"}))
       CHECK(under(include.file,

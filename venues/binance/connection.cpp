@@ -7,43 +7,21 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
-#include <boost/beast/websocket.hpp>
-#include <boost/beast/websocket/ssl.hpp>
-#include <charconv>
 #include <chrono>
 
-#include "venues/secured_line.hpp"
+#include "venues/tls_client.hpp"
 
 namespace tally::binance {
 namespace {
 
 namespace asio = boost::asio;
-namespace beast = boost::beast;
-namespace http = beast::http;
 namespace ssl = asio::ssl;
-namespace websocket = beast::websocket;
 using asio::use_awaitable;
 using std::chrono::milliseconds;
+using tls_client::WebSocket;
 
 constexpr auto tick_every = milliseconds(50);
 constexpr auto close_within = milliseconds(1'000);
-constexpr const char* user_agent = "tallystick";
-
-// One connection to the streams, from Connect to lost().
-struct Session {
-  Session(asio::io_context& io, ssl::context& tls) : line(io, tls), stream(line.stream) {}
-
-  void give_up(std::string reason) {
-    why = std::move(reason);
-    line.close();
-  }
-
-  SecuredLine line;
-  websocket::stream<SecuredLine::Stream&> stream;
-  std::string why;  // it is given up; empty: it is not
-};
 
 class Runner {
  public:
@@ -70,7 +48,7 @@ class Runner {
     stopping_ = true;
     feed_.stop(around_.now(), out_);
     perform();
-    if (session_) asio::co_spawn(io_, say_goodbye(session_), asio::detached);
+    if (session_) asio::co_spawn(io_, WebSocket::close(session_), asio::detached);
     timer_.expires_after(close_within);
     boost::system::error_code ignored;
     while (session_ && timer_.expiry() > std::chrono::steady_clock::now()) {
@@ -80,15 +58,6 @@ class Runner {
     io_.stop();
   }
 
-  asio::awaitable<void> say_goodbye(std::shared_ptr<Session> session) {
-    if (!session->stream.is_open()) {  // Beast aborts if a close overlaps the handshake
-      session->give_up("stopping");
-      co_return;
-    }
-    boost::system::error_code ignored;
-    co_await session->stream.async_close(websocket::close_code::normal, asio::redirect_error(use_awaitable, ignored));
-  }
-
   // Messages first: what is published is what led to the actions.
   void perform() {
     const Time now = around_.now();
@@ -96,12 +65,12 @@ class Runner {
     out_.messages.clear();
     for (const Action& action : std::exchange(out_.actions, {})) {
       if (std::holds_alternative<Connect>(action)) {
-        session_ = std::make_shared<Session>(io_, tls_);
+        session_ = std::make_shared<WebSocket>(io_, tls_);
         asio::co_spawn(io_, live(session_), asio::detached);
       } else if (const auto* close = std::get_if<Close>(&action)) {
-        if (session_) session_->give_up(close->why);
+        if (session_) session_->abort(close->why);
       } else if (std::holds_alternative<Ping>(action)) {
-        if (session_) asio::co_spawn(io_, ping(session_), asio::detached);
+        if (session_) asio::co_spawn(io_, WebSocket::ping(session_), asio::detached);
       } else if (const auto* ask = std::get_if<AskSnapshot>(&action)) {
         asio::co_spawn(io_, snapshot(*ask), asio::detached);
       } else if (const auto* missing = std::get_if<AskMissing>(&action)) {
@@ -110,48 +79,25 @@ class Runner {
     }
   }
 
-  asio::awaitable<void> ping(std::shared_ptr<Session> session) {
-    boost::system::error_code ignored;  // a broken connection is noticed by who reads
-    co_await session->stream.async_ping({}, asio::redirect_error(use_awaitable, ignored));
-  }
-
-  asio::awaitable<void> live(std::shared_ptr<Session> session) {
-    std::string why;
-    try {
-      co_await converse(*session);
-    } catch (const boost::system::system_error& error) {
-      why = error.code().message();
-    } catch (const std::exception& error) {
-      why = error.what();
-    }
-    if (!session->why.empty()) why = session->why;
+  asio::awaitable<void> live(std::shared_ptr<WebSocket> session) {
+    const tls_client::Resource streams{endpoints_.stream_host, endpoints_.stream_port, stream_target(feed_.products()),
+                                       feed_.rules().frame_bytes_max};
+    WebSocket::Handlers on;
+    on.opened = [this] {
+      feed_.connected(around_.now(), out_);
+      perform();
+    };
+    on.control_frame = [this] { feed_.heard(around_.now()); };
+    on.message = [this](std::string_view text) {
+      feed_.text(text, around_.now(), out_);
+      perform();
+    };
+    const std::string why = co_await WebSocket::run(session, streams, on);
     if (session_ == session) session_.reset();
     if (stopping_) co_return;
     spdlog::warn("{}: connection to {}:{} lost: {}", feed_.venue().text(), endpoints_.stream_host, endpoints_.stream_port, why);
     feed_.lost(why, around_.now(), out_);
     perform();
-  }
-
-  asio::awaitable<void> converse(Session& session) {
-    auto& stream = session.stream;
-    co_await open_line(session.line, endpoints_.stream_host, endpoints_.stream_port);
-    stream.set_option(websocket::stream_base::decorator([](websocket::request_type& request) {
-      request.set(http::field::user_agent, user_agent);
-    }));
-    stream.read_message_max(feed_.rules().frame_bytes_max);
-    stream.control_callback([this](websocket::frame_type, beast::string_view) { feed_.heard(around_.now()); });
-    const std::string host = endpoints_.stream_host + ":" + std::to_string(endpoints_.stream_port);
-    co_await stream.async_handshake(host, stream_target(feed_.products()), use_awaitable);
-    feed_.connected(around_.now(), out_);
-    perform();
-    beast::flat_buffer buffer;
-    while (session.why.empty()) {
-      co_await stream.async_read(buffer, use_awaitable);
-      const auto bytes = buffer.data();
-      feed_.text({static_cast<const char*>(bytes.data()), bytes.size()}, around_.now(), out_);
-      buffer.consume(buffer.size());
-      perform();
-    }
   }
 
   struct Answer {
@@ -179,39 +125,19 @@ class Runner {
   }
 
   asio::awaitable<void> get(std::string target, Answer& answer) {
-    http::response_parser<http::string_body> parser;
+    const tls_client::Resource resource{endpoints_.rest_host, endpoints_.rest_port, target, feed_.rules().snapshot_bytes_max};
+    tls_client::Request request;
+    request.method_string("GET");
     std::string why;
     try {
-      co_await fetch(target, parser);
-      auto& response = parser.get();
-      answer.status = response.result_int();
-      answer.body = std::move(response.body());
-      const auto header = response[http::field::retry_after];
-      std::from_chars(header.data(), header.data() + header.size(), answer.retry_after_s);
-    } catch (const boost::system::system_error& error) {
-      why = error.code().message();
+      tls_client::Response response = co_await tls_client::send(io_, tls_, resource, request, feed_.rules().snapshot_within_ms);
+      answer = {response.result_int(), std::move(response.body()), tls_client::header_number(response, "Retry-After")};
     } catch (const std::exception& error) {
-      why = error.what();
+      why = tls_client::error_text(error);
     }
     if (answer.status == 200) co_return;
     if (why.empty()) why = "HTTP " + std::to_string(answer.status);
     spdlog::warn("{}: request {} failed: {}", feed_.venue().text(), target, why);
-  }
-
-  asio::awaitable<void> fetch(const std::string& target, http::response_parser<http::string_body>& answer) {
-    const auto line = std::make_shared<SecuredLine>(io_, tls_);
-    asio::steady_timer deadline(io_, milliseconds(feed_.rules().snapshot_within_ms));
-    deadline.async_wait([line](const boost::system::error_code& called_off) {
-      if (!called_off) line->close();
-    });
-    co_await open_line(*line, endpoints_.rest_host, endpoints_.rest_port);
-    http::request<http::empty_body> request{http::verb::get, target, 11};
-    request.set(http::field::host, endpoints_.rest_host);
-    request.set(http::field::user_agent, user_agent);
-    co_await http::async_write(line->stream, request, use_awaitable);
-    answer.body_limit(feed_.rules().snapshot_bytes_max);
-    beast::flat_buffer buffer;
-    co_await http::async_read(line->stream, buffer, answer, use_awaitable);
   }
 
   Feed& feed_;
@@ -220,7 +146,7 @@ class Runner {
   asio::io_context io_{1};
   ssl::context tls_;
   asio::steady_timer timer_;
-  std::shared_ptr<Session> session_;
+  std::shared_ptr<WebSocket> session_;
   bool stopping_ = false;
   Output out_;
 };
