@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/mp11/algorithm.hpp>
 
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "market/market_data/market_hours.hpp"
@@ -68,24 +67,7 @@ string drifting_reason(const BatchCase& asked) {
                 named(asked), asked.product.drift);
 }
 
-template <class Visit>
-void each_member(Visit&& visit) {
-  boost::mp11::mp_for_each<boost::describe::describe_members<RiskLimits, boost::describe::mod_public>>(visit);
-}
-
-template <class T>
-constexpr bool is_optional = false;
-template <class T>
-constexpr bool is_optional<std::optional<T>> = true;
-
-Sides limit_missing(const BatchCase& asked) {
-  bool missing = false;
-  each_member([&](auto member) {
-    const auto& value = asked.state.limits.*member.pointer;
-    if constexpr (is_optional<std::remove_cvref_t<decltype(value)>>) missing |= !value;
-  });
-  return if_so(missing);
-}
+Sides limit_missing(const BatchCase& asked) { return if_so(!missing_limits(asked.state.limits).empty()); }
 string limit_missing_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::limits_missing, "Entry orders require all risk limits to be set. Missing: {}.",
                 missing_limits(asked.state.limits));
@@ -400,43 +382,9 @@ constexpr auto table = std::to_array<OpeningRule>({
     {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 
-constexpr auto commands = std::to_array<NamedRule>({
-    {"OPERATOR_MISSING", "The command does not specify an operator."},
-    {"LIMIT_INVALID", "A limit is negative, or a duration or count is out of range. The reason names the limit."},
-    {"BUDGET_INVALID", "A budget is negative, a source is missing or listed twice, or there would be more than 1,000 budgets."},
-    {"ALREADY_HALTED", "An operator has already halted this scope. Open entry orders are still cancelled."},
-    {"SCOPE_UNKNOWN", "No subscription matches the source, investor or subscription to halt."},
-    {"NOT_HALTED", "The scope to resume is not halted."},
-    {"REARM_NOT_REQUESTED", "No resume request is pending, or a later halt cancelled it."},
-    {"REARM_REQUEST_DIFFERS", "The confirmed number is not that of the pending resume request."},
-    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Raise the limit or wait, then resume."},
-});
-
-constexpr auto stops = std::to_array<NamedRule>({
-    {"SOURCE_HALTED", "An operator halted entries for the signal source."},
-    {"INVESTOR_HALTED", "An operator halted entries for the investor."},
-    {"SUBSCRIPTION_HALTED", "An operator halted entries for the subscription."},
-    {"STRATEGY_OFF", "The strategy is switched off."},
-});
-
-constexpr auto alerts = std::to_array<NamedRule>({
-    {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
-    {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
-    {"GROSS_NOTIONAL_EXCEEDED",
-     "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},
-    {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
-    {"INPUT_QUARANTINED", "An operator quarantined an input. Entries are halted."},
-    {"ENTITY_STOPPED", "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
-    {"LIMITS_NOT_SPLIT", "A product split. `position_max` and `order_quantity_max` are in shares and are not converted."},
-    {"REJECT_RATE",
-     "There were `reject_alert_count` denials or broker rejections within `reject_alert_window_ms`. Raised once per window."},
-});
-
 }  // namespace
 
 std::span<const OpeningRule> opening_rules() { return table; }
-std::span<const NamedRule> command_rules() { return commands; }
-std::span<const NamedRule> alert_rules() { return alerts; }
 
 namespace {
 
@@ -468,61 +416,6 @@ Breach first_broken(const BatchCase& asked) {
     return {&table.back(), there, {}};
   }
   return {};
-}
-
-std::string missing_limits(const RiskLimits& limits) {
-  string names;
-  each_member([&](auto member) {
-    const auto& value = limits.*member.pointer;
-    if constexpr (is_optional<std::remove_cvref_t<decltype(value)>>)
-      if (!value) names += (names.empty() ? "" : ", ") + string(member.name);
-  });
-  return names;
-}
-
-std::optional<InvalidLimit> invalid_limit(const RiskLimits& limits) {
-  std::optional<InvalidLimit> wrong;
-  const auto blame = [&](const char* name, const char* because) {
-    if (!wrong) wrong = InvalidLimit{name, because};
-  };
-  each_member([&](auto member) {
-    const auto& value = limits.*member.pointer;
-    using Value = std::remove_cvref_t<decltype(value)>;
-    if constexpr (is_optional<Value>) {
-      if (value && *value < typename Value::value_type{}) blame(member.name, "is below zero");
-    } else if constexpr (std::same_as<Value, std::int64_t>) {
-      if (value < 1) blame(member.name, "is below 1");
-    }
-  });
-  if (limits.reject_alert_count > reject_alert_count_max) blame("reject_alert_count", "is above 10000");
-  return wrong;
-}
-
-std::string rules_page() {
-  string page =
-      "# Risk rules\n\n"
-      "This page lists every denial and alert of an account's risk authority. It is generated from the tables in\n"
-      "`actors/risk_authority/rules.cpp`, and a test checks that it is current.\n\n"
-      "## Entry denials\n\n"
-      "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
-      "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
-      "For size limits, the offending direction is that of the net order. For rules 20 and 21 (the trade picker), it is the\n"
-      "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
-      "and the event names the source.\n\n"
-      "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"
-      "Amounts are converted to the account's currency. A written put counts by its strike, and a written call by its strike\n"
-      "plus its premium. A currency conversion adds no exposure, and passes like an exit.\n\n"
-      "| # | rule | an entry is denied if |\n|---|---|---|\n";
-  for (std::size_t i = 0; i < table.size(); ++i)
-    page += "| " + std::to_string(i + 1) + " | `" + string(table[i].id) + "` | " + string(table[i].meaning) + " |\n";
-  const auto list = [&](const char* title, const char* column, const auto& rules) {
-    page += string("\n## ") + title + "\n\n| rule | " + column + " |\n|---|---|\n";
-    for (const NamedRule& rule : rules) page += "| `" + string(rule.id) + "` | " + string(rule.meaning) + " |\n";
-  };
-  list("Scoped halts (checked first, for each intent)", "an entry is denied if", stops);
-  list("Command denials", "the command is denied if", commands);
-  list("Alerts", "when", alerts);
-  return page;
 }
 
 }  // namespace tally

@@ -1,0 +1,74 @@
+// The descriptions of command denials and alerts, and the reference page of all rules.
+#include <array>
+
+#include "actors/risk_authority/rules.hpp"
+
+namespace tally {
+namespace {
+
+constexpr auto command_denials = std::to_array<NamedRule>({
+    {"OPERATOR_MISSING", "The command does not specify an operator."},
+    {"LIMIT_INVALID", "A limit is negative, or a duration or count is out of range. The reason names the limit."},
+    {"BUDGET_INVALID", "A budget is negative, a source is missing or listed twice, or there would be more than 1,000 budgets."},
+    {"ALREADY_HALTED", "An operator has already halted this scope. Open entry orders are still cancelled."},
+    {"SCOPE_UNKNOWN", "No subscription matches the source, investor or subscription to halt."},
+    {"NOT_HALTED", "The scope to resume is not halted."},
+    {"REARM_NOT_REQUESTED", "No resume request is pending, or a later halt cancelled it."},
+    {"REARM_REQUEST_DIFFERS", "The confirmed number is not that of the pending resume request."},
+    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Raise the limit or wait, then resume."},
+});
+
+constexpr auto scoped_halts = std::to_array<NamedRule>({
+    {"SOURCE_HALTED", "An operator halted entries for the signal source."},
+    {"INVESTOR_HALTED", "An operator halted entries for the investor."},
+    {"SUBSCRIPTION_HALTED", "An operator halted entries for the subscription."},
+    {"STRATEGY_OFF", "The strategy is switched off."},
+});
+
+constexpr auto risk_alerts = std::to_array<NamedRule>({
+    {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
+    {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
+    {"GROSS_NOTIONAL_EXCEEDED",
+     "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},
+    {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
+    {"INPUT_QUARANTINED", "An operator quarantined an input. Entries are halted."},
+    {"ENTITY_STOPPED", "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
+    {"LIMITS_NOT_SPLIT", "A product split. `position_max` and `order_quantity_max` are in shares and are not converted."},
+    {"REJECT_RATE",
+     "There were `reject_alert_count` denials or broker rejections within `reject_alert_window_ms`. Raised once per window."},
+});
+
+}  // namespace
+
+std::span<const NamedRule> command_rules() { return command_denials; }
+std::span<const NamedRule> alert_rules() { return risk_alerts; }
+
+std::string rules_page() {
+  const std::span<const OpeningRule> table = opening_rules();
+  std::string page =
+      "# Risk rules\n\n"
+      "This page lists every denial and alert of an account's risk authority. It is generated from the tables in\n"
+      "`actors/risk_authority/`, and a test checks that it is current.\n\n"
+      "## Entry denials\n\n"
+      "Each batch is checked against these rules in order. The first rule that fails denies all entries in the offending\n"
+      "direction and emits `RiskRejected` with the rule, a reason and the intents. The rest of the batch is checked again.\n\n"
+      "For size limits, the offending direction is that of the net order. For rules 20 and 21 (the trade picker), it is the\n"
+      "direction of each entry. All other rules deny both directions. A per-source rule denies only that source's entries,\n"
+      "and the event names the source.\n\n"
+      "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"
+      "Amounts are converted to the account's currency. A written put counts by its strike, and a written call by its strike\n"
+      "plus its premium. A currency conversion adds no exposure, and passes like an exit.\n\n"
+      "| # | rule | an entry is denied if |\n|---|---|---|\n";
+  for (std::size_t i = 0; i < table.size(); ++i)
+    page += "| " + std::to_string(i + 1) + " | `" + std::string(table[i].id) + "` | " + std::string(table[i].meaning) + " |\n";
+  const auto list = [&](const char* title, const char* column, const auto& rules) {
+    page += std::string("\n## ") + title + "\n\n| rule | " + column + " |\n|---|---|\n";
+    for (const NamedRule& rule : rules) page += "| `" + std::string(rule.id) + "` | " + std::string(rule.meaning) + " |\n";
+  };
+  list("Scoped halts (checked first, for each intent)", "an entry is denied if", scoped_halts);
+  list("Command denials", "the command is denied if", command_denials);
+  list("Alerts", "when", risk_alerts);
+  return page;
+}
+
+}  // namespace tally
