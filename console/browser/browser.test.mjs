@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { chart_tests } from './charts.cases.mjs';
-import { eventually, visit } from './fixture.mjs';
+import { confirm, eventually, visit } from './fixture.mjs';
 import { history_tests } from './history.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
 import { World } from './world.mjs';
@@ -126,15 +126,6 @@ test('Two investors see nothing of each other', { timeout: 300_000 }, async () =
     for (const text of heard) assert.ok(!text.includes(`"${other}`), `${name} was sent something of ${other}: ${text.slice(0, 200)}`);
   }
 });
-
-// Fills a dialog's fields by their labels, and confirms its summary.
-async function confirm(page, fields) {
-  const dialog = page.locator('dialog');
-  for (const [label, text] of Object.entries(fields)) await dialog.getByLabel(label).fill(text);
-  await dialog.getByRole('button', { name: 'Review…' }).click();
-  await dialog.getByRole('button', { name: /^Confirm/ }).click();
-  await dialog.locator('[role=status] > button.main').click();
-}
 
 test('An operator sets a fee in percent, names an investor and confirms a deposit', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');

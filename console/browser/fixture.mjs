@@ -41,6 +41,24 @@ export async function visit(page, path) {
   await page.locator('main:has(h1):not(:has(.loading))').waitFor();
 }
 
+/** Fills fields by their labels. A list takes the value or the label of an option. */
+export async function fill(form, fields) {
+  for (const [label, text] of Object.entries(fields)) {
+    const field = form.getByLabel(label);
+    if (await field.evaluate(({ tagName }) => tagName === 'SELECT')) await field.selectOption(text);
+    else await field.fill(text);
+  }
+}
+
+/** Fills the open dialog, confirms its summary and closes it. */
+export async function confirm(page, fields) {
+  const dialog = page.locator('dialog');
+  await fill(dialog, fields);
+  await dialog.getByRole('button', { name: 'Review…' }).click();
+  await dialog.getByRole('button', { name: /^Confirm/ }).click();
+  await dialog.locator('[role=status] > button.main').click();
+}
+
 export class Fixture {
   children = [];
 

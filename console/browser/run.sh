@@ -1,5 +1,6 @@
 #!/bin/sh
-# Runs the tests in a browser, or another script of this folder: run.sh BINARY_DIR [SCRIPT WORD...]. Ends with 77 where a browser, Node.js or the packages of the tests cannot be had.
+# Runs the browser tests, or one script of this folder: run.sh BINARY_DIR [SCRIPT ARGUMENT...].
+# TALLY_CASE is a regular expression that selects tests by title. Exits with 77 if Chromium, Node.js or a package is missing.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 skip() { echo "SKIPPED: $1"; exit 77; }
@@ -15,5 +16,5 @@ TALLY_BINARY_DIR=$1
 TALLY_PROFILE=$here/../../cfg/default.yaml
 export TALLY_BINARY_DIR TALLY_CHROMIUM TALLY_PROFILE
 shift
-[ $# -eq 0 ] || { script=$built/$1; shift; exec node "$script" "$@"; }
-exec node --test --test-concurrency=1 "$built/browser.test.mjs" "$built/cluster.test.mjs"
+[ $# -eq 0 ] || { script=$built/$1; shift; exec node --test-name-pattern="${TALLY_CASE:-.}" "$script" "$@"; }
+exec node --test --test-concurrency=1 --test-name-pattern="${TALLY_CASE:-.}" "$built"/*.test.mjs

@@ -1,15 +1,16 @@
-// What is always there: menu, account, search, age of the data, Stop, the time bar. The screen is in the middle.
+// The frame around every screen: menu, account, search, status, Halt and the time bar.
 import { useEffect, useRef, useState } from 'react';
 import type { AccountHere } from './api';
 import { useFetched } from './request';
 import { places_of } from './decimal';
 import { Mark } from './login';
 import { Help, useKeys } from './keys';
-import { useMe } from './me';
+import { sees_all, useMe } from './me';
+import { Menu } from './menu';
 import { Currency, MoneyPlaces } from './parts/figures';
 import { Empty, Loading, Refused } from './parts/shown';
-import { go, to, useRoute } from './route';
-import { screens_of } from './screens';
+import { go, useRoute } from './route';
+import { menu_of, screens_of } from './screens';
 import { Search } from './search';
 import { StatusBanners, StatusIndicator } from './status';
 import { Stop } from './stop';
@@ -27,6 +28,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const { minimum_unit: unit, currency = '' } = all.find(({ account }) => account === route.account) ?? {};
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
+  const technical = sees_all(me) || screen?.technical === true;
   const [open, set_open] = useState<'search' | 'help' | 'menu'>();
   const main = useRef<HTMLElement>(null);
   const close = (): void => set_open(undefined);
@@ -101,16 +103,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
             <span className="muted">Account</span> {route.account}
           </div>
         )}
-        <ul>
-          {screens.map(({ name, title, key }) => (
-            <li key={name}>
-              <a href={to(name)} aria-current={name === screen?.name ? 'page' : undefined} onClick={close}>
-                {title}
-                <kbd>g {key}</kbd>
-              </a>
-            </li>
-          ))}
-        </ul>
+        <Menu groups={menu_of(me.role)} current={screen} close={close} />
         <div className="who">
           <span>
             <strong>{me.name}</strong> <span className="muted">{me.role}</span>
@@ -137,7 +130,8 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
           <NoAccount known={accounts.answer !== undefined} problem={accounts.problem} />
         )}
       </main>
-      {route.account && <TimeBar />}
+      {/* A past moment always has the bar, which is the way back to the present. */}
+      {route.account && (technical || route.at) && <TimeBar />}
       {open === 'search' && <Search close={close} />}
       {open === 'help' && <Help screens={screens} close={close} />}
     </div>

@@ -1,5 +1,4 @@
-// The screens, in the order of the menu. A new one: a file in screens/, and a line here.
-import type { Role } from './me';
+// The screens of each role, in the order of its menu. To add one, put a file in screens/ and a line here.
 import { Actors } from './screens/actors';
 import { Alerts } from './screens/alerts';
 import { Audit } from './screens/audit';
@@ -26,38 +25,81 @@ export type Screen = {
   name: string; // in the address
   title: string;
   key: string; // after g
-  roles: Role[];
   view: () => JSX.Element;
+  technical?: boolean; // investors and providers see node names and the time bar only on these screens
 };
 
-const staff: Role[] = ['operator', 'auditor'];
+export type ScreenGroup = { title?: string; collapsed?: boolean; screens: Screen[] };
 
-export const screens: Screen[] = [
-  { name: 'now', title: 'Overview', key: 'n', roles: staff, view: Now },
-  { name: 'alerts', title: 'Alerts', key: 'x', roles: staff, view: Alerts },
-  { name: 'investors', title: 'Investors', key: 'i', roles: staff, view: Investors },
-  { name: 'investors', title: 'My portfolio', key: 'i', roles: ['investor'], view: Investors },
-  { name: 'transfers', title: 'Transfers', key: 't', roles: staff, view: Transfers },
-  { name: 'facts', title: 'Account facts', key: 'e', roles: staff, view: Facts },
-  { name: 'fees', title: 'Fees', key: 'f', roles: staff, view: Fees },
-  { name: 'statements', title: 'Statements', key: 'm', roles: staff, view: Statements },
-  { name: 'statements', title: 'My statements', key: 'm', roles: ['investor'], view: Statements },
-  { name: 'signals', title: 'My signals', key: 's', roles: ['provider'], view: Signals },
-  { name: 'why', title: 'Trade trace', key: 'w', roles: [...staff, 'investor'], view: Why },
-  { name: 'orders', title: 'Orders', key: 'o', roles: staff, view: Orders },
-  { name: 'charts', title: 'Price charts', key: 'h', roles: [...staff, 'investor', 'provider'], view: Charts },
-  { name: 'risk', title: 'Risk and P&L', key: 'r', roles: staff, view: Risk },
-  { name: 'strategies', title: 'Strategies', key: 's', roles: staff, view: Strategies },
-  { name: 'actors', title: 'Actors', key: 'a', roles: staff, view: Actors },
-  { name: 'actors', title: 'My actors', key: 'a', roles: ['investor'], view: Actors },
-  { name: 'journal', title: 'Journal', key: 'l', roles: staff, view: Journal },
-  { name: 'backtests', title: 'Backtests', key: 'b', roles: staff, view: Backtests },
-  { name: 'drills', title: 'Drills', key: 'd', roles: staff, view: Drills },
-  { name: 'replay', title: 'Replay', key: 'v', roles: staff, view: Replay },
-  { name: 'cluster', title: 'Cluster', key: 'c', roles: staff, view: Cluster },
-  { name: 'people', title: 'Users', key: 'p', roles: staff, view: Users },
-  { name: 'people', title: 'My login', key: 'p', roles: ['investor', 'provider'], view: Users },
-  { name: 'audit', title: 'Audit log', key: 'u', roles: staff, view: Audit },
+const charts: Screen = { name: 'charts', title: 'Price charts', key: 'h', view: Charts };
+const trace: Screen = { name: 'why', title: 'Trade trace', key: 'w', view: Why, technical: true };
+const own_login: Screen = { name: 'people', title: 'My login', key: 'p', view: Users };
+
+const staff: ScreenGroup[] = [
+  {
+    screens: [
+      { name: 'now', title: 'Overview', key: 'n', view: Now },
+      { name: 'alerts', title: 'Alerts', key: 'x', view: Alerts },
+    ],
+  },
+  {
+    title: 'Trading',
+    screens: [
+      { name: 'strategies', title: 'Strategies', key: 's', view: Strategies },
+      { name: 'backtests', title: 'Backtests', key: 'b', view: Backtests },
+      charts,
+      { name: 'orders', title: 'Orders', key: 'o', view: Orders },
+      trace,
+      { name: 'risk', title: 'Risk and P&L', key: 'r', view: Risk },
+    ],
+  },
+  {
+    title: 'Back office',
+    screens: [
+      { name: 'investors', title: 'Investors', key: 'i', view: Investors },
+      { name: 'transfers', title: 'Transfers', key: 't', view: Transfers },
+      { name: 'facts', title: 'Account facts', key: 'e', view: Facts },
+      { name: 'fees', title: 'Fees', key: 'f', view: Fees },
+      { name: 'statements', title: 'Statements', key: 'm', view: Statements },
+    ],
+  },
+  {
+    title: 'Administration',
+    screens: [
+      { name: 'people', title: 'Users', key: 'p', view: Users },
+      { name: 'audit', title: 'Audit log', key: 'u', view: Audit },
+      { name: 'cluster', title: 'Cluster', key: 'c', view: Cluster },
+    ],
+  },
+  {
+    title: 'Diagnostics',
+    collapsed: true,
+    screens: [
+      { name: 'actors', title: 'Actors', key: 'a', view: Actors },
+      { name: 'journal', title: 'Journal', key: 'l', view: Journal },
+      { name: 'replay', title: 'Replay', key: 'v', view: Replay },
+      { name: 'drills', title: 'Drills', key: 'd', view: Drills },
+    ],
+  },
 ];
 
-export const screens_of = (role: string): Screen[] => screens.filter((screen) => screen.roles.some((each) => each === role));
+const investor: ScreenGroup[] = [
+  {
+    screens: [
+      { name: 'investors', title: 'My portfolio', key: 'i', view: Investors },
+      { name: 'statements', title: 'My statements', key: 'm', view: Statements },
+      charts,
+      own_login,
+    ],
+  },
+  { title: 'In detail', screens: [trace, { name: 'actors', title: 'My actors', key: 'a', view: Actors, technical: true }] },
+];
+
+const provider: ScreenGroup[] = [
+  { screens: [{ name: 'signals', title: 'My signals', key: 's', view: Signals }, charts, own_login] },
+];
+
+const menus: Record<string, ScreenGroup[]> = { operator: staff, auditor: staff, investor, provider };
+
+export const menu_of = (role: string): ScreenGroup[] => menus[role] ?? [];
+export const screens_of = (role: string): Screen[] => menu_of(role).flatMap(({ screens }) => screens);

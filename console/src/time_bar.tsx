@@ -34,7 +34,12 @@ export function TimeBar(): JSX.Element | null {
   const when = at === undefined ? now?.last.at : past.at;
   latest.current = { place, last };
   stepped = () => set_playing(false);
-  shown = now && { offset: place, last };
+  useEffect(() => {
+    shown = now && { offset: place, last };
+    return () => {
+      shown = undefined; // the keys do nothing on a screen without the bar
+    };
+  });
 
   // One moment after the other: the next one is asked for when everything on the screen has this one.
   useEffect(() => {

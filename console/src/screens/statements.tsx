@@ -1,9 +1,9 @@
 // Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
 import { useEffect, useState, type FormEvent } from 'react';
-import type { ClosedSeal, InvestorReturns, PeriodToClose, ReturnsReport } from '../api';
-import { request, below, useRequest } from '../request';
+import type { InvestorReturns, ReturnsReport } from '../api';
+import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
-import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { TextField } from '../parts/command_dialog';
 import { Gain, Money, Share } from '../parts/figures';
 import { Loading, Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
@@ -11,13 +11,14 @@ import { is_period, recent_periods } from '../periods';
 import { go, to, useRoute } from '../route';
 import { day } from '../time';
 import { useWatch } from '../watch';
+import { ClosePeriod } from './close_period';
 
 export function Statements(): JSX.Element {
   const me = useMe();
-  const { at, rest } = useRoute();
+  const { at, rest, query } = useRoute();
   const now = useWatch('span', {}, 'now').row?.last.at;
   const closed = useWatch('periods', {}, 'now');
-  const [closing, set_closing] = useState(false);
+  const set_closing = (on: boolean): void => go({ query: new URLSearchParams(on ? 'close' : '') }, true);
   const period = rest[0] ?? 'all';
   const offered = now ? recent_periods(now) : [];
   return (
@@ -26,7 +27,9 @@ export function Statements(): JSX.Element {
         <h1>{sees_all(me) ? 'Statements' : 'My statements'}</h1>
         {operates(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
       </header>
-      {closing && <ClosePeriod offered={offered.slice(1, -1)} close={() => set_closing(false)} />}
+      {operates(me) && query.has('close') && (
+        <ClosePeriod period={period === 'all' ? undefined : period} close={() => set_closing(false)} />
+      )}
       <ChoosePeriod key={period} period={period} offered={offered} />
       <Report key={`report ${period}`} period={period} sealed={closed.rows.some((row) => row.period === period)} />
       <section>
@@ -155,37 +158,5 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
         />
       )}
     </section>
-  );
-}
-
-function ClosePeriod({ offered, close }: { offered: string[]; close: () => void }): JSX.Element {
-  const [period, set_period] = useState(offered[0] ?? '');
-  const [note, set_note] = useState('');
-  const [allow_stale, set_allow_stale] = useState(false);
-  const request = useRequest(async (key, body: PeriodToClose): Promise<Outcome> => {
-    const { seal, repeated } = await below<ClosedSeal>('/periods', body, key);
-    const closed = repeated ? `${seal.period} was already closed` : `${seal.period} is closed`;
-    return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks: [] };
-  });
-  return (
-    <CommandDialog
-      title="Close a period"
-      summary={is_period(period) && `Close ${period}? This cannot be undone, and its statements will never change.`}
-      confirm="Confirm closing"
-      request={request}
-      send={() => void request.run({ period, note, allow_stale })}
-      close={close}
-    >
-      <TextField value={period} set={(text) => set_period(text.trim())} known={offered}>
-        Month, quarter or year
-      </TextField>
-      <TextField value={note} set={set_note}>
-        Note on every statement (optional)
-      </TextField>
-      <CheckField on={allow_stale} set={set_allow_stale}>
-        Close even if the last price of a held product is old
-      </CheckField>
-      <p className="muted">Anything that is booked later appears in a later statement.</p>
-    </CommandDialog>
   );
 }
