@@ -15,10 +15,11 @@ namespace tally {
 enum class RunKind : std::uint8_t {
   backtest,
   drill,
-  replay,  // every recorded input decided again
-  journal  // every entry and link of the log checked
+  replay,   // every recorded input decided again
+  journal,  // every entry and link of the log checked
+  play      // price files sent to an account on a clock of bars
 };
-BOOST_DESCRIBE_ENUM(RunKind, backtest, drill, replay, journal)
+BOOST_DESCRIBE_ENUM(RunKind, backtest, drill, replay, journal, play)
 
 enum class RunState : std::uint8_t {
   waiting,
@@ -70,13 +71,23 @@ struct RunFile {
 };
 BOOST_DESCRIBE_STRUCT(RunFile, (), (name, bytes))
 
+// The subject of a backtest that the console has configured for one of an account's strategies.
+struct TestedStrategy {
+  std::string account{};
+  std::string strategy{};
+  std::string text{};
+  std::vector<std::string> notes{};  // assumptions, as sentences
+};
+BOOST_DESCRIBE_STRUCT(TestedStrategy, (), (account, strategy, text, notes))
+
 struct RunDetail {
   Run run;
   RunAsked asked;
   std::vector<std::string> said;  // the newest lines that it printed for people
   std::vector<RunFile> files;
   std::optional<boost::json::value> result;  // as `--json` prints it
+  std::optional<TestedStrategy> tested{};
 };
-BOOST_DESCRIBE_STRUCT(RunDetail, (), (run, asked, said, files, result))
+BOOST_DESCRIBE_STRUCT(RunDetail, (), (run, asked, said, files, result, tested))
 
 }  // namespace tally

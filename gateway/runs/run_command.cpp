@@ -61,6 +61,8 @@ std::string checked_title(const RunAsked& asked, const std::vector<DrillOffered>
       return title_of_drill(asked, drills);
     case RunKind::replay:
       return asked.account.value_or("all accounts");
+    case RunKind::play:
+      throw BadRequest("$.kind: to play prices, use POST /v1/accounts/{account}/playback");
     case RunKind::journal:
       break;
   }
@@ -90,6 +92,8 @@ std::vector<std::string> command_of(const RunAsked& asked, const RunPlaces& plac
       if (asked.account) words.push_back("--account=" + *asked.account);  // whatever it is, it is no option
       return words;
     }
+    case RunKind::play:
+      return {program, "play", "--json", "--data", data, "--account=" + asked.account.value_or("")};
     case RunKind::journal:
       break;
   }

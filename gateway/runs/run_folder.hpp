@@ -15,6 +15,7 @@ struct RunFolder {
   std::filesystem::path answer() const { return path / "answer.json"; }    // standard output, where that is JSON
   std::filesystem::path said() const { return path / "said.txt"; }         // what is printed for people
   std::filesystem::path files() const { return path / "files"; }           // what it writes
+  std::filesystem::path inputs() const { return path / "inputs"; }         // of a PreparedRun
   std::filesystem::path result(RunKind kind) const { return kind == RunKind::drill ? files() / "report.json" : answer(); }
 };
 

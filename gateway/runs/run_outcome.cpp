@@ -163,6 +163,9 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
     case RunKind::replay:
       tell_replay(result, outcome);
       break;
+    case RunKind::play:
+      outcome.sentence = "Bars played: " + std::to_string(count_in(result, "bars"));
+      break;
     case RunKind::journal:
       tell_journal(result, outcome);
       break;

@@ -263,10 +263,11 @@ Run Runs::shown(const Held& held) const {
   return run;
 }
 
-std::vector<Run> Runs::all() {
+std::vector<Run> Runs::all(std::string_view key_prefix) {
   const Lock lock = locked();
   std::vector<Run> all;
-  for (auto each = runs_.rbegin(); each != runs_.rend(); ++each) all.push_back(shown(each->second));
+  for (auto each = runs_.rbegin(); each != runs_.rend(); ++each)
+    if (each->second.kept.key.starts_with(key_prefix)) all.push_back(shown(each->second));
   return all;
 }
 

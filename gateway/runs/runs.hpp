@@ -31,6 +31,8 @@ struct StoredRun {  // the contents of run.json
 };
 BOOST_DESCRIBE_STRUCT(StoredRun, (), (run, asked, key))
 
+struct PreparedRun;
+
 class Runs {
  public:
   static constexpr std::size_t waiting_max = 8, kept_max = 40;
@@ -44,12 +46,17 @@ class Runs {
   RunChoices choices();
   // Queues a run. A repeated idempotency key returns the earlier run, or throws Denied if the request differs.
   Run start(const RunAsked& asked, const std::string& by, const std::string& key);
-  std::vector<Run> all();  // newest first
+  // The same for a run that the console has prepared. A repeated key always returns the earlier run.
+  Run start_prepared(const PreparedRun& prepared, const std::string& by, const std::string& key);
+  std::vector<Run> all(std::string_view key_prefix = {});  // newest first
   RunDetail detail(const std::string& id);
   void stop(const std::string& id);    // keeps partial results
   void remove(const std::string& id);  // stops the run if needed, then deletes its files
   // The contents of a file listed in detail().files.
   std::string content(const std::string& id, const std::string& name);
+  // One of the files of a PreparedRun.
+  std::string input(const std::string& id, const std::string& name);
+  const RunPlaces& places() const { return places_; }
 
  private:
   struct Held {
@@ -61,6 +68,8 @@ class Runs {
 
   Lock locked();  // throws Refused if another console owns the folder
   void read_kept();
+  const Held* with_key(const std::string& by, const std::string& key) const;
+  Run enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key);
   void work();
   void hold(int number, Held& held, Lock& lock);
   RunOutcome play(int number, const RunAsked& asked, const std::atomic<bool>& stops);

@@ -118,6 +118,7 @@ struct Profile {
   std::map<ProductId, std::string> symbols{};    // at the broker, if they differ from the product's name
   std::vector<ProductId> incomplete_products{};  // their lot, tick or multiplier is still to come from the broker
   std::string bundled_models{};                  // the folder with the models of the account's bundle; empty: none
+  std::map<ProductId, std::string> price_files{};  // for the console's backtests
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.
