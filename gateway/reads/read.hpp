@@ -87,6 +87,7 @@ struct Read {
   int pause_ms = 60;              // minimum interval between refreshes of a watch
   bool pages_itself = false;      // applies `limit` and `cursor`; other lists return all rows, and paging.hpp selects the page
   std::size_t default_limit = 0;  // of a list that does not page itself; 0: all rows
+  bool polled = false;            // its data may lag behind the mirror, so a watch refreshes it even if nothing has changed
 
   Read paged() && {
     pages_itself = true;
@@ -99,6 +100,10 @@ struct Read {
   Read each(int milliseconds) && {
     pause_ms = milliseconds;
     return std::move(*this);
+  }
+  Read polled_each(int milliseconds) && {
+    polled = true;
+    return std::move(*this).each(milliseconds);
   }
   Read with_prices() && {
     by_prices = true;
@@ -126,6 +131,7 @@ std::vector<Read> chart_reads();
 std::vector<Read> tree_reads();
 std::vector<Read> history_reads();
 std::vector<Read> actor_history_reads();
+std::vector<Read> performance_reads();
 
 // Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>

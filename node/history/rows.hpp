@@ -7,7 +7,7 @@
 
 namespace tally {
 
-enum class HistoryList : std::uint8_t { fills, bookings, intents, signals, alerts, payments, orders, events };
+enum class HistoryList : std::uint8_t { fills, bookings, intents, signals, alerts, payments, orders, events, ledger };
 
 // How a position or its money changed.
 enum class FillKind : std::uint8_t {
@@ -66,6 +66,24 @@ BOOST_DESCRIBE_STRUCT(BookingRow, (),
                       (offset, number, at, fact, kind, product, currency, investor, subscription, position, position_change,
                        delivered, receiver, cash, unpaid, tax, cursor))
 
+// A change of an investor's cash or positions that is neither a FillRow nor an event of their own actors.
+struct LedgerChangeRow {
+  static constexpr HistoryList list = HistoryList::ledger;
+  Offset offset = 0;
+  Time at;
+  InvestorId investor;
+  SubscriptionId subscription;  // empty: the investor's own cash
+  std::string kind;             // a FactKind, "cash_drift" or "transfer"
+  ProductId product;
+  std::string currency;  // empty: the account's
+  Quantity quantity;
+  Money cash;
+  Money unpaid;  // the change of the receivable less the payable
+  std::string cursor{};
+};
+BOOST_DESCRIBE_STRUCT(LedgerChangeRow, (),
+                      (offset, at, investor, subscription, kind, product, currency, quantity, cash, unpaid, cursor))
+
 enum class IntentState : std::uint8_t { working, done, released };
 BOOST_DESCRIBE_ENUM(IntentState, working, done, released)
 
@@ -101,6 +119,10 @@ IntentRow intent_row(const Entry& entry, const IntentCreated& intent);
 void add_filled(IntentRow& row, Quantity filled);
 void add_released(IntentRow& row, const IntentReleased& released);
 
+// no_order: no subscription requested a trade. partly_traded: some of the requested quantity will not be traded.
+enum class SignalResult : std::uint8_t { no_followers, no_order, working, traded, partly_traded, not_traded };
+BOOST_DESCRIBE_ENUM(SignalResult, no_followers, no_order, working, traded, partly_traded, not_traded)
+
 struct SignalRow {
   static constexpr HistoryList list = HistoryList::signals;
   Offset offset = 0;
@@ -114,9 +136,17 @@ struct SignalRow {
   std::uint32_t subscriptions = 0;  // that follow it
   std::uint32_t intents = 0;        // that it caused
   std::string cursor{};
+  SignalResult outcome = SignalResult::no_followers;
+  std::uint32_t open_intents = 0;
+  bool has_fills = false;
+  RuleId rule{};        // of the last quantity that was not traded
+  std::string cause{};  // as in IntentRow
 };
 BOOST_DESCRIBE_STRUCT(SignalRow, (),
-                      (offset, at, source, product, key, direction, stop_loss_ratio, price, subscriptions, intents, cursor))
+                      (offset, at, source, product, key, direction, stop_loss_ratio, price, subscriptions, intents, cursor,
+                       outcome, open_intents, has_fills, rule, cause))
+
+SignalResult signal_result(const SignalRow& row);
 
 struct AlertRow {
   static constexpr HistoryList list = HistoryList::alerts;

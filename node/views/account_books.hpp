@@ -60,6 +60,12 @@ BOOST_DESCRIBE_STRUCT(RateQuote, (), (currency, inverted))
 // Totals by line and currency (empty: the account's). A cost is negative.
 using IncomeTotals = std::map<std::pair<LineKind, std::string>, Money>;
 
+struct FactTotal {
+  IdempotencyKey first_key;
+  Money broker_cash;  // over all bookings and corrections
+};
+BOOST_DESCRIBE_STRUCT(FactTotal, (), (first_key, broker_cash))
+
 struct AccountBooks {
   Offset offset = 0;
   Time at;
@@ -82,6 +88,8 @@ struct AccountBooks {
   std::vector<ClosedPeriod> periods{};                                     // oldest first
   std::map<std::pair<ClientOrderId, ExecutionId>, std::optional<Price>> corrections{};  // of fills; none: busted
   std::map<std::string, Offset> closing{};  // undecided ClosePeriod commands, by key
+  std::map<std::uint64_t, FactTotal> fact_totals{};
+  std::map<SignalSourceId, Money> provider_shares{};  // charged so far, less refunds
 
   void fold(const Entry& entry);
   void fold(const Message& event);        // one event of the entry at `offset`
@@ -92,7 +100,8 @@ struct AccountBooks {
 };
 BOOST_DESCRIBE_STRUCT(AccountBooks, (),
                       (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
-                       rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing))
+                       rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing,
+                       fact_totals, provider_shares))
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue);

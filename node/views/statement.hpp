@@ -27,6 +27,21 @@ struct CurrencyAmount {
 };
 BOOST_DESCRIBE_STRUCT(CurrencyAmount, (), (currency, amount))
 
+struct OpenLotLine {
+  Quantity quantity;
+  Price price;
+  Time opened_at;
+  std::optional<Money> unrealized{};  // in the product's currency; none without a mark
+};
+BOOST_DESCRIBE_STRUCT(OpenLotLine, (), (quantity, price, opened_at, unrealized))
+
+struct AllocationLine {
+  ProductId product;             // empty: cash and all other balances
+  Money value;                   // signed, in the account's currency
+  std::optional<Ratio> share{};  // of equity; none unless equity is positive
+};
+BOOST_DESCRIBE_STRUCT(AllocationLine, (), (product, value, share))
+
 struct SubscriptionStatement {
   SubscriptionId subscription;
   SignalSourceId source;
@@ -50,11 +65,16 @@ struct SubscriptionStatement {
   std::vector<CurrencyAmount> foreign_cash{};
   std::string currency{};               // of the prices, `realized`, `unrealized` and `fees`; empty: the account's
   std::optional<Price> rate{};          // of that currency
+  std::optional<Money> result{};        // net P&L in the account's currency; none without a rate
+  Money market_value{};                 // of the position, signed, in the account's currency
+  std::vector<OpenLotLine> lots{};
+
+  Money in_account(Money amount) const;  // converts from `currency`
 };
 BOOST_DESCRIBE_STRUCT(SubscriptionStatement, (),
                       (subscription, source, product, active, position, average_price, mark, mark_at, realized, unrealized, fees,
                        cash, buffer, virtual_capital, loss_limit, ceiling, income, receivable, payable, foreign_cash, currency,
-                       rate))
+                       rate, result, market_value, lots))
 
 struct InvestorStatement {
   InvestorId investor;
@@ -85,12 +105,14 @@ struct InvestorStatement {
   std::vector<CurrencyAmount> foreign_cash{};
   std::optional<Money> high_water_mark{};
   Money pooled{};                             // the part of `unallotted` that is reserved for groups
+  Money held_for_costs{};                     // held_back less shortfall_share
+  std::vector<AllocationLine> allocation{};   // adds up to the equity
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
                        withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect,
-                       receivable, payable, foreign_cash, high_water_mark, pooled))
+                       receivable, payable, foreign_cash, high_water_mark, pooled, held_for_costs, allocation))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
@@ -117,6 +139,47 @@ struct Conservation {
 };
 BOOST_DESCRIBE_STRUCT(Conservation, (), (places, account_cash, difference, positions, holds, currencies))
 
+// The sums over all investors.
+struct StatementTotals {
+  Money equity;
+  Money deposits;
+  Money withdrawals;
+  Money result;
+};
+BOOST_DESCRIBE_STRUCT(StatementTotals, (), (equity, deposits, withdrawals, result))
+
+struct ProductPosition {
+  ProductId product;
+  Quantity subscriptions{};
+  Quantity account{};                // in our books: confirmed fills, and assigned drift
+  std::optional<Price> mark{};
+  std::optional<Time> mark_at{};
+  std::optional<Money> value{};      // of `account`, signed, in the account's currency
+  std::uint64_t multiplier = 1;
+  Ratio contract_size{};             // replaces `multiplier` if it is not zero
+  std::string currency{};            // of the mark; empty: the account's
+  Quantity drift{};                  // open
+  std::optional<Quantity> broker{};  // account + drift; none if the broker reports no positions
+  bool differs = false;              // subscriptions != account + drift
+};
+BOOST_DESCRIBE_STRUCT(ProductPosition, (),
+                      (product, subscriptions, account, mark, mark_at, value, multiplier, contract_size, currency, drift, broker,
+                       differs))
+
+// The sums over the subscriptions that follow one source, in the account's currency at the present rates.
+struct SourcePnl {
+  SignalSourceId source;
+  std::uint32_t subscriptions = 0;
+  std::uint32_t open_positions = 0;
+  Money equity;
+  Money realized;
+  Money unrealized;
+  Money fees;
+  Money income;  // dividends, funding and other facts; a cost is negative
+  Money net;     // realized + unrealized - fees + income
+};
+BOOST_DESCRIBE_STRUCT(SourcePnl, (), (source, subscriptions, open_positions, equity, realized, unrealized, fees, income, net))
+
 struct AccountStatement {
   AccountId account;
   std::string currency;
@@ -129,9 +192,13 @@ struct AccountStatement {
   Money shortfall{};               // the sum of all negative equity
   Money cash_missing{};            // at the broker, as of the last reconciliation
   std::optional<InvestorId> guarantor{};
+  StatementTotals totals{};
+  std::vector<ProductPosition> positions{};
+  std::vector<SourcePnl> sources{};
 };
 BOOST_DESCRIBE_STRUCT(AccountStatement, (),
-                      (account, currency, offset, at, investors, conservation, drifts, shortfall, cash_missing, guarantor))
+                      (account, currency, offset, at, investors, conservation, drifts, shortfall, cash_missing, guarantor,
+                       totals, positions, sources))
 
 // `prices` answers with newer ones than the journal's, of what the account held (present_prices.hpp).
 using PricesOf = std::function<std::vector<MarkCaptured>(const std::set<ProductId>& held)>;
@@ -140,5 +207,7 @@ AccountStatement account_statement(const Journal& journal, Symbol account, Symbo
 AccountStatement statement_of(ShardReading& reading, const AccountBooks& books);
 // At the prices of now.
 AccountStatement present_statement(const OpenedJournal& opened, const Where& where);
+// The books that present_statement() uses. `reading` is of the same journal.
+AccountBooks present_books(const OpenedJournal& opened, const Where& where, ShardReading& reading);
 
 }  // namespace tally

@@ -51,10 +51,12 @@ struct IntentTrace {
   std::vector<ClientOrderId> orders;
   std::vector<VenueOrderId> venue_orders;
   std::vector<TraceStage> stages;
+  Money fees{};                  // this and the next are the sums over its fills, in the product's currency
+  Money cash{};
 };
 BOOST_DESCRIBE_STRUCT(IntentTrace, (),
                       (intent, investor, source, product, venue, account, desired_position, risk_decision, provider_callback,
-                       wanted, filled, confirmed_position, residual, operator_flag, orders, venue_orders, stages))
+                       wanted, filled, confirmed_position, residual, operator_flag, orders, venue_orders, stages, fees, cash))
 
 // Every intent of the account, or `only` one; in order of creation.
 std::vector<IntentTrace> traces(const Journal& journal, Symbol account, const std::optional<IntentId>& only);
