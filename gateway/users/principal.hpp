@@ -21,7 +21,9 @@ struct Principal {
   Time expires;         // of the session or token
   std::string session;  // which session or token of theirs it is; no secret
   bool by_token = false;
-  bool restricted = false;  // a token with fewer rights than the user who owns it
+  bool restricted = false;           // a token with fewer rights than the user who owns it
+  std::string account{};             // the only account of an investor or provider; empty until one is assigned
+  bool needs_second_factor = false;  // the session may do nothing but set one up
 };
 
 enum class Reach : std::uint8_t {
@@ -45,6 +47,10 @@ constexpr std::array<Rights, 4> rights_by_role = {{
 
 constexpr const Rights& rights_of(Role role) { return rights_by_role[static_cast<std::size_t>(role)]; }
 constexpr bool sees_everything(const Principal& who) { return rights_of(who.role).sees == Reach::all; }
+constexpr bool is_account_bound(Role role) { return rights_of(role).sees == Reach::own; }
+constexpr bool may_access(const Principal& who, std::string_view account) {
+  return sees_everything(who) || who.account == account;
+}
 constexpr std::string_view text_of(Role role) { return rights_of(role).role; }
 
 constexpr std::optional<Role> role_of(std::string_view text) {

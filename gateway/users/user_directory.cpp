@@ -79,7 +79,7 @@ bool UserDirectory::add(const UserRecord& record) {
   StoredUser& user = entry->second;
   if (is_new || user.role != role || user.of != record.of) {
     if (!is_new && privilege_of(role) >= privilege_of(user.role)) return false;
-    revoke_descendants(std::exchange(user, {record.user, role, record.of, record.at, {}, {}, {}, {}, {}, {}}).tokens);
+    revoke_descendants(std::exchange(user, {record.user, role, record.of, {}, record.at}).tokens);
   }
   if (record.password) user.password = record.password;
   user.last_login = std::max(user.last_login, record.last_login);

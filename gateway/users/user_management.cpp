@@ -116,7 +116,7 @@ void Users::add_user(UserRecord record, const Requester& by, bool first_operator
 }
 
 void Users::add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
-                const Requester& by) {
+                const Requester& by, const std::string& account) {
   refuse_unless_name(name, "the username");
   refuse_unless_scope(role, of);
   if (!password && role == Role::operator_)
@@ -125,6 +125,7 @@ void Users::add(const std::string& name, Role role, const std::string& of, std::
                                 "User " + name + " was added by " + by.name + " with the role " + role_in_words(role, of) + ".");
   added.role = text_of(role);
   added.of = of;
+  if (!account.empty()) added.extension.account = account;
   if (password) added.password = hashed(*password);
   add_user(std::move(added), by, false);
 }

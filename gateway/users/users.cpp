@@ -72,7 +72,7 @@ Users::~Users() {
   maintenance_ = {};
   log_people_failure("record the use of sessions", [this] { record_session_use(1); });
   record_failed_logins();
-  log_people_failure("raise the alert about failed logins", [this] { raise_alert(); });
+  log_people_failure("raise an alert about users", [this] { raise_alerts(); });
 }
 
 Users::Directory Users::directory() { return directory_of(log_.read()); }
@@ -93,7 +93,7 @@ void Users::maintain(const std::stop_token& stopping) {
     try {
       record_failed_logins();
       record_session_use(settings_.idle_ns / 4);
-      raise_alert();
+      raise_alerts();
     } catch (const std::exception& error) {
       spdlog::debug("console: user maintenance will be retried: {}", error.what());
     }
@@ -104,7 +104,7 @@ void Users::record_failed_logins() {
   std::unique_lock lock(mutex_);
   const std::optional<AlertTriggered> due = failures_.due(now());
   if (!due) return;
-  if (due->severity != Severity::info) alert_ = due;
+  if (due->severity != Severity::info) alerts_.insert_or_assign(std::string(due->rule.text()), *due);
   lock.unlock();
   log_people_failure("record failed logins", [&] {
     log_.append(settings_.now(), [&](const UserLog::Contents&) {
@@ -115,14 +115,16 @@ void Users::record_failed_logins() {
   });
 }
 
-void Users::raise_alert() {
+void Users::raise_alerts() {
+  if (!settings_.record) return;
   std::unique_lock lock(mutex_);
-  const std::optional<AlertTriggered> alert = alert_;
-  lock.unlock();
-  if (!alert || !settings_.record) return;
-  settings_.record(*alert);
-  lock.lock();
-  if (alert_->at == alert->at) alert_.reset();
+  const std::map<std::string, AlertTriggered> due = alerts_;
+  for (const auto& [rule, alert] : due) {
+    lock.unlock();
+    settings_.record(alert);
+    lock.lock();
+    if (alerts_.at(rule).text == alert.text) alerts_.erase(rule);
+  }
 }
 
 // Records each use that is at least `unrecorded_ns` later than the one in the log, so that the session survives a restart or a
@@ -156,11 +158,13 @@ Time Users::end_of(const StoredSession& session) {
   return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
 }
 
-Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address) {
+Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+                                  const std::optional<std::string>& checked_factor) {
   const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
   UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
   login.address = address;
   login.target = hash;
+  login.extension.checked_factor = checked_factor;
   LetIn in{{name, {}, {}, login.at + settings_.session_ns, id_of_secret(hash)}, cookie};
   commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
     const StoredUser* user = users.find(name);
@@ -251,7 +255,8 @@ PasswordHash Users::prove(const std::string& name, std::string_view password, co
   throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
 }
 
-Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address) {
+Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address,
+                           std::string_view /*code*/) {
   const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
   return begin_session(bounded, prove(bounded, password, address), address);
 }

@@ -29,6 +29,9 @@ namespace tally {
 struct NotLetIn : Denied {  // a wrong name, password or setup token
   using Denied::Denied;
 };
+struct CodeRequired : NotLetIn {  // the password is right, and the user has a second factor
+  using NotLetIn::NotLetIn;
+};
 struct TooManyLogins : TryAgain {
   TooManyLogins(const std::string& why, std::int64_t pause) : TryAgain(why), pause_s(pause) {}
   std::int64_t pause_s;  // until the next attempt is accepted
@@ -39,8 +42,18 @@ struct UsersSettings {
   std::int64_t idle_ns = ns_per_day / 2;  // a session ends after this long without a request
   std::int64_t session_ns = 7 * ns_per_day;
   std::function<Time()> now = {};  // default: the wall clock
-  // Raises the alert about many failed logins. It is called on a background thread, and again later if it throws.
+  // Raises an alert. It is called on a background thread, and again later if it throws.
   std::function<void(const AlertTriggered&)> record = {};
+  // The accounts to which a login for this investor or signal source may belong. Throws Failure if that is not known yet.
+  std::function<std::vector<std::string>(Role, const std::string& of)> candidate_accounts = {};
+};
+
+// Whether any account requires a second approval. It does not bind the command line.
+struct ApprovalPolicy {
+  bool known = true;
+  std::optional<std::int64_t> expiry_ns{};  // of a request; none if no approval is required
+
+  bool required() const;  // throws TryAgain if it is not known
 };
 
 // The origin of a change: a name on the command line, or an authenticated user of the API.
@@ -72,13 +85,14 @@ class Users {
   using Directory = std::shared_ptr<const UserDirectory>;
   Directory directory();
 
-  // ---- Authentication (people.cpp). `address` is the client's, without its port.
+  // ---- Authentication (users.cpp). `address` is the client's, without its port.
 
   struct LetIn {
     Principal who;
     std::string cookie;  // the secret of the session
   };
-  LetIn log_in(const std::string& name, std::string_view password, const std::string& address);
+  // `code` is a TOTP code or a recovery code.
+  LetIn log_in(const std::string& name, std::string_view password, const std::string& address, std::string_view code = {});
 
   // A single-use token that creates the first operator from this machine. Empty if there is an operator. Replaces the last one.
   std::string first_token();
@@ -93,6 +107,43 @@ class Users {
   // Ends the user's other sessions. Tokens stay valid.
   void change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address);
 
+  // ---- The second factor (second_factor.cpp)
+
+  struct Reauthentication {
+    std::string password{};
+    std::string code{};  // of the current second factor, if there is one
+    std::string address{};
+  };
+  // Replaces any current one, and ends the user's other sessions. `code` must match `key`. Returns new recovery codes.
+  std::vector<std::string> enable_second_factor(const Principal& who, const Reauthentication& proof, const std::string& key,
+                                                std::string_view code);
+  void disable_second_factor(const Principal& who, const Reauthentication& proof);
+
+  // ---- Changes that may need a second operator (access_changes.cpp)
+
+  static constexpr std::size_t requests_max = 100;  // pending ones
+
+  struct ChangeResult {
+    std::string request{};          // its id, if the change waits for an approval
+    std::string link{};             // the secret, for the requester
+    std::string code{};             // the link's confirmation code, for the approver
+    std::optional<Time> expires{};  // of the request if there is one, or else of the link
+  };
+  ChangeResult submit(const AccessChange& change, const Requester& by, const ApprovalPolicy& policy = {});
+  ChangeResult approve(const std::string& request, const Requester& by);
+  void reject(const std::string& request, const Requester& by);
+
+  // ---- Invitation and reset links (password_links.cpp)
+
+  struct LinkTarget {
+    std::string user{};
+    bool needs_code = false;
+  };
+  LinkTarget inspect_link(std::string_view link);
+  // Sets the password and ends the user's sessions. It opens no session, so a second factor still applies.
+  void use_link(std::string_view link, std::string_view code, std::string_view password, const std::string& address,
+                const ApprovalPolicy& policy = {});
+
   // ---- Management (user_management.cpp)
 
   struct Token {
@@ -102,6 +153,7 @@ class Users {
     std::string of;
     Time made, expires;
     std::string parent;  // the id of the token that created it, if one did
+    std::string account{};
   };
   struct User {
     std::string name;
@@ -111,11 +163,15 @@ class Users {
     Time since;
     std::optional<Time> last_login;
     std::vector<Token> tokens;
+    std::string account{};
+    bool second_factor = false;
+    std::size_t recovery_codes = 0;  // unused ones
+    std::optional<Time> link_expires{};
   };
   std::vector<User> list();  // by name
 
   void add(const std::string& name, Role role, const std::string& of, std::optional<std::string_view> password,
-           const Requester& by);
+           const Requester& by, const std::string& account = {});
   void remove(const std::string& name, const Requester& by);
   // Ends the user's sessions and revokes their tokens.
   void change_role(const std::string& name, Role role, const std::string& of, const Requester& by);
@@ -128,6 +184,7 @@ class Users {
     // An operator's token may be restricted to another role. Any other token has the role of its user.
     std::optional<Role> role = {};
     std::string of = {};
+    std::string account = {};
   };
   struct MadeToken {
     std::string secret;  // shown once, because only its hash is stored
@@ -154,11 +211,21 @@ class Users {
   void add_user(UserRecord record, const Requester& by, bool first_operator);
 
   Time end_of(const StoredSession& session);
-  LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address);
+  LetIn begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+                      const std::optional<std::string>& checked_factor = {});
   void record_session_use(std::int64_t unrecorded_ns);
   void record_failed_logins();
-  void raise_alert();
+  void queue_alert(const char* rule, const std::string& subject, std::string text);
+  void raise_alerts();
   void maintain(const std::stop_token& stopping);
+
+  // The migration of logins that have no account (account_assignment.cpp).
+  std::vector<std::string> assign_if_unique(const Principal& who);
+  Principal with_account(Principal who);
+  void assign_accounts();
+
+  std::optional<std::string> check_code(const std::string& name, std::string_view code, const std::string& address);
+  void change_second_factor(UserRecord change, const Principal& who, const Reauthentication& proof);
 
   void refuse_in_pause(const std::string& name, const std::string& address);
   PasswordHash hashed(std::string_view password);
@@ -175,7 +242,7 @@ class Users {
   std::mutex mutex_;  // guards what follows
   LoginPauses pauses_;
   FailedLogins failures_;
-  std::optional<AlertTriggered> alert_;            // the newest one that has not been raised yet
+  std::map<std::string, AlertTriggered> alerts_;   // for each rule, the newest one that has not been raised yet
   std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
   std::string first_;                              // the hash of the setup token
   std::jthread maintenance_;

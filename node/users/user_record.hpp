@@ -1,5 +1,5 @@
 // One record of the user log: a change to a user, or a login. Records are immutable, and their members are the keys in the file
-// (docs/internals/formats/user-log.md). Passwords, tokens and sessions appear only as hashes.
+// (docs/internals/formats/user-log.md). All secrets except TOTP keys appear only as hashes.
 #pragma once
 
 #include <boost/describe.hpp>
@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "messages/ids.hpp"
 
@@ -36,6 +37,7 @@ struct StoredToken {
   Time made;
   Time expires;
   std::optional<std::string> parent{};  // the id of the token that created this one
+  std::string account{};                // of an investor's or provider's token; stored in the record's extension
 };
 BOOST_DESCRIBE_STRUCT(StoredToken, (), (hash, what, role, of, made, expires, parent))
 
@@ -59,9 +61,81 @@ enum class AuditEvent : std::uint8_t {
   token_created,
   token_revoked,
   imported,  // an event that an earlier release had not yet recorded
+  account_assigned,
+  link_created,
+  second_factor_enabled,
+  second_factor_disabled,
+  recovery_code_used,
+  second_factor_required,
+  second_factor_optional,
+  change_requested,
+  change_rejected,
 };
 BOOST_DESCRIBE_ENUM(AuditEvent, login, logout, login_failed, session_used, user_added, user_removed, role_changed,
-                    password_changed, token_created, token_revoked, imported)
+                    password_changed, token_created, token_revoked, imported, account_assigned, link_created,
+                    second_factor_enabled, second_factor_disabled, recovery_code_used, second_factor_required,
+                    second_factor_optional, change_requested, change_rejected)
+
+// An invitation or reset link, with which a user sets a password once.
+struct StoredLink {
+  std::string hash{};
+  std::string code_hash{};  // of the confirmation code that the approver received; empty if there was no approval
+  Time expires{};
+  bool removes_second_factor = false;
+};
+BOOST_DESCRIBE_STRUCT(StoredLink, (), (hash, code_hash, expires, removes_second_factor))
+
+struct SecondFactorSecrets {
+  std::string totp_key{};  // base32
+  std::vector<std::string> recovery_hashes{};
+};
+BOOST_DESCRIBE_STRUCT(SecondFactorSecrets, (), (totp_key, recovery_hashes))
+
+enum class AccessChangeKind : std::uint8_t {
+  invite,
+  reset_password,
+  reset_password_and_second_factor,
+  change_role,
+  remove,
+  assign_account,
+  require_second_factor,
+  waive_second_factor
+};
+BOOST_DESCRIBE_ENUM(AccessChangeKind, invite, reset_password, reset_password_and_second_factor, change_role, remove,
+                    assign_account, require_second_factor, waive_second_factor)
+
+// An operator's change to a user, or to an account's login policy.
+struct AccessChange {
+  AccessChangeKind kind = AccessChangeKind::invite;
+  std::string user{};
+  std::string role{};
+  std::string of{};
+  std::string account{};
+  std::string token{};  // assign_account: the id of an operator's restricted token, or empty for the user
+};
+BOOST_DESCRIBE_STRUCT(AccessChange, (), (kind, user, role, of, account, token))
+
+struct AccessRequest {
+  AccessChange change{};
+  std::string link_hash{};  // of the link that the requester received, which works only after the approval
+  Time expires{};
+};
+BOOST_DESCRIBE_STRUCT(AccessRequest, (), (change, link_hash, expires))
+
+// The fields that the first version of the format lacks. They are stored so that its readers ignore and replicate them.
+struct UserRecordExtension {
+  std::optional<AuditEvent> event{};  // only in the file: the real event of a record that is stored as `imported`
+  std::optional<std::string> account{};
+  std::optional<StoredLink> link{};
+  std::optional<std::string> used_link{};  // its hash
+  std::optional<SecondFactorSecrets> second_factor{};
+  std::optional<std::string> checked_factor{};  // the id of the second factor against which a code was checked
+  std::optional<std::int64_t> totp_step{};      // of an accepted code
+  std::optional<AccessRequest> request{};
+  std::optional<std::string> decides{};  // the id of the request that this record approves or rejects
+};
+BOOST_DESCRIBE_STRUCT(UserRecordExtension, (),
+                      (event, account, link, used_link, second_factor, checked_factor, totp_step, request, decides))
 
 struct UserRecord {
   std::string id;
@@ -74,13 +148,14 @@ struct UserRecord {
   std::string node;     // empty outside a cluster
   std::string text;     // a sentence for the audit log
   std::string version;  // login, token_created: the id of the user's newest user_added, role_changed or password_changed
-  std::string target;   // the hash of a session, or the id of a revoked token
+  std::string target;   // the hash of a session or a recovery code, or the id of a token
   std::string role;
   std::string of;
   std::optional<PasswordHash> password;
   std::optional<StoredToken> token;
   std::optional<UserCredential> credential;
   std::optional<Time> last_login;  // of an imported user
+  UserRecordExtension extension{};
 
   // Activity is archived when there is too much of it. Changes stay in the log.
   bool is_activity() const { return event <= AuditEvent::session_used; }
