@@ -1,7 +1,7 @@
 // The account's list of deposits, withdrawals and changes that wait for an operator.
 //
 // Invariants
-//   off          without an enabled policy it emits nothing but denials
+//   off          without an enabled policy it tracks only an investor's own withdrawal, and a loss limit's
 //   no money     it moves none. The investor entity books deposits and withdrawals, and validates them again first
 //   two people   a request that needs approval is passed on only if another operator approves it before it expires
 //   payable      a collected withdrawal stays open until an operator has seen it at the broker

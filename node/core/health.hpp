@@ -26,11 +26,13 @@ struct HealthProblem {
   std::string text{};      // for operators
   std::string subject{};   // a node, a strategy, a product or an order; empty: the account
   std::int64_t since = 0;
-  std::string remedy{};  // if it is empty, problems_of() takes it from remedies.hpp
+  std::string remedy{};    // if it is empty, problems_of() takes it from remedies.hpp
+  std::uint32_t more = 0;  // further tasks of this code that are not listed
+  bool is_alert = false;   // a task that ends when the alert is acknowledged
 
   bool is_critical() const { return severity == "critical"; }
 };
-BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy))
+BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert))
 
 struct CatchUpHealth {
   std::string step{};  // orders, reconciliation, bars or strategies; empty once the account has caught up
@@ -88,13 +90,14 @@ struct HostedHealth {
   std::vector<MismatchHealth> mismatches{};
   MismatchCounts mismatch_counts{};
   std::string venue{};
-  std::string mode{};                  // paper, real or dry_run; empty until the account has connected to its venue
-  std::vector<PriceHealth> prices{};   // of the traded products, the stale ones first
-  std::vector<HealthProblem> tasks{};  // wait for an operator, but do not prevent trading
+  std::string mode{};                       // paper, real or dry_run; empty until the account has connected to its venue
+  std::vector<PriceHealth> prices{};        // of the traded products, the stale ones first
+  std::vector<HealthProblem> tasks{};       // wait for an operator, but do not prevent trading
+  std::int64_t alerts_checked_through = 0;  // the time of the newest alert that this check knew, on the account's clock
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
-                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks))
+                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through))
 
 struct ReplicaHealth {
   std::string node;
