@@ -29,6 +29,12 @@ const date::time_zone* find(std::string_view name) {
   }
 }
 
+// Most accounts use UTC, and a backtest asks for each bar's day. A lookup in the zone's table costs more than the bar.
+bool is_utc(const void* zone) {
+  static const void* const utc = find("UTC");
+  return zone == utc;
+}
+
 // Old names that markets are still known by. Not every system's tzdata has them: Debian 13 keeps them in tzdata-legacy.
 std::string_view name_today(std::string_view name) {
   static constexpr std::pair<std::string_view, std::string_view> old_names[] = {
@@ -74,6 +80,7 @@ Zone::Zone(std::string_view name) : rules_(find(name)) {
 const std::string& Zone::name() const { return rules(rules_).name(); }
 
 std::int64_t Zone::start_of(std::int64_t day_number) const {
+  if (is_utc(rules_)) return day_number * 86'400 * ns_per_second;
   const std::int64_t back = days_back(rules(rules_), day_number);
   const date::local_seconds midnight{date::local_days(date::days(static_cast<int>(day_number - back)))};
   const date::local_info found = rules(rules_).get_info(midnight);
@@ -85,6 +92,7 @@ std::int64_t Zone::start_of(std::int64_t day_number) const {
 
 std::int64_t Zone::day_number(std::int64_t utc_ns) const {
   const date::sys_seconds instant = second_of(utc_ns);
+  if (is_utc(rules_)) return date::floor<date::days>(instant).time_since_epoch().count();
   const date::days back(days_back(rules(rules_), date::floor<date::days>(instant).time_since_epoch().count()));
   const seconds local = instant.time_since_epoch() + rules(rules_).get_info(instant - back).offset;
   const std::int64_t shown = date::floor<date::days>(local).count();

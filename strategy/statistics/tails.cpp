@@ -12,10 +12,12 @@ Tails tails_of(std::span<const double> returns) {
   Tails tails;
   if (returns.empty()) return tails;
   std::vector<double> sorted(returns.begin(), returns.end());
-  std::ranges::sort(sorted);
   const std::size_t twentieth = (sorted.size() + 19) / 20;
+  const auto tail_end = sorted.begin() + static_cast<std::ptrdiff_t>(twentieth);
+  std::ranges::nth_element(sorted, tail_end - 1);
+  std::sort(sorted.begin(), tail_end);
   tails.worst = sorted.front();
-  tails.best = sorted.back();
+  tails.best = std::ranges::max(returns);
   tails.value_at_risk = sorted[twentieth - 1];
   tails.expected_shortfall = mean_of(std::span(sorted).first(twentieth));
   if (tails.worst == tails.best) return tails;
