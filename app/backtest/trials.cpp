@@ -135,6 +135,15 @@ std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<Sweep
   return all;
 }
 
+std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes) {
+  std::vector<Trial> trials;
+  for (std::vector<ParameterValue>& values : combinations_of(axes)) {
+    trials.emplace_back().values = std::move(values);
+    trials.back().complete = false;
+  }
+  return trials;
+}
+
 Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const std::vector<ParameterValue>& values,
               const Market& market, const std::function<bool()>& stop) {
   Trial trial;
@@ -164,24 +173,22 @@ Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const st
 }
 
 std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axes, const Market& market, const Crew& crew) {
-  const auto all = combinations_of(axes);
-  std::vector<Trial> trials(all.size());
-  std::atomic<std::size_t> next = 0;
+  std::vector<Trial> trials = pending_trials(axes);
+  const SweepBatch batch = crew.batch.value_or(SweepBatch{});
+  std::atomic<std::size_t> next = batch.index;
   std::mutex mutex;
   std::size_t done = 0;
   std::exception_ptr failure;
   std::atomic<bool> failed = false;
   const auto stop = [&] { return failed || (crew.stop && crew.stop()); };
   const auto work = [&] {
-    for (std::size_t i = next++; i < all.size(); i = next++) {
-      trials[i].values = all[i];
-      trials[i].complete = false;
-      if (stop()) continue;
+    for (std::size_t i = next.fetch_add(batch.count); i < trials.size() && !stop(); i = next.fetch_add(batch.count)) {
       try {
-        trials[i] = try_out(config, axes, all[i], market, stop);
-      } catch (...) {
+        trials[i] = try_out(config, axes, trials[i].values, market, stop);
+      } catch (const std::exception& error) {
+        trials[i].error = error.what();
         std::lock_guard lock(mutex);
-        if (!failed.exchange(true)) failure = std::current_exception();
+        if (!crew.batch && !failed.exchange(true)) failure = std::current_exception();
         continue;
       }
       std::lock_guard lock(mutex);
@@ -190,7 +197,7 @@ std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axe
     }
   };
   std::vector<std::thread> threads;
-  for (std::size_t i = 1; i < std::min(crew.threads, all.size()); ++i) threads.emplace_back(work);
+  for (std::size_t i = 1; i < std::min(crew.threads, trials.size()); ++i) threads.emplace_back(work);
   work();
   for (std::thread& thread : threads) thread.join();
   if (failure) std::rethrow_exception(failure);

@@ -37,17 +37,27 @@ struct Trial {
   std::string final_equity, fees;
   std::uint64_t fills = 0;
   std::vector<Figure> figures;
+  std::string error{};  // of a failed run in a batch
+};
+
+// Every count-th run of a sweep, starting at `index`.
+struct SweepBatch {
+  std::size_t index = 0;
+  std::size_t count = 1;
 };
 
 struct Crew {
   std::size_t threads = 1;
   std::function<bool()> stop;                  // asked by every thread
   std::function<void(std::size_t done)> done;  // called by one thread at a time
+  std::optional<SweepBatch> batch{};           // only these runs. A failure is then recorded, and does not end the sweep
 };
 
 // Of each combination of the axes; one trial where there are none. Throws CommandFailed where no strategy has a parameter, a
 // value is out of its bounds or there are too many.
 std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<SweepAxis>& axes);
+// An incomplete trial for each combination.
+std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes);
 // `verb` names the action in errors: "cannot sweep fast".
 void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const std::string& verb = "sweep");
 

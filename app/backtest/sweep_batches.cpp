@@ -1,0 +1,79 @@
+#include "app/backtest/sweep_batches.hpp"
+
+#include <boost/json.hpp>
+#include <fstream>
+#include <sstream>
+
+#include "files/shortest_text.hpp"
+
+namespace tally::backtest {
+namespace {
+
+// A count is a number. Any other value is text, because JSON has neither NaN nor infinity.
+boost::json::object exact_figures(const std::vector<Figure>& figures) {
+  boost::json::object exact;
+  for (const Figure& figure : figures) {
+    if (const auto* count = std::get_if<std::uint64_t>(&figure.value)) exact[figure.name] = *count;
+    if (const auto* number = std::get_if<double>(&figure.value)) exact[figure.name] = shortest_text(*number);
+  }
+  return exact;
+}
+
+void read_batch_run(const boost::json::value& run, Trial& trial) {
+  trial.complete = run.at("complete").as_bool();
+  trial.fills = run.at("fills").to_number<std::uint64_t>();
+  trial.fees = std::string(run.at("fees").as_string());
+  trial.final_equity = std::string(run.at("final_equity").as_string());
+  for (const auto& [name, value] : run.at("figures").as_object())
+    trial.figures.push_back(value.is_string() ? Figure{std::string(name), std::strtod(value.as_string().c_str(), nullptr)}
+                                              : Figure{std::string(name), value.to_number<std::uint64_t>()});
+}
+
+}  // namespace
+
+SweepBatch sweep_batch_of(const std::string& text) {
+  std::istringstream in(text);
+  std::size_t number = 0, count = 0;
+  char slash = 0;
+  if (!(in >> number >> slash >> count) || !in.eof() || slash != '/' || number < 1 || number > count || count > trials_max)
+    throw std::invalid_argument("'" + text + "' is not a batch. Write 2/5 for the second of five");
+  return {number - 1, count};
+}
+
+std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs) {
+  std::erase_if(inputs, [](const Input& input) { return input.what == "configuration"; });  // it has this machine's paths
+  return std::string(TALLY_VERSION) + ' ' + run_id_of(config, inputs);
+}
+
+std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint) {
+  boost::json::array runs;
+  for (std::size_t i = batch.index; i < trials.size(); i += batch.count) {
+    const Trial& trial = trials[i];
+    runs.push_back(boost::json::object{{"run", i + 1},
+                                       {"complete", trial.complete},
+                                       {"error", trial.error},
+                                       {"fills", trial.fills},
+                                       {"fees", trial.fees},
+                                       {"final_equity", trial.final_equity},
+                                       {"figures", exact_figures(trial.figures)}});
+  }
+  return boost::json::serialize(boost::json::object{{"fingerprint", fingerprint}, {"runs", std::move(runs)}});
+}
+
+std::vector<Trial> merge_batches(const std::filesystem::path& file, const std::vector<SweepAxis>& axes,
+                                 const std::string& fingerprint) {
+  std::ifstream in(file);
+  if (!in) throw std::invalid_argument("cannot open " + file.string());
+  std::vector<Trial> trials = pending_trials(axes);
+  for (std::string line; std::getline(in, line);) {
+    const boost::json::value batch = boost::json::parse(line);
+    if (std::string(batch.at("fingerprint").as_string()) != fingerprint)
+      throw std::invalid_argument(
+          "a batch was run on other inputs or by another version of tally. Install the same version on every worker");
+    for (const boost::json::value& run : batch.at("runs").as_array())
+      read_batch_run(run, trials.at(run.at("run").to_number<std::size_t>() - 1));
+  }
+  return trials;
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,25 @@
+// A sweep in batches that other processes run. python/tallystick/sweeping.py distributes them.
+//
+// A batch's result is one line of JSON with the exact statistics of its runs. Anything that depends on all runs, such as the
+// deflated Sharpe ratio, is computed after the merge.
+#pragma once
+
+#include <filesystem>
+
+#include "app/backtest/trials.hpp"
+
+namespace tally::backtest {
+
+// "2/5" is the second of five batches. Throws std::invalid_argument.
+SweepBatch sweep_batch_of(const std::string& text);
+
+// Differs between two machines if their versions, data, strategies or profiles do.
+std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs);
+
+std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint);
+
+// `file` has one batch's result on each line. A run that none of them has is incomplete. Throws std::exception.
+std::vector<Trial> merge_batches(const std::filesystem::path& file, const std::vector<SweepAxis>& axes,
+                                 const std::string& fingerprint);
+
+}  // namespace tally::backtest
