@@ -1,0 +1,72 @@
+#include "files/tables/cell_formats.hpp"
+
+#include <algorithm>
+
+#include "files/tables/column_mapping.hpp"
+#include "files/tables/input_error.hpp"
+#include "files/tables/number_text.hpp"
+
+namespace tally {
+namespace {
+
+bool is_date_with_points(std::string_view date) {
+  const std::size_t first = date.find('.'), second = date.find('.', first + 1);
+  return first <= 2 && second != std::string_view::npos && second - first <= 3;
+}
+
+}  // namespace
+
+void DateOrderEvidence::add(std::string_view cell, std::size_t line) {
+  if (cell.find_first_of("-/.") > 2) return;
+  const auto time = written_time(cell);
+  if (!time || (time->order == DateOrder::unknown && !time->doubtful)) return;
+  Example& first = time->doubtful ? ambiguous_ : time->order == DateOrder::day_first ? day_first_ : month_first_;
+  if (first.cell.empty()) first = {std::string(cell), line};
+}
+
+DateOrder DateOrderEvidence::order(const TableOptions& options, const std::string& file) const {
+  if (!day_first_.cell.empty() && !month_first_.cell.empty())
+    throw InputError(InputProblem::doubt, file, std::max(day_first_.line, month_first_.line),
+                     "'" + day_first_.cell + "' and '" + month_first_.cell + "': " + mixed_date_orders_text);
+  const DateOrder specified = options.time == "day-first"     ? DateOrder::day_first
+                              : options.time == "month-first" ? DateOrder::month_first
+                                                              : DateOrder::unknown;
+  if (is_ambiguous() && specified == DateOrder::unknown)
+    throw InputError(InputProblem::doubt, file, ambiguous_.line,
+                     "'" + ambiguous_.cell + "' is an ambiguous date. Pass --time day-first or --time month-first");
+  const Example& proof = day_first_.cell.empty() ? month_first_ : day_first_;
+  if (proof.cell.empty()) return specified;
+  const DateOrder shown = day_first_.cell.empty() ? DateOrder::month_first : DateOrder::day_first;
+  if (specified != DateOrder::unknown && specified != shown && !ambiguous_.cell.empty())
+    throw InputError(InputProblem::doubt, file, proof.line,
+                     "'" + proof.cell + "' contradicts --time " + options.time + ". Omit --time, or correct the date");
+  return shown;
+}
+
+void DecimalEvidence::add(std::string_view cell, std::string_view date) {
+  if (const auto sign = decimal_sign_in(cell))
+    ++(*sign == ',' ? commas_ : points_);
+  else if (ambiguous_comma_.empty() && cell.find(',') != std::string_view::npos && number_text(cell, ','))
+    ambiguous_comma_ = cell;
+  else if (ambiguous_point_.empty() && cell.find('.') != std::string_view::npos && is_date_with_points(date) &&
+           number_text(cell, '.'))
+    ambiguous_point_ = cell;
+}
+
+char DecimalEvidence::decimal(char separator, const TableOptions& options, const std::string& file) const {
+  const ColumnMapping mapping(options.columns);
+  if (const std::string* const specified = mapping.of("decimal")) return *specified == "comma" ? ',' : '.';
+  const std::string remedy = ". Pass --columns decimal=comma or --columns decimal=point";
+  // One odd cell among hundreds is an error in that cell.
+  if (std::min(commas_, points_) * 20 > std::max(commas_, points_))
+    throw InputError(InputProblem::doubt, file, 0, "the file mixes decimal points and decimal commas" + remedy);
+  // Programs separate cells with semicolons because the comma is taken.
+  if (commas_ > points_ || (points_ == 0 && !ambiguous_comma_.empty() && separator == ';')) return ',';
+  const std::string& ambiguous = ambiguous_comma_.empty() ? ambiguous_point_ : ambiguous_comma_;
+  if (points_ == 0 && !ambiguous.empty() && separator != ',')
+    throw InputError(InputProblem::doubt, file, 0,
+                     "'" + ambiguous + "' is ambiguous: the separator may mark thousands or decimals" + remedy);
+  return '.';
+}
+
+}  // namespace tally
