@@ -25,6 +25,7 @@ struct FactRow {
   AccountFact fact;
   std::size_t line = 0;
   std::optional<std::int64_t> day{};  // since 1970, if the row has a date without a time of day
+  bool split_adjusted = false;        // a dividend per share of today, as Yahoo lists it
 };
 
 // The time zone of a product's exchange. The product is empty for interest and account charges.
@@ -32,7 +33,8 @@ using ExchangeZoneOf = std::function<Zone(ProductId)>;
 
 // Returns the rows in order of effective time, and in file order within one time. A date means the start of that day in the first
 // of these time zones: the row's `zone` cell, `options.file_zone`, `zone_of(product)`, UTC. An expiry or exercise takes effect at
-// the end of its date instead. Throws InputError with file and line.
+// the end of its date instead. `options.product` selects rows, or names the product of a file that lacks it.
+// Throws InputError with file and line.
 std::vector<FactRow> read_fact_file(const std::filesystem::path& file, const TableOptions& options = {},
                                     const ExchangeZoneOf& zone_of = {});
 

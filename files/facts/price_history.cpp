@@ -60,6 +60,25 @@ bool next_valid_row(BarRows& rows, BarRow& row) try { return rows.next(row); } c
   return false;
 }
 
+// If yfinance has adjusted all prices, Adj Close is missing or repeats Close, and closes before a dividend are not whole cents.
+bool looks_adjusted_for_dividends(const PriceHistory& history) {
+  const auto differs = [](const PriceHistory::Row& row) {
+    return row.factor != 0 && std::abs(row.factor - 1) > row.error + vendor_noise;
+  };
+  if (!history.from_yfinance() || std::ranges::any_of(history.rows(), differs)) return false;
+  std::size_t seen = 0, whole_cents = 0;
+  double later_splits = 1;
+  bool before_dividend = false;
+  const auto is_whole_cents = [](double price) { return std::abs(price * 100 - std::round(price * 100)) <= 1e-3 + price * 2e-5; };
+  for (auto row = history.rows().rbegin(); row != history.rows().rend(); ++row) {
+    seen += before_dividend;
+    whole_cents += before_dividend && (is_whole_cents(row->close) || is_whole_cents(row->close * later_splits));
+    before_dividend = before_dividend || row->dividend != Money{};
+    if (row->split) later_splits *= row->split->factor();
+  }
+  return whole_cents * 2 < seen;
+}
+
 }  // namespace
 
 bool PriceHistory::has_action_columns(const TableFile& table) {
@@ -152,25 +171,8 @@ PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) con
     jumps = std::abs(observed - expected) < std::abs(observed);
   }
   if (largest > 0 && jumps) return PriceAdjustment::none;
-  if (looks_adjusted_for_dividends()) return PriceAdjustment::all;
+  if (looks_adjusted_for_dividends(*this)) return PriceAdjustment::all;
   return jumps ? PriceAdjustment::none : PriceAdjustment::splits;
-}
-
-// If yfinance has adjusted all prices, Adj Close is missing or repeats Close, and closes before a dividend are not whole cents.
-bool PriceHistory::looks_adjusted_for_dividends() const {
-  const auto differs = [](const Row& row) { return row.factor != 0 && std::abs(row.factor - 1) > row.error + vendor_noise; };
-  if (!from_yfinance_ || std::ranges::any_of(rows_, differs)) return false;
-  std::size_t seen = 0, whole_cents = 0;
-  double later_splits = 1;
-  bool before_dividend = false;
-  const auto is_whole_cents = [](double price) { return std::abs(price * 100 - std::round(price * 100)) <= 1e-3 + price * 2e-5; };
-  for (auto row = rows_.rbegin(); row != rows_.rend(); ++row) {
-    seen += before_dividend;
-    whole_cents += before_dividend && (is_whole_cents(row->close) || is_whole_cents(row->close * later_splits));
-    before_dividend = before_dividend || row->dividend != Money{};
-    if (row->split) later_splits *= row->split->factor();
-  }
-  return whole_cents * 2 < seen;
 }
 
 }  // namespace tally

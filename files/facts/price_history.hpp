@@ -1,7 +1,5 @@
-// The dividends and splits that a price file reveals, and what its prices are already adjusted for.
-//
-// Vendors differ. Yahoo's Close is adjusted for splits, the default download of yfinance also for dividends, and Tiingo's for
-// neither, although all three list the same actions. An action that the prices already contain must not be booked again.
+// The opens and closes of a price file, with the dividends and splits that its columns reveal. price_adjustment.hpp decides
+// which of them to book.
 #pragma once
 
 #include <optional>
@@ -21,6 +19,17 @@ BOOST_DESCRIBE_ENUM(PriceAdjustment, none, splits, all)
 
 class PriceHistory {
  public:
+  struct Row {
+    Time opened_at;
+    double open = 0, close = 0;
+    double factor = 0;  // adjusted close / close; 0 if unknown
+    double error = 0;   // of `factor`, relative, from the rounding of the adjusted close
+    Money dividend{};
+    std::optional<SplitRatio> split{};
+    std::size_t line = 0;
+    double other_dividend = 0;  // of a fund: the amount with its capital gain if `dividend` is without it, and vice versa
+  };
+
   // Whether the file has a column of adjusted closes, dividends or splits.
   static bool has_action_columns(const TableFile& table);
 
@@ -36,26 +45,23 @@ class PriceHistory {
   // The names of the columns that actions() uses, for a message.
   const std::string& columns() const { return columns_; }
 
-  // Infers the adjustment from the prices around the largest of the splits among `facts`, and from their decimals.
+  const std::vector<Row>& rows() const { return rows_; }
+  std::int64_t bar_ns() const { return bar_ns_; }
+  // False if actions of this kind are inferred from the adjusted close.
+  bool has_column_of(FactKind kind) const { return kind == FactKind::split ? has_splits_ : has_dividends_; }
+  bool from_yfinance() const { return from_yfinance_; }
+
+  // Released form: a summary of the decisions that adjust_to_prices() makes for each fact.
   PriceAdjustment adjustment(std::span<const AccountFact> facts) const;
 
  private:
-  struct Row {
-    Time opened_at;
-    double open = 0, close = 0;
-    double factor = 0;  // adjusted close / close; 0 if unknown
-    double error = 0;   // of `factor`, relative, from the rounding of the adjusted close
-    Money dividend{};
-    std::optional<SplitRatio> split{};
-  };
-
   void infer_from_adjusted_close(const Row& before, Row& row) const;
-  bool looks_adjusted_for_dividends() const;
 
   std::vector<Row> rows_;
   std::string columns_;
   bool has_dividends_ = false, has_splits_ = false;
   bool from_yfinance_ = false;
+  std::int64_t bar_ns_ = 0;
 };
 
 }  // namespace tally

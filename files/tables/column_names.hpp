@@ -18,6 +18,7 @@ struct TableKind {
   std::span<const KnownColumn> columns;
   std::span<const std::string_view> needs;  // a header has all columns of one of these lines
   bool timed = false;                       // a row has one moment
+  std::string_view date_columns{};          // of a table that is not timed, separated by blanks
 };
 
 extern const TableKind bar_table, tick_table, fill_table, equity_table, weight_table;

@@ -38,7 +38,8 @@ struct Layout {
   bool symbol_in_header = false;            // the header named the symbols, and the columns of one were selected
   bool serial_dates = false;                // the time column holds a spreadsheet's serial numbers
   bool serial_times = false;                // with fractions of a day
-  std::vector<std::size_t> scaled_columns;  // prices that are integers in units of 1e-9
+  std::vector<std::size_t> scaled_columns;  // prices that are written in a smaller unit
+  int scale_digits = 9;                     // that unit is 1e-9, or 1e-2 for pence
 
   std::optional<std::size_t> column(std::string_view name) const;
 };

@@ -32,7 +32,8 @@ class TableFile {
   std::optional<std::size_t> column(std::string_view name) const { return layout_.column(name); }
   std::size_t required_column(std::string_view name) const;
   bool documented() const { return layout_.documented; }  // its columns go by our names
-  char decimal() const { return layout_.decimal; }        // what stands before decimals
+  const TableOptions& options() const { return words_; }
+  char decimal() const { return layout_.decimal; }  // what stands before decimals
 
   // ---- what the caller knows of such tables, before the first row
 
@@ -87,6 +88,10 @@ class TableFile {
   Time time_of(std::size_t column) const;         // of another column, which tells its zone or is in UTC
   std::int64_t day_of(std::size_t column) const;  // since 1970
 
+  // For a row without a valid date: whether it is blank, a repeated header, a total or a comment. If so, it is counted as
+  // skipped.
+  bool is_no_row();
+
   std::size_t line() const { return started_ ? rows_.line() : layout_.header_line; }
   // For a reader that finds a row wrong.
   [[noreturn]] void fail(InputProblem problem, const std::string& text) const;
@@ -131,7 +136,6 @@ class TableFile {
   bool read_row();
   bool has_width();
   bool has_time();
-  bool is_no_row();
   bool is_wanted_symbol();
   bool in_order();
 

@@ -1,4 +1,4 @@
-// A split, a dividend or the end of a product, as a strategy learns of it.
+// A split, a dividend, a spin-off or the end of a product, as a strategy learns of it.
 #pragma once
 
 #include <optional>
@@ -13,7 +13,8 @@ struct CorporateAction {
   Time at;                      // the start of the ex-date
   std::int64_t new_shares = 1;  // they differ in a split. The end of a product is a split into no shares
   std::int64_t old_shares = 1;
-  Money dividend{};  // per share
+  Money dividend{};       // per share
+  bool spin_off = false;  // `dividend` is the value of the delivered shares
 
   bool is_split() const { return new_shares != old_shares; }
   bool ends_product() const { return new_shares == 0; }
@@ -23,15 +24,7 @@ struct CorporateAction {
   bool operator==(const CorporateAction&) const = default;
 };
 
-// Nothing unless the fact is a valid split, a dividend per share, a merger or a delisting.
-inline std::optional<CorporateAction> corporate_action_of(const AccountFact& fact) {
-  if (fact.kind == FactKind::split && fact.new_shares > 0 && fact.old_shares > 0 && fact.new_shares != fact.old_shares)
-    return CorporateAction{fact.product, fact.effective_at, fact.new_shares, fact.old_shares};
-  if (fact.kind == FactKind::dividend && fact.per_unit)
-    return CorporateAction{fact.product, fact.effective_at, 1, 1, *fact.per_unit};
-  if (fact.kind == FactKind::share_exchange || fact.kind == FactKind::cash_offer || fact.kind == FactKind::delisting)
-    return CorporateAction{fact.product, fact.effective_at, 0, 1};
-  return std::nullopt;
-}
+// Nothing unless the fact is a valid split, a dividend per share, a spin-off with a price, or ends the whole product.
+std::optional<CorporateAction> corporate_action_of(const AccountFact& fact);
 
 }  // namespace tally::strategy
