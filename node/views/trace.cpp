@@ -70,7 +70,7 @@ class TraceFold {
     const bool is_latest = is_only(latest_of_subscription_.at(only_->subscription));
     if (names_subscription && (is_latest || named->second.oldest_named <= only_->number)) return true;
     if (alerts(text_of(*only_)) || (is_latest && alerts(only_->subscription.text()))) return true;
-    if ((block.completes_reconciliation && compared_ == 0) || (block.resolves_drift && !open_drifts_.empty())) return true;
+    if ((block.completes_reconciliation && !unreconciled_.empty()) || (block.resolves_drift && !open_drifts_.empty())) return true;
     return std::ranges::any_of(block.oldest_batches, [&](const auto& oldest) {
       const auto& [product, kind] = oldest.first;
       const auto latest = latest_of_product_.find(product);
@@ -121,6 +121,7 @@ class TraceFold {
     latest_of_product_[created.product] = latest_of_subscription_[created.intent.subscription] = created.intent;
     if (only_ && *only_ != created.intent) return;
     index_[created.intent] = traces_.size();
+    unreconciled_.insert(traces_.size());
     IntentTrace& trace = traces_.emplace_back();
     for (const auto& [stage, name] : stage_names) trace.stages.push_back({stage, name, {}});
     trace.intent = created.intent;
@@ -257,8 +258,7 @@ class TraceFold {
     for (const CorrectedRow& row : corrected.rows) {
       IntentTrace* trace = find(row.intent);
       if (!trace) continue;
-      trace->filled += corrected.change_of(row.quantity);
-      trace->confirmed_position += corrected.change_of(row.quantity);
+      add_trade(*trace, corrected.change_of(row.quantity), row.cash, row.fee);
       RedactableText change = said(with_sign(row.quantity), " at ", corrected.was);
       if (corrected.price)
         change << " was corrected to " << *corrected.price;
@@ -268,9 +268,16 @@ class TraceFold {
     }
   }
 
-  static void share(IntentTrace& trace, const SplitRow& row) {
-    trace.filled += row.quantity;
-    trace.confirmed_position += row.quantity;
+  void share(IntentTrace& trace, const SplitRow& row) { add_trade(trace, row.quantity, row.cash, row.fee); }
+
+  // A reconciliation in an earlier entry proves nothing about this trade, so the next one replaces it.
+  void add_trade(IntentTrace& trace, Quantity quantity, Money cash, Money fee) {
+    trace.filled += quantity;
+    trace.confirmed_position += quantity;
+    trace.cash += cash;
+    trace.fees += fee;
+    const auto outdated = [&](const TraceRecord& one) { return one.what == "ReconciliationCompleted" && one.offset < offset_; };
+    if (std::erase_if(trace.stages[reconciliation].records, outdated) > 0) unreconciled_.insert(index_.at(trace.intent));
   }
 
   void take(const OrderSubmitted& order) { of_provider(order.batch, "OrderSubmitted", said("sent as ", order.order), ""); }
@@ -346,11 +353,11 @@ class TraceFold {
   void take(const ReconciliationCompleted& completed) {
     const char* const clean =
         completed.unverified ? "not verified: the broker reports no positions" : "positions match the broker's";
-    for (std::size_t i = compared_; i < traces_.size(); ++i)
+    for (const std::size_t i : unreconciled_)
       record(traces_[i], reconciliation, "ReconciliationCompleted",
              completed.clean ? clean
                              : said(words(completed.differences), completed.differences == 1 ? " difference" : " differences"));
-    compared_ = traces_.size();
+    unreconciled_.clear();
   }
 
   // About an intent, or about a subscription while the intent was its latest.
@@ -401,7 +408,7 @@ class TraceFold {
   };
   std::map<std::uint64_t, std::vector<Flagged>> open_drifts_;
   std::map<ProductId, std::vector<IntentId>> short_of_product_;  // what the product's last order left untraded, and to whom
-  std::size_t compared_ = 0;                           // traces that some comparison followed
+  std::set<std::size_t> unreconciled_;  // traces without a reconciliation since their last fill
 };
 
 }  // namespace
