@@ -86,7 +86,7 @@ HistoryCells history_cells(const PaymentRow& row, Money unit) {
 }
 HistoryCells history_cells(const SignalRow& row, Money) {
   return {iso_time(row.at), history_cell(row.source),    history_cell(row.product), std::to_string(row.direction.value),
-          row.price.text(), std::to_string(row.intents), history_cell(row.key)};
+          row.price.text(), std::to_string(row.intents), history_cell(row.key),     history_cell(row.outcome)};
 }
 HistoryCells history_cells(const IndexedOrder& row, Money) {
   const OrderView& order = row.view;
@@ -186,7 +186,7 @@ void add_history_commands(Command app, CommandLine& line) {
   payments.command.add_flag("--external", payments.options->external, "Only deposits and withdrawals");
   add_history_list<SignalRow>(
       group, "signals", "List signals", "--source trend --limit 10", line,
-      {{"TIME"}, {"SOURCE"}, {"PRODUCT"}, {"DIRECTION", true}, {"PRICE", true}, {"INTENTS", true}, {"KEY"}})
+      {{"TIME"}, {"SOURCE"}, {"PRODUCT"}, {"DIRECTION", true}, {"PRICE", true}, {"INTENTS", true}, {"KEY"}, {"OUTCOME"}})
       .filter("source", &Options::source)
       .filter("product", &Options::product);
   add_history_list<IndexedOrder>(

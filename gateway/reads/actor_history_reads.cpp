@@ -26,7 +26,8 @@ struct HistoryRow {
 };
 BOOST_DESCRIBE_STRUCT(HistoryRow, (), (offset, number, at, said, message, topic, body, cursor))
 
-// An event of one of the investor's actors, or a fill. A fill has the message "Fill", and its body is a FillRow.
+// An event of one of the investor's actors, or a change of their ledger. The message "Fill" has a FillRow as its body, and
+// "LedgerChange" a LedgerChangeRow.
 struct TimelineRow {
   Offset offset = 0;
   std::uint32_t number = 0;
@@ -88,6 +89,12 @@ Keyed<TimelineRow> investor_timeline(QueryContext& query) {
                     "",
                     api::json_of(fill),
                     fill.cursor});
+  for (const LedgerChangeRow& change : request.index->page<LedgerChangeRow>(one_more).rows) {
+    const EntityRef owner = change.subscription.empty() ? EntityRef{EntityKind::investor, change.investor.symbol()}
+                                                        : EntityRef{EntityKind::subscription, change.subscription.symbol()};
+    rows.push_back({change.offset, RowPosition::of_cursor(change.cursor).row, change.at, owner, "LedgerChange", "",
+                    api::json_of(change), change.cursor});
+  }
   std::ranges::sort(rows, std::greater<>(), [](const TimelineRow& row) { return RowPosition::of_cursor(row.cursor); });
   return first_page(request, std::move(rows));
 }
@@ -149,7 +156,7 @@ std::vector<Read> actor_history_reads() {
       read_of<HistoryRow>("actors/{kind}/{key}/history", "Messages that an actor received and emitted, newest first",
                           Visibility::by_investors, true, actor_history, history_parameters({}))
           .paged(),
-      read_of<TimelineRow>("investors/{investor}/timeline", "Events and fills of all actors of an investor, newest first",
+      read_of<TimelineRow>("investors/{investor}/timeline", "An investor's ledger changes and their actors' events, newest first",
                            Visibility::by_investors, true, investor_timeline, history_parameters({}))
           .paged(),
   };

@@ -6,6 +6,7 @@
 #include "gateway/reads/reader_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/trace.hpp"
+#include "gateway/mirror/rule_causes.hpp"
 
 namespace tally {
 namespace {
@@ -85,8 +86,10 @@ Keyed<IntentRow> intents(QueryContext& query) {
 
 Keyed<SignalRow> signals(QueryContext& query) {
   Keyed<SignalRow> rows;
-  for (const SignalRow& signal : HistoryRequest(query).rows<SignalRow>())
+  for (SignalRow& signal : HistoryRequest(query).rows<SignalRow>()) {
+    signal.cause = cause_of_rule(signal.rule);
     rows.emplace_back(std::to_string(signal.offset) + '.' + std::string(signal.product.text()), signal);
+  }
   return rows;
 }
 
@@ -116,6 +119,8 @@ IntentTrace own_trace(const IntentRow& intent, const std::vector<FillRow>& newes
         .append(fill.price.text())
         .append(", fee ")
         .append(money_text(fill.fee, unit));
+    trace.fees += fill.fee;
+    trace.cash += fill.cash;
     got.records.push_back({fill.offset, fill.at, "FillSplit", std::move(text), "", {}});
   }
   trace.stages.push_back(std::move(got));
@@ -189,7 +194,7 @@ std::vector<Read> trade_reads() {
   const Parameter investor{"investor", "Filter by investor"}, source{"source", "Filter by signal source"};
   const Parameter subscription{"subscription", "Filter by subscription"}, product{"product", "Filter by product"};
   return {
-      read_of<SignalRow>("signals", "Signals, newest first", Visibility::by_providers, true, signals,
+      read_of<SignalRow>("signals", "Signals and whether they traded, newest first", Visibility::by_providers, true, signals,
                          history_parameters({source, product}))
           .paged(),
       read_of<IntentRow>("intents", "Intents and their outcomes, newest first", Visibility::by_investors, true, intents,

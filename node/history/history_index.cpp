@@ -202,6 +202,7 @@ template HistoryPage<BookingRow> HistoryIndex::page(HistoryQuery);
 template HistoryPage<IntentRow> HistoryIndex::page(HistoryQuery);
 template HistoryPage<SignalRow> HistoryIndex::page(HistoryQuery);
 template HistoryPage<AlertRow> HistoryIndex::page(HistoryQuery);
+template HistoryPage<LedgerChangeRow> HistoryIndex::page(HistoryQuery);
 template HistoryPage<PaymentRow> HistoryIndex::page(HistoryQuery);
 template HistoryPage<IndexedOrder> HistoryIndex::page(HistoryQuery);
 template HistoryPage<IndexedEvent> HistoryIndex::page(HistoryQuery);

@@ -9,6 +9,7 @@
 #include "node/account/fact_history.hpp"
 #include "node/history/tables.hpp"
 #include "persistence/wire.hpp"
+#include "actors/given_back.hpp"
 
 namespace tally {
 namespace {
@@ -47,6 +48,8 @@ class HistoryRowWriter {
       add_event(entry.events[event_]);
     }
     write_orders();
+    for (const Event& event : entry.events)
+      add_other_changes(event);  // last, so that the cursors of other lists keep their values
     for (const auto& [position, signal] : changed_signals_) revise(position, signal);
     changed_signals_.clear();
   }
@@ -58,9 +61,10 @@ class HistoryRowWriter {
   }
 
   void operator()(const SignalReceived& signal) {
-    const SignalRow row{entry_->offset,         entry_->at,  signal.source,
-                        signal.product,         signal.key,  signal.direction,
-                        signal.stop_loss_ratio, signal.mark, static_cast<std::uint32_t>(signal.subscriptions.size())};
+    SignalRow row{entry_->offset,         entry_->at,  signal.source,
+                  signal.product,         signal.key,  signal.direction,
+                  signal.stop_loss_ratio, signal.mark, static_cast<std::uint32_t>(signal.subscriptions.size())};
+    row.outcome = signal_result(row);
     const RowPosition position = add(row, {.source = row.source.text(), .product = row.product.text(), .name = row.key.text()});
     signals_[{row.key, row.product, row.source}] = {position, row};
   }
@@ -70,7 +74,11 @@ class HistoryRowWriter {
     const std::string number = std::to_string(row.intent.number);
     intents_[row.intent] = {
         add(row, {row.investor.text(), row.subscription.text(), row.source.text(), row.product.text(), number}), row};
-    count_in_signal(intent);
+    change_signal(row, [](SignalRow& signal) {
+      ++signal.intents;
+      ++signal.open_intents;
+      signal.rule = {};  // a later intent retries the quantity that was not traded
+    });
   }
 
   void operator()(const IntentReleased& released) {
@@ -146,7 +154,8 @@ class HistoryRowWriter {
     return owners_[subscription] = {InvestorId(owner.bytes(0)), SignalSourceId(owner.bytes(1))};
   }
 
-  void count_in_signal(const IntentCreated& intent) {
+  template <class Change>
+  void change_signal(const IntentRow& intent, Change change) {
     if (intent.signal.text().empty()) return;
     const auto [signal, unknown] = signals_.try_emplace({intent.signal, intent.product, intent.source});
     if (unknown)
@@ -154,7 +163,8 @@ class HistoryRowWriter {
                                           .product = std::string(intent.product.text()),
                                           .name = std::string(intent.signal.text())});
     if (signal->second.position.offset == 0) return;
-    ++signal->second.row.intents;
+    change(signal->second.row);
+    signal->second.row.outcome = signal_result(signal->second.row);
     changed_signals_[signal->second.position] = signal->second.row;
   }
 
@@ -164,10 +174,16 @@ class HistoryRowWriter {
     if (unknown)
       intent->second =
           newest<IntentRow>({.subscription = std::string(id.subscription.text()), .name = std::to_string(id.number)});
-    auto& [position, row] = intent->second;
-    if (position.offset == 0) return;
+    if (intent->second.position.offset == 0) return;
+    IntentRow& row = intent->second.row;
+    const bool was_open = row.state == IntentState::working;
     change(row);
-    revise(position, row);
+    revise(intent->second.position, row);
+    change_signal(row, [&](SignalRow& signal) {
+      if (was_open && row.state != IntentState::working && signal.open_intents > 0) --signal.open_intents;
+      signal.has_fills = signal.has_fills || row.filled != Quantity{};
+      if (row.released != Quantity{} && row.rule != given_back::kept_as_fee) signal.rule = row.rule;
+    });
   }
 
   // An event has a row for each subscription, and each row needs its own number.
@@ -216,6 +232,22 @@ class HistoryRowWriter {
       open.reset();
       if (change.intent && kind != FillKind::correction)
         change_intent(*change.intent, [&](IntentRow& row) { add_filled(row, change.quantity); });
+    });
+  }
+
+  // Every ledger change that a timeline does not get as a fill, or as an event of the investor's own actor.
+  void add_other_changes(const Event& event) {
+    for_each_ledger_change(event.body, [&](const LedgerChange& change) {
+      const bool is_transfer = change.cause == ChangeCause::transfer;
+      if (fill_kind_of(change.cause) || (is_transfer && event.stream.kind == EntityKind::investor)) return;
+      if (change.quantity == Quantity{} && change.cash == Money{} && change.unpaid == Money{}) return;
+      const InvestorId investor = change.investor.empty() ? owner_of(change.subscription).investor : change.investor;
+      std::string kind(shape::enumerator_name(change.kind));
+      if (is_transfer) kind = "transfer";
+      if (change.cause == ChangeCause::cash_drift) kind = "cash_drift";
+      add(LedgerChangeRow{entry_->offset, entry_->at, investor, change.subscription, std::move(kind), change.product,
+                          std::string(change.currency), change.quantity, change.cash, change.unpaid},
+          {.investor = investor.text()});
     });
   }
 

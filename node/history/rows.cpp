@@ -41,6 +41,13 @@ void add_released(IntentRow& row, const IntentReleased& released) {
   update_intent_state(row);
 }
 
+SignalResult signal_result(const SignalRow& row) {
+  if (row.intents == 0) return row.subscriptions == 0 ? SignalResult::no_followers : SignalResult::no_order;
+  if (row.open_intents > 0) return SignalResult::working;
+  if (!row.has_fills) return SignalResult::not_traded;
+  return row.rule.empty() ? SignalResult::traded : SignalResult::partly_traded;
+}
+
 Event IndexedEvent::event() const { return read_entry(wire::bytes_of(stored_event)).events.at(0); }
 
 }  // namespace tally

@@ -44,7 +44,8 @@ const std::vector<ListTable>& list_tables() {
                                              {"alerts", {name}},
                                              {"payments", {investor, name}},
                                              {"orders", {name, product}},
-                                             {"events", {actor, investor}}};
+                                             {"events", {actor, investor}},
+                                             {"ledger", {investor}}};
   return tables;
 }
 
@@ -83,7 +84,7 @@ std::int64_t first_integer(SqlStatement statement) { return statement.next_row()
 
 void prepare(IndexDatabase& database) {
   static const std::int64_t layout =
-      layout_of<FillRow, BookingRow, IntentRow, SignalRow, AlertRow, PaymentRow, IndexedOrder, IndexedEvent>();
+      layout_of<FillRow, BookingRow, IntentRow, SignalRow, AlertRow, PaymentRow, IndexedOrder, IndexedEvent, LedgerChangeRow>();
   const auto stored_layout = [&] { return first_integer(database.query("PRAGMA user_version")); };
   if (stored_layout() == 0)
     database.transaction([&] {

@@ -51,7 +51,8 @@ Bytes lists_of(HistoryIndex& index, Offset upto) {
 // A hash, because a failed comparison would print every byte.
 std::size_t contents(HistoryIndex& index, Offset upto) {
   const Bytes all =
-      lists_of<FillRow, BookingRow, IntentRow, SignalRow, AlertRow, PaymentRow, IndexedOrder, IndexedEvent>(index, upto);
+      lists_of<FillRow, BookingRow, IntentRow, SignalRow, AlertRow, PaymentRow, IndexedOrder, IndexedEvent, LedgerChangeRow>(
+          index, upto);
   return std::hash<std::string_view>()({reinterpret_cast<const char*>(all.data()), all.size()});
 }
 
