@@ -4,36 +4,28 @@
 #include "app/commands/current_reads.hpp"
 #include "app/commands/fact_import.hpp"
 #include "app/commands/fact_kinds.hpp"
-#include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/state_after.hpp"
+#include "node/views/accounting_rows.hpp"
+#include "app/commands/row_table.hpp"
 
 namespace tally {
 namespace {
 
-boost::json::object fact_history_json(const FactHistory& history) {
-  const FactRecorded& recorded = history.newest;
-  return {{"number", recorded.number},          {"status", shape::enumerator_name(recorded.status)},
-          {"fact", state_json(*recorded.fact)}, {"broker_cash", history.broker_cash.text()},
-          {"key", history.first_key.text()},    {"by", recorded.by.text()},
-          {"recorded_at", recorded.at.ns}};
+std::string fact_cash_text(const FactListing& row) {
+  return money_for_people(row.broker_cash) + (row.fact.currency.empty() ? "" : ' ' + row.fact.currency);
 }
 
-std::vector<Column> fact_columns() {
-  return {{"FACT", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"STATUS"}, {"ACCOUNT CASH", true}, {"DETAILS"}};
-}
-
-std::vector<std::string> fact_cells(const FactHistory& history) {
-  const AccountFact& fact = *history.newest.fact;
-  return {std::to_string(history.newest.number),
-          fact_time_text(fact.effective_at),
-          fact_kind_text(fact.kind),
-          std::string(fact.product.text()),
-          std::string(shape::enumerator_name(history.newest.status)),
-          money_for_people(history.broker_cash) + (fact.currency.empty() ? "" : ' ' + fact.currency),
-          fact_details_text(fact)};
+ListColumns<FactListing> fact_columns() {
+  return {{{"FACT", true}, &FactListing::number},
+          {{"EFFECTIVE"}, [](const auto& row) { return fact_time_text(row.fact.effective_at); }},
+          {{"KIND"}, [](const auto& row) { return fact_kind_text(row.fact.kind); }},
+          {{"PRODUCT"}, [](const auto& row) { return row.fact.product; }},
+          {{"STATUS"}, &FactListing::status},
+          {{"ACCOUNT CASH", true}, fact_cash_text},
+          {{"DETAILS"}, [](const auto& row) { return fact_details_text(row.fact); }}};
 }
 
 struct FactFilter {
@@ -46,32 +38,23 @@ void list_facts(const CommandLine& line, const FactFilter& filter) {
   if (!filter.kind.empty() && !kind)
     throw CommandFailed(exit_usage, "--kind: '" + filter.kind + "' is not a kind of fact. See `tally fact --help`.");
   const OpenedJournal opened = open_journal(line.where);
-  Listing listing(line, fact_columns());
-  for (const auto& numbered : fact_histories(*opened.journal, opened.account)) {
-    const FactHistory& history = numbered.second;
-    const AccountFact& fact = *history.newest.fact;
-    if ((kind && fact.kind != *kind) || (!filter.product.empty() && fact.product.text() != filter.product)) continue;
-    if (filter.scheduled && history.newest.status != FactStatus::scheduled) continue;
-    listing.row([&] { return fact_history_json(history); }, [&] { return fact_cells(history); });
-  }
-  listing.end();
+  const AccountBooks books = account_books(*opened.journal, opened.account, {});
+  print_rows(line, fact_listings(books, {filter.product, filter.scheduled ? "scheduled" : "", kind}), fact_columns());
 }
 
 void show_fact(const CommandLine& line, std::uint64_t number) {
   const OpenedJournal opened = open_journal(line.where);
-  const auto facts = fact_histories(*opened.journal, opened.account);
-  const auto found = facts.find(number);
+  const auto facts = fact_listings(account_books(*opened.journal, opened.account, {}));
+  const auto found = std::ranges::find(facts, number, &FactListing::number);
   if (found == facts.end())
     throw CommandFailed(exit_not_found, "there is no fact " + std::to_string(number) + ". `tally fact list` lists them.");
   const std::vector<FactShare> shares = fact_shares(*opened.journal, opened.account, number).rows();
   if (line.json) {
-    boost::json::object fact = fact_history_json(found->second);
+    boost::json::object fact = state_json(*found).as_object();
     fact["rows"] = state_json(shares);
     return print_json(fact);
   }
-  Table head(fact_columns());
-  head.row(fact_cells(found->second));
-  head.print(std::cout, on_terminal());
+  print_rows(line, std::vector{*found}, fact_columns());
   Table table({{"INVESTOR"},
                {"SUBSCRIPTION"},
                {"POSITION", true},

@@ -8,6 +8,8 @@
 #include "node/answers/accounting_answers.hpp"
 #include "node/config/read_accounting.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/views/accounting_rows.hpp"
+#include "app/commands/row_table.hpp"
 
 namespace tally {
 namespace {
@@ -55,29 +57,25 @@ void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
 void list_fees(const CommandLine& line, const std::string& only) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
-  const TreasuryState& treasury = reading.state<Treasury>(opened.account);
-  std::vector<FeeTerms> terms;
-  for (const auto& [scope, one] : treasury.fees.terms)
-    if (only.empty() || one.investor.empty() || one.investor.text() == only) terms.push_back(one);
-  std::vector<FeeBalance> balances;
-  for (const auto& [investor, fees] : treasury.fees.balances)
-    for (const FeeLine& fee : fees.lines)
-      if (only.empty() || investor.text() == only) balances.push_back(fee.balance);
-  if (line.json) return print_json(boost::json::object{{"terms", state_json(terms)}, {"balances", state_json(balances)}});
+  const FeeList fees = fee_list(reading, opened.account, only);
+  if (line.json) return print_json(state_json(fees));
 
-  std::cout << (terms.empty() ? "No fees are set. See `tally fee set --help`.\n" : "Terms:\n");
-  for (const FeeTerms& one : terms) std::cout << "  " << fee_terms_text(one) << '\n';
-  if (balances.empty()) return;
-  Table table(
-      {{"INVESTOR"}, {"FEE"}, {"SOURCE"}, {"TO"}, {"RATE", true}, {"HIGH-WATER MARK", true}, {"ACCRUED", true}, {"DUE", true}});
-  const Money unit = treasury.minimum_unit;
-  for (const FeeBalance& fee : balances)
-    table.row({std::string(fee.investor.text()), fact_kind_text(fee.kind), std::string(fee.source.text()),
-               std::string(fee.recipient.text()), fee.rate.text(),
-               fee.kind == FactKind::management_fee ? "" : money_text(fee.high_water_mark, unit),
-               money_text(whole_units(fee.accrued, unit).whole, unit), money_text(fee.due, unit)});
+  std::cout << (fees.terms.empty() ? "No fees are set. See `tally fee set --help`.\n" : "Terms:\n");
+  for (const FeeTerms& one : fees.terms) std::cout << "  " << fee_terms_text(one) << '\n';
+  if (fees.balances.empty()) return;
+  const Money unit = reading.state<Treasury>(opened.account).minimum_unit;
   std::cout << "\nBalances as of the last day end, deposit, withdrawal or charge:\n";
-  table.print(std::cout, on_terminal());
+  print_rows(
+      line, fees.balances,
+      {{{"INVESTOR"}, &FeeBalance::investor},
+       {{"FEE"}, [](const auto& fee) { return fact_kind_text(fee.kind); }},
+       {{"SOURCE"}, &FeeBalance::source},
+       {{"TO"}, &FeeBalance::recipient},
+       {{"RATE", true}, &FeeBalance::rate},
+       {{"HIGH-WATER MARK", true},
+        [&](const auto& fee) { return fee.kind == FactKind::management_fee ? "" : money_text(fee.high_water_mark, unit); }},
+       {{"ACCRUED", true}, [&](const auto& fee) { return money_text(fee.accrued_booked, unit); }},
+       {{"DUE", true}, [&](const auto& fee) { return money_text(fee.due, unit); }}});
 }
 
 void add_fee_set(Command group, CommandLine& line) {

@@ -4,10 +4,11 @@
 #include "actors/investor/investor.hpp"
 #include "app/commands/currency_unit.hpp"
 #include "app/commands/entry_options.hpp"
-#include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/money_text.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/views/accounting_rows.hpp"
+#include "app/commands/row_table.hpp"
 
 namespace tally {
 namespace {
@@ -75,42 +76,25 @@ void change_group(const CommandLine& line, const GroupOptions& options) {
   submit_and_print(line, *node, command);
 }
 
-void list_group(Listing& listing, Symbol investor, const Investor::State& state, GroupId name, Money unit) {
-  const Investor::Group& group = state.groups.at(name);
-  boost::json::array products, held;
-  std::string held_text;
-  for (const auto& [subscription, holding] : state.holdings) {
-    if (holding.group != name) continue;
-    if (holding.is_member_of(name)) products.emplace_back(holding.product.text());
-    if (holding.stake.position == Quantity{}) continue;
-    held.emplace_back(holding.product.text());
-    held_text += (held_text.empty() ? "" : ", ") + holding.stake.position.text() + ' ' + std::string(holding.product.text());
-  }
-  const auto as_json = [&] {
-    return boost::json::object{{"group", name.text()}, {"investor", investor.text()}, {"source", group.source.text()},
-                               {"slots", group.slots}, {"pool", group.pool.text()},   {"products", products},
-                               {"held", held},         {"same_open", group.same_open}};
-  };
-  listing.row(as_json, [&]() -> std::vector<std::string> {
-    return {std::string(name.text()),
-            std::string(investor.text()),
-            std::string(group.source.text()),
-            std::to_string(products.size()),
-            std::to_string(group.slots),
-            money_text(group.pool, unit),
-            held_text};
-  });
+std::string group_positions_text(const GroupRow& row) {
+  std::string text;
+  for (std::size_t i = 0; i < row.held.size(); ++i)
+    text.append(i == 0 ? "" : ", ").append(row.positions[i].text()).append(" ").append(row.held[i].text());
+  return text;
 }
 
 void list_groups(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   const Money unit = currency_unit(opened);
-  Listing listing(line,
-                  {{"GROUP"}, {"INVESTOR"}, {"SOURCE"}, {"PRODUCTS", true}, {"SLOTS", true}, {"POOL CASH", true}, {"POSITIONS"}});
-  ShardReading(*opened.journal, opened.account).for_each<Investor>([&](Symbol investor, const Investor::State& state) {
-    for (const auto& [name, group] : state.groups) list_group(listing, investor, state, name, unit);
-  });
-  listing.end();
+  ShardReading reading(*opened.journal, opened.account);
+  print_rows(line, group_list(reading, {}),
+             {{{"GROUP"}, &GroupRow::group},
+              {{"INVESTOR"}, &GroupRow::investor},
+              {{"SOURCE"}, &GroupRow::source},
+              {{"PRODUCTS", true}, [](const auto& row) { return row.products.size(); }},
+              {{"SLOTS", true}, &GroupRow::slots},
+              {{"POOL CASH", true}, [&](const auto& row) { return money_text(row.pool, unit); }},
+              {{"POSITIONS"}, group_positions_text}});
 }
 
 void add_group_creation(Command parent, CommandLine& line) {

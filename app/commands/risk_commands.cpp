@@ -6,14 +6,16 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
-#include "app/commands/currency_unit.hpp"
 #include "app/commands/current_reads.hpp"
+#include "app/commands/row_table.hpp"
 #include "app/commands/scope_options.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/views/present_prices.hpp"
+#include "node/views/risk_usage.hpp"
+#include "node/views/statement.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -23,25 +25,17 @@ namespace json = boost::json;
 
 OperatorId operator_of(const CommandLine& line) { return parsed<OperatorId>(line.by, "--by"); }
 
-// Sources that have a budget or something open, with what they have of it.
-void print_budgets(const RiskState& state, Money unit) {
-  std::set<SignalSourceId> sources;
-  for (const auto& [source, weight] : state.budgets) sources.insert(source);
-  for (const auto& [source, totals] : state.sources)
-    if (totals.exposed != Money{} || totals.open + totals.pending > 0) sources.insert(source);
-  Table budgets({{std::string("SOURCE, budgets ") + (state.budgets_on ? "on" : "off")}, {"OPEN", true}, {"PENDING", true},
-                 {"NOTIONAL", true}, {"WEIGHT", true}, {"BUDGET", true}, {"REMAINING", true}});
-  for (const SignalSourceId source : sources) {
-    const auto totals = state.sources.find(source);
-    const auto weight = state.budgets.find(source);
-    const Money exposed = exposed_of(state, source);
-    const auto budget = budget_of(state, source);
-    budgets.row({std::string(source.text()), std::to_string(totals == state.sources.end() ? 0 : totals->second.open),
-                 std::to_string(totals == state.sources.end() ? 0 : totals->second.pending), money_text(exposed, unit),
-                 weight == state.budgets.end() ? "none" : weight->second.text(), budget ? money_text(*budget, unit) : "none",
-                 budget ? money_text(std::max(*budget - exposed, Money{}), unit) : "none"});
-  }
-  budgets.print(std::cout, on_terminal());
+void print_budgets(const RiskUsage& usage, Money unit) {
+  const auto or_none = [unit](const std::optional<Money>& amount) { return amount ? money_text(*amount, unit) : "none"; };
+  const ListColumns<SourceExposure> columns{
+      {{std::string("SOURCE, budgets ") + (usage.budgets_on ? "on" : "off")}, &SourceExposure::source},
+      {{"OPEN", true}, &SourceExposure::open_positions},
+      {{"PENDING", true}, &SourceExposure::pending_positions},
+      {{"NOTIONAL", true}, [&](const auto& row) { return money_text(row.exposure, unit); }},
+      {{"WEIGHT", true}, [](const auto& row) { return row.weight ? row.weight->text() : "none"; }},
+      {{"BUDGET", true}, [&](const auto& row) { return or_none(row.budget); }},
+      {{"REMAINING", true}, [&](const auto& row) { return or_none(row.remaining); }}};
+  row_table(usage.sources, columns).print(std::cout, on_terminal());
 }
 
 // As it would judge now: at the newest prices.
@@ -58,8 +52,15 @@ void show(const CommandLine& line) {
   const OpenedJournal opened = open_journal(line.where);
   ShardReading reading(*opened.journal, opened.account);
   const RiskState state = at_present_prices(reading.state<RiskAuthority>(opened.account), opened, line.where);
-  if (line.json) return print_json(state_json(state));
-  const Money unit = currency_unit(opened);
+  const AccountBooks books = present_books(opened, line.where, reading);
+  const RiskState valued = risk_at_marks(reading.state<RiskAuthority>(opened.account), books);
+  const RiskUsage usage = risk_usage(valued);
+  if (line.json) {
+    json::value all = state_json(state);
+    all.as_object()["usage"] = state_json(usage);
+    return print_json(all);
+  }
+  const Money unit = books.account.minimum_unit;
   Table standing({{"RISK STATUS"}, {""}});
   standing.row({"new entries", !state.halts.empty()                         ? "halted"
                             : state.armed && !state.scoped_halts.empty() ? "allowed, except as listed"
@@ -75,9 +76,12 @@ void show(const CommandLine& line) {
   if (state.rearm_pending)
     standing.row({"  resume pending", "tally risk resume --confirm " + std::to_string(state.rearm_count)});
   standing.row({"cash", money_text(state.cash, unit)});
-  standing.row({"equity", money_text(state.cash + state.totals.marked, unit)});
-  standing.row({"peak equity", money_text(state.peak, unit)});
-  standing.row({"equity at start of day", money_text(state.day_start, unit)});
+  standing.row({"equity", money_text(usage.equity, unit)});
+  standing.row({"peak equity", money_text(valued.peak, unit)});
+  standing.row({"equity at start of day", money_text(valued.day_start, unit)});
+  standing.row({"drawdown", usage.drawdown.text()});
+  standing.row({"daily loss", money_text(usage.daily_loss, unit)});
+  standing.row({"gross exposure", money_text(usage.gross_exposure, unit)});
   standing.row({"open positions", std::to_string(state.totals.open)});
   standing.row({"positions being opened", std::to_string(state.totals.pending)});
   standing.print(std::cout, on_terminal());
@@ -86,8 +90,8 @@ void show(const CommandLine& line) {
   for (const auto& [name, value] : limits_as_text(state.limits, state.picker_key)) limits.row({name, value});
   limits.print(std::cout, on_terminal());
   std::cout << '\n';
-  if (asks_by_source(state)) {
-    print_budgets(state, unit);
+  if (asks_by_source(state) || !usage.sources.empty()) {
+    print_budgets(usage, unit);
     std::cout << '\n';
   }
   Table products({{"PRODUCT"}, {"POSITION", true}, {"MARK", true}, {"MARKED AT"}, {"RESERVATIONS", true}});

@@ -3,13 +3,14 @@
 
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
-#include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/state_after.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/views/accounting_rows.hpp"
+#include "app/commands/row_table.hpp"
 
 namespace tally {
 namespace {
@@ -50,36 +51,19 @@ std::string transfer_details(const Transfer& transfer) {
 
 void list_transfers(const CommandLine& line, const TransferOptions& options) {
   const OpenedJournal opened = open_journal(line.where);
-  TransfersState state = transfers_of(*opened.journal, opened.account);
-  if (options.all) state.open.merge(state.closed);
-  Listing listing(line, {{"TRANSFER", true},
-                         {"KIND"},
-                         {"INVESTOR"},
-                         {"AMOUNT", true},
-                         {"STATUS"},
-                         {"REQUESTED"},
-                         {"BY"},
-                         {"APPROVED BY"},
-                         {"DETAILS"},
-                         {"NEXT STEP"}});
-  for (const auto& numbered : state.open) {
-    const Transfer& transfer = numbered.second;
-    if (!options.investor.empty() && transfer.investor.text() != options.investor) continue;
-    const auto cells = [&]() -> std::vector<std::string> {
-      return {std::to_string(transfer.number),
-              std::string(shape::enumerator_name(transfer.kind)),
-              std::string(transfer.investor.text()),
-              transfer.kind > TransferKind::withdrawal ? "" : money_for_people(transfer.amount),
-              std::string(shape::enumerator_name(transfer.status)),
-              iso_time(transfer.requested_at),
-              std::string(transfer.requested_by.text()),
-              std::string(transfer.approved_by.text()),
-              transfer_details(transfer),
-              transfer_next_step(transfer)};
-    };
-    listing.row([&] { return state_json(transfer); }, cells);
-  }
-  listing.end();
+  ShardReading reading(*opened.journal, opened.account);
+  print_rows(line, transfer_list(reading, opened.account, options.investor, options.all),
+             {{{"TRANSFER", true}, &Transfer::number},
+              {{"KIND"}, &Transfer::kind},
+              {{"INVESTOR"}, &Transfer::investor},
+              {{"AMOUNT", true},
+               [](const auto& row) { return row.kind > TransferKind::withdrawal ? "" : money_for_people(row.amount); }},
+              {{"STATUS"}, &Transfer::status},
+              {{"REQUESTED"}, &Transfer::requested_at},
+              {{"BY"}, &Transfer::requested_by},
+              {{"APPROVED BY"}, &Transfer::approved_by},
+              {{"DETAILS"}, transfer_details},
+              {{"NEXT STEP"}, transfer_next_step}});
 }
 
 // An approval that omits the amount and the payee takes them from the request.

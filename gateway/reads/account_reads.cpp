@@ -1,5 +1,4 @@
 // The account as a whole: how it stands, what warns, and what risk allows.
-#include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -7,6 +6,7 @@
 #include "gateway/reads/read.hpp"
 #include "node/core/health.hpp"
 #include "node/core/risk_text.hpp"
+#include "node/views/risk_usage.hpp"
 
 namespace tally {
 namespace {
@@ -91,10 +91,11 @@ struct RiskRow {
   std::uint32_t open_positions = 0;
   std::uint32_t pending_positions = 0;
   std::vector<ProductRiskRow> products;
+  RiskUsage usage;
 };
 BOOST_DESCRIBE_STRUCT(RiskRow, (),
                       (armed, halts, switched_off, rearm_waits, limits_version, limits, cash, equity, peak, day_start, exposed,
-                       open_positions, pending_positions, products))
+                       open_positions, pending_positions, products, usage))
 
 struct DriftRow {
   std::uint64_t drift = 0;
@@ -136,28 +137,16 @@ std::vector<HaltRow> halts_of(const RiskState& state) {
   return rows;
 }
 
-// As it would judge now: at the newest prices.
-RiskState at_present_prices(QueryContext& query) {
-  RiskState state = query.account.states().state<RiskAuthority>(query.account.account());
-  for (const auto& [product, mark] : query.account.books().marks)
-    if (const auto known = state.products.find(product); known != state.products.end() && known->second.mark_at <= mark.at)
-      RiskAuthority::evolve(state, mark);
-  for (const auto& [currency, rate] : query.account.books().rates) risk_balances::set_rate(state, currency, rate.price, rate.at);
-  return state;
-}
-
 Keyed<Overview> overview(QueryContext& query) {
   const AccountStatement& all = query.account.statement();
   const RiskState& risk = query.account.states().state<RiskAuthority>(query.account.account());
   Overview row;
   row.account = all.account;
   row.currency = all.currency;
-  for (const InvestorStatement& one : all.investors) {
-    row.worth += one.virtual_capital;
-    row.deposits += one.deposits;
-    row.withdrawals += one.withdrawals;
-    row.result += one.result;
-  }
+  row.worth = all.totals.equity;
+  row.deposits = all.totals.deposits;
+  row.withdrawals = all.totals.withdrawals;
+  row.result = all.totals.result;
   row.investors = static_cast<std::uint32_t>(all.investors.size());
   row.cash = all.conservation.account_cash;
   query.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_open(order) ? 1 : 0; });
@@ -182,8 +171,10 @@ Keyed<Overview> overview(QueryContext& query) {
 }
 
 Keyed<RiskRow> risk(QueryContext& query) {
-  const RiskState state = at_present_prices(query);
+  const RiskState state =
+      risk_at_marks(query.account.states().state<RiskAuthority>(query.account.account()), query.account.books());
   RiskRow row;
+  row.usage = risk_usage(state);
   row.armed = state.armed;
   row.halts = halts_of(state);
   for (const SignalSourceId strategy : state.switched_off) row.switched_off.emplace_back(strategy.text());

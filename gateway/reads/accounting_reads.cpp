@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <ranges>
 
-#include "actors/investor/investor.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "gateway/reads/read.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "node/answers/accounting_answers.hpp"
+#include "node/views/accounting_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/recent_bookings.hpp"
 
@@ -25,6 +25,12 @@ struct FactListRow {
   Time at;  // of its newest status
 };
 BOOST_DESCRIBE_STRUCT(FactListRow, (), (number, status, fact, details, by, at))
+
+// OpenAPI has published the row under this name.
+namespace published {
+struct FeeBalance : FeeBalanceLine {};
+BOOST_DESCRIBE_STRUCT(FeeBalance, (FeeBalanceLine), ())
+}  // namespace published
 
 struct TransferRow {
   std::uint64_t number = 0;
@@ -58,18 +64,6 @@ struct ClosedPeriodRow {
 };
 BOOST_DESCRIBE_STRUCT(ClosedPeriodRow, (), (period, from, to, root, note, closed_at))
 
-struct GroupRow {
-  GroupId group;
-  InvestorId investor;
-  SignalSourceId source;
-  std::int64_t slots = 1;
-  Money pool;  // its part of the investor's free cash
-  std::vector<ProductId> products;
-  std::vector<ProductId> held;
-  bool same_open = false;
-};
-BOOST_DESCRIBE_STRUCT(GroupRow, (), (group, investor, source, slots, pool, products, held, same_open))
-
 bool passes(const std::optional<std::string>& filter, InvestorId investor) { return !filter || *filter == investor.text(); }
 
 std::string joined_key(std::string_view first, std::string_view second, std::string_view third = {}) {
@@ -78,13 +72,10 @@ std::string joined_key(std::string_view first, std::string_view second, std::str
 
 Keyed<FactListRow> listed_facts(QueryContext& query) {
   Keyed<FactListRow> rows;
-  const auto product = query.named.given("product"), status = query.named.given("status");
-  for (const auto& [number, recorded] : std::views::reverse(query.account.books().facts)) {
-    if ((product && *product != recorded.fact->product.text()) || (status && *status != shape::enumerator_name(recorded.status)))
-      continue;
-    rows.push_back({std::to_string(number),
-                    {number, recorded.status, *recorded.fact, fact_details_text(*recorded.fact), recorded.by, recorded.at}});
-  }
+  const auto facts = fact_listings(query.account.books(), {query.named.text("product"), query.named.text("status")});
+  for (const FactListing& row : std::views::reverse(facts))
+    rows.push_back(
+        {std::to_string(row.number), {row.number, row.status, row.fact, fact_details_text(row.fact), row.by, row.recorded_at}});
   return rows;
 }
 
@@ -97,44 +88,38 @@ Keyed<RecentBooking> listed_reversible(QueryContext& query) {
   return rows;
 }
 
-const FeeRegister& fee_register_of(QueryContext& query) {
-  return query.account.states().state<Treasury>(query.account.account()).fees;
+// An empty filter selects everybody, so a login without an investor must not reach a view.
+std::string investor_filter(const QueryContext& query) {
+  const auto investor = query.investor();
+  if (investor && investor->empty()) throw NotFound("your login belongs to no investor. Ask an operator to assign one");
+  return investor.value_or("");
 }
 
 // For one investor, these are the terms that apply to them.
 Keyed<FeeTerms> listed_fee_terms(QueryContext& query) {
   Keyed<FeeTerms> rows;
-  const auto investor = query.investor();
-  const FeeRegister& fees = fee_register_of(query);
-  std::map<std::pair<FactKind, SignalSourceId>, FeeTerms> applying;
-  for (const auto& [scope, terms] : fees.terms) {
-    if (!investor)
-      rows.emplace_back(joined_key(scope.investor.text(), shape::enumerator_name(scope.kind), scope.source.text()), terms);
-    else if (scope.investor.empty())
-      applying.try_emplace({scope.kind, scope.source}, terms);
-    else if (passes(investor, scope.investor))
-      applying[{scope.kind, scope.source}] = terms;
-  }
-  for (auto& [fee, terms] : applying) {
-    if (terms.rate == Ratio{} || passes(investor, terms.recipient)) continue;
+  const std::string investor = investor_filter(query);
+  const std::vector<FeeTerms> all = fee_list(query.account.states(), query.account.account(), investor).terms;
+  for (FeeTerms terms : investor.empty() ? all : applying_fee_terms(all, investor)) {
     if (!query.sees_all()) terms.recipient = {};
-    rows.emplace_back(joined_key(shape::enumerator_name(fee.first), fee.second.text()), terms);
+    const std::string_view kind = shape::enumerator_name(terms.kind), source = terms.source.text();
+    rows.emplace_back(investor.empty() ? joined_key(terms.investor.text(), kind, source) : joined_key(kind, source), terms);
   }
   return rows;
 }
 
-Keyed<FeeBalance> listed_fee_balances(QueryContext& query) {
-  Keyed<FeeBalance> rows;
-  const auto only = query.investor();
-  for (const auto& [investor, fees] : fee_register_of(query).balances) {
-    if (!passes(only, investor)) continue;
-    for (const FeeLine& line : fees.lines) {
-      const FeeBalance& fee = line.balance;
-      rows.emplace_back(joined_key(investor.text(), shape::enumerator_name(fee.kind), fee.source.text()), fee);
-      if (!query.sees_all()) rows.back().second.recipient = {};
-    }
+Keyed<published::FeeBalance> listed_fee_balances(QueryContext& query) {
+  Keyed<published::FeeBalance> rows;
+  for (FeeBalanceLine fee : fee_list(query.account.states(), query.account.account(), investor_filter(query)).balances) {
+    if (!query.sees_all()) fee.recipient = {};
+    rows.emplace_back(joined_key(fee.investor.text(), shape::enumerator_name(fee.kind), fee.source.text()),
+                      published::FeeBalance{fee});
   }
   return rows;
+}
+
+Keyed<ProviderShare> shown_provider_share(QueryContext& query) {
+  return {{"", provider_share_of(query.account.states(), query.account.books(), query.source().value_or(""))}};
 }
 
 TransferRow transfer_row_of(const Transfer& transfer) {
@@ -164,15 +149,12 @@ TransferRow transfer_row_of(const Transfer& transfer) {
 
 Keyed<TransferRow> listed_transfers(QueryContext& query) {
   Keyed<TransferRow> rows;
-  const auto investor = query.investor();
-  const TransfersState& state = query.account.states().state<Transfers>(query.account.account());
-  const auto add = [&](const std::map<std::uint64_t, Transfer>& transfers) {
-    for (const auto& [number, transfer] : std::views::reverse(transfers))
-      if (passes(investor, transfer.investor) && may_see_transfer(query.who, transfer))
-        rows.emplace_back(std::to_string(number), transfer_row_of(for_reader(query.who, transfer)));
-  };
-  add(state.open);
-  if (!query.named.flag("open")) add(state.closed);
+  const auto transfers =
+      transfer_list(query.account.states(), query.account.account(), investor_filter(query), !query.named.flag("open"));
+  for (const Transfer& transfer : std::views::reverse(transfers))
+    if (may_see_transfer(query.who, transfer))
+      rows.emplace_back(std::to_string(transfer.number), transfer_row_of(for_reader(query.who, transfer)));
+  std::ranges::stable_partition(rows, [](const auto& row) { return row.second.open; });
   return rows;
 }
 
@@ -184,32 +166,17 @@ Keyed<TransferPolicy> shown_policy(QueryContext& query) {
 
 Keyed<ClosedPeriodRow> listed_periods(QueryContext& query) {
   Keyed<ClosedPeriodRow> rows;
-  for (const ClosedPeriod& period : query.account.books().periods) {
-    const PeriodSeal& seal = period.closed.seal;
-    rows.push_back({seal.period, {seal.period, seal.from, seal.to, seal.root, seal.note, period.closed.at}});
+  for (const PeriodClosed& closed : closed_periods(query.account.books())) {
+    const PeriodSeal& seal = closed.seal;
+    rows.push_back({seal.period, {seal.period, seal.from, seal.to, seal.root, seal.note, closed.at}});
   }
   return rows;
 }
 
-GroupRow group_row_of(InvestorId investor, const Investor::State& state, GroupId name) {
-  const Investor::Group& group = state.groups.at(name);
-  GroupRow row{name, investor, group.source, group.slots, group.pool, {}, {}, group.same_open};
-  for (const auto& [subscription, holding] : state.holdings) {
-    if (holding.group != name) continue;
-    if (holding.is_member_of(name)) row.products.push_back(holding.product);
-    if (holding.stake.position != Quantity{}) row.held.push_back(holding.product);
-  }
-  return row;
-}
-
 Keyed<GroupRow> listed_groups(QueryContext& query) {
   Keyed<GroupRow> rows;
-  const auto only = query.investor();
-  query.account.states().for_each<Investor>([&](Symbol key, const Investor::State& state) {
-    if (!passes(only, InvestorId(key))) return;
-    for (const auto& [name, group] : state.groups)
-      rows.emplace_back(joined_key(key.text(), name.text()), group_row_of(InvestorId(key), state, name));
-  });
+  for (const GroupRow& row : group_list(query.account.states(), investor_filter(query)))
+    rows.emplace_back(joined_key(row.investor.text(), row.group.text()), row);
   return rows;
 }
 
@@ -236,8 +203,11 @@ std::vector<Read> accounting_reads() {
                              {{"kind", "deposit, withdrawal, fact, drift, fee or opening"}, investor})
           .limited(),
       read_of<FeeTerms>("fees/terms", "Fee terms; for one investor, those that apply", own, true, listed_fee_terms, {investor}),
-      read_of<FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true, listed_fee_balances,
-                          {investor}),
+      read_of<published::FeeBalance>("fees/balances", "Accrued and unpaid fees, and high-water marks", own, true,
+                                     listed_fee_balances, {investor}),
+      read_of<ProviderShare>("sources/{source}/share", "A signal provider's share of the gains: earned, paid and accrued",
+                             Visibility::by_providers, false, shown_provider_share)
+          .each(1'000),
       read_of<TransferRow>("transfers", "Deposits, withdrawals and changes that need approval, open ones first", own, true,
                            listed_transfers, {investor, {"open", "If true, return only open transfers"}})
           .limited(),

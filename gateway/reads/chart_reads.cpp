@@ -1,10 +1,10 @@
 // Equity curves, and P&L by signal source.
 #include <algorithm>
 
-#include "actors/stake_changes.hpp"
 #include "gateway/charts/chart_rows.hpp"
 #include "gateway/charts/charts.hpp"
 #include "gateway/reads/read.hpp"
+#include "node/views/statement_sums.hpp"
 
 namespace tally {
 namespace {
@@ -16,21 +16,10 @@ struct WorthRow {
 };
 BOOST_DESCRIBE_STRUCT(WorthRow, (), (at, worth, paid_in))
 
-// The sums over the subscriptions that follow one source, in the account's currency at the present rates.
-struct SourcePnlRow {
-  SignalSourceId source;
+struct SourcePnlRow : SourcePnl {
   bool strategy = false;  // a strategy of this account has signalled under this name
-  std::uint32_t subscriptions = 0;
-  std::uint32_t open_positions = 0;
-  Money equity;
-  Money realized;
-  Money unrealized;
-  Money fees;
-  Money income;  // dividends, funding and other facts; a cost is negative
-  Money net;     // realized + unrealized - fees + income
 };
-BOOST_DESCRIBE_STRUCT(SourcePnlRow, (),
-                      (source, strategy, subscriptions, open_positions, equity, realized, unrealized, fees, income, net))
+BOOST_DESCRIBE_STRUCT(SourcePnlRow, (SourcePnl), (strategy))
 
 Keyed<WorthRow> equity_curve(QueryContext& query) {
   EquityQuery wanted;
@@ -46,27 +35,18 @@ Keyed<WorthRow> equity_curve(QueryContext& query) {
   return rows;
 }
 
-void add_to_source(SourcePnlRow& row, const SubscriptionStatement& line) {
-  const auto in_account = [&](Money amount) {
-    return line.currency.empty() ? amount : in_account_currency(amount, line.rate.value_or(Price{}));
-  };
-  row.source = line.source;
-  ++row.subscriptions;
-  row.open_positions += line.position == Quantity{} ? 0 : 1;
-  row.equity += line.virtual_capital;
-  row.realized += in_account(line.realized);
-  row.unrealized += in_account(line.unrealized);
-  row.fees += in_account(line.fees);
-  for (const KindAmount& income : line.income) row.income += income.amount;
-  row.net = row.realized + row.unrealized - row.fees + row.income;
+std::vector<SourcePnl> visible_source_pnl(QueryContext& query) {
+  const auto only = query.investor();
+  const AccountStatement& all = query.account.statement();
+  if (!only) return all.sources;
+  for (const InvestorStatement& investor : all.investors)
+    if (*only == investor.investor.text()) return pnl_by_source({&investor, 1});
+  return {};
 }
 
 Keyed<SourcePnlRow> source_pnl(QueryContext& query) {
-  const auto only = query.investor();
   std::map<std::string, SourcePnlRow> sums;
-  for (const InvestorStatement& investor : query.account.statement().investors)
-    if (!only || *only == investor.investor.text())
-      for (const SubscriptionStatement& line : investor.subscriptions) add_to_source(sums[std::string(line.source.text())], line);
+  for (const SourcePnl& row : visible_source_pnl(query)) sums.emplace(row.source.text(), SourcePnlRow{row});
   for (const auto& [key, decision] : query.account.happenings().decisions())
     if (const auto row = sums.find(std::string(key.first.text())); row != sums.end()) row->second.strategy = true;
   return {sums.begin(), sums.end()};

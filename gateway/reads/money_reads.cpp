@@ -81,19 +81,8 @@ BOOST_DESCRIBE_STRUCT(HoldingRow, (),
                       (subscription, investor, source, product, position, risk_fraction, leverage_max, loss_max, notional_max,
                        stop_required, active, heard, intent, lots, actor_state, entry, multiplier, group, auto_convert))
 
-struct PositionRow {
-  ProductId product;
-  Quantity subscriptions;  // the sum of theirs
-  Quantity account;        // confirmed by the provider or assigned
-  std::optional<Price> mark;
-  std::optional<Time> mark_at;
-  std::optional<Money> value;  // of the account's position, signed, in the account's currency
-  std::uint64_t multiplier = 1;
-  Ratio contract_size{};   // replaces `multiplier` if it is not zero
-  std::string currency{};  // of the mark; empty: the account's
-};
-BOOST_DESCRIBE_STRUCT(PositionRow, (),
-                      (product, subscriptions, account, mark, mark_at, value, multiplier, contract_size, currency))
+struct PositionRow : ProductPosition {};
+BOOST_DESCRIBE_STRUCT(PositionRow, (ProductPosition), ())
 
 struct PriceRow {
   ProductId product;
@@ -175,23 +164,7 @@ Keyed<HoldingRow> subscriptions(QueryContext& query) {
 
 Keyed<PositionRow> positions(QueryContext& query) {
   Keyed<PositionRow> rows;
-  const AccountBooks& books = query.account.books();
-  for (const PositionCheck& check : query.account.statement().conservation.positions) {
-    PositionRow row{check.product, check.subscriptions, check.account, {}, {}, {}, 1};
-    if (const auto product = books.products.find(check.product); product != books.products.end()) {
-      row.multiplier = static_cast<std::uint64_t>(product->second.multiplier);
-      row.contract_size = product->second.contract_size;
-      row.currency = product->second.currency;
-    }
-    if (const auto mark = books.marks.find(check.product); mark != books.marks.end()) {
-      row.mark = mark->second.price;
-      row.mark_at = mark->second.at;
-      const Multiplier multiplier(static_cast<std::int64_t>(row.multiplier), row.contract_size);
-      if (const Price rate = books.rate_of(row.currency); rate != Price{})
-        row.value = in_account_currency(notional(mark->second.price, check.account, multiplier), rate);
-    }
-    rows.emplace_back(text(check.product), row);
-  }
+  for (const ProductPosition& row : query.account.statement().positions) rows.emplace_back(text(row.product), PositionRow{row});
   return rows;
 }
 
@@ -225,7 +198,7 @@ std::vector<Read> money_reads() {
           .with_prices(),
       read_of<HoldingRow>("subscriptions", "Subscriptions with their terms, position, last signal and last intent",
                           Visibility::by_investors, true, subscriptions, {investor, source}),
-      read_of<PositionRow>("positions", "Positions by product: the subscriptions' total and the broker-confirmed quantity",
+      read_of<PositionRow>("positions", "Positions by product: of the subscriptions, in the books and at the broker",
                            Visibility::by_nobody_else, true, positions)
           .with_prices(),
       read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_both, true, prices).with_prices(),

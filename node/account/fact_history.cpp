@@ -47,25 +47,6 @@ std::uint64_t fact_number_of(const Message& event) {
   return settled ? settled->fact : 0;
 }
 
-std::map<std::uint64_t, FactHistory> fact_histories(const Journal& journal, Symbol account) {
-  std::map<std::uint64_t, FactHistory> facts;
-  for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
-    for (const Event& event : entry.events) {
-      if (const auto* recorded = std::get_if<FactRecorded>(&event.body)) {
-        FactHistory& history = facts[recorded->number];
-        if (history.first_key.empty()) history.first_key = recorded->key;
-        history.newest = *recorded;
-      }
-      if (const std::uint64_t number = fact_number_of(event.body); number != 0) {
-        FactShares shares;
-        shares.take(event.body);
-        facts[number].broker_cash += shares.broker_cash();
-      }
-    }
-  });
-  return facts;
-}
-
 FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact) {
   FactShares shares;
   for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {

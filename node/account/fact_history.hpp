@@ -1,4 +1,4 @@
-// Every fact of an account with its allocation so far, read from the journal. The treasury keeps only the recent ones.
+// The allocation of a fact so far, read from the journal. The treasury keeps only the recent ones.
 #pragma once
 
 #include <map>
@@ -40,17 +40,10 @@ class FactShares {
   std::string currency_;
 };
 
-struct FactHistory {
-  FactRecorded newest;
-  IdempotencyKey first_key;
-  Money broker_cash{};
-};
-
 // The fact that a ledger event belongs to; 0 if there is none.
 std::uint64_t fact_number_of(const Message& event);
 
-// By number. Both read the whole journal.
-std::map<std::uint64_t, FactHistory> fact_histories(const Journal& journal, Symbol account);
+// Reads the whole journal.
 FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact);
 
 }  // namespace tally

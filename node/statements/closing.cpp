@@ -11,6 +11,7 @@
 #include "node/storage/closing_marks.hpp"
 #include "node/statements/merkle_tree.hpp"
 #include "node/statements/period_ledger.hpp"
+#include "node/views/accounting_rows.hpp"
 
 namespace tally {
 namespace {
@@ -176,9 +177,7 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
 }  // namespace
 
 std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
-  std::vector<PeriodClosed> periods;
-  for (ClosedPeriod& period : account_books(journal, account, {}).periods) periods.push_back(std::move(period.closed));
-  return periods;
+  return closed_periods(account_books(journal, account, {}));
 }
 
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {

@@ -98,8 +98,19 @@ void fold(AccountBooks& books, const ProductDefined& product) {
     books.rate_quotes.try_emplace(product.product, RateQuote{product.base_currency, false});
 }
 
-void fold(AccountBooks& books, const CashAttributed& event) {
+void fold(AccountBooks& books, const FactRecorded& recorded) {
+  books.facts[recorded.number] = recorded;
+  if (FactTotal& total = books.fact_totals[recorded.number]; total.first_key.empty()) total.first_key = recorded.key;
+}
+
+template <class Booking>
+void add_fact_cash(AccountBooks& books, const Booking& event) {
   broker_cash(books, event.currency) += event.broker_cash;
+  if (event.fact != 0) books.fact_totals[event.fact].broker_cash += event.broker_cash;
+}
+
+void fold(AccountBooks& books, const CashAttributed& event) {
+  add_fact_cash(books, event);
   if (event.kind == FactKind::conversion) return;  // no income
   // Earned fees are not the recipient's performance, so they raise their own mark.
   for (const CashRow& row : event.rows)
@@ -121,7 +132,7 @@ void fold_opening_lots(AccountBooks& books, const PositionsConverted& event) {
 
 void fold(AccountBooks& books, const PositionsConverted& event) {
   if (event.kind == FactKind::opening_balance) fold_opening_lots(books, event);
-  broker_cash(books, event.currency) += event.broker_cash;
+  add_fact_cash(books, event);
   for (const ConvertedRow& row : event.rows) {
     books.positions[event.product] += row.after - row.before;
     if (row.delivered != Quantity{}) books.positions[event.into] += row.delivered;
@@ -137,12 +148,13 @@ void fold(AccountBooks& books, const PositionsConverted& event) {
 }
 
 void fold(AccountBooks& books, const PositionsSettled& event) {
-  broker_cash(books, event.currency) += event.broker_cash;
+  add_fact_cash(books, event);
   for (const SettledRow& row : event.rows) books.positions[event.product] += row.quantity;
 }
 
 void fold(AccountBooks& books, const FeesAssessed& assessed) {
   for (const FeeBalance& row : assessed.rows) {
+    if (row.kind == FactKind::provider_share) books.provider_shares[row.source] += row.charged;
     if (row.kind != FactKind::performance_fee) continue;
     if (row.rate == Ratio{})
       books.high_water_marks.erase(row.investor);
@@ -163,7 +175,6 @@ void fold(AccountBooks& books, const CommandDenied& denied) {
 template <class M>
 void fold(AccountBooks& books, const M& body) {
   if constexpr (std::same_as<M, AccountConfigured>) books.account = body;
-  else if constexpr (std::same_as<M, FactRecorded>) books.facts[body.number] = body;
   else if constexpr (std::same_as<M, InvestorNamed>) books.names[body.investor][books.offset] = body.name;
   else if constexpr (std::same_as<M, ClosePeriod>) books.closing.try_emplace(std::string(body.key.text()), books.offset);
   else if constexpr (std::same_as<M, PriceReached> || std::same_as<M, SignalReceived>)
@@ -211,7 +222,7 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
   auto books =
-      folded<AccountBooks>(journal, account, "books/4", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+      folded<AccountBooks>(journal, account, "books/5", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

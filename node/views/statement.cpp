@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
 #include "actors/stake_changes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/views/present_prices.hpp"
+#include "node/views/statement_sums.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -61,18 +63,21 @@ SubscriptionStatement line_of(Symbol key, const Subscription::State& state, cons
     line.mark = mark->second.price;
     line.mark_at = mark->second.at;
     line.unrealized = notional(*line.mark, state.position, state.multiplier) - cost_basis(state.lots, state.multiplier);
+    line.market_value = line.in_account(notional(*line.mark, state.position, state.multiplier));
   }
+  for (const Lot& lot : state.lots) {
+    line.lots.push_back({lot.quantity, lot.price, lot.opened_at});
+    if (line.mark) line.lots.back().unrealized = notional(*line.mark - lot.price, lot.quantity, state.multiplier) - lot.cost_rest;
+  }
+  line.result = net_pnl_of(line);
   line.virtual_capital = equity(stake, line.mark.value_or(Price{})) + state.buffer;
   return line;
 }
 
 void add(InvestorStatement& investor, SubscriptionStatement line, Money conversion_fees) {
-  const auto in_account = [&](Money amount) {
-    return line.currency.empty() ? amount : in_account_currency(amount, line.rate.value_or(Price{}));
-  };
-  investor.realized += in_account(line.realized);
-  investor.unrealized += in_account(line.unrealized);
-  investor.fees += in_account(line.fees) + conversion_fees;
+  investor.realized += line.in_account(line.realized);
+  investor.unrealized += line.in_account(line.unrealized);
+  investor.fees += line.in_account(line.fees) + conversion_fees;
   investor.receivable += line.receivable;
   investor.payable += line.payable;
   for (const CurrencyAmount& cash : line.foreign_cash) {
@@ -90,6 +95,7 @@ void add(InvestorStatement& investor, SubscriptionStatement line, Money conversi
 void add_result(InvestorStatement& investor, const AccountBooks& books) {
   investor.name = books.name_of(investor.investor, books.offset);
   investor.result = investor.virtual_capital - investor.deposits + investor.withdrawals;
+  investor.allocation = allocation_by_product(investor);
   if (const auto mark = books.high_water_marks.find(investor.investor); mark != books.high_water_marks.end())
     investor.high_water_mark = mark->second;
   if (investor.foreign_cash.empty()) return;
@@ -130,6 +136,7 @@ void add_solvency(InvestorStatement& investor, const Investor::State& state, con
   investor.shortfall = solvency.shortfall();
   investor.held_back = solvency.held_back();
   investor.shortfall_share = solvency.shortfall_share;
+  investor.held_for_costs = investor.held_back - investor.shortfall_share;
   if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
   const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
   if (!hold || only_delays)
@@ -210,7 +217,20 @@ Conservation conservation_of(const std::map<InvestorId, InvestorStatement>& inve
   return check;
 }
 
+std::set<ProductId> products_to_value(const AccountBooks& books, const TreasuryState& treasury) {
+  std::set<ProductId> held;
+  for (const auto& [product, quantity] : books.positions) held.insert(product);
+  for (const auto& [product, quote] : books.rate_quotes) held.insert(product);
+  for (const auto& [product, market] : treasury.markets)
+    if (market.open > 0) held.insert(product);  // also if it was only crossed internally
+  return held;
+}
+
 }  // namespace
+
+Money SubscriptionStatement::in_account(Money amount) const {
+  return currency.empty() ? amount : in_account_currency(amount, rate.value_or(Price{}));
+}
 
 AccountStatement present_statement(const OpenedJournal& opened, const Where& where) {
   return account_statement(*opened.journal, opened.account, opened.venue,
@@ -219,15 +239,17 @@ AccountStatement present_statement(const OpenedJournal& opened, const Where& whe
 
 AccountStatement account_statement(const Journal& journal, Symbol account, Symbol venue, const PricesOf& prices) {
   AccountBooks books = account_books(journal, account, venue);
-  std::set<ProductId> held;
-  for (const auto& [product, quantity] : books.positions) held.insert(product);
-  for (const auto& [product, quote] : books.rate_quotes) held.insert(product);
   ShardReading reading(journal, account);
-  for (const auto& [product, market] : reading.state<Treasury>(account).markets)
-    if (market.open > 0) held.insert(product);  // also if it was only crossed internally
   if (prices)
-    for (const MarkCaptured& price : prices(held)) books.see(price);
+    for (const MarkCaptured& price : prices(products_to_value(books, reading.state<Treasury>(account)))) books.see(price);
   return statement_of(reading, books);
+}
+
+AccountBooks present_books(const OpenedJournal& opened, const Where& where, ShardReading& reading) {
+  AccountBooks books = account_books(*opened.journal, opened.account, opened.venue);
+  const std::set<ProductId> held = products_to_value(books, reading.state<Treasury>(opened.account));
+  for (const MarkCaptured& price : present_prices(opened, where, held)) books.see(price);
+  return books;
 }
 
 AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) {
@@ -245,6 +267,10 @@ AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) 
   statement.conservation = conservation_of(investors, books);
   for (const auto& [number, drift] : books.drifts)
     if (!drift.resolution) statement.drifts.push_back(drift);
+  statement.totals = statement_totals(statement.investors);
+  statement.sources = pnl_by_source(statement.investors);
+  statement.positions =
+      positions_by_product(statement, books, !reading.state<Reconciliation>(statement.account.symbol()).sends_booked);
   return statement;
 }
 

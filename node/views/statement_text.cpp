@@ -59,10 +59,9 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   if (investor.payable != Money{}) sums.row({"payable", shown(investor.payable)});
   if (investor.high_water_mark) sums.row({"high-water mark", shown(*investor.high_water_mark)});
   sums.row({"rounding buffer", investor.buffer.text()});   // a residual, so it is exact
-  const Money for_costs = investor.held_back - investor.shortfall_share;
   if (investor.shortfall > Money{}) sums.row({"shortfall (owed)", shown(investor.shortfall)});
   if (investor.shortfall_share > Money{}) sums.row({"held back for others' shortfall", shown(investor.shortfall_share)});
-  if (for_costs > Money{}) sums.row({"held back for costs and transfers", shown(for_costs)});
+  if (investor.held_for_costs > Money{}) sums.row({"held back for costs and transfers", shown(investor.held_for_costs)});
   if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
   sums.row({"available to withdraw", shown(investor.withdrawable)});
   sums.print(out, false);
@@ -99,12 +98,11 @@ void print_conservation(std::ostream& out, const AccountStatement& statement) {
     out << "  " << cash.currency << " cash: subscriptions " << money_text(cash.subscriptions, shown_to) << ", account "
         << money_text(cash.account, shown_to) << (cash.subscriptions == cash.account ? "" : "  MISMATCH") << '\n';
   }
-  for (const PositionCheck& position : check.positions) {
-    Quantity drift;
-    for (const DriftView& open : statement.drifts)
-      if (open.kind == DriftKind::position && open.product == position.product) drift += open.difference;
+  for (const ProductPosition& position : statement.positions) {
+    const Quantity drift = position.drift;
     out << "  " << position.product.text() << ": subscriptions " << position.subscriptions.text() << ", broker "
         << (position.account + drift).text() << (drift == Quantity{} ? "" : ", of which " + drift.text() + " is drift")
+        << (position.broker ? "" : " (by its fills: it reports no positions)")
         << (position.subscriptions == position.account ? "" : "  MISMATCH") << '\n';
   }
 }

@@ -17,7 +17,7 @@ std::string with(std::string path, const std::vector<std::pair<std::string, std:
 std::vector<std::string> paths_of(const std::string& investor, const std::string& subscription, const std::string& source) {
   std::vector<std::string> paths;
   for (const Read& read : reads()) {
-    const std::string base = "/v1/accounts/demo" + (read.path.empty() ? "" : '/' + read.path);
+    const std::string base = "/v1/accounts/demo" + (read.path.empty() ? "" : '/' + with(read.path, {{"source", source}}));
     for (const auto& [kind, key] :
          {std::pair{"investor", investor}, {"subscription", subscription}, {"netting_book", std::string("BTC-USD")}})
       paths.push_back(

@@ -8,6 +8,7 @@
 #include "messages/json_codec.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/orders.hpp"
+#include "node/views/statement_sums.hpp"
 #include "node/views/statement_text.hpp"
 #include "node/views/trace_export.hpp"
 #include "tests/catch.hpp"
@@ -90,6 +91,11 @@ TEST_CASE("The provider holds what it confirmed and what is drift") {
   drift.product = ProductId("P");
   drift.difference = Quantity::whole(8);
   statement.drifts = {drift};
+  CHECK_FALSE(positions_by_product(statement, {}, false).at(0).broker.has_value());
+  statement.positions = positions_by_product(statement, {}, true);
+  CHECK(statement.positions.at(0).broker == Quantity::whole(10));
+  CHECK(statement.positions.at(0).differs);
+  CHECK_FALSE(statement.positions.at(1).differs);
   std::ostringstream out;
   print_statement(out, statement, std::nullopt, false);
   CHECK(out.str().find("P: subscriptions 2, broker 10, of which 8 is drift\n") != std::string::npos);

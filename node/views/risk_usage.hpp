@@ -1,0 +1,34 @@
+// The use of the risk limits and of each source's budget, measured with the risk authority's own functions.
+#pragma once
+
+#include "actors/risk_authority/state.hpp"
+#include "node/views/account_books.hpp"
+
+namespace tally {
+
+struct SourceExposure {
+  SignalSourceId source;
+  std::uint32_t open_positions = 0;
+  std::uint32_t pending_positions = 0;
+  Money exposure;  // of its net positions, if all approved orders fill
+  std::optional<Ratio> weight;
+  std::optional<Money> budget;
+  std::optional<Money> remaining;
+};
+BOOST_DESCRIBE_STRUCT(SourceExposure, (), (source, open_positions, pending_positions, exposure, weight, budget, remaining))
+
+struct RiskUsage {
+  Money equity;
+  Money gross_exposure;  // a written option counts by its potential cost
+  Ratio drawdown;        // of the peak equity. This and the next are never negative
+  Money daily_loss;
+  bool budgets_on = false;
+  std::vector<SourceExposure> sources;  // that have a budget, a position or an approved order
+};
+BOOST_DESCRIBE_STRUCT(RiskUsage, (), (equity, gross_exposure, drawdown, daily_loss, budgets_on, sources))
+
+// The state at the newer prices and exchange rates of `books`.
+RiskState risk_at_marks(RiskState state, const AccountBooks& books);
+RiskUsage risk_usage(RiskState state);
+
+}  // namespace tally
