@@ -7,13 +7,14 @@
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/typed_yes.hpp"
-#include "files/time_text.hpp"
 #include "messages/money_text.hpp"
 #include "messages/utf8.hpp"
 #include "node/core/failure.hpp"
 #include "node/statements/closing.hpp"
 #include "node/statements/statement_folder.hpp"
 #include "node/statements/statement_tables.hpp"
+#include "app/commands/row_table.hpp"
+#include "app/commands/monthly_returns.hpp"
 
 namespace tally {
 namespace {
@@ -21,10 +22,10 @@ namespace {
 constexpr const char* any_period_help = "A month, quarter, year or range: 2026-03, 2026-Q1, 2026, FIRST..LAST or all";
 
 struct PeriodOptions {
-  std::string period, investor, key;
+  std::string period, investor, source, key;
   std::filesystem::path out;
   CloseOptions close;
-  bool income = false;
+  bool income = false, monthly = false;
 };
 
 std::optional<PeriodSeal> closed_seal(const OpenedJournal& opened, const std::string& period) {
@@ -101,13 +102,12 @@ void add_period_list(Command group, CommandLine& line) {
   command.callback([current = add_current(command), &line] {
     await_current(*current, line.where);
     const OpenedJournal opened = open_journal(line.where);
-    Table table({{"PERIOD"}, {"CLOSED AT"}, {"BY"}, {"ROOT HASH"}});
-    boost::json::array rows;
-    for (const PeriodClosed& closed : closed_periods(*opened.journal, opened.account)) {
-      table.row({closed.seal.period, iso_time(closed.at), std::string(closed.by.text()), closed.seal.root});
-      rows.push_back(state_json(closed));
-    }
-    print(line, boost::json::object{{"periods", std::move(rows)}}, table);
+    const std::vector<PeriodClosed> periods = closed_periods(*opened.journal, opened.account);
+    const ListColumns<PeriodClosed> columns{{{"PERIOD"}, [](const auto& row) { return row.seal.period; }},
+                                            {{"CLOSED AT"}, &PeriodClosed::at},
+                                            {{"BY"}, &PeriodClosed::by},
+                                            {{"ROOT HASH"}, [](const auto& row) { return row.seal.root; }}};
+    print(line, boost::json::object{{"periods", state_json(periods)}}, row_table(periods, columns));
   });
 }
 
@@ -154,14 +154,22 @@ void add_returns_command(Command app, CommandLine& line) {
                           "Show time-weighted and money-weighted returns, net of fees. The money-weighted return is "
                           "annualized (p.a.) for a year or more.",
                           line);
-  command.example("tally returns").example("tally returns ann --period 2026-Q1");
+  command.example("tally returns").example("tally returns ann --period 2026-Q1").example("tally returns ann --monthly");
   const auto options = std::make_shared<PeriodOptions>();
   options->period = "all";
   command.add_option("INVESTOR", options->investor, "Show only this investor (default: all, and the account)");
   command.add_option("--period", options->period, any_period_help).shows_default();
+  command.add_flag("--monthly", options->monthly, "Show each month and the last day, of the investor or else the account");
+  command.add_option("--source", options->source, "Show the monthly returns of a strategy or signal provider, and its share");
   command.callback([options, current = add_current(command), &line] {
     await_current(*current, line.where);
     const auto only = parsed_if<InvestorId>(options->investor, "INVESTOR");
+    const auto source = parsed_if<SignalSourceId>(options->source, "--source");
+    if (only && source) throw CommandFailed(exit_usage, "pass either an INVESTOR or --source.");
+    if (options->monthly || source) {
+      if (options->period != "all") throw CommandFailed(exit_usage, "--monthly and --source show every month. Omit --period.");
+      return print_monthly_returns(line, only, source);
+    }
     const OpenedJournal opened = open_journal(line.where);
     const ReturnsReport report = returns_report(report_source(opened, line.where), only, options->period);
     print(line, state_json(report), returns_report_table(report));

@@ -19,7 +19,8 @@ class BackgroundFold {
 
   // Runs `update`, and then `read`. Neither overlaps with any other. `update` must own its arguments. If it fails after an
   // earlier success, `read` is told that the state is stale. Any thread.
-  void with(Update update, const std::function<void(bool stale)>& read);
+  // Without `may_wait`, it hardly blocks, and may read a state that is a moment old. Such a caller must therefore poll.
+  void with(Update update, const std::function<void(bool stale)>& read, bool may_wait = true);
   bool running() const { return running_; }
 
  private:
@@ -31,7 +32,9 @@ class BackgroundFold {
   std::atomic<bool> cancelled_{false};
   std::atomic<bool> running_{false};
   bool loaded_ = false;
-  Clock::time_point finished_at_;
+  bool stale_ = false;
+  bool job_was_awaited_ = false;  // the update of a poll is too old for a request, which must see its own commands
+  Clock::time_point finished_at_, served_at_;
   std::future<void> job_;
 };
 

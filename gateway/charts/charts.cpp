@@ -104,7 +104,7 @@ class Charts::State {
  public:
   explicit State(std::filesystem::path data) : data_(std::move(data)) {}
 
-  void with_history(Symbol account, const std::function<void(const EquityHistory&, bool stale)>& read) {
+  void with_history(Symbol account, const std::function<void(const EquityHistory&, bool stale)>& read, bool may_wait = true) {
     AccountEquity& equity = equity_of(account);
     equity.fold.with(
         [this, account, &equity](const std::atomic<bool>& cancelled) {
@@ -113,7 +113,7 @@ class Charts::State {
           if (restored) equity.history = std::make_unique<EquityHistory>();
           equity.history->follow(source.report, cancelled);
         },
-        [&](bool stale) { read(*equity.history, stale); });
+        [&](bool stale) { read(*equity.history, stale); }, may_wait);
   }
 
   CandleChart candles(Symbol account, CandleRecipe recipe, std::optional<Time> to, std::size_t count) {
@@ -173,6 +173,11 @@ EquityChart Charts::equity(Symbol account, const EquityQuery& query) {
   EquityChart chart;
   state_->with_history(account, [&](const EquityHistory& history, bool stale) { chart = {history.points(query), {}, stale}; });
   return chart;
+}
+
+void Charts::read_history(Symbol account, bool may_wait, const std::function<void(const EquityHistory&)>& read) {
+  state_->with_history(
+      account, [&](const EquityHistory& history, bool) { read(history); }, may_wait);
 }
 
 CandleChart Charts::candles(Symbol account, const CandleQuery& query) {

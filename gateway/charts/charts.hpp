@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 
 #include "messages/ids.hpp"
@@ -12,6 +13,7 @@ namespace tally {
 struct CandleChart;
 struct CandleQuery;
 struct EquityChart;
+class EquityHistory;
 struct EquityQuery;
 
 class Charts {
@@ -19,8 +21,10 @@ class Charts {
   explicit Charts(std::filesystem::path data_directory);
   ~Charts();
 
-  // Both throw TryAgain while they are loading, and Unreachable if they have never reached the node.
+  // All throw TryAgain while they are loading, and Unreachable if they have never reached the node.
   EquityChart equity(Symbol account, const EquityQuery& query);
+  // `may_wait` is as in BackgroundFold.
+  void read_history(Symbol account, bool may_wait, const std::function<void(const EquityHistory&)>& read);
   // Also throws BadRequest for an invalid timeframe, and NotFound for an unknown strategy.
   CandleChart candles(Symbol account, const CandleQuery& query);
 

@@ -59,7 +59,7 @@ const std::vector<Read>& reads() {
   static const std::vector<Read> all = [] {
     std::vector<Read> rows;
     for (auto part : {account_reads, money_reads, trade_reads, actor_reads, journal_reads, strategy_reads, accounting_reads,
-                      history_reads, actor_history_reads, chart_reads, tree_reads})
+                      history_reads, actor_history_reads, chart_reads, tree_reads, performance_reads})
       for (Read& read : part()) rows.push_back(std::move(read));
     return rows;
   }();

@@ -304,7 +304,7 @@ void Watches::look(const std::set<Symbol>& moved) {
         continue;
       }
       if (one.target.moment.now()) {
-        one.moved = one.moved || one.target.read->now_only || moved.contains(one.target.account);
+        one.moved = one.moved || one.target.read->now_only || one.target.read->polled || moved.contains(one.target.account);
         // A mirror that is behind would present old figures as live.
         if (one.viewers > 0 && one.moved && mirrors_.caught_up(one.target.account) &&
             now - one.looked >= std::chrono::milliseconds(one.target.read->pause_ms)) {

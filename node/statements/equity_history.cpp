@@ -23,12 +23,6 @@ Time last_bar_time(BarTape* tape) {
   return last;
 }
 
-double sampled_units(Money amount) { return static_cast<double>(amount.units()); }
-
-Money sampled_money(double units, Money minimum_unit) {
-  return Money::from_units(static_cast<Int128>(std::round(units / sampled_units(minimum_unit))) * minimum_unit.units());
-}
-
 }  // namespace
 
 EquityHistory::EquityHistory()
@@ -65,14 +59,19 @@ void EquityHistory::fold(const Entry& entry) {
   const Time at = clock_.advance(entry);
   newest_ = std::max(newest_, at);
   if (started_at_ == Time{}) started_at_ = sampled_through_ = at;
-  for (Time next = EquitySamples::next_after(sampled_through_, newest_); next <= at;
-       next = EquitySamples::next_after(next, newest_)) {
+  for (Time next = samples_.next_after(sampled_through_, newest_); next <= at; next = samples_.next_after(next, newest_)) {
     samples_.add(sample(prices_, next), newest_);
+    if (const EquitySample* added = samples_.find(next); added && added->ends_day) accruing_.emplace_back(next);
     late_.keep_prices(next);
     sampled_through_ = next;
   }
-  const auto is_flow = [](const Event& event) { return std::holds_alternative<InvestorLedgerUpdated>(event.body); };
+  const auto is_flow = [](const Event& event) {
+    return std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<CapitalAllotted>(event.body) ||
+           std::holds_alternative<CapitalReleased>(event.body);
+  };
   if (std::ranges::any_of(entry.events, is_flow)) update_prices(prices_, at);
+  for (auto window = accruing_.begin(); window != accruing_.end();)
+    window = window->enter(entry) && samples_.find(window->day_end()) ? window + 1 : accruing_.erase(window);
   now_ = at;
   books_.offset = entry.offset;
   for (const Event& event : entry.events) fold(event.body);
@@ -89,6 +88,8 @@ void EquityHistory::fold(const Message& event) {
   late_.begin(event, books_.offset);
   lots_.fold(event);
   late_.finish(all_.front().period);
+  sources_.fold(event, now_, books_.account.minimum_unit);
+  take_accrual(event);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
     late_.keep_prices(now_);
     add_flow(book_of(flow->investor), *flow);
@@ -108,6 +109,10 @@ void EquityHistory::fold(const Message& event) {
     book_of(closed->investor).period.close(*closed);
   } else if (const auto* version = std::get_if<StrategyVersionAdopted>(&event)) {
     strategies_[version->strategy] = *version;
+  } else if (const auto* sealed = std::get_if<PeriodClosed>(&event)) {
+    close_month(sealed->seal);
+  } else if (std::holds_alternative<AccountConfigured>(event)) {
+    samples_.set_zone(account_zone(books_));
   }
 }
 
@@ -117,6 +122,7 @@ void EquityHistory::fold_change(const LedgerChange& change) {
   if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);
+  sources_.take(change, multiplier);
 }
 
 void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
@@ -148,8 +154,12 @@ void EquityHistory::open_book() {
 
 void EquityHistory::restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change) {
   for (EquitySample& one : samples_.after(earned.from)) {
-    if (index >= one.books.size() || (earned.kind == EarningKind::fee && one.entry < earned.entry)) continue;
+    if (index >= one.books.size()) continue;
     SampledEquity& book = one.books[index];
+    if (earned.kind == EarningKind::fee && one.entry < earned.entry) {
+      book.accrued_late += sampled_units(change(one.at));
+      continue;
+    }
     book.late += sampled_units(change(one.at));
     if (std::abs(book.late) >= std::abs(book.unassessed_fee)) book.unassessed_fee = 0;  // it may be a fee on the mistake
   }
@@ -183,7 +193,7 @@ void EquityHistory::follow_bars(BarTape* tape) {
   if (!later_prices_) later_prices_.emplace(prices_);
   later_prices_->read_from(tape);
   while (true) {
-    const Time next = EquitySamples::next_after(std::max(sampled_through_, now_), newest_);
+    const Time next = samples_.next_after(std::max(sampled_through_, now_), newest_);
     const Time reached = later_prices_->bars_end(next);
     if (reached < next) {
       latest_ = sample(*later_prices_, std::max(now_, reached));
@@ -224,13 +234,21 @@ EquitySample EquityHistory::sample(ValuationPrices& prices, Time at) const {
     sample.books.push_back({sampled_units(equity), sampled_units(book.net_deposits), chain.growth(net, unit).value_or(NAN),
                             sampled_units(equity - net)});
   }
+  sample.sources = sources_.sample(prices, unit);
   return sample;
 }
 
+std::optional<std::size_t> EquityHistory::index_of(const EquityQuery& query) const {
+  if (query.source) return sources_.index_of(*query.source);
+  if (!query.investor) return 0;
+  const auto found = book_index_.find(*query.investor);
+  return found == book_index_.end() ? std::nullopt : std::optional(found->second);
+}
+
 std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) const {
-  if (!latest_ || (query.investor && !book_index_.contains(*query.investor))) return {};
-  const std::size_t index = query.investor ? book_index_.at(*query.investor) : 0;
-  const Book& book = all_[index];
+  if (!latest_ || !knows(query)) return {};
+  const std::size_t index = *index_of(query);
+  const CashFlow& first = query.source ? sources_.first_flow(index) : all_[index].first_flow;
   const auto product =
       static_cast<std::size_t>(std::ranges::find(products_, query.benchmark.value_or(ProductId())) - products_.begin());
   const auto price_in = [&](const std::vector<double>& prices) { return product < prices.size() ? prices[product] : 0; };
@@ -246,14 +264,18 @@ std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) co
     if (query.from && one.at <= *query.from) chosen.clear();
     chosen.push_back(one);
   };
-  const Time opened_at = std::max(book.first_flow.at, started_at_);
-  const double deposit = sampled_units(book.first_flow.amount);
-  if (deposit > 0) take({opened_at, {sampled_units(book.first_flow.equity) + deposit, deposit, 1}, price_in(book.first_prices)});
+  const auto take_sample = [&](const EquitySample& one) {
+    const std::vector<SampledEquity>& books = query.source ? one.sources : one.books;
+    if (index < books.size()) take({one.at, books[index], price_in(one.prices)});
+  };
+  const Time opened_at = std::max(first.at, started_at_);
+  const double deposit = sampled_units(first.amount);
+  if (deposit > 0)
+    take({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, query.source ? 0 : price_in(all_[index].first_prices)});
   for (const EquitySample& one : samples_.all())
-    if (index < one.books.size() && one.at > opened_at && one.at < latest_->at)
-      take({one.at, one.books[index], price_in(one.prices)});
+    if (one.at > opened_at && one.at < latest_->at) take_sample(one);
   if (!chosen.empty() && chosen.back().at == latest_->at) chosen.pop_back();
-  if (index < latest_->books.size()) take({latest_->at, latest_->books[index], price_in(latest_->prices)});
+  take_sample(*latest_);
 
   std::vector<EquityChartPoint> points;
   double first_growth = NAN, first_price = 0;

@@ -1,5 +1,6 @@
-// Equity and time-weighted return over time, of each investor and of the account. It follows the journal incrementally, with the
-// books, prices and return formula of period statements. Its memory depends on the investors, not on the length of the journal.
+// Equity and time-weighted return over time, of each investor, each signal source and the account. It follows the journal
+// incrementally, with the books, prices and return formula of period statements. Its memory depends on the investors and the
+// months, not on the length of the journal.
 //
 // A late booking or a reversal restates the past returns. Past equity stays as it was booked.
 //
@@ -10,6 +11,8 @@
 
 #include "node/statements/equity_samples.hpp"
 #include "node/statements/period_ledger.hpp"
+#include "node/statements/accrual_window.hpp"
+#include "node/statements/source_books.hpp"
 
 namespace tally {
 
@@ -27,7 +30,30 @@ struct EquityQuery {
   std::optional<Time> from{};
   std::optional<Time> to{};
   std::optional<ProductId> benchmark{};
+  std::optional<SignalSourceId> source{};  // instead of an investor
 };
+
+struct PeriodPerformance {
+  std::string period;                    // "all", a month or a day, in the account's time zone
+  std::optional<Ratio> time_weighted{};  // none: nothing was invested, or equity has been negative
+  std::optional<Money> profit{};         // as booked. None for a source, because its provider must not see the capital
+};
+BOOST_DESCRIBE_STRUCT(PeriodPerformance, (), (period, time_weighted, profit))
+
+struct PerformanceReport {
+  std::optional<Time> at{};  // of the valuation; none: there is no history yet
+  std::optional<Time> since{};
+  PeriodPerformance total{"all"};
+  std::optional<PeriodPerformance> today{};  // the day that contains `at`, or ends with it
+  std::vector<PeriodPerformance> months{};   // oldest first
+};
+BOOST_DESCRIBE_STRUCT(PerformanceReport, (), (at, since, total, today, months))
+
+struct InvestorReturn {
+  InvestorId investor;
+  std::optional<Ratio> time_weighted;  // since inception
+};
+BOOST_DESCRIBE_STRUCT(InvestorReturn, (), (investor, time_weighted))
 
 class EquityHistory {
  public:
@@ -40,6 +66,10 @@ class EquityHistory {
 
   // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
   std::vector<EquityChartPoint> points(const EquityQuery& query) const;
+  // These two use the last valuation at or before `to`. A closed month keeps the return of its statement.
+  PerformanceReport performance(const EquityQuery& query) const;
+  std::vector<InvestorReturn> investor_returns(std::optional<Time> to) const;
+  bool knows(const EquityQuery& query) const { return index_of(query).has_value(); }
   const AccountBooks& books() const { return books_; }
   // The newest version of each strategy.
   const std::map<SignalSourceId, StrategyVersionAdopted>& strategies() const { return strategies_; }
@@ -51,7 +81,14 @@ class EquityHistory {
     Money net_deposits;
     CashFlow first_flow;
     std::vector<double> first_prices;  // of the first few products, which start a benchmark at the first deposit
+    std::map<std::string, PeriodPerformance> closed_months;
   };
+
+  // The place of the query's subject in EquitySample::sources or EquitySample::books.
+  std::optional<std::size_t> index_of(const EquityQuery& query) const;
+  const EquitySample* last_sample(std::optional<Time> to) const;
+  void take_accrual(const Message& event);
+  void close_month(const PeriodSeal& seal);
 
   void fold(const Entry& entry);
   void fold(const Message& event);
@@ -71,6 +108,8 @@ class EquityHistory {
   ValuationPrices prices_;  // as of the last entry
   LotLedger lots_;
   LateAmounts late_;
+  SourceBooks sources_{prices_};
+  std::vector<AccrualWindow> accruing_;
   BookingClock clock_{{}, {}};
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;

@@ -1,5 +1,6 @@
 // Valuations of all investors at past times, on a grid that gets coarser with age: one a minute for three hours, and one a day
-// after a month. A year takes about 930 samples, and each doubling of the age 90 more.
+// after a month. A year takes about 930 samples, and each doubling of the age 90 more. The end of every month in the
+// account's time zone has a sample too, and so has the end of each of the last 31 days.
 //
 // The numbers are for display. No ledger reads them.
 #pragma once
@@ -9,6 +10,8 @@
 #include <vector>
 
 #include "messages/ids.hpp"
+#include "market/calendar/zone.hpp"
+#include "messages/decimal.hpp"
 
 namespace tally {
 
@@ -18,29 +21,43 @@ struct SampledEquity {
   double growth = NAN;        // time-weighted, since the first deposit; NaN: undefined
   double unassessed_fee = 0;  // `growth` is measured on equity less this, plus `late`
   double late = 0;            // booked afterwards for this time
+  double accrued = 0;         // at the end of a day: its fees and interest, which are booked just after it
+  double accrued_late = 0;    // later corrections of those fees
 };
+
+inline double sampled_units(Money amount) { return static_cast<double>(amount.units()); }
+Money sampled_money(double units, Money minimum_unit);
 
 struct EquitySample {
   Time at;
-  std::vector<SampledEquity> books;  // in the order in which they were opened
-  std::vector<double> prices;        // in the order in which the products were defined; 0: unknown
-  std::uint64_t entry = 0;           // the last one of the journal that it includes
+  std::vector<SampledEquity> books;      // in the order in which they were opened
+  std::vector<double> prices;            // in the order in which the products were defined; 0: unknown
+  std::uint64_t entry = 0;               // the last one of the journal that it includes
+  std::vector<SampledEquity> sources{};  // in the order of SourceBooks
+  bool ends_day = false;
+  bool ends_month = false;
 };
 
 class EquitySamples {
  public:
+  void set_zone(const Zone& zone);
+  const Zone& zone() const { return zone_; }
+
   // The first time on the grid after `time`, if `newest` is the present.
-  static Time next_after(Time time, Time newest);
+  Time next_after(Time time, Time newest);
 
   // Times ascend. Drops the samples that have become too old for their place on the grid.
   void add(EquitySample sample, Time newest);
   void erase_after(Time time);
   std::span<EquitySample> after(Time time);
+  EquitySample* find(Time time);  // null if there is none at exactly that time
   const std::vector<EquitySample>& all() const { return samples_; }
 
  private:
   std::vector<EquitySample> samples_;
   std::size_t added_ = 0;
+  Zone zone_{"UTC"};
+  Time cached_from_, day_end_, month_end_;  // the next ends after cached_from_, because every entry needs them
 };
 
 }  // namespace tally

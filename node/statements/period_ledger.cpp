@@ -12,12 +12,12 @@
 #include "node/core/failure.hpp"
 #include "node/statements/fee_steps.hpp"
 #include "persistence/sha256.hpp"
+#include "node/statements/accrual_window.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::size_t ledger_read_count = 256;
-constexpr std::int64_t accrual_delay_max_ns = 3'600 * ns_per_s;  // from the first entry after a period to its last accrual
 constexpr std::int64_t zone_shift_max_ns = 26 * 3'600 * ns_per_s;
 // A close records at most this many bars for deposits and charts. Further valuations use the account's own marks.
 constexpr std::size_t earlier_bars_max = 2'000;
@@ -33,12 +33,6 @@ void read_entries_while(const ReportSource& source, Offset next, Offset last, Vi
       if (!visit(*entry)) return;
     next = entries.back()->offset + 1;
   }
-}
-
-bool is_accrual_until(const Message& event, Time end) {
-  if (const auto* cash = std::get_if<CashAttributed>(&event)) return cash->fact == 0 && cash->effective_at <= end;
-  const auto* assessed = std::get_if<FeesAssessed>(&event);
-  return assessed && assessed->occasion == FeeOccasion::day_end && assessed->effective_at <= end;
 }
 
 std::vector<ClosedPeriod> periods_through(const AccountBooks& index, const ClosedPeriod* last) {
@@ -256,17 +250,11 @@ Offset PeriodLedger::horizon_at(Time at) const {
 }
 
 void PeriodLedger::pull_accruals(Time at) {
-  std::optional<Time> first;
-  bool awaits_marks = false;
+  AccrualWindow window(at);
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
-    if (!first) first = std::max(entry.at, at);
-    if (!awaits_marks && entry.at > *first + accrual_delay_max_ns) return false;
-    for (std::size_t i = 0; i < entry.events.size(); ++i) {
-      const Message& event = entry.events[i].body;
-      if (is_accrual_until(event, at) && pulled_.emplace(entry.offset, i).second) fold(event);
-      if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == at) awaits_marks = true;
-      if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == at) awaits_marks = false;
-    }
+    if (!window.enter(entry)) return false;
+    for (std::size_t i = 0; i < entry.events.size(); ++i)
+      if (window.take(entry.events[i].body) && pulled_.emplace(entry.offset, i).second) fold(entry.events[i].body);
     return true;
   });
 }

@@ -80,9 +80,21 @@ std::int64_t gap(const std::optional<Ratio>& a, const std::optional<Ratio>& b) {
   return static_cast<std::int64_t>(abs(a.value_or(Ratio::whole(-9)) - b.value_or(Ratio::whole(-9))).units() / 1'000);
 }
 
+void check_console_returns(const ReportedAccount& account, const ReturnsReport& report) {
+  EquityHistory history;
+  history.follow(account.source(), std::atomic<bool>{false});
+  for (const InvestorReturns& one : report.investors) {
+    PerformanceReport shown = history.performance({one.investor});
+    shown.months.push_back(shown.total);
+    for (const PeriodPerformance& row : shown.months)
+      if (row.period == report.period) CHECK(gap(row.time_weighted, one.returns.time_weighted) <= 2);
+  }
+}
+
 void check_same_returns(const ReportedAccount& undone, const ReportedAccount& control, const std::string& period) {
   const ReturnsReport is = returns_report(undone.source(), {}, period), expected = returns_report(control.source(), {}, period);
   CAPTURE(period);
+  check_console_returns(undone, is);
   CHECK(gap(is.account->time_weighted, expected.account->time_weighted) == 0);
   for (std::size_t i = 0; i < expected.investors.size(); ++i) {
     CAPTURE(expected.investors[i].investor.text());

@@ -1,0 +1,11 @@
+// `tally returns --monthly` and `tally returns --source`.
+#pragma once
+
+#include "app/commands/command_line.hpp"
+
+namespace tally {
+
+// Of the account if neither an investor nor a source is given.
+void print_monthly_returns(const CommandLine& line, std::optional<InvestorId> investor, std::optional<SignalSourceId> source);
+
+}  // namespace tally

@@ -1,0 +1,42 @@
+// The entries just after the end of a day, whose accruals of fees and interest still belong to that day.
+#pragma once
+
+#include <algorithm>
+
+#include "market/calendar/zone.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+// Pass it the entries from the day's end on, in order.
+class AccrualWindow {
+ public:
+  explicit AccrualWindow(Time day_end) : day_end_(day_end) {}
+
+  Time day_end() const { return day_end_; }
+
+  // False if the window ends before this entry.
+  bool enter(const Entry& entry) {
+    if (!first_) first_ = std::max(entry.at, day_end_);
+    return awaits_marks_ || entry.at <= *first_ + delay_max_ns;
+  }
+
+  // Whether this event of the entered entry is such an accrual.
+  bool take(const Message& event) {
+    if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
+      awaits_marks_ = true;
+    if (const auto* accrued = std::get_if<DayAccrued>(&event); accrued && accrued->day_end == day_end_) awaits_marks_ = false;
+    if (const auto* cash = std::get_if<CashAttributed>(&event)) return cash->fact == 0 && cash->effective_at <= day_end_;
+    const auto* assessed = std::get_if<FeesAssessed>(&event);
+    return assessed && assessed->occasion == FeeOccasion::day_end && assessed->effective_at <= day_end_;
+  }
+
+ private:
+  static constexpr std::int64_t delay_max_ns = 3'600 * ns_per_s;  // from the first entry to the last accrual
+
+  Time day_end_;
+  std::optional<Time> first_;
+  bool awaits_marks_ = false;
+};
+
+}  // namespace tally

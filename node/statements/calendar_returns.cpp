@@ -1,0 +1,115 @@
+// Daily and monthly returns from the samples of an EquityHistory.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "node/statements/equity_history.hpp"
+
+namespace tally {
+namespace {
+
+// One book at the start or the end of a period. The default is a book that has not been opened.
+struct ReturnBound {
+  Money equity{};
+  Money net_deposits{};
+  double growth = 1;
+
+  bool operator==(const ReturnBound&) const = default;
+};
+
+// At the end of a day, the booked accruals replace the estimate of the performance fee, as in a statement.
+ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money unit, bool of_source = false) {
+  if (!sample || index >= (of_source ? sample->sources : sample->books).size()) return {};
+  const SampledEquity& book = (of_source ? sample->sources : sample->books)[index];
+  if (std::isnan(book.growth) && book.equity == 0 && book.net_deposits == 0) return {};
+  ReturnBound bound{sampled_money(book.equity + book.accrued, unit), sampled_money(book.net_deposits, unit), book.growth};
+  if (const double estimated = book.equity - book.unassessed_fee + book.late;
+      sample->ends_day && estimated >= sampled_units(unit))
+    bound.growth *= (book.equity + book.accrued + book.accrued_late + book.late) / estimated;
+  return bound;
+}
+
+PeriodPerformance performance_between(std::string period, const ReturnBound& start, const ReturnBound& end) {
+  const bool idle = start.equity == Money{} && start == end;
+  return {std::move(period), !idle && start.growth > 0 ? return_of_growth(end.growth / start.growth) : std::nullopt,
+          end.equity - start.equity - end.net_deposits + start.net_deposits};
+}
+
+}  // namespace
+
+void EquityHistory::take_accrual(const Message& event) {
+  const auto* cash = std::get_if<CashAttributed>(&event);
+  for (AccrualWindow& window : accruing_) {
+    if (!window.take(event) || !cash) continue;
+    std::vector<SampledEquity>& books = samples_.find(window.day_end())->books;
+    for (const CashRow& row : cash->rows)
+      for (const std::size_t index : {std::size_t{0}, book_index_.at(row.investor)})
+        if (index < books.size())
+          books[index].accrued += sampled_units(in_account_currency(row.amount(), prices_.rate(cash->currency)));
+  }
+}
+
+void EquityHistory::close_month(const PeriodSeal& seal) {
+  const EquitySample* start = samples_.find(seal.from);
+  const EquitySample* end = samples_.find(seal.to);
+  if (!end || (!start && seal.from > started_at_)) return;
+  const Money unit = books_.account.minimum_unit;
+  for (std::size_t index = 0; index < end->books.size(); ++index)
+    all_[index].closed_months[seal.period] =
+        performance_between(seal.period, return_bound(start, index, unit), return_bound(end, index, unit));
+}
+
+const EquitySample* EquityHistory::last_sample(std::optional<Time> to) const {
+  if (!latest_) return nullptr;
+  if (!to || latest_->at <= *to) return &*latest_;
+  const auto later = std::ranges::upper_bound(samples_.all(), *to, {}, &EquitySample::at);
+  return later == samples_.all().begin() ? nullptr : &*std::prev(later);
+}
+
+PerformanceReport EquityHistory::performance(const EquityQuery& query) const {
+  const EquitySample* last = last_sample(query.to);
+  const std::optional<std::size_t> index = index_of(query);
+  if (!last || !index) return {};
+  const auto bound = [&](const EquitySample* one) {
+    return return_bound(one, *index, books_.account.minimum_unit, query.source.has_value());
+  };
+  if (bound(last) == ReturnBound{}) return {};
+  const auto between = [&](const std::string& period, const EquitySample* start, const EquitySample* end) {
+    if (!query.source && end != last && all_[*index].closed_months.contains(period)) return all_[*index].closed_months.at(period);
+    PeriodPerformance row = performance_between(period, bound(start), bound(end));
+    if (query.source) row.profit.reset();
+    return row;
+  };
+  const Zone& zone = samples_.zone();
+  const auto month_of = [&](Time at) { return zone.date(at.ns).substr(0, 7); };
+  const Time since = std::max((query.source ? sources_.first_flow(*index) : all_[*index].first_flow).at, started_at_);
+  PerformanceReport report{last->at, since, between("all", nullptr, last)};
+
+  const Time day_start{zone.day_start(std::max(last->at + -1, since).ns)};
+  if (day_start <= started_at_) report.today = between(zone.date(day_start.ns), nullptr, last);
+  const EquitySample* month_start = nullptr;
+  for (const EquitySample& one : samples_.all()) {
+    if (one.at > last->at) break;
+    if (one.at == day_start) report.today = between(zone.date(day_start.ns), &one, last);
+    if (!one.ends_month || bound(&one) == ReturnBound{}) continue;
+    const std::string month = month_of(one.at + -2 * ns_per_day);  // the zone may have changed since
+    if (!report.months.empty() && report.months.back().period == month) continue;
+    report.months.push_back(between(month, month_start, &one));
+    month_start = &one;
+  }
+  if (report.months.empty() || report.months.back().period != month_of(last->at))
+    report.months.push_back(between(month_of(last->at), month_start, last));
+  return report;
+}
+
+std::vector<InvestorReturn> EquityHistory::investor_returns(std::optional<Time> to) const {
+  const EquitySample* last = last_sample(to);
+  std::vector<InvestorReturn> rows;
+  for (const auto& [investor, index] : book_index_)
+    if (last && index < last->books.size())
+      rows.push_back(
+          {investor, performance_between({}, {}, return_bound(last, index, books_.account.minimum_unit)).time_weighted});
+  std::ranges::sort(rows, {}, &InvestorReturn::investor);
+  return rows;
+}
+
+}  // namespace tally
