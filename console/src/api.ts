@@ -99,7 +99,13 @@ export interface AlertRow {
   cursor: string;
 }
 
-export type AuditEvent = "login" | "logout" | "login_failed" | "session_used" | "user_added" | "user_removed" | "role_changed" | "password_changed" | "token_created" | "token_revoked" | "imported";
+export interface AllocationLine {
+  product: string;
+  value: Decimal;
+  share?: Decimal;
+}
+
+export type AuditEvent = "login" | "logout" | "login_failed" | "session_used" | "user_added" | "user_removed" | "role_changed" | "password_changed" | "token_created" | "token_revoked" | "imported" | "account_assigned" | "link_created" | "second_factor_enabled" | "second_factor_disabled" | "recovery_code_used" | "second_factor_required" | "second_factor_optional" | "change_requested" | "change_rejected";
 
 export interface AuditPage {
   rows: AuditRow[];
@@ -452,6 +458,7 @@ export interface FeeBalance {
   accrued: Decimal;
   due: Decimal;
   charged: Decimal;
+  accrued_booked: Decimal;
 }
 
 export interface FeeTerms {
@@ -516,6 +523,7 @@ export interface GroupRow {
   products: string[];
   held: string[];
   same_open: boolean;
+  positions: Decimal[];
 }
 
 export interface HaltRow {
@@ -616,6 +624,8 @@ export interface IntentTrace {
   orders: string[];
   venue_orders: string[];
   stages: TraceStage[];
+  fees: Decimal;
+  cash: Decimal;
 }
 
 export interface InvestorClosingResult {
@@ -629,6 +639,11 @@ export interface InvestorClosingResult {
   minimum_unit: Decimal;
   transfer: Whole;
   period: string;
+}
+
+export interface InvestorReturn {
+  investor: string;
+  time_weighted?: Decimal;
 }
 
 export interface InvestorReturns {
@@ -721,6 +736,13 @@ export interface OpenAlertRow {
   text: string;
   at: Instant;
   count: Whole;
+}
+
+export interface OpenLotLine {
+  quantity: Decimal;
+  price: Decimal;
+  opened_at: Instant;
+  unrealized?: Decimal;
 }
 
 export interface OpeningBalance {
@@ -843,6 +865,20 @@ export interface PeopleRow {
   rows: PersonRow[];
 }
 
+export interface PerformanceReport {
+  at?: Instant;
+  since?: Instant;
+  total: PeriodPerformance;
+  today?: PeriodPerformance;
+  months: PeriodPerformance[];
+}
+
+export interface PeriodPerformance {
+  period: string;
+  time_weighted?: Decimal;
+  profit?: Decimal;
+}
+
 export interface PeriodReturns {
   from: Instant;
   to: Instant;
@@ -914,6 +950,9 @@ export interface PositionRow {
   multiplier: Whole;
   contract_size: Decimal;
   currency: string;
+  drift: Decimal;
+  broker?: Decimal;
+  differs: boolean;
 }
 
 export interface PriceRow {
@@ -929,6 +968,15 @@ export interface ProductRiskRow {
   drift: Decimal;
   mark: Decimal;
   value: Decimal;
+}
+
+export interface ProviderShare {
+  source: string;
+  rate?: Decimal;
+  earned: Decimal;
+  paid: Decimal;
+  due: Decimal;
+  accrued: Decimal;
 }
 
 export interface RearmAsked {
@@ -982,6 +1030,16 @@ export interface RiskRow {
   open_positions: number;
   pending_positions: number;
   products: ProductRiskRow[];
+  usage: RiskUsage;
+}
+
+export interface RiskUsage {
+  equity: Decimal;
+  gross_exposure: Decimal;
+  drawdown: Decimal;
+  daily_loss: Decimal;
+  budgets_on: boolean;
+  sources: SourceExposure[];
 }
 
 export interface Run {
@@ -1020,6 +1078,7 @@ export interface RunDetail {
   said: string[];
   files: RunFile[];
   result?: unknown;
+  tested?: TestedStrategy;
 }
 
 export interface RunFigure {
@@ -1032,7 +1091,7 @@ export interface RunFile {
   bytes: Whole;
 }
 
-export type RunKind = "backtest" | "drill" | "replay" | "journal";
+export type RunKind = "backtest" | "drill" | "replay" | "journal" | "play";
 
 export interface RunList {
   rows: Run[];
@@ -1049,6 +1108,8 @@ export type Severity = "info" | "warning" | "critical";
 
 export type Side = "buy" | "sell";
 
+export type SignalResult = "no_followers" | "no_order" | "working" | "traded" | "partly_traded" | "not_traded";
+
 export interface SignalRow {
   offset: Whole;
   at: Instant;
@@ -1061,11 +1122,25 @@ export interface SignalRow {
   subscriptions: number;
   intents: number;
   cursor: string;
+  outcome: SignalResult;
+  open_intents: number;
+  has_fills: boolean;
+  rule: string;
+  cause: string;
+}
+
+export interface SourceExposure {
+  source: string;
+  open_positions: number;
+  pending_positions: number;
+  exposure: Decimal;
+  weight?: Decimal;
+  budget?: Decimal;
+  remaining?: Decimal;
 }
 
 export interface SourcePnlRow {
   source: string;
-  strategy: boolean;
   subscriptions: number;
   open_positions: number;
   equity: Decimal;
@@ -1074,6 +1149,7 @@ export interface SourcePnlRow {
   fees: Decimal;
   income: Decimal;
   net: Decimal;
+  strategy: boolean;
 }
 
 export interface SpanRow {
@@ -1110,6 +1186,8 @@ export interface StatementRow {
   foreign_cash: CurrencyAmount[];
   high_water_mark?: Decimal;
   pooled: Decimal;
+  held_for_costs: Decimal;
+  allocation: AllocationLine[];
   currency: string;
 }
 
@@ -1188,6 +1266,9 @@ export interface SubscriptionStatement {
   foreign_cash: CurrencyAmount[];
   currency: string;
   rate?: Decimal;
+  result?: Decimal;
+  market_value: Decimal;
+  lots: OpenLotLine[];
 }
 
 export interface SubscriptionTerms {
@@ -1215,6 +1296,13 @@ export interface SupervisionRow {
 
 export interface SwitchAsked {
   running: boolean;
+}
+
+export interface TestedStrategy {
+  account: string;
+  strategy: string;
+  text: string;
+  notes: string[];
 }
 
 export type TimeInForce = "until_cancelled" | "day" | "immediate" | "whole_or_none";
@@ -1334,6 +1422,7 @@ export interface Reads {
   "reversible": RecentBooking[];
   "fees/terms": FeeTerms[];
   "fees/balances": FeeBalance[];
+  "sources/{source}/share": ProviderShare;
   "transfers": TransferRow[];
   "transfers/policy": TransferPolicy;
   "periods": ClosedPeriodRow[];
@@ -1348,4 +1437,9 @@ export interface Reads {
   "worth": WorthRow[];
   "sources": SourcePnlRow[];
   "tree": SupervisionRow[];
+  "performance": PerformanceReport;
+  "investors/{investor}/performance": PerformanceReport;
+  "sources/{source}/performance": PerformanceReport;
+  "performance/investors": InvestorReturn[];
+  "sources/{source}/equity": EquityChartPoint[];
 }
