@@ -4,6 +4,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
 import { chart_tests } from './charts.cases.mjs';
+import { figure_tests } from './figures.cases.mjs';
 import { confirm, eventually, visit } from './fixture.mjs';
 import { history_tests } from './history.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
@@ -37,6 +38,7 @@ test('An investor closes one position, and every other position stays', { timeou
   assert.deepEqual(positions(), { ...before, 'ann-btc': 0 });
 });
 
+figure_tests(world);
 screen_tests(world);
 history_tests(world);
 chart_tests(world);

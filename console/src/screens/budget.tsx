@@ -1,7 +1,8 @@
-// What may be open in the whole account because of one source: a share of all that may be. The risk authority knows both.
+// A source's exposure and its budget, which is a share of the account's gross exposure limit.
 import { useState, type FormEvent } from 'react';
+import type { RiskRow } from '../api';
 import { command, useRequest } from '../request';
-import { percent, rounded, times } from '../decimal';
+import { is_number, percent } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money } from '../parts/figures';
@@ -10,32 +11,28 @@ import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 
-type Judge = {
-  limits: { gross_notional_max?: string };
-  budgets_on: boolean;
-  budgets: { [source: string]: string };
-  sources: { [source: string]: { exposed: string } };
-};
 export type Budgets = {
   on: boolean;
-  all: string | undefined; // what may be open in all
+  all: string | undefined; // the gross exposure limit
   share: (source: string) => string | undefined;
   of: (source: string) => string | undefined;
   open_of: (source: string) => string;
 };
 
+/** Undefined if the limit is not set. */
+export const limit_of = (risk: RiskRow, name: string): string | undefined =>
+  risk.limits.find((limit) => limit.name === name && is_number(limit.value))?.value;
+
 export function useBudgets(): Budgets | undefined {
-  const { account } = useRoute();
-  const judge = useWatch('actors/{kind}/{key}', { kind: 'risk_authority', key: account }).row?.state as Judge | undefined;
-  if (!judge) return undefined;
-  const all = judge.limits.gross_notional_max;
-  const share = (source: string): string | undefined => judge.budgets[source];
+  const risk = useWatch('risk').row;
+  if (!risk) return undefined;
+  const sources = new Map(risk.usage.sources.map((row) => [row.source, row]));
   return {
-    on: judge.budgets_on,
-    all,
-    share,
-    of: (source) => (all && share(source) ? rounded(times(all, share(source)!), 2) : undefined),
-    open_of: (source) => judge.sources[source]?.exposed ?? '0',
+    on: risk.usage.budgets_on,
+    all: limit_of(risk, 'grossNotionalMax'),
+    share: (source) => sources.get(source)?.weight,
+    of: (source) => sources.get(source)?.budget,
+    open_of: (source) => sources.get(source)?.exposure ?? '0',
   };
 }
 
@@ -89,7 +86,7 @@ function Change({ source, budgets, close }: { source: string; budgets: Budgets; 
         <p className="muted">
           {share.value && budgets.all ? (
             <>
-              The budget allows positions worth up to <Money of={times(budgets.all, share.value)} />.
+              The gross exposure limit is <Money of={budgets.all} />.
             </>
           ) : (
             'Leave the percentage empty to remove the exposure budget.'

@@ -83,7 +83,7 @@ export function Fees(): JSX.Element {
                   figure: true,
                   wide: true,
                 },
-                { head: 'Accrued', title: 'Not charged yet', cell: (row) => <Money of={row.accrued} />, figure: true },
+                { head: 'Accrued', title: 'Not charged yet', cell: (row) => <Money of={row.accrued_booked} />, figure: true },
                 { head: 'Due', title: 'Charged, and waiting for free cash', cell: (row) => <Money of={row.due} />, figure: true },
               ]}
             />
@@ -119,7 +119,7 @@ export function InvestorFees({ investor }: { investor: string }): JSX.Element | 
                       high-water mark <Money of={balance.high_water_mark} />,{' '}
                     </>
                   )}
-                  accrued <Money of={balance.accrued} />
+                  accrued <Money of={balance.accrued_booked} />
                 </span>
               )}
             </li>

@@ -1,6 +1,6 @@
 // One thing that an investor follows: what is held, why in one sentence; opened, all that is behind it.
 import type { HoldingRow as Holding, SubscriptionStatement } from '../api';
-import { minus, negative, sign, size, sum, times } from '../decimal';
+import { negative, sign, size } from '../decimal';
 import { useMe } from '../me';
 import { ActorLink } from '../parts/actor';
 import { Gain, Money, Price, Quantity } from '../parts/figures';
@@ -15,13 +15,6 @@ import { ClosePosition } from './close_position';
 import { TermsOf } from './terms';
 
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
-
-/** In the account's currency. Trading P&L in a foreign one counts at the present rate. */
-function result_of({ realized, unrealized, fees, income, currency, rate }: SubscriptionStatement): string | undefined {
-  const trading = sum(realized, unrealized, negative(fees));
-  const converted = currency ? rate && times(trading, rate) : trading;
-  return converted && sum(converted, ...income.map(({ amount }) => amount));
-}
 
 export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
   const why = holding && why_held(holding);
@@ -55,7 +48,7 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
-        <Gain of={result_of(line)} />
+        <Gain of={line.result} />
       </div>
       {open && holding && <Behind line={line} holding={holding} />}
     </article>
@@ -114,8 +107,8 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         </PlainTable>
       </section>
       <section>
-        <h4>{holding.lots.length ? `Open lots (${holding.lots.length})` : 'No open position'}</h4>
-        {holding.lots.length > 0 && (
+        <h4>{line.lots.length ? `Open lots (${line.lots.length})` : 'No open position'}</h4>
+        {line.lots.length > 0 && (
           <PlainTable label={`Open lots of ${line.subscription}`}>
             <thead>
               <tr>
@@ -126,7 +119,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
               </tr>
             </thead>
             <tbody>
-              {holding.lots.map((lot, index) => (
+              {line.lots.map((lot, index) => (
                 <tr key={index}>
                   <td>
                     <When at={lot.opened_at} date seconds={false} />
@@ -138,10 +131,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                     <Price of={lot.price} />
                   </td>
                   <td className="right">
-                    <Gain
-                      of={line.mark && minus(times(times(lot.quantity, holding.multiplier), line.mark), lot.cost)}
-                      currency={line.currency}
-                    />
+                    <Gain of={lot.unrealized} currency={line.currency} />
                   </td>
                 </tr>
               ))}

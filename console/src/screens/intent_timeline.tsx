@@ -1,6 +1,6 @@
 // One wish from the signal to the ledger, in the order in which it happened. Every step names its entry of the journal.
-import type { FillRow, IntentRow, TraceRecord, TraceStage } from '../api';
-import { minus, sign, sum } from '../decimal';
+import type { FillRow, IntentRow, IntentTrace, TraceRecord, TraceStage } from '../api';
+import { minus, sign } from '../decimal';
 import { useMe } from '../me';
 import { Money, Price, Quantity } from '../parts/figures';
 import { Shown } from '../parts/shown';
@@ -63,7 +63,7 @@ export function IntentTimeline({ intent }: { intent: string }): JSX.Element {
                 .map((stage) => (
                   <Step key={stage.stage} stage={stage} />
                 ))}
-              {fills.length > 0 && <Ledger fills={fills} />}
+              {fills.length > 0 && <Ledger fills={fills} trace={row} />}
             </div>
           )
         }
@@ -151,9 +151,7 @@ const Record = ({ record: { at, offset, what, text, note } }: { record: TraceRec
   </li>
 );
 
-/** To the cent: what it did to the money of this one. */
-function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
-  const bought = sum(...fills.map(({ quantity }) => quantity));
+function Ledger({ fills, trace }: { fills: FillRow[]; trace: IntentTrace }): JSX.Element {
   return (
     <section>
       <h2>Fills and cash flow</h2>
@@ -192,16 +190,16 @@ function Ledger({ fills }: { fills: FillRow[] }): JSX.Element {
         </tbody>
         <tfoot>
           <tr>
-            <th scope="row">{sign(bought) < 0 ? 'Sold' : 'Bought'}</th>
+            <th scope="row">{sign(trace.filled) < 0 ? 'Sold' : 'Bought'}</th>
             <td className="right">
-              <Quantity of={bought} way />
+              <Quantity of={trace.filled} way />
             </td>
             <td />
             <td className="right">
-              <Money of={sum(...fills.map(({ fee }) => fee))} />
+              <Money of={trace.fees} currency={fills[0]?.currency} />
             </td>
             <td className="right">
-              <Money of={sum(...fills.map(({ cash }) => cash))} way currency={fills[0]?.currency} />
+              <Money of={trace.cash} way currency={fills[0]?.currency} />
             </td>
             <td className="wide" />
           </tr>

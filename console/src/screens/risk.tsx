@@ -1,12 +1,13 @@
 // How much room is left under each limit, what is open, and who won and lost.
 import { useContext } from 'react';
 import type { RiskRow } from '../api';
-import { compare, is_number, minus, money, negative, percent, ratio, size, sum } from '../decimal';
+import { compare, money, negative, percent, size } from '../decimal';
 import { Gain, Money, MoneyPlaces, Price, Quantity } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
+import { limit_of } from './budget';
 import { ChangeLimits } from './limits';
 import { SourcePnl } from './source_pnl';
 
@@ -37,41 +38,38 @@ export function Risk(): JSX.Element {
   );
 }
 
+/** For drawing only. */
+const bar_length = (value: string, full: string): number | undefined => (Number(full) ? Number(value) / Number(full) : undefined);
+
 /** A limit that is not set denies: there is no "unlimited". */
 function Room({ of: row }: { of: RiskRow }): JSX.Element {
   const places = useContext(MoneyPlaces);
-  const limit_of = (name: string): string | undefined => {
-    const value = row.limits.find((limit) => limit.name === name)?.value;
-    return value !== undefined && is_number(value) ? value : undefined;
-  };
-  const lost = (from: string): string => (compare(from, row.equity) > 0 ? minus(from, row.equity) : '0');
-  const open = sum(...row.products.map(({ value }) => size(value)));
   const lines: { name: string; now: string; limit: string | undefined; as: (value: string) => string; means: string }[] = [
     {
       name: 'Gross exposure',
-      now: open,
-      limit: limit_of('grossNotionalMax'),
+      now: row.usage.gross_exposure,
+      limit: limit_of(row, 'grossNotionalMax'),
       as: (value) => money(value, places),
-      means: 'Market value of long positions plus short positions',
+      means: 'Market value of long positions plus short positions. A written option counts by its potential cost',
     },
     {
       name: 'Drawdown',
-      now: ratio(lost(row.peak), row.peak, 4) ?? '0',
-      limit: limit_of('drawdownMax'),
+      now: row.usage.drawdown,
+      limit: limit_of(row, 'drawdownMax'),
       as: (value) => percent(value),
       means: 'Decline from peak equity',
     },
     {
       name: 'Daily loss',
-      now: lost(row.day_start),
-      limit: limit_of('dailyLossMax'),
+      now: row.usage.daily_loss,
+      limit: limit_of(row, 'dailyLossMax'),
       as: (value) => money(value, places),
       means: 'Decline in equity since midnight UTC',
     },
     {
       name: 'Open positions',
       now: String(row.open_positions),
-      limit: limit_of('maxOpenPositions'),
+      limit: limit_of(row, 'maxOpenPositions'),
       as: (value) => value,
       means: 'Number of products with an open position',
     },
@@ -79,19 +77,21 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
   return (
     <dl className="room-left">
       {lines.map(({ name, now, limit, as, means }) => {
-        const part = limit === undefined ? undefined : ratio(now, limit, 4);
-        const full = part !== undefined && compare(part, '0.8') >= 0;
+        const part = limit === undefined ? undefined : bar_length(now, limit);
+        const full = part !== undefined && part >= 0.8;
         return (
           <div key={name} title={means}>
             <dt>{name}</dt>
             <dd>
-              <span className={`figure${full ? ' loss' : ''}`}>{as(now)}</span>
+              <data className={`figure${full ? ' loss' : ''}`} value={now}>
+                {as(now)}
+              </data>
               <span className="muted figure">
                 {' '}
                 {limit === undefined ? 'no limit is set, so no position can be opened' : `of ${as(limit)}`}
               </span>
               <svg className={`meter${full ? ' full' : ''}`} viewBox="0 0 100 4" preserveAspectRatio="none" aria-hidden>
-                <rect width={Math.min(100, 100 * Number(part ?? 1))} height={4} />
+                <rect width={Math.min(100, 100 * (part ?? 1))} height={4} />
               </svg>
             </dd>
           </div>
@@ -141,7 +141,7 @@ function Profit(): JSX.Element {
               },
               { head: 'Fees', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
               { head: 'Total', cell: (row) => <Gain of={row.result} />, figure: true },
-              { head: '', cell: (row) => <Bar part={Number(ratio(row.result, most, 4) ?? 0)} />, grow: true },
+              { head: '', cell: (row) => <Bar part={bar_length(row.result, most) ?? 0} />, grow: true },
             ]}
           />
         )}

@@ -2,7 +2,7 @@
 import { useState, type FormEvent } from 'react';
 import type { StatementRow } from '../api';
 import { command, useRequest, type Command } from '../request';
-import { minus, percent, sign } from '../decimal';
+import { percent, sign } from '../decimal';
 import { operates, useMe } from '../me';
 import { Dialog } from '../parts/dialog';
 import { Money, Price } from '../parts/figures';
@@ -15,12 +15,11 @@ type Props = { of: StatementRow };
 
 /** Everything that delays or reduces a withdrawal. Nothing is shown if there is no such thing. */
 export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
-  const { investor, shortfall, held_back, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
+  const { investor, shortfall, held_for_costs, shortfall_share, withdrawal_hold, pending_withdrawal } = statement;
   const me = useMe();
   const { at } = useRoute();
   const request = useRequest((key, body: Command) => command(body, key));
   const [checked, check] = useState<string>(); // the product whose price awaits a second click
-  const other_holdback = minus(held_back, shortfall_share);
   const held = statement.subscriptions.filter(({ position }) => sign(position) !== 0);
   const marks = new Map(held.map(({ product, mark }) => [product, mark]));
   return (
@@ -38,9 +37,9 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
           <Money of={shortfall_share} /> cannot be withdrawn until another investor’s negative balance is covered.
         </p>
       )}
-      {sign(other_holdback) > 0 && (
+      {sign(held_for_costs) > 0 && (
         <p className="refused">
-          <Money of={other_holdback} /> cannot be withdrawn yet, because a cost from the broker is not yet assigned to an
+          <Money of={held_for_costs} /> cannot be withdrawn yet, because a cost from the broker is not yet assigned to an
           investor, or because a deposit has not yet reached the broker.
         </p>
       )}
