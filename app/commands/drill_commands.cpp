@@ -81,6 +81,7 @@ void run(CommandLine& line, const DrillAsked& asked) {
   if (std::ranges::count(drill::laptop_drills, asked.name, &drill::LaptopDrill::name) > 0) {
     if (asked.faults > 0 || line.where.profile || (asked.settings.nodes != 1 && asked.settings.nodes != 3))
       throw CommandFailed(exit_usage, asked.name + " sets up three nodes by itself. Omit --nodes, --faults and --profile.");
+    if (asked.settings.records_tree) throw CommandFailed(exit_usage, asked.name + " cannot record the tree. Omit --tree.");
     drill::run_laptop_drill(asked.name, asked.settings.seed, asked.laptops, line.where.data, line.json);
   }
   if (asked.laptops != drill::LaptopDrillOptions{})
@@ -133,6 +134,7 @@ void add_drill_commands(Command app, CommandLine& line) {
       .within(1, 10'000);
   held.add_option("--old-tallyd", asked->settings.means.old_tallyd, "Path of an older tallyd, for the mixed-versions drill");
   held.add_option("--seed", asked->settings.seed, "Random seed for the bars and for the timing of the fault").shows_default();
+  held.add_flag("--tree", asked->settings.records_tree, "Record the supervision tree in tree.json, as the console does");
   held.example("tally drill run laptop-lost --broker all --seeds 10 --jobs 4");
   Command laptops = held.add_option_group("Options of laptop-lost and laptop-frozen");
   laptops.add_option("--broker", asked->laptops.broker, "Whether the broker refuses a late order by its deadline or by its id")

@@ -9,6 +9,7 @@
 #include "app/drill/bar_feed.hpp"
 #include "app/drill/judge.hpp"
 #include "app/drill/node_log.hpp"
+#include "app/drill/tree_recorder.hpp"
 #include "app/drill/witness.hpp"
 #include "app/exit_code.hpp"
 #include "app/noun_count.hpp"
@@ -244,6 +245,10 @@ DrillReport Drill::hold() {
   load.prepare();
   world_.record("begun", plan_.name, plan_.what);
   load.start();
+  std::jthread tree_recorder;
+  if (settings_.records_tree)
+    tree_recorder = record_tree(world_.targets(), std::string(world_.profile().account.account.text()),
+                                world_.directory() / "tree.json", [this] { return now(); });
   std::minstd_rand random(static_cast<std::uint32_t>(settings_.seed));
   watch(settings_.lead_in_ms + static_cast<int>(random() % 1'000));
   tell(std::to_string(load.acknowledged()) + " commands acknowledged so far");
@@ -252,6 +257,7 @@ DrillReport Drill::hold() {
   watch(settings_.tail_ms);  // bars go on: what was in doubt is settled as time passes
   bars.reset();
   wait_for_quiet();
+  tree_recorder = {};
   world_.stop_all();
   const Evidence evidence = gather(load);
   report.faults = evidence.faults;

@@ -27,6 +27,7 @@ struct DrillSettings {
   Patience patience;
   std::filesystem::path programs = program_directory();   // where the tally of the venue and the tallyd of the nodes lie
   std::function<void(const std::string&)> tell;        // what happens, in plain words; none: silence
+  bool records_tree = false;                           // write the supervision tree's phases to tree.json
 };
 
 // Kept in the directory as report.json, too. Throws CommandFailed where the drill itself could not be held.

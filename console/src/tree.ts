@@ -14,12 +14,13 @@ export const troubled = ({ state }: { state: string }): boolean => failures.incl
 
 /**
  * `toggled` holds the user's choices by id. Without one, a large branch is collapsed unless something in it has failed.
- * With `matches`, only the matching rows and their ancestors remain.
+ * With `matches`, only the matching rows and their ancestors remain. With `compact`, every supervisor counts as large.
  */
 export function tree_lines(
   rows: SupervisionRow[],
   toggled: ReadonlyMap<string, boolean>,
   matches?: (row: SupervisionRow) => boolean,
+  compact = false,
 ): TreeLine[] {
   const by_parent = new Map<string, SupervisionRow[]>();
   for (const row of rows) {
@@ -36,7 +37,8 @@ export function tree_lines(
   const lines: TreeLine[] = [];
   const add = (row: SupervisionRow, guides: boolean[]): void => {
     const children = children_of(row.id);
-    const by_default = matches !== undefined || children.length <= expanded_children_max || contains(row, troubled);
+    const large = children.length > expanded_children_max || (compact && row.level === 'supervisor');
+    const by_default = matches !== undefined || !large || contains(row, troubled);
     const expanded = toggled.get(row.id) ?? by_default;
     lines.push({ row, guides, children: children.length, expanded });
     if (expanded) for (const [index, child] of children.entries()) add(child, [...guides, index < children.length - 1]);

@@ -81,7 +81,7 @@ std::vector<std::string> command_of(const RunAsked& asked, const RunPlaces& plac
       return words;
     }
     case RunKind::drill: {
-      std::vector<std::string> words{program, "drill", "run", *asked.drill, "--data", folder.files().string()};
+      std::vector<std::string> words{program, "drill", "run", *asked.drill, "--data", folder.files().string(), "--tree"};
       if (asked.nodes) words.insert(words.end(), {"--nodes", std::to_string(*asked.nodes)});
       if (asked.seed) words.insert(words.end(), {"--seed", std::to_string(*asked.seed)});
       if (!places.examples.empty()) words.insert(words.end(), {"--profile", (places.examples / "default.yaml").string()});

@@ -4,6 +4,7 @@
 
 #include "app/drill/report.hpp"
 #include "app/exit_code.hpp"
+#include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"
@@ -50,7 +51,8 @@ TEST_CASE(
     "Three nodes under load, the leader killed: nothing acknowledged is lost, nothing is sent twice, and every journal agrees") {
   TemporaryDirectory directory;
   const std::string data = (directory.path() / "drill").string();
-  const Ended ended = run_command(program + "run leader-killed --nodes 3 --json --data " + data + profile, directory.path());
+  const Ended ended =
+      run_command(program + "run leader-killed --nodes 3 --tree --json --data " + data + profile, directory.path());
   CAPTURE(ended.err, ended.out);
   REQUIRE(ended.out.size() > 2);
   const DrillReport report = report_of(ended.out);
@@ -65,6 +67,9 @@ TEST_CASE(
   CHECK(report.counts.orders > 0);
   const Ended again = run_command(program + "report --json --data " + data, directory.path());
   CHECK(again.parsed() == ended.parsed());
+  const std::string phases = read_file(data + "/tree.json");
+  CHECK(boost::json::parse(phases).as_array().size() > 1);
+  CHECK(phases.find("The actors run on node-") != std::string::npos);
 }
 
 TEST_CASE("Twenty faults in a row on one cluster: nothing is lost, nothing is sent twice, and the drill itself is on record") {

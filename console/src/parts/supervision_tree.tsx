@@ -6,7 +6,7 @@ import { tree_lines, troubled, type TreeLine } from '../tree';
 import { useLink, useWatch } from '../watch';
 import { beside, duty_of, life_of } from './actor';
 import { EntryLink } from './entry_link';
-import { Shown } from './shown';
+import { Empty, Shown } from './shown';
 import { Table, type Column } from './table';
 import './supervision_tree.css';
 
@@ -15,42 +15,59 @@ const searchable = ({ name, entity, state, restarts }: SupervisionRow): string =
 
 /** With `investor`, only that investor's actors. `search` keeps the rows that contain all of its words. */
 export function SupervisionTree({ investor, search = '' }: { investor?: string; search?: string }): JSX.Element {
-  const { query, at } = useRoute();
-  const open = query.get('actor');
+  const { at } = useRoute();
   const tree = useWatch('tree', { investor }, 'now');
   const known = useLink().phase === 'open' && tree.state !== 'disconnected';
+  return (
+    <Shown watch={tree} empty="No actors have started yet.">
+      {({ rows }) => (
+        <>
+          {at && <p className="muted">The tree shows the present. Select an actor to see its state at the selected time.</p>}
+          <TreeTable rows={rows} search={search} known={known} empty="No actor matches." />
+        </>
+      )}
+    </Shown>
+  );
+}
+
+type TreeProps = {
+  rows: SupervisionRow[];
+  empty: string;
+  search?: string;
+  known?: boolean; // false: the states are out of date
+  recorded?: boolean; // the tree of a drill's cluster, whose actors and journal the console cannot open
+};
+
+export function TreeTable({ rows, empty, search = '', known = true, recorded = false }: TreeProps): JSX.Element {
+  const open = useRoute().query.get('actor');
   const [toggled, set_toggled] = useState<ReadonlyMap<string, boolean>>(new Map());
   const matches = useMemo(() => {
     const words = search.toLowerCase().split(/\s+/).filter(Boolean);
     return words.length ? (row: SupervisionRow) => words.every((word) => searchable(row).includes(word)) : undefined;
   }, [search]);
-  const lines = useMemo(() => tree_lines(tree.rows, toggled, matches), [tree.rows, toggled, matches]);
-  const everything = async (): Promise<TreeLine[]> =>
-    tree_lines(tree.rows, new Map(tree.rows.map(({ id }) => [id, true])), matches);
+  const lines = useMemo(() => tree_lines(rows, toggled, matches, recorded), [rows, toggled, matches, recorded]);
+  const everything = async (): Promise<TreeLine[]> => tree_lines(rows, new Map(rows.map(({ id }) => [id, true])), matches);
   const toggle = ({ row, expanded }: TreeLine): void => set_toggled(new Map(toggled).set(row.id, !expanded));
   const columns: Column<TreeLine>[] = [
     { head: 'Name', cell: (line) => <Branch line={line} toggle={() => toggle(line)} /> },
     { head: 'State', cell: ({ row }) => (known ? <RowState of={row} /> : <span className="muted">unknown</span>) },
     ...figures,
-    ...(open === null ? [purpose] : []),
+    ...(recorded ? [] : details),
+    ...(recorded || open !== null ? [] : [purpose]),
   ];
+  if (lines.length === 0) return <Empty>{empty}</Empty>;
   return (
-    <Shown watch={{ ...tree, rows: lines, row: lines[0] }} empty={matches ? 'No actor matches.' : 'No actors have started yet.'}>
-      {() => (
-        <div className="tree">
-          {at && <p className="muted">The tree shows the present. Select an actor to see its state at the selected time.</p>}
-          <Table
-            label="Supervision tree"
-            rows={lines}
-            all={everything}
-            id={({ row }) => row.id}
-            href={({ row }) => (row.entity ? beside(row.entity) : undefined)}
-            chosen={({ row }) => row.entity === open}
-            columns={columns}
-          />
-        </div>
-      )}
-    </Shown>
+    <div className="tree">
+      <Table
+        label="Supervision tree"
+        rows={lines}
+        all={everything}
+        id={({ row }) => row.id}
+        href={recorded ? undefined : ({ row }) => (row.entity ? beside(row.entity) : undefined)}
+        chosen={({ row }) => row.entity === open}
+        columns={columns}
+      />
+    </div>
   );
 }
 
@@ -84,6 +101,9 @@ const count = (row: SupervisionRow, of: string): JSX.Element | null =>
 const figures: Column<TreeLine>[] = [
   { head: 'Mailbox', title: 'Messages that wait to be processed', cell: ({ row }) => count(row, row.mailbox), figure: true },
   { head: 'Restarts', cell: ({ row }) => count(row, row.restarts), figure: true },
+];
+
+const details: Column<TreeLine>[] = [
   {
     head: 'Events',
     title: 'Events that the actor has recorded',

@@ -2,6 +2,7 @@
 import type { RunDetail } from '../api';
 import { operates, useMe } from '../me';
 import { drill_title } from './drill_title';
+import { DrillTree, seconds } from './drill_tree';
 import { Files, Progress, RunHead, Said, Whole, over, useStart } from './run_parts';
 
 type Verdict = { invariant: string; claim: string; finding: 'held' | 'broken' | 'not_judged'; why: string };
@@ -31,8 +32,9 @@ function One({ of: { run, asked, result, said, files } }: { of: RunDetail }): JS
         )}
       </RunHead>
       {!over(run) && <Progress of={run} />}
-      {!over(run) && <Happening lines={said} />}
       {over(run) && <p className={`verdict ${run.state}`}>{run.outcome}</p>}
+      <DrillTree of={run} />
+      {!over(run) && <Happening lines={said} />}
       {is_report(result) && <Judged of={result} />}
       {over(run) && (
         <section className="run-rest">
@@ -52,7 +54,6 @@ const Happening = ({ lines }: { lines: string[] }): JSX.Element => (
   </ol>
 );
 
-const seconds = (ms: number): string => (ms < 0 ? 'never' : `${(ms / 1000).toFixed(1)} s`);
 const marks = { held: '✓', broken: '✕', not_judged: '–' };
 const words = { held: 'Passed', broken: 'Failed', not_judged: 'Not checked' };
 const order = { broken: 0, held: 1, not_judged: 2 };
