@@ -7,6 +7,7 @@ import { Mark } from './login';
 import { Help, useKeys } from './keys';
 import { sees_all, useMe } from './me';
 import { Menu } from './menu';
+import { AccountZone } from './parts/calendar';
 import { Currency, MoneyPlaces } from './parts/figures';
 import { Empty, Loading, Refused } from './parts/shown';
 import { go, useRoute } from './route';
@@ -25,7 +26,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const [loading, set_loading] = useState(true);
   const accounts = useFetched<{ rows: AccountHere[] }>('/accounts', loading ? 1000 : 15_000);
   const all = accounts.answer?.rows ?? [];
-  const { minimum_unit: unit, currency = '' } = all.find(({ account }) => account === route.account) ?? {};
+  const { minimum_unit: unit, currency = '', time_zone } = all.find(({ account }) => account === route.account) ?? {};
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
   const technical = sees_all(me) || screen?.technical === true;
@@ -123,7 +124,9 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         {route.account && screen ? (
           <MoneyPlaces.Provider value={unit && unit !== '0' ? places_of(unit) : 2}>
             <Currency.Provider value={currency}>
-              <screen.view key={`${route.account}/${screen.name}`} />
+              <AccountZone.Provider value={time_zone || 'UTC'}>
+                <screen.view key={`${route.account}/${screen.name}`} />
+              </AccountZone.Provider>
             </Currency.Provider>
           </MoneyPlaces.Provider>
         ) : (

@@ -1,5 +1,5 @@
 // Times for display, in the browser's time zone unless the user has chosen UTC. The API, files and the command line use UTC.
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+export const month_names = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 export const shows_utc = typeof document !== 'undefined' && localStorage.getItem('zone') === 'UTC';
 
@@ -27,13 +27,43 @@ export function from_input(local: string): string | undefined {
 
 export const clock = (at: string, seconds = true): string => to_input(at).slice(11, seconds ? 19 : 16);
 
-/** For a calendar date, such as an ex-dividend date, which must not move with the reader's zone. */
+/** "3 Jan 2024" for a date, or for the UTC day of a time. */
 export function utc_day(at: string): string {
   const [year = '', month = '', date = ''] = at.slice(0, 10).split('-');
-  return `${Number(date)} ${months[Number(month) - 1] ?? month} ${year}`;
+  return `${Number(date)} ${month_names[Number(month) - 1] ?? month} ${year}`;
 }
 
 export const day = (at: string): string => utc_day(to_input(at));
+
+/** "3 Jan" in the present year, and "3 Jan 2024" in any other. */
+export function short_day(at: string, now = at_ms(Date.now())): string {
+  return to_input(at).slice(0, 4) === to_input(now).slice(0, 4) ? day(at).slice(0, -5) : day(at);
+}
+
+let zone_format: { zone: string; format: Intl.DateTimeFormat } | undefined; // creating one is slow
+
+/** "2024-01-03" in an IANA time zone. It is the UTC date if the browser does not know the zone. */
+export function date_in(zone: string, at: string): string {
+  try {
+    const fields = { year: 'numeric', month: '2-digit', day: '2-digit' } as const;
+    if (zone_format?.zone !== zone) zone_format = { zone, format: new Intl.DateTimeFormat('en', { timeZone: zone, ...fields }) };
+    const parts = zone_format.format.formatToParts(ms_of(at));
+    return Object.keys(fields)
+      .map((field) => parts.find(({ type }) => type === field)?.value)
+      .join('-');
+  } catch {
+    return at.slice(0, 10);
+  }
+}
+
+export const day_in = (zone: string, at: string): string => utc_day(date_in(zone, at));
+
+/** Replaces each UTC time in a text: with the date if a day of `zone` begins then, and otherwise with the displayed time. */
+export const with_dates = (zone: string, text: string): string =>
+  text.replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, (at) => {
+    if (Number.isNaN(ms_of(at))) return at;
+    return date_in(zone, at) === date_in(zone, at_ms(ms_of(at) - 1)) ? `${moment(at)} ${zone_name(at)}` : date_in(zone, at);
+  });
 
 /** "3 Jan 2024, 15:53:00" */
 export const moment = (at: string): string => `${day(at)}, ${clock(at)}`;

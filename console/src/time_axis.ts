@@ -1,5 +1,5 @@
 // Ticks of a time axis, at round times of the displayed zone. Pure.
-import { at_ms, clock, day, to_input, ms_of, from_input } from './time';
+import { at_ms, clock, day, to_input, ms_of, from_input, short_day } from './time';
 
 const minute = 60_000;
 const day_ms = 1440 * minute;
@@ -27,5 +27,5 @@ export function time_ticks(from: number, to: number, count: number): number[] {
 export function tick_label(ms: number, length: number): string {
   const at = at_ms(ms);
   if (length > 300 * day_ms) return day(at).replace(/^\d+ /, '');
-  return length > 10 * day_ms || clock(at, false) === '00:00' ? day(at).slice(0, -5) : clock(at, false);
+  return length > 10 * day_ms || clock(at, false) === '00:00' ? short_day(at) : clock(at, false);
 }

@@ -1,7 +1,7 @@
 // A short explanation of a subscription's current position. Pure.
 import type { HoldingRow } from './api';
 import { compare, grouped, percent, price, ratio, sign, size } from './decimal';
-import { clock, day } from './time';
+import { clock, short_day } from './time';
 
 export type Why = { sentence: string; more?: string; worry: boolean };
 
@@ -33,7 +33,7 @@ export function why_held(holding: HoldingRow): Why {
     return worry(`${source} sent an exit signal, but ${amount} could not be closed yet${refusal}.`);
   }
 
-  const when = `${day(heard.at).slice(0, -5)} at ${clock(heard.at, false)}`;
+  const when = `${short_day(heard.at)} at ${clock(heard.at, false)}`;
   const signal = `On ${when}, ${source} signalled ${side(heard.direction)}`;
   if (!held && working) return calm(`${signal}. The order to open the position is waiting to be filled.`);
   if (!held && refusal) return worry(`${signal}, but no position was opened${refusal}.`);

@@ -49,7 +49,7 @@ const intent = (state: IntentRow['state'], why = ''): IntentRow => ({
 const said = (change: Partial<HoldingRow>): string => why_held({ ...holding, ...change }).sentence;
 
 test('A position is explained by the last signal', () => {
-  assert.equal(said({}), 'On 3 Jan at 15:41, crossing signalled short. The position is short 0.318 BTC-USD.');
+  assert.equal(said({}), 'On 3 Jan 2024 at 15:41, crossing signalled short. The position is short 0.318 BTC-USD.');
   assert.match(said({ position: '2', heard: { ...heard, direction: 1 } }), /signalled long\. The position is long 2 BTC-USD/);
 });
 

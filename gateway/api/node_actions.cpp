@@ -17,9 +17,10 @@ struct AccountHere {
   bool caught_up = false;  // the mirror has every committed entry
   Offset offset = 0;
   Time at;
-  Money minimum_unit;  // the currency's smallest unit, to which the console rounds money
+  Money minimum_unit;     // the currency's smallest unit, to which the console rounds money
+  std::string time_zone;  // of the dates in the books; empty: UTC
 };
-BOOST_DESCRIBE_STRUCT(AccountHere, (), (account, currency, connected, caught_up, offset, at, minimum_unit))
+BOOST_DESCRIBE_STRUCT(AccountHere, (), (account, currency, connected, caught_up, offset, at, minimum_unit, time_zone))
 
 struct AccountsHere {
   std::vector<AccountHere> rows;
@@ -89,9 +90,9 @@ HttpAnswer accounts(RequestContext& context) {
   for (const Symbol account : context.mirrors.accounts()) {
     const bool caught_up = context.mirrors.caught_up(account);
     here.rows.push_back(context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-      return AccountHere{
-          AccountId(account), mirror.books().account.currency,    context.mirrors.connected(), caught_up, mirror.offset(),
-          mirror.at(),        mirror.books().account.minimum_unit};
+      const auto& settings = mirror.books().account;
+      return AccountHere{AccountId(account), settings.currency, context.mirrors.connected(), caught_up,
+                         mirror.offset(),    mirror.at(),       settings.minimum_unit,       settings.time_zone};
     }));
   }
   return json_response(here);

@@ -2,6 +2,7 @@
 import type { BookingPreview } from '../api';
 import { capitalized, sentence } from '../rules';
 import type { Problem } from '../wire';
+import { DatedText } from './calendar';
 import { Refused } from './shown';
 
 export type PreviewRequest = { path: '/facts/preview' | '/reversals/preview'; body: object };
@@ -19,7 +20,9 @@ export function Preview({ answer, problem }: { answer?: BookingPreview; problem?
       <p className="muted">Nothing is recorded yet. The result would be:</p>
       <ul className="plain" aria-label="Preview">
         {answer.lines.map((line) => (
-          <li key={line}>{line}</li>
+          <li key={line}>
+            <DatedText of={line} />
+          </li>
         ))}
       </ul>
     </>

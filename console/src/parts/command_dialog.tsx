@@ -3,6 +3,7 @@ import { useId, type ReactNode } from 'react';
 import type { Doing } from '../request';
 import { capitalized, sentence } from '../rules';
 import type { PreviewRequest } from './booking_preview';
+import { DatedText } from './calendar';
 import { ConfirmedForm } from './confirmed_form';
 import { Dialog } from './dialog';
 
@@ -38,7 +39,9 @@ export function CommandDialog({
           {(lines.length ? lines : ['Done'])
             .filter((line) => !line.startsWith('Next step: ')) // a command for the command line
             .map((line) => (
-              <p key={line}>{sentence(line)}</p>
+              <p key={line}>
+                <DatedText of={sentence(line)} />
+              </p>
             ))}
           <button className="main" onClick={close}>
             Close

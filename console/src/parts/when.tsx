@@ -1,7 +1,7 @@
 // A moment: the clock, and the day where it matters. On hover, the full time with its zone, and in UTC.
 // With `entry` it leads there: every screen as it was after that entry of the journal.
 import { here, write } from '../route';
-import { clock, day, moment, zone_name } from '../time';
+import { clock, moment, short_day, zone_name } from '../time';
 
 type Props = { at: string | undefined; date?: boolean; seconds?: boolean; entry?: string };
 
@@ -13,7 +13,7 @@ export function When({ at, date = false, seconds = true, entry }: Props): JSX.El
       dateTime={at}
       title={entry ? 'View the account as it was at the time shown' : `${moment(at)} ${zone_name(at)} (${at})`}
     >
-      {date && <span className="muted">{day(at).slice(0, -5)} </span>}
+      {date && <span className="muted">{short_day(at)} </span>}
       {clock(at, seconds)}
     </time>
   );

@@ -2,10 +2,10 @@
 import type { BookingRow } from '../api';
 import { sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
+import { AccountDay } from '../parts/calendar';
 import { Money, Quantity } from '../parts/figures';
 import { Paged, usePaged } from '../parts/paged';
 import { Table, type Column } from '../parts/table';
-import { day } from '../time';
 
 const amount = (of: string, currency: string): JSX.Element => (
   <Money of={sign(of) === 0 ? undefined : of} way currency={currency} />
@@ -33,7 +33,7 @@ export function Bookings({ of, empty }: { of: { fact: string } | { investor: str
           all={all}
           id={(row) => row.cursor}
           columns={[
-            { head: 'Date', cell: (row) => day(row.at) },
+            { head: 'Date', cell: (row) => <AccountDay at={row.at} /> },
             subject,
             { head: 'Position change', cell: (row) => <Change of={row} />, figure: true, wide: true },
             { head: 'Tax', cell: (row) => amount(row.tax, row.currency), figure: true, wide: true },

@@ -4,12 +4,12 @@ import type { FactKind, FactListRow, FactToBook } from '../api';
 import { below, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
+import { AccountDay, DatedText } from '../parts/calendar';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { NumberField } from '../parts/number_field';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
-import { moment, utc_day, zone_name } from '../time';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
@@ -45,11 +45,11 @@ export function Facts(): JSX.Element {
             href={(row) => to('facts', row.number)}
             columns={[
               { head: 'No.', cell: (row) => row.number, figure: true, wide: true },
-              { head: 'Effective', cell: (row) => <span title={row.fact.effective_at}>{utc_day(row.fact.effective_at)}</span> },
+              { head: 'Effective', cell: (row) => <AccountDay at={row.fact.effective_at} /> },
               { head: 'Kind', cell: (row) => kind_title(row.fact.kind) },
               { head: 'Product', cell: (row) => row.fact.product },
               { head: 'Status', cell: (row) => row.status },
-              { head: 'Details', cell: (row) => <span className="muted">{row.details}</span>, grow: true, wide: true },
+              { head: 'Details', cell: (row) => <DatedText of={row.details} />, grow: true, wide: true },
             ]}
           />
         )}
@@ -75,8 +75,8 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
         {operates(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
       </header>
       <p className="lead">
-        Fact {row.number} is {row.status}, effective {moment(row.fact.effective_at)} {zone_name(row.fact.effective_at)}
-        {row.details && `: ${row.details}`}.
+        Fact {row.number} is {row.status}, effective <DatedText of={row.fact.effective_at} />
+        {row.details && <DatedText of={`: ${row.details}`} />}.
       </p>
       <Bookings of={{ fact: row.number }} empty="It has no recent allocation. See tally fact show for older ones." />
       {reversing && (
