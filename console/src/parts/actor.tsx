@@ -2,6 +2,7 @@
 // It is opened by ?actor=KIND/KEY in the address, on any screen.
 import { useEffect, useRef } from 'react';
 import type { ActorRow } from '../api';
+import { in_short } from '../message_text';
 import { go, here, useRoute, write } from '../route';
 import { troubled } from '../tree';
 import { useWatch } from '../watch';
@@ -9,7 +10,7 @@ import { EntryLink } from './entry_link';
 import { Paged, usePaged } from './paged';
 import { Shown } from './shown';
 import { SteerActor } from './steer_actor';
-import { in_short, State } from './state';
+import { State } from './state';
 import { When } from './when';
 
 /** What each kind does, for people. */

@@ -1,12 +1,12 @@
 // Any JSON, readable: names as words, lists of like things as tables, moments as such. Nothing is left out.
 import { grouped, is_number } from '../decimal';
+import { field_title, is_nanoseconds } from '../message_text';
 import { moment } from '../time';
 import { PlainTable } from './table';
 
 export type Json = null | boolean | number | string | Json[] | Fields;
 type Fields = { [name: string]: Json };
 const is_fields = (value: Json): value is Fields => value !== null && typeof value === 'object' && !Array.isArray(value);
-const words = (name: string): string => name.replace(/_$/, '').replace(/_/g, ' ');
 
 /** `of`: anything that came as JSON. */
 export const State = ({ of }: { of: unknown }): JSX.Element => <Any of={of as Json} />;
@@ -23,7 +23,7 @@ function Any({ of }: { of: Json }): JSX.Element {
         const deep = typeof value === 'object' && value !== null && Object.keys(value).length > 0;
         return (
           <div key={name} className={deep ? 'deep' : ''}>
-            <dt>{words(name)}</dt>
+            <dt>{field_title(name)}</dt>
             <dd>
               <Any of={value} />
             </dd>
@@ -54,7 +54,7 @@ function Many({ of }: { of: Json[] }): JSX.Element {
       <thead>
         <tr>
           {names.map((name) => (
-            <th key={name}>{words(name)}</th>
+            <th key={name}>{field_title(name)}</th>
           ))}
         </tr>
       </thead>
@@ -71,10 +71,6 @@ function Many({ of }: { of: Json[] }): JSX.Element {
   );
 }
 
-const nanoseconds = /^1\d{18}$/;
-const plain_text = (text: string): string =>
-  nanoseconds.test(text) ? moment(new Date(Number(text.slice(0, 13))).toISOString()) : text;
-
 function Plain({ of }: { of: null | boolean | number | string }): JSX.Element {
   if (of === null || of === '') return <span className="faint">–</span>;
   if (typeof of === 'boolean') return <>{of ? 'yes' : 'no'}</>;
@@ -85,7 +81,7 @@ function Plain({ of }: { of: null | boolean | number | string }): JSX.Element {
         {moment(text)}
       </time>
     );
-  if (nanoseconds.test(text))
+  if (is_nanoseconds(text))
     return (
       <time className="figure" title={text}>
         {moment(new Date(Number(text.slice(0, 13))).toISOString())}
@@ -96,13 +92,4 @@ function Plain({ of }: { of: null | boolean | number | string }): JSX.Element {
   ) : (
     <span className="typed">{text}</span>
   );
-}
-
-/** A message in one line: its plain fields, without what every message has. */
-export function in_short(body: unknown): string {
-  if (body === null || typeof body !== 'object') return String(body);
-  return Object.entries(body)
-    .filter(([name, value]) => !['message', 'schema_version', 'key'].includes(name) && value !== '' && typeof value !== 'object')
-    .map(([name, value]) => `${words(name)} ${plain_text(String(value))}`)
-    .join(', ');
 }

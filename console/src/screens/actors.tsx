@@ -2,11 +2,11 @@
 import { useState } from 'react';
 import { event_text } from '../event_text';
 import { sees_all, useMe } from '../me';
+import { in_short } from '../message_text';
 import { ActorPanel, beside } from '../parts/actor';
 import { EntryLink } from '../parts/entry_link';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
-import { in_short } from '../parts/state';
 import { SupervisionTree } from '../parts/supervision_tree';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';

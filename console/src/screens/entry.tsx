@@ -1,9 +1,10 @@
 // One entry of the journal in full, between what caused it and what followed of it.
 import type { EntryStory, EventRow } from '../api';
+import { in_short } from '../message_text';
 import { beside, ActorPanel } from '../parts/actor';
 import { EntryLink } from '../parts/entry_link';
 import { Shown } from '../parts/shown';
-import { in_short, State } from '../parts/state';
+import { State } from '../parts/state';
 import { When } from '../parts/when';
 import { here, to, write } from '../route';
 import { useWatch } from '../watch';

@@ -1,7 +1,7 @@
 // The journal: everything that happened, newest first. Each entry leads to what caused it and what followed: entry.tsx.
+import { in_short } from '../message_text';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
-import { in_short } from '../parts/state';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
