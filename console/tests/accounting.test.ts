@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TransferRow } from '../src/api';
 import { fact_request } from '../src/fact_forms';
-import { is_period, recent_periods } from '../src/periods';
+import { is_period, period_title, periods_covering, recent_periods } from '../src/periods';
 import { steps_of } from '../src/transfer_steps';
 
 test('A fact form sends percentages as fractions and costs as negative amounts', () => {
@@ -43,4 +43,10 @@ test('The offered periods count back across the new year, and all are valid', ()
   assert.deepEqual(periods.slice(0, 3), ['2026-02', '2026-01', '2025-12']);
   assert.ok(periods.every(is_period));
   assert.ok(!is_period('2026-13'));
+});
+
+test('Statements are offered for the months with a history, and for their quarters and years', () => {
+  const offered = Object.values(periods_covering(['2025-12', '2026-01', '2026-02'])).flat();
+  assert.deepEqual(offered.map(period_title), ['Feb 2026', 'Jan 2026', 'Dec 2025', 'Q1 2026', 'Q4 2025', '2026', '2025']);
+  assert.equal(period_title('2026-03-05..2026-04-20'), '5 Mar 2026 to 20 Apr 2026');
 });

@@ -1,15 +1,12 @@
-// One investor: what I have, how that went, what is held and why. For somebody who knows none of our words.
+// One investor's page: performance first, then positions, transfers, fees and income.
 import { useState } from 'react';
-import type { StatementRow, SubscriptionStatement } from '../api';
-import { minus, negative, ratio, sign, sum } from '../decimal';
+import type { SubscriptionStatement } from '../api';
+import { sign } from '../decimal';
 import { operates, sees_all, useMe } from '../me';
-import { Gain, Money, Share } from '../parts/figures';
+import { Money } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
 import { Shown } from '../parts/shown';
-import { EquityChart } from '../parts/equity_chart';
-import { PlainTable } from '../parts/table';
 import { to, useRoute } from '../route';
-import { moment } from '../time';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
 import { Follow, PutToWork } from './capital';
@@ -19,6 +16,7 @@ import { HoldingRow } from './holding';
 import { NameInvestor } from './name_investor';
 import { Payments } from './payments';
 import { PayIn, TakeOut } from './pay';
+import { EquityBreakdown, PortfolioSummary } from './portfolio';
 import { Ceiling, WithdrawalNotices } from './solvency';
 import { InvestorTransfers } from './transfers';
 
@@ -77,35 +75,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
           have && (
             <>
               <WithdrawalNotices of={have} />
-              <div className="have">
-                <section aria-label="Equity">
-                  <p className="muted">{at && statement.at ? `Equity as of ${moment(statement.at)}` : 'Equity'}</p>
-                  <p className="large">
-                    <Money of={have.virtual_capital} /> <small>{have.currency}</small>
-                  </p>
-                  <p className="result">
-                    <Gain of={have.result} /> <Share of={ratio(have.result, have.deposits, 4)} />
-                  </p>
-                  <PlainTable label="Equity breakdown" className="sum">
-                    <tbody>
-                      <Line name="Deposits" of={<Money of={have.deposits} />} />
-                      <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
-                      <Line name="Realized P&L" of={<Gain of={have.realized} />} />
-                      <Line name="Unrealized P&L" of={<Gain of={have.unrealized} />} />
-                      <Line name="Commissions" of={<Gain of={negative(have.fees)} />} />
-                      {have.income.map(({ key, label, amount }) => (
-                        <Line key={key} name={label} of={<Gain of={amount} />} />
-                      ))}
-                      {sign(have.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={have.fx_effect} />} />}
-                      <Line name="Equity" of={<Money of={have.virtual_capital} />} />
-                    </tbody>
-                  </PlainTable>
-                  <Unpaid of={have} />
-                </section>
-                <section aria-label="Equity curve">
-                  <EquityChart investor={name} />
-                </section>
-              </div>
+              <PortfolioSummary of={have} as_of={at && statement.at} />
               <section>
                 <h2>Subscriptions (strategies followed) and positions</h2>
                 {have.subscriptions.length === 0 && (
@@ -144,12 +114,13 @@ export function Investor({ name }: { name: string }): JSX.Element {
                     </div>
                     <div />
                     <div className="right">
-                      <Money of={minus(have.virtual_capital, sum(...have.subscriptions.map((line) => line.virtual_capital)))} />
+                      <Money of={have.unallotted} />
                     </div>
                   </div>
                 </div>
               </section>
               <Ceiling of={have} />
+              <EquityBreakdown of={have} />
               <Groups investor={name} />
               <InvestorTransfers investor={name} />
               <InvestorFees investor={name} />
@@ -179,31 +150,3 @@ export function Investor({ name }: { name: string }): JSX.Element {
     </>
   );
 }
-
-/** The parts of the equity that are not cash in the account's currency. */
-const Unpaid = ({ of: { receivable, payable, foreign_cash } }: { of: StatementRow }): JSX.Element => (
-  <ul className="muted unpaid">
-    {sign(receivable) !== 0 && (
-      <li>
-        Includes <Money of={receivable} /> that is not paid yet.
-      </li>
-    )}
-    {sign(payable) !== 0 && (
-      <li>
-        After <Money of={payable} /> that is still owed.
-      </li>
-    )}
-    {foreign_cash.map(({ currency, amount }) => (
-      <li key={currency}>
-        Includes <Money of={amount} currency={currency} /> in cash.
-      </li>
-    ))}
-  </ul>
-);
-
-const Line = ({ name, of }: { name: string; of: JSX.Element }): JSX.Element => (
-  <tr>
-    <th scope="row">{name}</th>
-    <td className="right">{of}</td>
-  </tr>
-);

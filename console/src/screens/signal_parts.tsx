@@ -1,4 +1,4 @@
-// What is said of a signal wherever it stands.
+// The table of signals, and the address of one signal's trace.
 import type { SignalRow } from '../api';
 import { sign } from '../decimal';
 import { Price } from '../parts/figures';
@@ -12,16 +12,35 @@ export const says = (direction: number): string => (direction > 0 ? 'long' : dir
 export const signal_address = ({ source, product, at }: Pick<SignalRow, 'source' | 'product' | 'at'>, key: string): string =>
   write({ ...here(), screen: 'why', rest: ['signal', source, key], query: new URLSearchParams({ product, time: at }) });
 
-export const SignalTable = ({ rows, all }: { rows: SignalRow[]; all: () => Promise<SignalRow[]> }): JSX.Element => (
+const outcomes: Record<string, string> = {
+  no_followers: 'No followers',
+  no_order: 'No order',
+  working: 'Order open',
+  traded: 'Traded',
+  partly_traded: 'Partly traded',
+  not_traded: 'Not traded',
+};
+
+const Outcome = ({ of: { outcome, cause } }: { of: SignalRow }): JSX.Element => (
+  <span className="outcome">
+    <span className={outcome === 'not_traded' ? 'loss' : ''}>{outcomes[outcome] ?? outcome}</span>
+    {cause && <span className="muted">: {cause}</span>}
+  </span>
+);
+
+type Props = { rows: SignalRow[]; all: () => Promise<SignalRow[]>; own?: boolean };
+
+/** `own` is the list of a provider, who has one source and cannot open a trace. */
+export const SignalTable = ({ rows, all, own }: Props): JSX.Element => (
   <Table
     label="Signals"
     rows={rows}
     all={all}
     id={(row) => row.offset}
-    href={(row) => signal_address(row, row.key)}
+    href={own ? undefined : (row) => signal_address(row, row.key)}
     columns={[
       { head: 'Time', cell: (row) => <When at={row.at} date /> },
-      { head: 'Source', cell: (row) => row.source },
+      { head: 'Source', cell: (row) => row.source, wide: own },
       { head: 'Product', cell: (row) => row.product },
       { head: 'Direction', cell: (row) => says(row.direction) },
       { head: 'Price', cell: (row) => <Price of={sign(row.price) ? row.price : undefined} />, figure: true, wide: true },
@@ -39,7 +58,7 @@ export const SignalTable = ({ rows, all }: { rows: SignalRow[]; all: () => Promi
         figure: true,
         wide: true,
       },
-      { head: '', cell: () => null, grow: true, wide: true },
+      { head: 'Outcome', cell: (row) => <Outcome of={row} />, grow: true, wide: !own },
     ]}
   />
 );

@@ -1,4 +1,4 @@
-// What a signal provider said, who follows it, and a new word.
+// A signal provider's page: track record, earned share, a form for a new signal, and the outcome of each one sent.
 import { useState, type FormEvent } from 'react';
 import type { CommandTold } from '../api';
 import { below, useRequest } from '../request';
@@ -10,6 +10,7 @@ import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { SignalTable } from './signal_parts';
+import { EarnedShare, TrackRecord } from './track_record';
 
 export function Signals(): JSX.Element {
   const me = useMe();
@@ -19,13 +20,24 @@ export function Signals(): JSX.Element {
   const none = 'You have not sent any signals yet. Investors who subscribe to you copy each trading signal that you send.';
   return (
     <>
-      <h1>{me.of}</h1>
-      {!at && <Send />}
-      <h2>Sent signals</h2>
-      {filters.form}
-      <Paged of={signals} empty={filters.active ? no_match : none}>
-        {(page) => <SignalTable {...page} />}
-      </Paged>
+      <header className="head">
+        <h1>{me.of}</h1>
+      </header>
+      <TrackRecord source={me.of} />
+      <EarnedShare source={me.of} />
+      {!at && (
+        <section>
+          <h2>New signal</h2>
+          <Send />
+        </section>
+      )}
+      <section>
+        <h2>Sent signals</h2>
+        {filters.form}
+        <Paged of={signals} empty={filters.active ? no_match : none}>
+          {(page) => <SignalTable {...page} own />}
+        </Paged>
+      </section>
     </>
   );
 }

@@ -3,24 +3,21 @@ import { useEffect, useState, type FormEvent } from 'react';
 import type { InvestorReturns, ReturnsReport } from '../api';
 import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
-import { TextField } from '../parts/command_dialog';
+import { AccountDay } from '../parts/calendar';
 import { Gain, Money, Share } from '../parts/figures';
 import { Loading, Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
-import { is_period, recent_periods } from '../periods';
+import { is_period, period_title, periods_covering } from '../periods';
 import { go, to, useRoute } from '../route';
-import { day } from '../time';
 import { useWatch } from '../watch';
 import { ClosePeriod } from './close_period';
 
 export function Statements(): JSX.Element {
   const me = useMe();
   const { at, rest, query } = useRoute();
-  const now = useWatch('span', {}, 'now').row?.last.at;
   const closed = useWatch('periods', {}, 'now');
   const set_closing = (on: boolean): void => go({ query: new URLSearchParams(on ? 'close' : '') }, true);
   const period = rest[0] ?? 'all';
-  const offered = now ? recent_periods(now) : [];
   return (
     <>
       <header className="head">
@@ -28,9 +25,9 @@ export function Statements(): JSX.Element {
         {operates(me) && !at && <button onClick={() => set_closing(true)}>Close a period…</button>}
       </header>
       {operates(me) && query.has('close') && (
-        <ClosePeriod period={period === 'all' ? undefined : period} close={() => set_closing(false)} />
+        <ClosePeriod period={/^\d{4}(-\w\w)?$/.test(period) ? period : undefined} close={() => set_closing(false)} />
       )}
-      <ChoosePeriod key={period} period={period} offered={offered} />
+      <ChoosePeriod period={period} closed={closed.rows.map((row) => row.period)} />
       <Report key={`report ${period}`} period={period} sealed={closed.rows.some((row) => row.period === period)} />
       <section>
         <h2>Closed periods</h2>
@@ -42,9 +39,11 @@ export function Statements(): JSX.Element {
                   <li key={row.period}>
                     <span>
                       <a className="link" href={to('statements', row.period)}>
-                        {row.period}
+                        {period_title(row.period)}
                       </a>{' '}
-                      <span className="muted">closed on {day(row.closed_at)}</span>
+                      <span className="muted">
+                        closed on <AccountDay at={row.closed_at} />
+                      </span>
                     </span>
                     <code title="Root hash">{row.root}</code>
                   </li>
@@ -63,18 +62,57 @@ export function Statements(): JSX.Element {
   );
 }
 
-function ChoosePeriod({ period, offered }: { period: string; offered: string[] }): JSX.Element {
-  const [text, set_text] = useState(period);
+function ChoosePeriod({ period, closed }: { period: string; closed: string[] }): JSX.Element {
+  const me = useMe();
+  const of_account = useWatch(sees_all(me) && 'performance', {}, 'now');
+  const own = useWatch(!sees_all(me) && 'investors/{investor}/performance', { investor: me.of }, 'now');
+  const groups = periods_covering((of_account.row ?? own.row)?.months.map((month) => month.period) ?? []);
+  const [custom, set_custom] = useState(false);
+  const [from, set_from] = useState('');
+  const [until, set_until] = useState('');
+  const range = `${from}..${until}`;
+  const choose = (choice: string): void => {
+    set_custom(choice === 'custom');
+    if (choice !== 'custom') go({ rest: [choice] });
+  };
   const submit = (event: FormEvent): void => {
     event.preventDefault();
-    if (is_period(text.trim())) go({ rest: [text.trim()] });
+    choose(range);
   };
+  const option = (each: string): JSX.Element => (
+    <option key={each} value={each}>
+      {period_title(each)}
+      {closed.includes(each) && ' (closed)'}
+    </option>
+  );
   return (
     <form className="fields period" onSubmit={submit}>
-      <TextField value={text} set={set_text} known={offered}>
-        Period: 2026-03, 2026-Q1, 2026, 2026-03-05..2026-04-20 or all
-      </TextField>
-      <button disabled={!is_period(text.trim())}>Show</button>
+      <label>
+        Period
+        <select value={custom ? 'custom' : period} onChange={(event) => choose(event.target.value)}>
+          {option('all')}
+          {!['all', ...Object.values(groups).flat()].includes(period) && option(period)}
+          {Object.entries(groups).map(([title, periods]) => (
+            <optgroup key={title} label={title}>
+              {periods.map(option)}
+            </optgroup>
+          ))}
+          <option value="custom">Other dates…</option>
+        </select>
+      </label>
+      {custom && (
+        <>
+          <label>
+            First day
+            <input type="date" value={from} onChange={(event) => set_from(event.target.value)} />
+          </label>
+          <label>
+            Last day
+            <input type="date" value={until} min={from} onChange={(event) => set_until(event.target.value)} />
+          </label>
+          <button disabled={!is_period(range)}>Show</button>
+        </>
+      )}
     </form>
   );
 }

@@ -1,0 +1,123 @@
+// An investor's headline figures, allocation and monthly returns, and the breakdown of their equity.
+import type { AllocationLine, StatementRow } from '../api';
+import { negative, percent, sign } from '../decimal';
+import { ChangeLabel } from '../parts/calendar';
+import { EquityChart } from '../parts/equity_chart';
+import { Gain, Money, Share } from '../parts/figures';
+import { MonthlyReturns } from '../parts/monthly_returns';
+import { Shown } from '../parts/shown';
+import { PlainTable } from '../parts/table';
+import { to } from '../route';
+import { moment } from '../time';
+import { useWatch } from '../watch';
+
+export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?: string }): JSX.Element {
+  const performance = useWatch('investors/{investor}/performance', { investor: have.investor });
+  const { total, today, months = [] } = performance.row ?? {};
+  return (
+    <div className="portfolio">
+      <section aria-label="Equity">
+        <p className="muted">{as_of ? `Equity as of ${moment(as_of)}` : 'Equity'}</p>
+        <p className="large">
+          <Money of={have.virtual_capital} /> <small>{have.currency}</small>
+        </p>
+        <dl className="changes">
+          <div>
+            <dt title="The percentage is time-weighted, so deposits and withdrawals do not change it">Total return</dt>
+            <dd>
+              <Gain of={have.result} /> <Share of={total?.time_weighted} places={2} />
+            </dd>
+          </div>
+          <div>
+            <dt>
+              <ChangeLabel date={today?.period} />
+            </dt>
+            <dd>
+              <Gain of={today?.profit} /> <Share of={today?.time_weighted} places={2} />
+            </dd>
+          </div>
+        </dl>
+      </section>
+      <Allocation lines={have.allocation} />
+      <section aria-label="Monthly returns">
+        <h2>Monthly returns</h2>
+        <Shown watch={performance} empty="There are no returns yet.">
+          {() => <MonthlyReturns months={months} href={(period) => to('statements', period)} />}
+        </Shown>
+      </section>
+      <section aria-label="Equity curve">
+        <EquityChart investor={have.investor} />
+      </section>
+    </div>
+  );
+}
+
+const Allocation = ({ lines }: { lines: AllocationLine[] }): JSX.Element => (
+  <section aria-label="Allocation">
+    <h2>Allocation</h2>
+    <ul className="allocation">
+      {lines.map(({ product, value, share }) => (
+        <li key={product}>
+          <span>
+            {product || 'Cash and other'}
+            {product && sign(value) < 0 && <span className="muted"> short</span>}
+          </span>
+          <Money of={value} />
+          <span className="figure muted">{share === undefined ? '–' : percent(share)}</span>
+          <svg className={`meter${sign(value) < 0 ? ' full' : ''}`} aria-hidden>
+            <rect width={`${Math.min(100, Math.abs(Number(share ?? 0)) * 100)}%`} height="100%" />
+          </svg>
+        </li>
+      ))}
+    </ul>
+  </section>
+);
+
+export const EquityBreakdown = ({ of: have }: { of: StatementRow }): JSX.Element => (
+  <section className="breakdown">
+    <h2>Equity breakdown</h2>
+    <PlainTable label="Equity breakdown" className="sum">
+      <tbody>
+        <Line name="Deposits" of={<Money of={have.deposits} />} />
+        <Line name="Withdrawals" of={<Money of={negative(have.withdrawals)} />} />
+        <Line name="Realized P&L" of={<Gain of={have.realized} />} />
+        <Line name="Unrealized P&L" of={<Gain of={have.unrealized} />} />
+        <Line name="Commissions" of={<Gain of={negative(have.fees)} />} />
+        {have.income.map(({ key, label, amount }) => (
+          <Line key={key} name={label} of={<Gain of={amount} />} />
+        ))}
+        {sign(have.fx_effect) !== 0 && <Line name="Currency effect" of={<Gain of={have.fx_effect} />} />}
+        <Line name="Equity" of={<Money of={have.virtual_capital} />} />
+      </tbody>
+    </PlainTable>
+    <Unpaid of={have} />
+  </section>
+);
+
+/** The parts of the equity that are not cash in the account's currency. */
+const Unpaid = ({ of: { receivable, payable, foreign_cash } }: { of: StatementRow }): JSX.Element => (
+  <ul className="muted unpaid">
+    {sign(receivable) !== 0 && (
+      <li>
+        Includes <Money of={receivable} /> that is not paid yet.
+      </li>
+    )}
+    {sign(payable) !== 0 && (
+      <li>
+        After <Money of={payable} /> that is still owed.
+      </li>
+    )}
+    {foreign_cash.map(({ currency, amount }) => (
+      <li key={currency}>
+        Includes <Money of={amount} currency={currency} /> in cash.
+      </li>
+    ))}
+  </ul>
+);
+
+const Line = ({ name, of }: { name: string; of: JSX.Element }): JSX.Element => (
+  <tr>
+    <th scope="row">{name}</th>
+    <td className="right">{of}</td>
+  </tr>
+);
