@@ -7,6 +7,7 @@ import { chart_tests } from './charts.cases.mjs';
 import { figure_tests } from './figures.cases.mjs';
 import { confirm, eventually, visit } from './fixture.mjs';
 import { history_tests } from './history.cases.mjs';
+import { role_tests } from './roles.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
 import { World } from './world.mjs';
 
@@ -39,6 +40,7 @@ test('An investor closes one position, and every other position stays', { timeou
 });
 
 figure_tests(world);
+role_tests(world);
 screen_tests(world);
 history_tests(world);
 chart_tests(world);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
 import { Cluster } from './cluster.mjs';
-import { eventually, visit } from './fixture.mjs';
+import { eventually, shows, visit } from './fixture.mjs';
 
 const cluster = new Cluster();
 const limit = { timeout: 300_000 };
@@ -24,12 +24,7 @@ beforeEach(() => cluster.healthy(), limit);
 afterEach(() => cluster.close_pages());
 after(() => cluster.end());
 
-/** Waits until the header shows the text. */
-const header_shows = (page, pattern) =>
-  eventually(async () => {
-    const text = (await page.locator('header .status').innerText()).replace(/\s+/g, ' ');
-    return pattern.test(text) ? '' : text;
-  }, `the header does not match ${pattern}`);
+const header_shows = (page, pattern) => shows(page.locator('header .status'), pattern);
 
 const banner = (page, text) => page.getByRole('region', { name: 'Status' }).getByText(text, { exact: true }).waitFor();
 
@@ -48,15 +43,15 @@ test('When the leader dies, an investor sees their actors move, and can continue
   const at_follower = await cluster.page(follower, 'ann');
   await visit(at_leader, 'investors/ann');
   await visit(at_follower, 'actors');
-  await header_shows(at_follower, new RegExp(`^Live Node ${follower} Leader ${old_leader} `));
-  await header_shows(at_leader, /^Live /);
+  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader ${old_leader} `));
+  await header_shows(at_leader, /^Up to date /);
   await actor_runs_on(at_follower, old_leader);
   const offer = at_leader.getByRole('link', { name: `Continue on node ${follower}` });
 
   await cluster.crash(old_leader, ['node']);
   await banner(at_leader, 'Node down.');
   await offer.waitFor();
-  await header_shows(at_follower, new RegExp(`^Live Node ${follower} Leader [${cluster.others(old_leader).join('')}] `));
+  await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader [${cluster.others(old_leader).join('')}] `));
   await actor_runs_on(at_follower, cluster.leader(follower));
 
   await cluster.crash(old_leader, ['console']);
@@ -64,24 +59,25 @@ test('When the leader dies, an investor sees their actors move, and can continue
   cluster.run('investor', 'deposit', 'ann', '777', '--data', follower);
   await offer.click();
   await at_leader.waitForURL(`${cluster.url(follower)}#/demo/investors/ann`);
-  await header_shows(at_leader, new RegExp(`^Live Node ${follower} `));
+  await header_shows(at_leader, /^Up to date Data age/);
   await at_leader.locator('.large', { hasText: '10,777.00' }).waitFor();
 });
 
 test('Without a quorum no role sees a healthy account, and an operator can still log in', limit, async () => {
   const survivor = cluster.leader();
   const pages = [await cluster.page(survivor, 'ann'), await cluster.page(survivor, 'pat')];
-  for (const page of pages) await header_shows(page, /^Live /);
+  for (const page of pages) await header_shows(page, /^Up to date /);
 
   for (const node of cluster.others(survivor)) await cluster.crash(node);
   const operator = await cluster.page(survivor, 'ada');
   pages.push(operator);
   for (const page of pages) {
     await banner(page, 'No leader.');
-    await header_shows(page, /^No leader Node \w Leader none Data age \d+ s$/);
+    await header_shows(page, /^No leader .*Data age \d+ s$/);
   }
+  await header_shows(operator, /Node \w Leader none/);
   await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
-  assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Trading is enabled|actors are running/i);
+  assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Up to date|Trading is enabled|actors are running/i);
   await visit(operator, 'actors');
   assert.doesNotMatch(await operator.locator('.tree').innerText(), /running/);
   await pages[0].setViewportSize({ width: 375, height: 740 });
@@ -89,7 +85,7 @@ test('Without a quorum no role sees a healthy account, and an operator can still
   assert.deepEqual(await accessibility_problems(pages[0]), []);
 
   await cluster.healthy();
-  for (const page of pages) await header_shows(page, /^Live /);
+  for (const page of pages) await header_shows(page, /^Up to date /);
 });
 
 test('A lost broker connection is shown to an investor, and raises an alert that an operator acknowledges', limit, async () => {
@@ -102,13 +98,14 @@ test('A lost broker connection is shown to an investor, and raises an alert that
   await operator.getByText('No order can be sent until the broker is connected').waitFor();
   await operator.locator('.remedy', { hasText: 'the keys with tally broker check' }).waitFor();
   assert.equal(await investor.locator('.remedy').count(), 0);
+  await visit(operator, 'alerts');
   const alert = operator.locator('.open-alerts li', { hasText: 'BROKER_DISCONNECTED' });
   await alert.getByRole('button', { name: 'Acknowledge' }).click();
   await alert.waitFor({ state: 'detached' });
   await header_shows(operator, /^Broker disconnected /);
 
   await cluster.start_venue();
-  await header_shows(investor, /^Live /);
+  await header_shows(investor, /^Up to date /);
 });
 
 test('An investor sees a halt that an operator ordered on another node, until trading resumes', limit, async () => {
@@ -120,5 +117,5 @@ test('An investor sees a halt that an operator ordered on another node, until tr
   await operator.getByRole('button', { name: 'Resume…' }).click();
   await operator.getByLabel('Reason').fill('test over');
   await operator.keyboard.press('Enter');
-  await header_shows(investor, /^Live /);
+  await header_shows(investor, /^Up to date /);
 });

@@ -24,6 +24,15 @@ export async function eventually(check, subject) {
   }
 }
 
+/** Waits until the element's text matches. Each run of white space counts as one space. */
+export const shows = (element, pattern) =>
+  eventually(async () => {
+    const text = (await element.innerText()).replace(/\s+/g, ' ');
+    return pattern.test(text) ? '' : `"${text}"`;
+  }, `the page does not show ${pattern}`);
+
+export const press = (scope, name) => scope.getByRole('button', { name, exact: true }).click();
+
 export async function log_in(page, name) {
   await page.locator('input[autocomplete=username]').fill(name);
   await page.locator('input[type=password]').fill(password);

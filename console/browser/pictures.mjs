@@ -1,7 +1,7 @@
 // Takes the screenshots for the docs, from the demo account and from a cluster: run.sh BINARY_DIR pictures.mjs FOLDER
 import { join } from 'node:path';
 import { Cluster } from './cluster.mjs';
-import { visit } from './fixture.mjs';
+import { press, visit } from './fixture.mjs';
 import { World } from './world.mjs';
 
 async function photograph(page, name, path, settle_ms = 1500) {
@@ -15,8 +15,18 @@ const world = new World();
 try {
   await world.begin('2400');
   const page = await world.page('ada');
-  const screens = { now: 'now', investor: 'investors/fay', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
+  const screens = { now: 'now', why: 'why/fay-btc%232', risk: 'risk', prices: 'charts' };
   for (const [name, path] of Object.entries(screens)) await photograph(page, name, path);
+  world.add_user(world.data, 'fay', 'investor', 'fay');
+  await photograph(await world.page('fay'), 'investor', 'investors');
+  world.add_user(world.data, 'pat', 'provider', 'crossing');
+  await photograph(await world.page('pat'), 'provider', 'signals');
+
+  await visit(page, 'drills');
+  await press(page, 'Start Leader killed');
+  await page.locator('.verdict').waitFor();
+  await page.getByRole('button', { name: /actors run on .* unreachable/ }).click();
+  await photograph(page, 'drill', 'drills/1');
 } finally {
   await world.end();
 }

@@ -1,0 +1,123 @@
+// A manager's whole job on a new account. After the node and its console have started, nothing uses the command line.
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { confirm, eventually, fill, Fixture, log_in, password, press, shows, visit } from './fixture.mjs';
+import * as strategy from './strategy_steps.mjs';
+
+const equity = (page) => page.locator('[aria-label=Equity] .large');
+const task = (page, code) => page.locator(`.tasks li[data-code=${code}]`);
+
+/** Starts an empty account, and returns the page of its first operator. */
+async function first_operator(fixture) {
+  writeFileSync(join(fixture.folder, 'profile.yaml'), strategy.new_account_profile);
+  await fixture.start('tallyd', ['--data', 'data', '--profile', 'profile.yaml'], /node\.sock/);
+  const { match } = await fixture.start('tally', ['console', '--data', 'data', '--listen', '127.0.0.1:0'], /(http\S+#first=\S+)\s/);
+  const page = await fixture.blank_page(match[1]);
+  await log_in(page, 'ada');
+  await page.locator('.next-step').waitFor();
+  return page;
+}
+
+async function add_investor(manager) {
+  await visit(manager, 'investors');
+  await press(manager, 'New investor…');
+  await confirm(manager, { Name: 'Ann Smith', Amount: '10000' });
+  await visit(manager, 'investors/ann-smith');
+  await press(manager, 'Add subscription…');
+  const dialog = manager.locator('dialog');
+  await fill(dialog, { 'Signal source': 'trend', Product: 'ACME', 'Capital (': '8000' });
+  await press(dialog, 'Review…');
+  await press(dialog, 'Confirm subscription');
+  await dialog.waitFor({ state: 'detached' });
+}
+
+/** Returns the investor's page. She lives west of the account's zone, where midnight UTC is still the day before. */
+async function invite_investor(fixture, manager) {
+  await visit(manager, 'people');
+  await press(manager, 'Invite user…');
+  await fill(manager.locator('dialog'), { Username: 'ann' });
+  await manager.getByRole('combobox', { name: /^Investor/ }).selectOption('ann-smith');
+  await press(manager, 'Create invitation');
+  const link = await manager.getByLabel('Link', { exact: true }).inputValue();
+  await manager.keyboard.press('Escape');
+  const page = await fixture.blank_page(link, { timezoneId: 'America/Los_Angeles' });
+  await fill(page, { 'New password': password });
+  await press(page, 'Set password');
+  return page;
+}
+
+async function book(manager, fields) {
+  await visit(manager, 'facts');
+  await press(manager, 'Book…');
+  await confirm(manager, fields);
+}
+
+async function withdraw(investor, manager, amount) {
+  await press(investor, 'Withdraw…');
+  await confirm(investor, { Amount: amount });
+  await visit(manager, 'now');
+  await press(task(manager, 'MONEY_TO_SEND'), 'Mark as sent…');
+  await confirm(manager, {});
+  await press(task(manager, 'TRANSFER_OPEN'), 'Seen at the broker…');
+  await confirm(manager, {});
+}
+
+async function open_statement(investor, period) {
+  await investor.getByRole('link', { name: 'My statements' }).click();
+  await fill(investor, { Period: period });
+  await investor.getByText('This period is closed.').waitFor();
+  const link = investor.getByRole('link', { name: 'Statement', exact: true });
+  const [statement] = await Promise.all([investor.waitForEvent('popup'), link.click()]);
+  return statement;
+}
+
+test('A manager takes a new account from its first product to its first month end', { timeout: 600_000 }, async (context) => {
+  const fixture = new Fixture();
+  await fixture.open();
+  context.after(() => fixture.end());
+  const manager = await first_operator(fixture);
+
+  await strategy.add_product(manager, 'ACME');
+  await strategy.upload_prices(manager, 'ACME');
+  await strategy.write_strategy(manager, 'ACME');
+  await shows(await strategy.backtest_strategy(manager), /Net profit \+[1-9]/);
+  await strategy.deploy_strategy(manager);
+  await strategy.play_prices(manager, '2024-01-10');
+
+  await add_investor(manager);
+  const investor = await invite_investor(fixture, manager);
+  await shows(equity(investor), /^10,000\.00/);
+
+  // 8,000 × 1 % ÷ 5 % buys 15 shares at 101. They are worth 103 on 26 January.
+  await strategy.play_prices(manager, '2024-01-26');
+  await shows(investor.getByRole('region', { name: 'Allocation' }), /ACME 1,545\.00 15\.4 %/);
+  await shows(equity(investor), /^10,030\.00/);
+
+  await book(manager, { 'Ex-date': '2024-01-25', Product: 'ACME', 'Amount per share': '0.40', 'Pay date': '2024-01-29' });
+  await shows(equity(investor), /^10,036\.00/);
+
+  await book(manager, { Kind: 'Account charge', Date: '2024-01-26', 'Amount charged': '250' });
+  await shows(equity(investor), /^9,786\.00/);
+  await visit(manager, 'undo');
+  await press(manager.locator('tr', { hasText: 'charge' }), 'Undo…');
+  await confirm(manager, { Reason: 'It belongs to another account' });
+  await shows(equity(investor), /^10,036\.00/);
+
+  await withdraw(investor, manager, '1000');
+  await shows(investor.getByRole('region', { name: 'Equity', exact: true }), /9,036\.00 USD Total return \+36\.00 \+0\.36 %/);
+
+  await strategy.play_prices(manager, '2024-02-05');
+  await shows(investor.getByRole('table', { name: 'Bookings' }), /29 Jan 2024 Dividend ACME/);
+  await visit(manager, 'now');
+  await task(manager, 'PERIOD_TO_CLOSE').getByRole('link').click();
+  await confirm(manager, {});
+
+  // The shares ended January at 105.50.
+  await shows((await open_statement(investor, 'Jan 2024 (closed)')).locator('body'), /Ann Smith.*Closing equity 9,073\.50/);
+  await visit(manager, 'reconciliation');
+  await press(manager, 'Reconcile now');
+  await manager.getByText('Reconciliation is clean').waitFor();
+  await visit(manager, 'now');
+  await eventually(async () => (await manager.locator('.tasks li').allInnerTexts()).join(), 'tasks remain');
+});
