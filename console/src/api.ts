@@ -45,6 +45,7 @@ export interface AccountHere {
   offset: Whole;
   at: Instant;
   minimum_unit: Decimal;
+  time_zone: string;
 }
 
 export interface AccountStatus {
