@@ -10,6 +10,7 @@
 #include "app/commands/table_options.hpp"
 #include "app/job/bar_moments.hpp"
 #include "app/job/progress.hpp"
+#include "files/time_text.hpp"
 #include "messages/json.hpp"
 #include "node/control/control_client.hpp"
 #include "node/config/profile.hpp"
@@ -24,7 +25,7 @@ struct PlayAsked {
   std::int64_t speed = 0;
   std::uint64_t count = 1'000'000;
   TableOptions words;
-  std::string timeframe, adjusted;
+  std::string timeframe, adjusted, until;
 };
 
 volatile std::sig_atomic_t interrupted = 0;
@@ -48,6 +49,14 @@ job::PlaybackOptions playback_options(const PlayAsked& asked) {
   return options;
 }
 
+Time playback_end(const std::string& until) {
+  try {
+    return until.empty() ? Time{INT64_MAX} : time_of_iso(until.size() == 10 ? until + "T00:00:00Z" : until);
+  } catch (const TimeError& error) {
+    throw CommandFailed(exit_usage, std::string("--until: ") + error.what());
+  }
+}
+
 void play(const CommandLine& line, const PlayAsked& asked) {
   ControlClient node = running_node(data_directory(line.where), "start tallyd");
   node.about(line.where.account);
@@ -62,14 +71,16 @@ void play(const CommandLine& line, const PlayAsked& asked) {
   const std::vector<job::Moment>& moments = playback.steps;
   const auto first =
       std::find_if(moments.begin(), moments.end(), [&](const auto& moment) { return moment.front().closed_at > now; });
+  const Time until = playback_end(asked.until);
+  const auto end = std::find_if(first, moments.end(), [&](const auto& moment) { return moment.front().closed_at > until; });
   PlayedActions actions(line, node, playback.actions);
   if (first != moments.begin()) actions.skip_before(std::prev(first)->front().closed_at);
   std::signal(SIGINT, [](int) { interrupted = 1; });
-  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(moments.end() - first), "time steps",
+  job::Progress progress(stderr, on_terminal(), static_cast<std::size_t>(end - first), "time steps",
                          asked.speed > 0 ? 10 : 0);
   std::size_t shown = 0, bars = 0;
   Time last = now;
-  for (auto moment = first; moment != moments.end() && !interrupted; ++moment) {
+  for (auto moment = first; moment != end && !interrupted; ++moment) {
     if (asked.speed > 0 && shown > 0)
       std::this_thread::sleep_for(std::chrono::nanoseconds((moment->front().closed_at - last) / asked.speed));
     last = moment->front().closed_at;
@@ -114,6 +125,7 @@ void add_play_command(Command app, CommandLine& line) {
                   "fast as possible)")
       .not_negative();
   command.add_option("--count", asked->count, "Maximum number of bars per product");
+  command.add_option("--until", asked->until, "Play only bars that close at or before this UTC time, e.g. 2024-02-01");
   command.add_option("--timeframe", asked->timeframe, "Length of the files' bars, e.g. 1h or 1d (default: inferred, or else 1m)");
   command.add_option("--adjusted", asked->adjusted,
                      "The corporate actions that the prices are already adjusted for: none, splits or all. These are not booked "
