@@ -217,6 +217,7 @@ bool needs_reload(const std::vector<BundleChange>& changes) {
   static const std::set<std::string> commanded{"limits", "tradepicker", "budgets", "fees", "transfers"};
   return std::ranges::any_of(changes, [](const BundleChange& change) {
     if (change.file != bundled_profile) return change.key == "strategy";
+    if (change.key.starts_with("products[") && change.key.ends_with("].prices")) return false;
     return change.key.empty() ? !change.before : !commanded.contains(change.key.substr(0, change.key.find_first_of(".[")));
   });
 }

@@ -31,6 +31,15 @@ Bundle with_replaced_files(const Bundle& base, const json::object& files) {
   return bundle;
 }
 
+// A request has at most 1 MiB, so the console leaves larger files in the data directory, in base64.
+json::object requested_files(const DataDirectory& data, const json::object& request) {
+  if (request.contains("files")) return request.at("files").as_object();
+  json::object files =
+      json::parse(read_file(data.path / std::filesystem::path(text_at(request, "staged_files")).filename())).as_object();
+  for (auto& file : files) file.value() = from_base64(file.value().as_string());
+  return files;
+}
+
 // Models have a rollback of their own, so they stay as they are.
 Bundle with_models_of(const Bundle& base, Bundle bundle) {
   std::erase_if(bundle.items, [](const auto& one) { return one.second.file.kind == BundleFileKind::model; });
@@ -111,7 +120,7 @@ void AccountConfiguration::catch_up() {
   await_version(number_at(ask_leader({{"op", "config_read"}, {"number_only", true}}), "version"));
 }
 
-// The source is `rollback`, `files` or `upload`, or else this node's edits.
+// The source is `rollback`, `files`, `staged_files` or `upload`, or else this node's edits.
 ConfigResult AccountConfiguration::apply(const json::object& request) {
   if (ports_.has_entries && !ports_.has_entries()) throw BadRequest("a witness has no configuration. Use another node");
   const std::lock_guard looking(looking_);
@@ -133,9 +142,9 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
     proposal.bundle = with_models_of(base, load_bundle(*ports_.journal, ports_.account, log, old.files));
     proposal.record.reason.insert(
         0, fmt::format("rollback to version {}{}", old.version, proposal.record.reason.empty() ? "" : ": "));
-  } else if (request.contains("files")) {
+  } else if (request.contains("files") || request.contains("staged_files")) {
     log.numbered(0);  // throws if there is no version
-    proposal.bundle = with_replaced_files(base, request.at("files").as_object());
+    proposal.bundle = with_replaced_files(base, requested_files(ports_.data, request));
   } else if (request.contains("upload")) {
     proposal.bundle = uploaded(request, notes);
   } else {

@@ -445,7 +445,7 @@ ControlServer::Operations ClusterNode::operations() {
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.run(accounts_.chosen(request), name, request);
     };
-  for (const char* name : {"tree", "state", "time", "prices", "strategies", "strategy_source", "models", "feeds"})
+  for (const char* name : {"tree", "state", "time", "prices", "price_history", "strategies", "strategy_source", "models", "feeds"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.read(accounts_.chosen(request), name, request);
     };

@@ -155,6 +155,7 @@ void read_products(YamlSection& top, const NettingSettings& netting, Profile& pr
     product.product = section.value<ProductId>("product");
     std::string symbol(product.product.text());
     if (section.optional("symbol", symbol)) profile.symbols[product.product] = symbol;
+    if (std::string file; section.optional("prices", file) && !file.empty()) profile.price_files[product.product] = file;
     read_product_steps(section, has_broker, product, profile);
     read_product_terms(section, product);
     section.optional("negativePrices", product.negative_prices);  // most have none

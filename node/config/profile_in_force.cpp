@@ -19,6 +19,7 @@ void for_each_named_file(Profile& profile, const std::function<void(std::string&
       binding.files.chain = chain;
     }
   }
+  for (auto& [product, file] : profile.price_files) visit(file, BundleFileKind::data);
   visit_if_named(profile.service.broker_file, BundleFileKind::service);
   visit_if_named(profile.service.notifier_file, BundleFileKind::service);
   for (auto& [feed, file] : profile.service.feed_files) visit_if_named(file, BundleFileKind::service);

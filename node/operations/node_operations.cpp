@@ -14,6 +14,7 @@
 #include "node/operations/journal_operations.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/operations/model_operations.hpp"
+#include "node/operations/price_history_operation.hpp"
 #include "node/strategies/rule_lines.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "node/venue/bar_tape.hpp"
@@ -247,6 +248,7 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
   operations["prices"] = [&node](const json::object& request) {
     return prices_json(node.current_marks(request.contains("refresh")));
   };
+  operations["price_history"] = price_history_operation(node.profile().venue_reach.address);
   operations["submit"] = [&node](const json::object& request) { return submit(node, request); };
   operations["mismatches"] = [&node](const json::object&) {
     ShardReading reading(node.journal(), node.account());
