@@ -2,6 +2,8 @@
 
 #include <boost/json.hpp>
 
+#include "files/yaml_section.hpp"
+#include "market/bars/timeframe.hpp"
 #include "node/bundle/config_views.hpp"
 
 namespace tally {
@@ -70,13 +72,32 @@ HttpAnswer config_change(RequestContext& context) {
   return config_answer<ConfigResult>(context, request);
 }
 
+// The handler parses YAML and timeframes from the request, so their errors are the caller's.
+Action with_input_errors(Action action) {
+  action.handler = [handler = std::move(action.handler)](RequestContext& context) {
+    try {
+      return handler(context);
+    } catch (const ProfileError& error) {
+      throw BadRequest(error.what());
+    } catch (const bars::TimeframeError& error) {
+      throw BadRequest(error.what());
+    }
+  };
+  return action;
+}
+
 }  // namespace
+
+std::string prepared_run_key(const RequestContext& context, const std::string& part) {
+  const HttpRequest& request = context.request;
+  return request.idempotency_key.empty() ? "" : content_hash(request.idempotency_key + request.path + request.body) + '\n' + part;
+}
 
 std::vector<Action> config_actions() {
   using api::type_of;
   const Parameter version{"version", "Number of the version (default: the one in force)"};
   const Parameter name{"name", "Name of the file (default: profile.yaml)"};
-  return {
+  std::vector<Action> all{
       {"GET", "/v1/accounts/{account}/config", "Get the profile and the list of the configuration's files", Access::all_seeing,
        nullptr, type_of<ConfigListing>(), config_listing, std::vector{version}},
       {"GET", "/v1/accounts/{account}/config/file", "Get one file of the configuration", Access::all_seeing, nullptr,
@@ -87,6 +108,9 @@ std::vector<Action> config_actions() {
        "Change files of the configuration, or roll back to a version. Programs, commands, paths and addresses cannot change",
        Access::operators, type_of<ConfigChangeRequest>(), type_of<ConfigResult>(), config_change},
   };
+  for (auto part : {product_actions, strategy_actions})
+    for (Action& action : part()) all.push_back(with_input_errors(std::move(action)));
+  return all;
 }
 
 }  // namespace tally

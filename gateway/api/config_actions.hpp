@@ -5,6 +5,11 @@
 
 namespace tally {
 
-std::vector<Action> config_actions();
+std::vector<Action> config_actions();  // includes the next two
+std::vector<Action> product_actions();
+std::vector<Action> strategy_actions();
+
+// The key of one of a request's prepared runs. Only an exact retry of the request has the same one.
+std::string prepared_run_key(const RequestContext& context, const std::string& part);
 
 }  // namespace tally

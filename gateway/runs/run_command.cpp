@@ -75,6 +75,7 @@ std::vector<std::string> command_of(const RunAsked& asked, const RunPlaces& plac
     case RunKind::backtest: {
       std::vector<std::string> words{
           program, "backtest", "--json", "--progress", "--config", folder.config().string(), "--out", folder.files().string()};
+      if (std::filesystem::exists(folder.inputs())) words.insert(words.end(), {"--files-below", folder.inputs().string()});
       for (const auto& below : places.data_files) words.insert(words.end(), {"--files-below", below.string()});
       // A folder without anything in it, where nothing else is allowed: none would allow all.
       words.insert(words.end(), {"--files-below", (places.examples.empty() ? folder.path / "none" : places.examples).string()});

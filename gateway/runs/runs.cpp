@@ -9,6 +9,8 @@
 #include <fstream>
 
 #include "actors/host/live/time_authority.hpp"
+#include "gateway/runs/bar_export.hpp"
+#include "gateway/runs/prepared_run.hpp"
 #include "gateway/runs/run_process.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/failure.hpp"
@@ -64,6 +66,18 @@ std::vector<RunFile> files_of(const RunFolder& folder) {
   }
   std::ranges::sort(files, {}, &RunFile::name);
   return files;
+}
+
+void write_run_inputs(const PreparedRun& prepared, const RunFolder& folder) {
+  if (prepared.files.empty()) return;
+  make_closed_directory(folder.inputs());
+  for (const auto& [name, content] : prepared.files) write_private_file_atomically(folder.inputs() / name, content);
+  for (const auto& [name, source] : prepared.copies) {
+    if (!fs::exists(source)) throw TryAgain(source.filename().string() + " is not on this node. Try again, or upload it again");
+    std::error_code no_link;
+    fs::create_hard_link(fs::canonical(source), folder.inputs() / name, no_link);
+    if (no_link) fs::copy_file(source, folder.inputs() / name);
+  }
 }
 
 RunPlaces places_of(const fs::path& data, const RunSettings& settings) {
@@ -152,25 +166,41 @@ RunChoices Runs::choices() {
 Run Runs::start(const RunAsked& asked, const std::string& by, const std::string& key) {
   const std::string title = checked_title(asked, asked.drill ? drills() : std::vector<DrillOffered>());
   const Lock lock = locked();
-  for (const auto& [number, held] : runs_) {
-    if (key.empty() || held.kept.key != key || held.kept.run.by != by) continue;
-    if (held.kept.asked != asked)
-      throw Denied("this idempotency key was already used for a different request (run " + held.kept.run.id + "). Use a new key");
-    return shown(held);
-  }
+  const Held* held = with_key(by, key);
+  if (held && held->kept.asked != asked)
+    throw Denied("this idempotency key was already used for a different request (run " + held->kept.run.id + "). Use a new key");
+  return held ? shown(*held) : enqueue({asked, title}, by, key);
+}
+
+Run Runs::start_prepared(const PreparedRun& prepared, const std::string& by, const std::string& key) {
+  const Lock lock = locked();
+  const Held* held = with_key(by, key);
+  return held ? shown(*held) : enqueue(prepared, by, key);
+}
+
+const Runs::Held* Runs::with_key(const std::string& by, const std::string& key) const {
+  for (const auto& [number, held] : runs_)
+    if (!key.empty() && held.kept.key == key && held.kept.run.by == by) return &held;
+  return nullptr;
+}
+
+Run Runs::enqueue(const PreparedRun& prepared, const std::string& by, const std::string& key) {
+  const RunAsked& asked = prepared.request;
   const auto waits = [](const auto& each) { return each.second.kept.run.state == RunState::waiting; };
   if (static_cast<std::size_t>(std::ranges::count_if(runs_, waits)) >= waiting_max)
     throw TryAgain(std::to_string(waiting_max) + " runs are already queued. Wait for one to finish, or stop one");
   const AsOwnerOf owner(data_);
   const int number = last_ + 1;
   const RunFolder room = folder(number);
+  fs::remove_all(room.path);  // of an attempt that failed
   make_closed_directory(room.path);
+  write_run_inputs(prepared, room);
   if (asked.config) write_private_file_atomically(room.config(), *asked.config);
   Held& held = runs_[number];
   last_ = number;
   held.kept.run.id = std::to_string(number);
   held.kept.run.kind = kind_of(asked);
-  held.kept.run.title = title;
+  held.kept.run.title = prepared.title;
   held.kept.run.by = by;
   held.kept.run.asked_at = wall_clock();
   held.kept.asked = asked;
@@ -219,8 +249,12 @@ void Runs::hold(int number, Held& held, Lock& lock) {
 RunOutcome Runs::play(int number, const RunAsked& asked, const std::atomic<bool>& stops) {
   const RunFolder room = folder(number);
   const RunKind kind = kind_of(asked);
-  RunProcess process(command_of(asked, places_, room), room.path,
-                     {kind == RunKind::drill ? room.said() : room.answer(), room.said()});
+  if (const auto plan = read_if_there(room.inputs() / PreparedRun::export_file))
+    export_bars(parse_run_input<BarExport>(*plan), data_, room.inputs(), [&] { return stops || closing_; });
+  std::vector<std::string> command = command_of(asked, places_, room);
+  if (const auto arguments = read_if_there(room.inputs() / PreparedRun::arguments_file))
+    std::ranges::copy(parse_run_input<std::vector<std::string>>(*arguments), std::back_inserter(command));
+  RunProcess process(command, room.path, {kind == RunKind::drill ? room.said() : room.answer(), room.said()});
   while (!process.ended() && !stops && !closing_) std::this_thread::sleep_for(10ms);
   const bool wished = !process.ended();
   if (wished) process.stop(closing_ ? 1s : patience);
@@ -276,6 +310,8 @@ RunDetail Runs::detail(const std::string& id) {
   const Held& held = named(id)->second;
   const RunFolder room{directory_ / id};
   RunDetail detail{shown(held), held.kept.asked, lines_in(end_of_file(room.said()), lines_shown), {}, {}};
+  if (const auto tested = read_if_there(room.inputs() / PreparedRun::tested_file))
+    detail.tested = parse_run_input<TestedStrategy>(*tested);
   if (!over(detail.run)) return detail;
   detail.files = files_of(room);
   boost::system::error_code unreadable;
@@ -301,6 +337,11 @@ void Runs::remove(const std::string& id) {
   const auto run = named(id);
   if (run->second.kept.run.state != RunState::running) return drop(run);
   run->second.stops = run->second.goes = true;
+}
+
+std::string Runs::input(const std::string& id, const std::string& name) {
+  const Lock lock = locked();
+  return read_file(folder(named(id)->first).inputs() / name);
 }
 
 std::string Runs::content(const std::string& id, const std::string& name) {

@@ -1,0 +1,177 @@
+#include "gateway/runs/bar_export.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/json.hpp>
+#include <deque>
+
+#include "files/time_text.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/statements/reports.hpp"
+#include "node/strategies/warm_up_sources.hpp"
+#include "persistence/atomic_file.hpp"
+
+namespace tally {
+namespace {
+
+constexpr int export_node_timeout_seconds = 20;
+constexpr std::size_t exported_bars_max = 2'000'000;  // of all products
+
+class LeaderHistoryTape final : public BarTape {
+ public:
+  LeaderHistoryTape(std::shared_ptr<RemoteJournal> node, std::string account)
+      : node_(std::move(node)), account_(std::move(account)) {}
+
+  Symbol shard() const override { return {}; }
+  std::optional<Offset> end() override { return 0; }
+  Piece read(Offset) override { return {}; }
+  HistoryReply history(const BarQuery& query) override {
+    try {
+      return broker_history_page(*node_, account_, query);
+    } catch (const std::exception& error) {
+      return {QueryStatus::try_again, error.what()};
+    }
+  }
+
+ private:
+  std::shared_ptr<RemoteJournal> node_;
+  std::string account_;
+};
+
+// Extends the last bar of `series` or begins the next. The last one may stay unfinished, so that it ends at the latest price.
+void combine_into(std::deque<BarObserved>& series, BarObserved bar, const bars::Timeframe& timeframe) {
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  const Time middle = bar.opened_at + length / 2;
+  const bars::Bucket bucket = timeframe.bucket_of(middle.ns);
+  if (length / 3 * 2 > bucket.end - bucket.start) return;
+  if (series.empty() || middle >= series.back().closed_at) {
+    if (length < bucket.end - bucket.start) std::tie(bar.opened_at.ns, bar.closed_at.ns) = std::tie(bucket.start, bucket.end);
+    series.push_back(bar);
+  } else if (BarObserved& last = series.back(); middle >= last.opened_at) {
+    last.high = std::max(last.high, bar.high);
+    last.low = std::min(last.low, bar.low);
+    last.close = bar.close;
+    last.volume = length < last.closed_at - last.opened_at ? last.volume + bar.volume : bar.volume;
+  }
+}
+
+class BarExporter {
+ public:
+  BarExporter(const BarExport& plan, std::filesystem::path data, std::filesystem::path folder, std::function<bool()> cancelled)
+      : plan_(plan),
+        data_(std::move(data)),
+        folder_(std::move(folder)),
+        cancelled_(std::move(cancelled)),
+        timeframe_(bars::Timeframe::of_strategy(plan.timeframe, plan.zone)),
+        node_(std::make_shared<RemoteJournal>(DataDirectory{data_}.socket(), export_node_timeout_seconds)) {
+    for (const ExportedSeries& one : plan.series) series_[one.product];
+  }
+
+  void run() {
+    read_recording();
+    if (plan_.from && plan_.warm_up_ns > 0 && !cancelled_()) add_warm_up();
+    for (const ExportedSeries& one : plan_.series)
+      if (!cancelled_()) write(one);
+  }
+
+ private:
+  void read_recording() {
+    node_->look();
+    OpenedJournal opened{node_, Symbol(plan_.account), {}, true};
+    for (const Symbol shard : node_->shards())
+      if (is_venue_shard(shard)) opened.venue = shard;
+    const std::shared_ptr<BarTape> tape = report_source(opened, {data_, {}, plan_.account}).bars;
+    if (!tape) throw Failure("The recorded bars cannot be read, because the venue is down. Try again later");
+    const Offset end = tape->end().value_or(0);
+    for (Offset next = 1; next <= end && !cancelled_();) {
+      const BarTape::Piece piece = tape->read(next);
+      if (piece.through < next) return;
+      next = piece.through + 1;
+      for (const EntryPtr& entry : piece.entries)
+        for (const Event& event : entry->events)
+          if (const auto* bar = std::get_if<BarObserved>(&event.body)) take(*bar);
+    }
+  }
+
+  void take(const BarObserved& bar) {
+    const auto found = series_.find(bar.product);
+    if (found == series_.end() || bar.closed_at > plan_.until) return;
+    std::deque<BarObserved>& series = found->second;
+    combine_into(series, bar, timeframe_);
+    if (series.size() * series_.size() <= exported_bars_max) return;
+    if (!plan_.from || series.front().opened_at >= *plan_.from)
+      throw Failure(fmt::format("The period has more than {} bars. Backtest a shorter one", exported_bars_max));
+    series.pop_front();
+  }
+
+  void add_warm_up() {
+    WarmUpRequest request{.anchor = plan_.timeframe, .until = *plan_.from, .span_ns = plan_.warm_up_ns};
+    std::map<ProductId, std::string> files;
+    std::vector<BarObserved> recorded;
+    for (const ExportedSeries& one : plan_.series) {
+      const auto& series = series_.at(one.product);
+      const auto end = std::ranges::lower_bound(series, *plan_.from, {}, &BarObserved::opened_at);
+      if (series.empty() || (end - series.begin()) * bars::bar_length_of(plan_.timeframe) >= plan_.warm_up_ns) continue;
+      request.products.insert(one.product);
+      if (end != series.end()) request.until = std::max(request.until, end->opened_at);
+      recorded.insert(recorded.end(), series.begin(), end);
+      if (!one.history.empty()) files[one.product] = (folder_ / one.history).string();
+    }
+    if (request.products.empty()) return;
+    WarmUpSources sources(std::make_shared<LeaderHistoryTape>(node_, plan_.account), files);
+    for (; !sources.fetch(request, plan_.until); std::this_thread::sleep_for(std::chrono::milliseconds(10)))
+      if (cancelled_()) return;
+    ActionLog splits;
+    for (const ExportedSplit& split : plan_.splits)
+      splits.actions.emplace(splits.actions.size(),
+                             strategy::CorporateAction{split.product, split.at, split.new_shares, split.old_shares});
+    std::map<ProductId, std::deque<BarObserved>> earlier;
+    const WarmUpBars warm_up = sources.take(request, recorded, splits);
+    for (const BarObserved& bar : warm_up.bars) combine_into(earlier[bar.product], bar, timeframe_);
+    for (auto& [product, series] : earlier) {
+      for (const BarObserved& bar : series_.at(product))
+        if (series.empty() || bar.opened_at + (bar.closed_at - bar.opened_at) / 2 >= series.back().closed_at)
+          series.push_back(bar);
+      series_.at(product) = std::move(series);
+    }
+  }
+
+  void write(const ExportedSeries& one) const {
+    if (series_.at(one.product).empty())
+      throw Failure(fmt::format("The account has recorded no bars of {} that can be combined into {}. Use a price file instead",
+                                one.product.text(), plan_.timeframe));
+    std::string text = std::string(exported_bar_header) + '\n';
+    for (const BarObserved& bar : series_.at(one.product)) text.append(exported_bar_row(bar)).append("\n");
+    write_private_file_atomically(folder_ / one.file, text);
+  }
+
+  const BarExport& plan_;
+  const std::filesystem::path data_, folder_;
+  const std::function<bool()> cancelled_;
+  const bars::Timeframe timeframe_;
+  const std::shared_ptr<RemoteJournal> node_;
+  std::map<ProductId, std::deque<BarObserved>> series_;
+};
+
+}  // namespace
+
+void export_bars(const BarExport& plan, const std::filesystem::path& data, const std::filesystem::path& folder,
+                 const std::function<bool()>& cancelled) {
+  BarExporter(plan, data, folder, cancelled).run();
+}
+
+HistoryReply broker_history_page(const RemoteJournal& node, const std::string& account, const BarQuery& query) {
+  HistoryReply page;
+  json_codec::read(node.ask({{"op", "price_history"}, {"query", json_codec::write(query)}}, account).at("page"), JsonPath(),
+                   page);
+  return page;
+}
+
+std::string exported_bar_row(const BarObserved& bar) {
+  const bool is_dated = bar.closed_at - bar.opened_at > ns_per_day / 2;
+  return fmt::format("{},{},{},{},{},{}", is_dated ? iso_date(bar.opened_at + ns_per_day / 2) : exact_iso_time(bar.opened_at),
+                     bar.open.text(), bar.high.text(), bar.low.text(), bar.close.text(), bar.volume.text());
+}
+
+}  // namespace tally

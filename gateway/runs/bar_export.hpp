@@ -1,0 +1,50 @@
+// The bars that an account has recorded, as price files for a backtest.
+#pragma once
+
+#include <filesystem>
+#include <functional>
+
+#include "node/storage/remote_journal.hpp"
+#include "venues/market_queries.hpp"
+
+namespace tally {
+
+struct ExportedSeries {
+  ProductId product{};
+  std::string file{};     // to be written
+  std::string history{};  // the strategy's file for the warm-up; empty: none
+};
+BOOST_DESCRIBE_STRUCT(ExportedSeries, (), (product, file, history))
+
+struct ExportedSplit {
+  ProductId product{};
+  Time at{};
+  std::int64_t new_shares = 1;
+  std::int64_t old_shares = 1;
+};
+BOOST_DESCRIBE_STRUCT(ExportedSplit, (), (product, at, new_shares, old_shares))
+
+struct BarExport {
+  std::string account{};
+  std::string timeframe{};
+  std::string zone{};
+  std::optional<Time> from{};  // earlier bars come from the same sources as a live warm-up
+  Time until{};
+  std::int64_t warm_up_ns = 0;
+  std::vector<ExportedSeries> series{};
+  std::vector<ExportedSplit> splits{};  // the backtest books these, so the prices must not be adjusted for them
+};
+BOOST_DESCRIBE_STRUCT(BarExport, (), (account, timeframe, zone, from, until, warm_up_ns, series, splits))
+
+// File names start at `folder`. It reads the whole recording, and returns early if cancelled. Throws with a reason for the user.
+void export_bars(const BarExport& plan, const std::filesystem::path& data, const std::filesystem::path& folder,
+                 const std::function<bool()>& cancelled);
+
+// One page of the broker's history, through the account's leader. Throws Failure.
+HistoryReply broker_history_page(const RemoteJournal& node, const std::string& account, const BarQuery& query);
+
+inline constexpr const char* exported_bar_header = "time,open,high,low,close,volume";
+// A row without its line end. A bar of a day or longer gets a date, because local days differ in length.
+std::string exported_bar_row(const BarObserved& bar);
+
+}  // namespace tally
