@@ -1,6 +1,7 @@
 #!/bin/sh
 # Builds the page into a folder: index.html, page.js, page.css. With --check it looks at the types only.
-# Everything comes from Debian: esbuild, node-react, node-react-dom, node-chart.js; types are checked where tsc is (node-typescript).
+# Everything comes from Debian: esbuild, node-react, node-react-dom, node-chart.js, libjs-codemirror.
+# Types are checked where tsc is (node-typescript).
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 [ $# -eq 1 ] || { echo "usage: $0 OUTPUT_DIR | --check" >&2; exit 2; }

@@ -29,6 +29,7 @@ packages_to_build=(
   "node-react|the console's page"
   "node-react-dom|the console's page"
   "node-chart.js|the console's charts"
+  "libjs-codemirror|the console's editor"
   "dpkg-dev|builds the Debian package"
   "file|builds the Debian package"
 )

@@ -10,6 +10,7 @@ export type Result = {
   final_equity: string;
   fees: string;
   no_statistics: string;
+  warnings?: string[];
   happened: { [name: string]: number };
   months: { year: number; month: number; return: number | null }[];
   statistics: Statistics;

@@ -8,12 +8,34 @@ import { EquityLines, type Curve } from '../parts/equity_lines';
 import { Loading, Refused } from '../parts/shown';
 import { PlainTable, Table } from '../parts/table';
 import { go, here, useRoute, write } from '../route';
+import { capitalized, sentence } from '../rules';
 import { utc_day } from '../time';
 import { Files, Progress, RunHead, Said, Whole, file_of, over, useRuns, plainly } from './run_parts';
 
 export const Backtest = ({ id }: { id: string }): JSX.Element => <Whole id={id}>{(detail) => <One of={detail} />}</Whole>;
 
-const again = (id: string): string => write({ ...here(), rest: ['new'], query: new URLSearchParams({ like: id }) });
+/** The strategy's editor, or else a copy of the run's configuration. */
+const again = ({ run, tested }: RunDetail): string =>
+  write(
+    tested
+      ? { ...here(), account: tested.account, screen: 'strategies', rest: [tested.strategy], query: new URLSearchParams('edit') }
+      : { ...here(), rest: ['new'], query: new URLSearchParams({ like: run.id }) },
+  );
+
+const inputs_of = ({ tested, asked }: RunDetail): string => [tested?.text, asked.config].filter(Boolean).join('\n---\n');
+
+export function BacktestNotes({ of: { tested, result } }: { of: RunDetail }): JSX.Element {
+  const notes = [...(tested?.notes ?? []), ...(is_result(result) ? (result.warnings ?? []) : [])];
+  return (
+    <>
+      {notes.map((note) => (
+        <p key={note} className="lead muted">
+          {sentence(capitalized(note))}
+        </p>
+      ))}
+    </>
+  );
+}
 
 function One({ of: detail }: { of: RunDetail }): JSX.Element {
   const me = useMe();
@@ -31,7 +53,7 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
           </a>
         )}
         {operates(me) && (
-          <a className="button" href={again(run.id)}>
+          <a className="button" href={again(detail)}>
             Edit and rerun
           </a>
         )}
@@ -39,13 +61,14 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
       {!over(run) && <Progress of={run} />}
       {over(run) && !is_result(result) && !is_trials(result) && <Failed of={detail} />}
       {run.state === 'stopped' && result !== undefined && <p className="lead">{run.outcome}.</p>}
+      <BacktestNotes of={detail} />
       {is_result(result) && (other ? <Against here={detail} other={other} /> : <Earned of={detail} result={result} />)}
       {!is_result(result) && is_trials(result) && <Tried of={result} />}
       {over(run) && (
         <section className="run-rest">
           <details>
             <summary>Configuration</summary>
-            <pre tabIndex={0}>{detail.asked.config}</pre>
+            <pre tabIndex={0}>{inputs_of(detail)}</pre>
           </details>
           <Files of={run} files={files} />
           <Said lines={said} />
@@ -55,7 +78,7 @@ function One({ of: detail }: { of: RunDetail }): JSX.Element {
   );
 }
 
-const Failed = ({ of: { run } }: { of: RunDetail }): JSX.Element => (
+export const Failed = ({ of: { run } }: { of: RunDetail }): JSX.Element => (
   <div className="refused" role="alert">
     {plainly(run.outcome)}
   </div>
@@ -71,7 +94,7 @@ function useCurve(detail: RunDetail | undefined): Curve | undefined {
     fetch(file_of(run, 'report.json'), { credentials: 'same-origin' })
       .then((answer) => answer.json())
       .then(({ equity }: { equity: Curve['points'] }) =>
-        set_curve({ name: `${run.title} ${run.id}`, points: equity ?? [], initial: Number(result.initial_equity) }),
+        set_curve({ name: `${run.title} (run ${run.id})`, points: equity ?? [], initial: Number(result.initial_equity) }),
       )
       .catch(() => undefined);
   }, [run?.id, has]);
@@ -89,7 +112,7 @@ const activity: Record<string, string> = {
   rows_without_price: 'Data rows without a price',
 };
 
-function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
+export function Earned({ of: detail, result }: { of: RunDetail; result: Result }): JSX.Element {
   const curve = useCurve(detail);
   const { statistics } = result;
   const gained = statistics.total_return;
@@ -197,23 +220,35 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
 
 function Against({ here: first, other }: { here: RunDetail; other: string }): JSX.Element {
   const { answer: second, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(other)}`, 3_600_000);
-  const curves = [useCurve(first), useCurve(second)].filter((curve): curve is Curve => curve !== undefined);
   if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
+  return <Comparison first={first} second={second} names={[`Run ${first.run.id}`, `Run ${second.run.id}`]} />;
+}
+
+export function Comparison({
+  first,
+  second,
+  names: heads,
+}: {
+  first: RunDetail;
+  second: RunDetail;
+  names: string[];
+}): JSX.Element {
+  const curves = [useCurve(first), useCurve(second)].filter((curve): curve is Curve => curve !== undefined);
   if (!is_result(first.result) || !is_result(second.result))
-    return <p className="empty">Run {other} has no statistics to compare. Choose another run.</p>;
+    return <p className="empty">Run {second.run.id} has no statistics to compare. Choose another run.</p>;
   const { differ, same } = differences(first.result.statistics, second.result.statistics);
-  const lines = compared(first.asked.config ?? '', second.asked.config ?? '');
+  const lines = compared(inputs_of(first), inputs_of(second));
   return (
     <>
       <EquityLines curves={curves} />
       <div className="two">
         <section>
           <h2>{differ.length ? 'Differences' : 'All statistics are identical'}</h2>
-          {differ.length > 0 && <Figures rows={differ} first={first} second={second} />}
+          {differ.length > 0 && <Figures rows={differ} heads={heads} />}
           {same.length > 0 && differ.length > 0 && (
             <details>
               <summary>Identical statistics ({same.length})</summary>
-              <Figures rows={same} first={first} second={second} />
+              <Figures rows={same} heads={heads} />
             </details>
           )}
         </section>
@@ -226,18 +261,18 @@ function Against({ here: first, other }: { here: RunDetail; other: string }): JS
   );
 }
 
-type FiguresOf = { rows: ReturnType<typeof differences>['differ']; first: RunDetail; second: RunDetail };
+type FiguresOf = { rows: ReturnType<typeof differences>['differ']; heads: string[] };
 
-const Figures = ({ rows, first, second }: FiguresOf): JSX.Element => (
+const Figures = ({ rows, heads }: FiguresOf): JSX.Element => (
   <PlainTable label="Backtest comparison" className="against">
     <thead>
       <tr>
         <th scope="col">Statistic</th>
         <th scope="col" className="right">
-          Run {first.run.id}
+          {heads[0]}{' '}
         </th>
         <th scope="col" className="right">
-          Run {second.run.id}
+          {heads[1]}{' '}
         </th>
         <th scope="col" className="right">
           Difference
@@ -258,7 +293,7 @@ const Figures = ({ rows, first, second }: FiguresOf): JSX.Element => (
 );
 
 /** Each change with a line around it. */
-function Changed({ lines }: { lines: ReturnType<typeof compared> }): JSX.Element | null {
+export function Changed({ lines }: { lines: ReturnType<typeof compared> }): JSX.Element | null {
   const near = (index: number): boolean => [-1, 0, 1].some((step) => lines[index + step]?.only !== undefined);
   const shown = lines.map((line, index) => ({ ...line, index })).filter(({ index }) => near(index));
   if (shown.length === 0) return null;

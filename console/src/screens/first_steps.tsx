@@ -1,42 +1,47 @@
-// On an account that is new: what to do, in order, and what is done already.
+// The overview's guide for a new account: the next step, and all steps in order.
 import type { Overview } from '../api';
+import { useDeployments, useProducts } from '../configuration';
+import { first_steps } from '../first_steps';
 import { to } from '../route';
 import { useWatch } from '../watch';
+import './strategy_editor.css';
 
 export function FirstSteps({ of: row }: { of: Overview }): JSX.Element | null {
   const subscriptions = useWatch('subscriptions');
   const signals = useWatch('signals', { limit: '1' });
-  const follows = subscriptions.rows.length > 0;
-  const signalled = signals.rows.length > 0;
+  const subscription = subscriptions.rows.length > 0;
+  const signal = signals.rows.length > 0;
   const known = subscriptions.offset !== undefined && signals.offset !== undefined;
-  if (!known || (row.investors && follows && signalled)) return null;
-  const steps = [
-    {
-      done: row.investors > 0,
-      what: <a href={to('investors')}>Add an investor</a>,
-      how: 'and record their first deposit.',
-    },
-    {
-      done: row.prices_at !== undefined,
-      what: 'Load market data',
-      how: <code>tally play --bars BTC-USD=generate:1000:1 --speed 60</code>,
-    },
-    {
-      done: follows,
-      what: <a href={to('investors')}>Add a subscription</a>,
-      how: 'so that an investor copies the trades of a strategy or signal provider.',
-    },
-    { done: signalled, what: 'Wait for a trading signal', how: 'or send one with ', or: <code>tally signal send</code> },
-  ];
+  if (!known || (row.investors && subscription && signal)) return null;
+  return <Steps key={row.account} of={row} subscription={subscription} signal={signal} />;
+}
+
+function Steps({ of: row, subscription, signal }: { of: Overview; subscription: boolean; signal: boolean }): JSX.Element | null {
+  const setup = useProducts().answer;
+  const deployments = useDeployments().answer;
+  if (!setup || !deployments) return null;
+  const steps = first_steps({
+    prices: row.prices_at !== undefined || setup.products.some(({ prices }) => prices),
+    strategy: deployments.strategies.length > 0,
+    investor: row.investors > 0,
+    subscription,
+    signal,
+    plays_files: setup.plays_files,
+  });
+  const next = steps.find(({ done }) => !done);
   return (
     <section className="steps">
       <h2>Getting started</h2>
+      {next && (
+        <p className="next-step">
+          Next step: <a href={to(next.screen)}>{next.title}</a>. {next.detail}
+        </p>
+      )}
       <ol>
-        {steps.map(({ done, what, how, or }, index) => (
-          <li key={index} className={done ? 'done' : ''}>
+        {steps.map(({ done, title, screen }) => (
+          <li key={title} className={done ? 'done' : ''}>
             <span className="unseen">{done ? 'done: ' : 'to do: '}</span>
-            <strong>{what}</strong> {how}
-            {or}
+            <a href={to(screen)}>{title}</a>
           </li>
         ))}
       </ol>

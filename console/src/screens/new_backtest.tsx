@@ -1,10 +1,11 @@
 // Writing a backtest's configuration: from an example or an earlier run, with the files that may be read at hand.
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import type { RunChoices, RunDetail } from '../api';
 import { request, useFetched } from '../request';
 import { operates, useMe } from '../me';
+import { CodeEditor, type LineError } from '../parts/code_editor';
 import { Empty, Loading, Refused } from '../parts/shown';
-import { go, useRoute } from '../route';
+import { go, to, useRoute } from '../route';
 import type { Problem } from '../wire';
 import { plainly, useStart } from './run_parts';
 
@@ -17,6 +18,7 @@ export function NewBacktest(): JSX.Element {
   const [refused, refuse] = useState<Problem>();
   const [earlier, set_earlier] = useState(''); // why the run that this one begins with failed
   const start = useStart('backtests');
+  const errors = useMemo(() => errors_in(start.problem?.detail ?? earlier), [start.problem, earlier]);
   const example = choices?.configs.find(({ text }) => text === config);
 
   useEffect(() => {
@@ -53,7 +55,7 @@ export function NewBacktest(): JSX.Element {
         {start.problem ? <Refused problem={start.problem} /> : earlier && <p className="refused">{earlier}</p>}
       </div>
       <div className="two write">
-        <Editor text={config} change={set_config} wrong={line_in(start.problem?.detail ?? earlier)} />
+        <CodeEditor label="Configuration (YAML)" text={config} change={set_config} errors={errors} />
         <aside>
           <h2>Examples</h2>
           <ul className="begin">
@@ -74,13 +76,17 @@ export function NewBacktest(): JSX.Element {
   );
 }
 
-const line_in = (text: string | undefined): number | undefined => Number(/line[: ](\d+):/i.exec(text ?? '')?.[1]) || undefined;
+function errors_in(text: string): LineError[] {
+  const [, line, message] = /line[: ](\d+):(?:\d+:)? *(.+)/i.exec(text) ?? [];
+  return message ? [{ line: Number(line), message }] : [];
+}
 
 function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX.Element {
   if (!data_folder)
     return (
       <p className="muted">
-        Only synthetic prices are available. To backtest on your own price files, start the console with{' '}
+        To backtest on your own prices, <a href={to('products')}>upload them</a> and use the{' '}
+        <a href={to('strategies')}>strategy editor</a>. To name files in this configuration, start the console with{' '}
         <code>tally console --data-files DIR</code>.
       </p>
     );
@@ -104,47 +110,5 @@ function DataFiles({ of: { data_folder, data_files } }: { of: RunChoices }): JSX
         ))}
       </ul>
     </>
-  );
-}
-
-/** As long as its text, so that the page scrolls and nothing in it. */
-function Editor({
-  text,
-  change,
-  wrong,
-}: {
-  text: string;
-  change: (text: string) => void;
-  wrong: number | undefined;
-}): JSX.Element {
-  const area = useRef<HTMLTextAreaElement>(null);
-  const lines = text.split('\n');
-  useEffect(() => {
-    if (!wrong || !area.current) return;
-    const from = lines.slice(0, wrong - 1).join('\n').length + (wrong > 1 ? 1 : 0);
-    area.current.focus({ preventScroll: true });
-    area.current.setSelectionRange(from, from + (lines[wrong - 1]?.length ?? 0));
-    area.current.parentElement?.querySelector('.wrong')?.scrollIntoView({ block: 'center' });
-  }, [wrong]);
-  return (
-    <div className="editor">
-      <ol aria-hidden>
-        {lines.map((_, index) => (
-          <li key={index} className={index + 1 === wrong ? 'wrong' : undefined}>
-            {index + 1}
-          </li>
-        ))}
-      </ol>
-      <textarea
-        ref={area}
-        aria-label="Configuration (YAML)"
-        value={text}
-        rows={lines.length}
-        wrap="off"
-        spellCheck={false}
-        autoCapitalize="off"
-        onChange={(event) => change(event.target.value)}
-      />
-    </div>
   );
 }

@@ -50,7 +50,8 @@ export const Standing = ({ of: run }: { of: Run }): JSX.Element => (
 );
 
 /** What is wrong with a configuration, by its line and without the place where the server keeps it. */
-export const plainly = (outcome: string): string => outcome.replace(/^.*\/backtest\.yaml:(\d+):\d+:/, 'Line $1:');
+export const plainly = (outcome: string): string =>
+  outcome.replace(/^.*\/backtest\.yaml:(\d+):\d+:/, 'Line $1:').replace(/\S*\/runs\/\d+\/inputs\//g, '');
 
 const took = ({ began_at, ended_at }: Run): string | undefined =>
   began_at &&

@@ -9,11 +9,14 @@ import { to, useRoute } from '../route';
 import { useBudgets } from './budget';
 import { Models } from './models';
 import { StrategyPage } from './strategy';
+import { StrategyEditor } from './strategy_editor';
 import { held_back, OfNow, Switched, wants } from './strategy_parts';
 
 export function Strategies(): JSX.Element {
-  const { rest } = useRoute();
-  return rest[0] ? <StrategyPage key={rest[0]} name={rest[0]} /> : <All />;
+  const { account, rest, query } = useRoute();
+  const key = `${account}/${rest[0]}`;
+  if (query.has('edit')) return <StrategyEditor key={key} name={rest[0]} />;
+  return rest[0] ? <StrategyPage key={key} name={rest[0]} /> : <All />;
 }
 
 function All(): JSX.Element {
@@ -24,7 +27,7 @@ function All(): JSX.Element {
   const again = useRequest(read_files_again);
   return (
     <>
-      <header className="head">
+      <header className="head wrapping">
         <h1>Strategies</h1>
         {operates(me) && !at && strategies.rows.length > 0 && (
           <button
@@ -35,13 +38,18 @@ function All(): JSX.Element {
             Reload strategy files
           </button>
         )}
+        {operates(me) && !at && (
+          <a className="button" href={`${to('strategies')}?edit`}>
+            New strategy
+          </a>
+        )}
       </header>
       {again.problem && <Refused problem={again.problem} />}
       <div role="status">{again.answer !== undefined && <p className="muted">Strategy files reloaded.</p>}</div>
       {strategies.problem?.status === 404 ? (
         <Empty>
-          The account runs no strategies and trades only on external signals. To add a strategy, list its file under{' '}
-          <code>strategies:</code> in the profile (the server’s configuration file).
+          The account runs no strategies and trades only on external signals.{' '}
+          {operates(me) && 'Choose “New strategy” to write, backtest and deploy one.'}
         </Empty>
       ) : (
         <Shown watch={strategies} empty="The account runs no strategies.">

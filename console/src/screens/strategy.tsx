@@ -1,11 +1,11 @@
-// One strategy: its switch, what it wants and by which line of its file, what it may have open, and who follows it.
+// One strategy: its P&L, warm-up and comparison with a backtest, then its rules, subscriptions and deployments.
 import type { FiredRow, StrategySource } from '../api';
 import { useRequest } from '../request';
 import { switch_strategy, useStrategies, type Strategy } from '../request_strategy';
 import { Flatten } from '../flatten';
 import { operates, useMe } from '../me';
 import { EntryLink } from '../parts/entry_link';
-import { Money, Quantity } from '../parts/figures';
+import { Gain, Money, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
 import { Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
@@ -14,7 +14,9 @@ import { to, useRoute } from '../route';
 import { at_ns } from '../time';
 import { useWatch } from '../watch';
 import { Budget, useBudgets } from './budget';
-import { held_back, OfNow, Switched, wants } from './strategy_parts';
+import { LiveAndBacktest } from './live_comparison';
+import { held_back, OfNow, Switched, wants, WarmUp } from './strategy_parts';
+import { StrategyVersions } from './strategy_versions';
 
 export function StrategyPage({ name }: { name: string }): JSX.Element {
   const { at } = useRoute();
@@ -23,7 +25,7 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
   const row = strategies.rows.find(({ strategy }) => strategy === name);
   return (
     <>
-      <header className="head">
+      <header className="head wrapping">
         <h1>
           <a className="muted" href={to('strategies')}>
             Strategies
@@ -34,6 +36,7 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       </header>
       {at && <OfNow />}
       {row && <Standing of={row} />}
+      {row && !at && <LiveAndBacktest key={row.version} strategy={name} />}
       {row?.roles[0] && (
         <section className="strategy-chart">
           <div className="section-head">
@@ -71,6 +74,9 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
   return (
     <>
       {change.problem && <Refused problem={change.problem} />}
+      <a className="button" href={`${to('strategies', strategy)}?edit`}>
+        Edit and backtest
+      </a>
       <button
         onClick={() => void change.run(strategy, !running)}
         disabled={change.busy}
@@ -88,6 +94,7 @@ function Switch({ of: { strategy, running } }: { of: Strategy }): JSX.Element | 
 
 function Standing({ of: row }: { of: Strategy }): JSX.Element {
   const budgets = useBudgets();
+  const pnl = useWatch('sources').rows.find(({ source }) => source === row.strategy);
   const kept: [number, string][] = [
     [row.withheld_switched_off, 'while disabled'],
     [row.withheld_rate_limit, 'by the limit on new positions per period'],
@@ -98,6 +105,18 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
   return (
     <>
       <dl className="figures">
+        <div className="first" title="Realized and unrealized, over all subscriptions and versions">
+          <dt>Net P&L</dt>
+          <dd>
+            <Gain of={pnl?.net} />
+          </dd>
+        </div>
+        <div>
+          <dt>Warm-up</dt>
+          <dd>
+            <WarmUp of={row} />
+          </dd>
+        </div>
         <div>
           <dt>Status</dt>
           <dd>
@@ -252,6 +271,7 @@ function Around({ name }: { name: string }): JSX.Element {
         </Shown>
         {operates(me) && !at && mine.some(({ position }) => position !== '0') && <Flatten scope={{ kind: 'source', name }} />}
       </section>
+      {!at && <StrategyVersions strategy={name} />}
     </div>
   );
 }

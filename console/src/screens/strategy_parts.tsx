@@ -22,6 +22,19 @@ export function Switched({ of: { strategy, running } }: { of: Strategy }): JSX.E
   );
 }
 
+/** The node reports only the most urgent state, so a strategy that is paused or catching up has an unknown warm-up. */
+export function WarmUp({ of: { strategy } }: { of: Strategy }): JSX.Element {
+  const { state, detail, warmup_bars, warmup_needed } = useCondition().strategies.find((row) => row.strategy === strategy) ?? {};
+  if (state === 'warming_up') return <span title={detail}>{`${warmup_bars} of ${warmup_needed} bars`}</span>;
+  return state === 'running' ? (
+    <span>complete</span>
+  ) : (
+    <span className="muted" title={detail}>
+      unknown
+    </span>
+  );
+}
+
 const directions = ['short', 'flat', 'long'] as const;
 /** Of a large universe, only the first positions are listed. */
 export function wants({ roles }: Strategy): string {

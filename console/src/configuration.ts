@@ -1,0 +1,24 @@
+// The products and strategies of the chosen account's configuration.
+import type { ConfigListing, Deployments, ProductSetup } from './api';
+import { request, useFetched } from './request';
+import { here } from './route';
+
+export const of_account = (path: string): string => `/accounts/${encodeURIComponent(here().account)}${path}`;
+
+export const useProducts = () => useFetched<ProductSetup>(of_account('/products'));
+export const useDeployments = () => useFetched<Deployments>(of_account('/deployments'));
+
+/** The bounds of a date input's day in UTC, or nothing if the input is empty. */
+export const day_start = (date: string): string | undefined => (date ? `${date}T00:00:00Z` : undefined);
+export const day_end = (date: string): string | undefined =>
+  date ? new Date(Date.parse(date) + 86_400_000).toISOString() : undefined;
+
+export const reload_notice = 'The account reloads, so trading pauses for a few seconds.';
+
+let last_base: { key: string; version: string } | undefined;
+
+/** The version in force, for a change that does not depend on what the user saw. A retry keeps its version. */
+export async function base_version(key: string): Promise<string> {
+  if (last_base?.key !== key) last_base = { key, version: (await request<ConfigListing>('GET', of_account('/config'))).version };
+  return last_base.version;
+}

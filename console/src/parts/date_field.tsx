@@ -1,0 +1,9 @@
+// An input for a calendar date. Its value is empty or such as 2024-01-02.
+type Props = { value: string; set: (value: string) => void; children: string };
+
+export const DateField = ({ value, set, children }: Props): JSX.Element => (
+  <label>
+    {children}
+    <input type="date" max="2200-01-01" value={value} onChange={(event) => set(event.target.value)} />
+  </label>
+);

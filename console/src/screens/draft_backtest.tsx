@@ -1,0 +1,139 @@
+// The backtest of a draft, beside that of the running version. The ids of the runs are kept in the address.
+import { useEffect, useRef, useState } from 'react';
+import type { ConfiguredProduct, DraftBacktestRequest, DraftBacktests, RunDetail, StrategyDraft } from '../api';
+import { is_result } from '../backtest_result';
+import { day_end, day_start } from '../configuration';
+import { ChoiceField } from '../parts/command_dialog';
+import { DateField } from '../parts/date_field';
+import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
+import { Refused } from '../parts/shown';
+import { below, useRequest } from '../request';
+import { go, to, useRoute } from '../route';
+import { sentence } from '../rules';
+import { BacktestNotes, Comparison, Earned, Failed } from './backtest';
+import { over, Progress, Whole } from './run_parts';
+
+async function start_backtests(key: string, body: DraftBacktestRequest): Promise<DraftBacktests> {
+  const runs = await below<DraftBacktests>('/drafts/backtest', body, key);
+  go({ query: new URLSearchParams({ edit: '', run: runs.draft, with: runs.running ?? '' }) }, true);
+  return runs;
+}
+
+/** There is no `draft` while it has errors. */
+export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; products: ConfiguredProduct[] }): JSX.Element {
+  const [chosen, choose] = useState<string>();
+  const [from, set_from] = useState('');
+  const [until, set_until] = useState('');
+  const capital = useAmount('100000');
+  const risk = usePercentage('0.01');
+  const leverage = useNumber('1');
+  const slots = useNumber('', { places: 0 });
+  const start = useRequest(start_backtests);
+  const without_file = products.find(({ prices }) => !prices);
+  const source = chosen ?? (without_file ? 'recorded' : 'files');
+  const body = draft &&
+    capital.value &&
+    risk.value &&
+    leverage.value &&
+    !slots.problem && {
+      draft,
+      recorded: source === 'recorded',
+      from: day_start(from),
+      until: day_end(until),
+      capital: capital.value,
+      risk_fraction: risk.value,
+      leverage_max: leverage.value,
+      slots: products.length > 1 ? Number(slots.value ?? 0) : 0,
+    };
+  return (
+    <>
+      <h2>Backtest</h2>
+      <div className="field-grid">
+        <ChoiceField
+          value={source}
+          set={choose}
+          choices={[
+            ['files', 'Price files'],
+            ['recorded', 'Recorded bars'],
+          ]}
+        >
+          Prices
+        </ChoiceField>
+        <NumberField of={capital}>Capital</NumberField>
+        <DateField value={from} set={set_from}>
+          First day (optional)
+        </DateField>
+        <DateField value={until} set={set_until}>
+          Last day (optional)
+        </DateField>
+        <NumberField of={risk}>Risk per trade (%)</NumberField>
+        <NumberField of={leverage}>Maximum leverage</NumberField>
+        {products.length > 1 && <NumberField of={slots}>Shared slots (optional)</NumberField>}
+      </div>
+      {without_file && (
+        <p className="muted">
+          {without_file.product} has no price file. To test more than the bars that the account has recorded,{' '}
+          <a href={to('products')}>add its prices</a>.
+        </p>
+      )}
+      <button disabled={!body || start.busy} onClick={() => body && void start.run(body)}>
+        Run backtest
+      </button>
+      {start.problem && <Refused problem={start.problem} />}
+      {start.answer?.problem && <p className="refused">The running version was not tested: {sentence(start.answer.problem)}</p>}
+    </>
+  );
+}
+
+export function DraftResults({ text }: { text: string }): JSX.Element | null {
+  const { query } = useRoute();
+  const [id, other] = [query.get('run'), query.get('with')];
+  if (!id) return null;
+  return (
+    <Whole key={id} id={id}>
+      {(draft) =>
+        other ? (
+          <Whole id={other}>{(running) => <Results text={text} draft={draft} running={running} />}</Whole>
+        ) : (
+          <Results text={text} draft={draft} />
+        )
+      }
+    </Whole>
+  );
+}
+
+function Results({ text, draft, running }: { text: string; draft: RunDetail; running?: RunDetail }): JSX.Element {
+  const unfinished = [draft, running].find((detail) => detail && !over(detail.run));
+  const section = useRef<HTMLElement>(null);
+  useEffect(() => {
+    if (!document.activeElement?.closest('.code-editor')) section.current?.scrollIntoView();
+  }, [!unfinished]);
+  return (
+    <section ref={section} className="draft-results" aria-label="Backtest result">
+      <div className="section-head">
+        <h2>{running ? 'The draft and the running version' : 'Backtest result'}</h2>
+        <a className="link" href={to('backtests', draft.run.id)}>
+          Details
+        </a>
+      </div>
+      {draft.tested?.text !== text && <p className="loss">You have edited the strategy since this backtest.</p>}
+      {unfinished ? <Progress of={unfinished.run} /> : <Finished draft={draft} running={running} />}
+    </section>
+  );
+}
+
+function Finished({ draft, running }: { draft: RunDetail; running?: RunDetail }): JSX.Element {
+  if (draft.run.state !== 'done' || !is_result(draft.result)) return <Failed of={draft} />;
+  const compares = running?.run.state === 'done';
+  return (
+    <>
+      <BacktestNotes of={draft} />
+      {running && !compares && <p className="refused">The running version was not tested: {sentence(running.run.outcome)}</p>}
+      {compares ? (
+        <Comparison first={draft} second={running} names={['Draft', 'Running']} />
+      ) : (
+        <Earned of={draft} result={draft.result} />
+      )}
+    </>
+  );
+}
