@@ -9,6 +9,7 @@ import { confirm, eventually, visit } from './fixture.mjs';
 import { history_tests } from './history.cases.mjs';
 import { role_tests } from './roles.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
+import { strategy_tests } from './strategies.cases.mjs';
 import { World } from './world.mjs';
 
 const world = new World();
@@ -45,25 +46,33 @@ screen_tests(world);
 history_tests(world);
 chart_tests(world);
 
-test('An investor sees what the statement says, to the last unit, after a hundred lost connections', { timeout: 300_000 }, async () => {
-  const page = await world.page('ann');
-  await page.goto(`${page.url().split('#')[0]}#/demo/investors/ann`);
-  const playing = spawn(join(process.env.TALLY_BINARY_DIR, 'tally'), ['play', ...bars(900), '--speed', '3000', '--data', world.data], { stdio: 'ignore' });
-  world.children.push(playing);
-  for (let cut = 0; cut < 100; ++cut) {
-    await new Promise((later) => setTimeout(later, 60));
-    world.disconnect();
-  }
-  if (playing.exitCode === null) await new Promise((over) => playing.once('exit', over));
-  assert.equal(playing.exitCode, 0);
-  await eventually(async () => {
-    const said = world.json('statement', 'ann').investors[0];
-    const seen = new Set(await figures(page));
-    const wanted = [said.virtual_capital, said.deposits, ...said.subscriptions.map((one) => one.virtual_capital)];
-    const missing = wanted.filter((one) => !seen.has(one));
-    return missing.length ? `${missing} of ${wanted} is not on the page, which shows ${[...seen]}` : '';
-  }, 'ann');
-});
+test(
+  'An investor sees what the statement says, to the last unit, after a hundred lost connections',
+  { timeout: 300_000 },
+  async () => {
+    const page = await world.page('ann');
+    await page.goto(`${page.url().split('#')[0]}#/demo/investors/ann`);
+    const playing = spawn(
+      join(process.env.TALLY_BINARY_DIR, 'tally'),
+      ['play', ...bars(900), '--speed', '3000', '--data', world.data],
+      { stdio: 'ignore' },
+    );
+    world.children.push(playing);
+    for (let cut = 0; cut < 100; ++cut) {
+      await new Promise((later) => setTimeout(later, 60));
+      world.disconnect();
+    }
+    if (playing.exitCode === null) await new Promise((over) => playing.once('exit', over));
+    assert.equal(playing.exitCode, 0);
+    await eventually(async () => {
+      const said = world.json('statement', 'ann').investors[0];
+      const seen = new Set(await figures(page));
+      const wanted = [said.virtual_capital, said.deposits, ...said.subscriptions.map((one) => one.virtual_capital)];
+      const missing = wanted.filter((one) => !seen.has(one));
+      return missing.length ? `${missing} of ${wanted} is not on the page, which shows ${[...seen]}` : '';
+    }, 'ann');
+  },
+);
 
 test('A withdrawal refuses a decimal comma, and moves no money before it is confirmed', { timeout: 300_000 }, async () => {
   const withdrawn = () => Number(world.json('statement', 'bob').investors[0].withdrawals);
@@ -97,14 +106,29 @@ test('Halt cancels an open entry order and reports it', { timeout: 300_000 }, as
   world.tally('signal', 'send', '--source', 'hal', '--product', 'BTC-USD', '--direction', 'long', '--stop', '0.02');
   await eventually(() => (orders().length > 0 ? '' : 'no order is open'), 'the entry');
   await page.getByRole('button', { name: 'Halt', exact: true }).click();
-  await eventually(async () => (/cancelled/.test(await page.locator('dialog, [role=dialog], [role=alert]').allInnerTexts().then((all) => all.join(' '))) ? '' : 'the dialog lists no cancelled order'), 'Halt');
+  await eventually(
+    async () =>
+      /cancelled/.test(
+        await page
+          .locator('dialog, [role=dialog], [role=alert]')
+          .allInnerTexts()
+          .then((all) => all.join(' ')),
+      )
+        ? ''
+        : 'the dialog lists no cancelled order',
+    'Halt',
+  );
   await eventually(() => (orders().length === 0 ? '' : 'an order is still open'), 'Halt');
 });
 
 test('A past moment is what a replay says of it', { timeout: 300_000 }, async () => {
   const page = await world.page('ada');
   const said = await page.evaluate(async () => (await fetch('/v1/accounts/demo/actors/subscription/ann-btc?at=900')).json());
-  const replay = spawn(join(process.env.TALLY_BINARY_DIR, 'tally'), ['replay', '--play', '--paused', '--json', '--data', world.data], { stdio: ['pipe', 'pipe', 'pipe'] });
+  const replay = spawn(
+    join(process.env.TALLY_BINARY_DIR, 'tally'),
+    ['replay', '--play', '--paused', '--json', '--data', world.data],
+    { stdio: ['pipe', 'pipe', 'pipe'] },
+  );
   let out = '';
   replay.stderr.on('data', (piece) => (out += piece));
   replay.stdout.on('data', (piece) => (out += piece));
@@ -116,7 +140,10 @@ test('A past moment is what a replay says of it', { timeout: 300_000 }, async ()
 });
 
 test('Two investors see nothing of each other', { timeout: 300_000 }, async () => {
-  for (const [name, other] of [['ann', 'bob'], ['bob', 'ann']]) {
+  for (const [name, other] of [
+    ['ann', 'bob'],
+    ['bob', 'ann'],
+  ]) {
     const page = await world.page(name);
     const heard = [];
     page.on('websocket', (socket) => socket.on('framereceived', (frame) => heard.push(String(frame.payload))));
@@ -127,7 +154,8 @@ test('Two investors see nothing of each other', { timeout: 300_000 }, async () =
       assert.ok(!new RegExp(`\\b${other}\\b`).test(await page.locator('body').innerText()), `${name} sees ${other} at ${link}`);
     }
     assert.ok(heard.length > 3, `${name} was sent ${heard.length} messages`);
-    for (const text of heard) assert.ok(!text.includes(`"${other}`), `${name} was sent something of ${other}: ${text.slice(0, 200)}`);
+    for (const text of heard)
+      assert.ok(!text.includes(`"${other}`), `${name} was sent something of ${other}: ${text.slice(0, 200)}`);
   }
 });
 
@@ -176,6 +204,11 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   assert.equal(deposits(), before);
 
   await investor.getByRole('link', { name: 'My statements' }).click();
-  const [statement] = await Promise.all([investor.waitForEvent('popup'), investor.getByRole('link', { name: 'Statement', exact: true }).click()]);
+  const [statement] = await Promise.all([
+    investor.waitForEvent('popup'),
+    investor.getByRole('link', { name: 'Statement', exact: true }).click(),
+  ]);
   await statement.getByText('Closing equity').first().waitFor();
 });
+
+strategy_tests(world);

@@ -13,6 +13,7 @@ import { Journal } from './screens/journal';
 import { Now } from './screens/now';
 import { Orders } from './screens/orders';
 import { Users } from './screens/users';
+import { Products } from './screens/products';
 import { Replay } from './screens/replay';
 import { Risk } from './screens/risk';
 import { Signals } from './screens/signals';
@@ -45,6 +46,7 @@ const staff: ScreenGroup[] = [
   {
     title: 'Trading',
     screens: [
+      { name: 'products', title: 'Products', key: 'q', view: Products },
       { name: 'strategies', title: 'Strategies', key: 's', view: Strategies },
       { name: 'backtests', title: 'Backtests', key: 'b', view: Backtests },
       charts,
