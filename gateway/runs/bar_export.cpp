@@ -69,7 +69,9 @@ class BarExporter {
   }
 
   void run() {
-    read_recording();
+    if (plan_.series.front().source.empty()) read_recording();
+    for (const ExportedSeries& one : plan_.series)
+      if (!one.source.empty()) read_source(one);
     if (plan_.from && plan_.warm_up_ns > 0 && !cancelled_()) add_warm_up();
     for (const ExportedSeries& one : plan_.series)
       if (!cancelled_()) write(one);
@@ -92,6 +94,14 @@ class BarExporter {
         for (const Event& event : entry->events)
           if (const auto* bar = std::get_if<BarObserved>(&event.body)) take(*bar);
     }
+  }
+
+  void read_source(const ExportedSeries& one) {
+    TableOptions options;
+    options.product = one.product.text();
+    BarRows rows(folder_ / one.source, std::nullopt, options);
+    for (BarRow row; !cancelled_() && rows.next(row);)
+      if (row.priced) take(bar_of_price_row(row, one.product, one.source_bar_ns));
   }
 
   void take(const BarObserved& bar) {
@@ -166,6 +176,12 @@ HistoryReply broker_history_page(const RemoteJournal& node, const std::string& a
   json_codec::read(node.ask({{"op", "price_history"}, {"query", json_codec::write(query)}}, account).at("page"), JsonPath(),
                    page);
   return page;
+}
+
+BarObserved bar_of_price_row(const BarRow& row, ProductId product, std::int64_t length_ns) {
+  const bars::Bucket span = span_of(row, false, length_ns);
+  const auto price = [&](std::size_t i) { return price_of(row.prices.at(i), true); };
+  return {product, price(0), price(1), price(2), price(3), volume_of(row.volume), {span.start}, {span.end}};
 }
 
 std::string exported_bar_row(const BarObserved& bar) {

@@ -1,9 +1,10 @@
-// The bars that an account has recorded, as price files for a backtest.
+// Price files for a backtest in its timeframe, from the bars that an account has recorded or from files of shorter bars.
 #pragma once
 
 #include <filesystem>
 #include <functional>
 
+#include "files/bar_rows.hpp"
 #include "node/storage/remote_journal.hpp"
 #include "venues/market_queries.hpp"
 
@@ -13,8 +14,10 @@ struct ExportedSeries {
   ProductId product{};
   std::string file{};     // to be written
   std::string history{};  // the strategy's file for the warm-up; empty: none
+  std::string source{};   // a price file; empty, for all series alike: the recording
+  std::int64_t source_bar_ns = 0;
 };
-BOOST_DESCRIBE_STRUCT(ExportedSeries, (), (product, file, history))
+BOOST_DESCRIBE_STRUCT(ExportedSeries, (), (product, file, history, source, source_bar_ns))
 
 struct ExportedSplit {
   ProductId product{};
@@ -42,6 +45,8 @@ void export_bars(const BarExport& plan, const std::filesystem::path& data, const
 
 // One page of the broker's history, through the account's leader. Throws Failure.
 HistoryReply broker_history_page(const RemoteJournal& node, const std::string& account, const BarQuery& query);
+
+BarObserved bar_of_price_row(const BarRow& row, ProductId product, std::int64_t length_ns);
 
 inline constexpr const char* exported_bar_header = "time,open,high,low,close,volume";
 // A row without its line end. A bar of a day or longer gets a date, because local days differ in length.

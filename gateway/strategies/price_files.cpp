@@ -69,9 +69,7 @@ PriceFileSummary scan_price_rows(BarRows& rows, PlainPriceFile* plain) {
   rows.omit_keys();
   for (BarRow row; rows.next(row);) {
     if (!row.priced) continue;
-    const bars::Bucket span = span_of(row, false, length);
-    const auto price = [&](std::size_t i) { return price_of(row.prices.at(i), true); };
-    const BarObserved bar{{}, price(0), price(1), price(2), price(3), volume_of(row.volume), {span.start}, {span.end}};
+    const BarObserved bar = bar_of_price_row(row, {}, length);
     if (summary.bars++ == 0) summary.first = bar.opened_at;
     summary.last = bar.opened_at;
     if (summary.bars > price_file_bars_max) throw BadRequest("the file has more than 5,000,000 bars. Use a shorter period");

@@ -75,12 +75,8 @@ class BacktestWriter {
     write_stakes();
     text_ += fmt::format("statistics: {{zone: UTC}}\ntradepicker: {{maxOpenPositions: 1000000, allowShort: {}}}\n{}",
                          scope_.allows_short, lifted_limits);
-    TestedStrategy tested{config_.account(),
-                          draft_.name,
-                          draft_.text,
-                          {"The backtest uses the trading costs of the profile, and no risk limits or management fees."}};
-    if (draft_.program->damper) tested.notes.emplace_back("The strategy's model does not filter entries in this backtest.");
-    run_.put_json(PreparedRun::tested_file, tested);
+    if (draft_.program->damper) notes_.emplace_back("The strategy's model does not filter entries in this backtest.");
+    run_.put_json(PreparedRun::tested_file, TestedStrategy{config_.account(), draft_.name, draft_.text, notes_});
     run_.title = scope_.title;
     run_.request.kind = "backtest";
     run_.request.config = text_;
@@ -101,28 +97,37 @@ class BacktestWriter {
     return copy;
   }
 
-  void write_price_files() {
-    const std::string timeframe = price_file_summary(config_, products_.front()).timeframe;
-    if (draft_.program->anchor_ns % bars::bar_length_of(timeframe) != 0)
-      throw BadRequest(
-          fmt::format("the strategy needs bars of {0}, but the price file of {1} has bars of {2}. Set "
-                      "timeframes.anchor to {2}, or use other prices",
-                      anchor_, products_.front().text(), timeframe));
-    text_ += "timeframe: " + timeframe + "\nbars:\n";
-    for (const ProductId product : products_) {
-      if (const std::string other = price_file_summary(config_, product).timeframe; other != timeframe)
-        throw BadRequest(fmt::format("{} has bars of {}, but {} has bars of {}. Use price files of one timeframe",
-                                     products_.front().text(), timeframe, product.text(), other));
-      text_ += fmt::format("  - {{product: {}, file: {}}}\n", yaml_scalar(product.text()),
-                           copy_of(config_.profile().price_files.at(product)));
-    }
+  // Weekly and monthly strategies get daily bars, so that their orders fill on the next day.
+  BarExport export_plan() const {
+    return {config_.account(), draft_.program->anchor_ns > ns_per_day ? "1d" : anchor_, draft_.program->definition.zone,
+            scope_.from, Time{INT64_MAX}};
   }
 
-  // Weekly and monthly strategies get daily bars, so that their orders fill on the next day.
+  void write_price_files() {
+    BarExport plan = export_plan();
+    if (price_file_summary(config_, products_.front()).timeframe == anchor_) plan.timeframe = anchor_;
+    text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
+    for (const ProductId product : products_) {
+      const std::string timeframe = price_file_summary(config_, product).timeframe;
+      const std::int64_t length = bars::bar_length_of(timeframe), needed = bars::bar_length_of(plan.timeframe);
+      if (needed % length != 0)
+        throw BadRequest(
+            fmt::format("the strategy needs bars of {0}, but the price file of {1} has bars of {2}. Set "
+                        "timeframes.anchor to {2}, or use other prices",
+                        plan.timeframe, product.text(), timeframe));
+      std::string file = copy_of(config_.profile().price_files.at(product));
+      if (length < needed) file = plan.series.emplace_back(ExportedSeries{product, "combined-" + file, "", file, length}).file;
+      text_ += fmt::format("  - {{product: {}, file: {}}}\n", yaml_scalar(product.text()), file);
+    }
+    if (plan.series.empty()) return;
+    run_.put_json(PreparedRun::export_file, plan);
+    notes_.push_back("Shorter bars were combined into " + plan.timeframe + ", without any columns of dividends or splits.");
+  }
+
   void write_recorded_bars(const RecordedMarket& market) {
-    BarExport plan{
-        config_.account(), draft_.program->anchor_ns > ns_per_day ? "1d" : anchor_,     draft_.program->definition.zone,
-        scope_.from,       std::min(market.until, scope_.until.value_or(market.until)), warm_up_span(*draft_.program)};
+    BarExport plan = export_plan();
+    plan.until = std::min(market.until, scope_.until.value_or(market.until));
+    plan.warm_up_ns = warm_up_span(*draft_.program);
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       ExportedSeries series{product, fmt::format("recorded-{}.csv", plan.series.size() + 1)};
@@ -194,6 +199,7 @@ class BacktestWriter {
   const std::string anchor_;
   std::vector<ProductId> products_;
   std::string text_;
+  std::vector<std::string> notes_{"The backtest uses the trading costs of the profile, and no risk limits or management fees."};
   PreparedRun run_;
 };
 
