@@ -156,7 +156,7 @@ class ComparisonRuns {
     const ComparedCohort cohort =
         context_.mirrors.with(account_, {first.offset}, [&](AccountMirror& mirror) { return cohort_of(mirror, running); });
     // The extra half bar allows for days that do not begin at midnight UTC.
-    const Time from = first.bar_closed_at + std::min(running.program->anchor_ns, ns_per_day) / 2 * -3;
+    const Time from = first.bar_closed_at + running.program->anchor_ns / 2 * -3;
     BacktestScope scope{name_ + ", live period", cohort.stakes, from};
     LivePeriod period{first.bar_closed_at};
     context_.mirrors.with(account_, {}, [&](AccountMirror& mirror) {
@@ -185,6 +185,9 @@ class ComparisonRuns {
     const auto amount = [&](const char* name) { return Money::parse(std::string(detail.result->at(name).as_string())); };
     comparison.backtest = ComparedResult{amount("final_equity") - amount("initial_equity"), amount("fees"),
                                          detail.result->at("happened").at("signals").to_number<std::uint32_t>()};
+    if (time_of_iso(detail.result->at("last_bar_closed").as_string()) < comparison.period->until)
+      comparison.period->notes.emplace_back(
+          "The backtest ends with the last finished bar. The live result includes later prices and fills.");
     comparison.difference = comparison.period->live.pnl - comparison.backtest->pnl;
   }
 

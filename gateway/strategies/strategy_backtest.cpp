@@ -97,15 +97,12 @@ class BacktestWriter {
     return copy;
   }
 
-  // Weekly and monthly strategies get daily bars, so that their orders fill on the next day.
   BarExport export_plan() const {
-    return {config_.account(), draft_.program->anchor_ns > ns_per_day ? "1d" : anchor_, draft_.program->definition.zone,
-            scope_.from, Time{INT64_MAX}};
+    return {config_.account(), anchor_, draft_.program->definition.zone, scope_.from, Time{INT64_MAX}};
   }
 
   void write_price_files() {
     BarExport plan = export_plan();
-    if (price_file_summary(config_, products_.front()).timeframe == anchor_) plan.timeframe = anchor_;
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       const std::string timeframe = price_file_summary(config_, product).timeframe;
