@@ -168,6 +168,12 @@ export interface BrokerModeChange {
   reason: string;
 }
 
+export interface BrokerPricePage {
+  header: string;
+  csv: string;
+  next_from?: Instant;
+}
+
 export interface BundleChange {
   file: string;
   key: string;
@@ -266,6 +272,12 @@ export interface CommandTold {
   entries: unknown[];
 }
 
+export interface ComparedResult {
+  pnl: Decimal;
+  commissions: Decimal;
+  signals: number;
+}
+
 export interface ConfigChangeRequest {
   base: string;
   files?: ConfigFileText[];
@@ -327,6 +339,16 @@ export interface ConfigVersion {
   changes: BundleChange[];
 }
 
+export interface ConfiguredProduct {
+  product: string;
+  symbol: string;
+  lot: Decimal;
+  tick: Decimal;
+  currency: string;
+  prices?: PriceFileSummary;
+  problem: string;
+}
+
 export interface ConsoleStatus {
   node: string;
   clustered: boolean;
@@ -350,9 +372,64 @@ export interface DecisionRow {
   closed_at: Instant;
 }
 
+export interface DeployedStrategy {
+  strategy: string;
+  file: string;
+  text: string;
+  bind: RoleProducts[];
+  parameters: Record<string, Decimal>;
+  warm_up: boolean;
+}
+
+export interface DeploymentRequest {
+  base: string;
+  draft?: StrategyDraft;
+  rollback?: StrategyRollback;
+  remove?: string;
+  warm_up?: boolean;
+  reason?: string;
+  dry_run?: boolean;
+}
+
+export interface Deployments {
+  version: Whole;
+  strategies: DeployedStrategy[];
+  examples: Record<string, string>;
+}
+
 export interface DepositAnnounced {
   amount: string;
   reference?: string;
+}
+
+export interface DraftBacktestRequest {
+  draft: StrategyDraft;
+  recorded?: boolean;
+  from?: string;
+  until?: string;
+  capital?: string;
+  risk_fraction?: string;
+  leverage_max?: string;
+  slots?: number;
+}
+
+export interface DraftBacktests {
+  draft: string;
+  running?: string;
+  problem: string;
+}
+
+export interface DraftCheck {
+  errors: DraftError[];
+  strategy: string;
+  roles: string[];
+  timeframe: string;
+}
+
+export interface DraftError {
+  line: number;
+  column: number;
+  message: string;
 }
 
 export type DriftKind = "position" | "target_residual" | "cash";
@@ -687,6 +764,23 @@ export interface LimitRow {
   value: string;
 }
 
+export interface LiveComparison {
+  updating: boolean;
+  problem: string;
+  period?: LivePeriod;
+  run?: string;
+  backtest?: ComparedResult;
+  difference?: Decimal;
+}
+
+export interface LivePeriod {
+  from: Instant;
+  until: Instant;
+  capital: Decimal;
+  live: ComparedResult;
+  notes: string[];
+}
+
 export interface Login {
   name: string;
   password: string;
@@ -729,6 +823,19 @@ export interface NewPerson {
   role: string;
   of?: string;
   password?: string;
+}
+
+export interface NewProduct {
+  base: string;
+  product: string;
+  symbol?: string;
+  lot?: string;
+  tick?: string;
+  multiplier?: string;
+  currency?: string;
+  base_currency?: string;
+  margin?: string;
+  dry_run?: boolean;
 }
 
 export interface OpenAlertRow {
@@ -928,6 +1035,10 @@ export interface PlaceRow {
   at: Instant;
 }
 
+export interface PlaybackRequest {
+  until?: string;
+}
+
 export interface PositionMismatch {
   subscription: string;
   investor: string;
@@ -956,11 +1067,30 @@ export interface PositionRow {
   differs: boolean;
 }
 
+export interface PriceFileSummary {
+  bars: number;
+  timeframe: string;
+  first: Instant;
+  last: Instant;
+}
+
 export interface PriceRow {
   product: string;
   price: Decimal;
   source: string;
   at: Instant;
+}
+
+export interface PriceUpload {
+  base: string;
+  base64: string;
+  position?: number;
+  more?: boolean;
+  columns?: string;
+  time?: string;
+  file_zone?: string;
+  symbol?: string;
+  bad_bars?: string;
 }
 
 export interface ProductRiskRow {
@@ -969,6 +1099,14 @@ export interface ProductRiskRow {
   drift: Decimal;
   mark: Decimal;
   value: Decimal;
+}
+
+export interface ProductSetup {
+  version: Whole;
+  has_broker: boolean;
+  broker_completes: boolean;
+  plays_files: boolean;
+  products: ConfiguredProduct[];
 }
 
 export interface ProviderShare {
@@ -1041,6 +1179,11 @@ export interface RiskUsage {
   daily_loss: Decimal;
   budgets_on: boolean;
   sources: SourceExposure[];
+}
+
+export interface RoleProducts {
+  role: string;
+  products: string[];
 }
 
 export interface Run {
@@ -1223,6 +1366,11 @@ export interface StoppedRow {
   now: string;
 }
 
+export interface StoredPrices {
+  prices?: PriceFileSummary;
+  notes: string[];
+}
+
 export interface StrategyCondition {
   strategy: string;
   state: string;
@@ -1231,9 +1379,20 @@ export interface StrategyCondition {
   warmup_needed: number;
 }
 
+export interface StrategyDraft {
+  text: string;
+  replaces?: string;
+  bind?: RoleProducts[];
+}
+
 export interface StrategyReading {
   name: string;
   value: string;
+}
+
+export interface StrategyRollback {
+  strategy: string;
+  version: string;
 }
 
 export interface StrategySource {
