@@ -82,6 +82,10 @@ export class Stream {
       this.watches.set(path, watch);
       this.by_id.set(watch.id, watch);
       this.request([watch]);
+    } else if (watch.held.problem && watch.listeners.size === 0) {
+      // The cause of an earlier screen's refusal may have ended, as when the first strategy is deployed.
+      watch.held = nothing;
+      this.request([watch]);
     }
     const kept = watch;
     clearTimeout(kept.leaving);
