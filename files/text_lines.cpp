@@ -5,6 +5,22 @@
 #include "files/tables/utf8_text.hpp"
 
 namespace tally {
+namespace {
+
+// Carriage returns at the end of the piece may have their newline in the next one.
+bool has_lone_return(std::string_view piece) {
+  for (std::size_t at = 1; at < piece.size(); ++at)
+    if (piece[at - 1] == '\r' && piece[at] != '\r' && piece[at] != '\n') return true;
+  return false;
+}
+
+std::size_t line_size(std::string_view text, char line_end) {
+  if (line_end == '\n') return text.find('\n');
+  const std::size_t size = text.find_first_of("\r\n");
+  return size != std::string_view::npos && text.substr(size).starts_with("\r\n") ? size + 1 : size;
+}
+
+}  // namespace
 
 TextLines::TextLines(const std::filesystem::path& file) : name_(file.filename()), text_(std::make_unique<Utf8Text>(file)) {}
 TextLines::~TextLines() = default;
@@ -17,15 +33,14 @@ void TextLines::refuse(const std::string& why) const {
 bool TextLines::more() {
   rest_ = text_->more();
   zeros_ = rest_.find('\0') != std::string_view::npos;
-  // On old Macs a carriage return alone ends a line. One at the end of the piece may have its newline in the next.
-  if (line_end_ == '\0')
-    line_end_ = rest_.find('\n') == std::string_view::npos && rest_.find('\r') < rest_.size() - 1 ? '\r' : '\n';
+  // On old Macs a carriage return alone ends a line. Such a file may have newlines too.
+  if (line_end_ == '\0') line_end_ = has_lone_return(rest_) ? '\r' : '\n';
   return !rest_.empty();
 }
 
 bool TextLines::next(std::string_view& line) {
   if (rest_.empty() && !more()) return false;
-  std::size_t size = rest_.find(line_end_);
+  std::size_t size = line_size(rest_, line_end_);
   if (size != std::string_view::npos) {
     line = rest_.substr(0, size);
     rest_.remove_prefix(size + 1);
@@ -34,7 +49,7 @@ bool TextLines::next(std::string_view& line) {
   } else {
     line_.clear();
     for (bool ended = false; !ended && (!rest_.empty() || more());) {
-      size = std::min(rest_.find(line_end_), rest_.size());
+      size = std::min(line_size(rest_, line_end_), rest_.size());
       if (line_.size() + size > line_max) refuse("the line is longer than " + std::to_string(line_max) + " characters");
       line_ += rest_.substr(0, size);
       if (zeros_ && line_.find('\0') != std::string::npos) refuse("the line contains binary data. Expected a text file");

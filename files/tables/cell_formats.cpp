@@ -44,6 +44,7 @@ DateOrder DateOrderEvidence::order(const TableOptions& options, const std::strin
 }
 
 void DecimalEvidence::add(std::string_view cell, std::string_view date) {
+  if (cell.find_first_of("/:") != std::string_view::npos) return;  // a ratio or a time
   if (const auto sign = decimal_sign_in(cell))
     ++(*sign == ',' ? commas_ : points_);
   else if (ambiguous_comma_.empty() && cell.find(',') != std::string_view::npos && number_text(cell, ','))
@@ -55,7 +56,9 @@ void DecimalEvidence::add(std::string_view cell, std::string_view date) {
 
 char DecimalEvidence::decimal(char separator, const TableOptions& options, const std::string& file) const {
   const ColumnMapping mapping(options.columns);
-  if (const std::string* const specified = mapping.of("decimal")) return *specified == "comma" ? ',' : '.';
+  // The option applies to all files of a command, so it does not override a file that leaves no doubt.
+  const std::string* const specified = mapping.of("decimal");
+  if (specified && (commas_ == 0) == (points_ == 0)) return *specified == "comma" ? ',' : '.';
   const std::string remedy = ". Pass --columns decimal=comma or --columns decimal=point";
   // One odd cell among hundreds is an error in that cell.
   if (std::min(commas_, points_) * 20 > std::max(commas_, points_))

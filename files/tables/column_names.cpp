@@ -125,6 +125,17 @@ constexpr KnownColumn chain_columns[] = {
 };
 constexpr std::string_view chain_needs[] = {"expiry strike right", "file_date", "market date kind", "ts_utc close"};
 
+std::string lower_cyrillic(std::string_view name) {
+  std::string text(name);
+  for (std::size_t i = 1; i < text.size(); ++i) {
+    const auto second = static_cast<unsigned char>(text[i]);
+    if (text[i - 1] != '\xD0' || second < 0x90 || second > 0xAF) continue;
+    if (second >= 0xA0) text[i - 1] = '\xD1';
+    text[i] = static_cast<char>(second < 0xA0 ? second + 0x20 : second - 0x20);
+  }
+  return text;
+}
+
 }  // namespace
 
 const TableKind bar_table{"bars", bar_columns, bar_needs, true};
@@ -132,7 +143,7 @@ const TableKind tick_table{"ticks", tick_columns, tick_needs, true};
 const TableKind fill_table{"fills", fill_columns, fill_needs, true};
 const TableKind equity_table{"equity", equity_columns, equity_needs, true};
 const TableKind weight_table{"weights", weight_columns, weight_needs};
-const TableKind chain_table{"chain", chain_columns, chain_needs};
+const TableKind chain_table{"chain", chain_columns, chain_needs, false, "ts_utc file_date expiry date"};
 const TableKind plain_table{"table", {}, {}};
 
 const std::string_view time_names =
@@ -154,7 +165,7 @@ std::string name_key(std::string_view name) {
     else if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'))
       key += c;
   }
-  return key.empty() && others ? std::string(name) : key;
+  return key.empty() && others ? lower_cyrillic(name) : key;
 }
 
 std::size_t place_among(std::string_view names, std::string_view key) {

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "market/calendar/local_time.hpp"
+#include "files/tables/cell_formats.hpp"
 #include "files/time_text.hpp"
 
 namespace tally {
@@ -84,6 +85,12 @@ Time RowTime::at(std::string_view cell, std::string_view of_day) {
   if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);
   day_first_ |= time->order == DateOrder::day_first;
   month_first_ |= time->order == DateOrder::month_first;
+  if (habit_.dates == DateOrder::unknown) habit_.dates = time->order;
+  if (time->order != DateOrder::unknown && time->order != habit_.dates)
+    throw TimeError("'" + std::string(cell.substr(0, 48)) + "': " + mixed_date_orders_text);
+  if (time->doubtful)
+    throw TimeError("'" + std::string(cell.substr(0, 48)) +
+                    "' is an ambiguous date. Pass --time day-first or --time month-first");
   if (habit_.serial_times && !time->of_day) time->of_day = 0;
   if (!of_day.empty()) {
     auto second = habit_.serial_dates ? serial_time_of_day(of_day) : std::nullopt;

@@ -4,8 +4,11 @@
 #include <map>
 #include <numeric>
 
+#include "files/tables/cell_formats.hpp"
 #include "files/tables/number_text.hpp"
+#include "files/tables/product_name.hpp"
 #include "files/tables/row_order.hpp"
+#include "files/tables/total_label.hpp"
 #include "files/time_text.hpp"
 
 namespace tally {
@@ -32,11 +35,6 @@ RowTime::Habit habit_of(const Layout& layout, const TableKind& kind, const Table
   habit.serial_dates = layout.serial_dates;
   habit.serial_times = layout.serial_times;
   return habit;
-}
-
-bool is_total(std::string_view cell) {
-  constexpr std::string_view words = "total totals subtotal grandtotal sum summe gesamt gesamtsumme totalt totale totaal summa";
-  return cell.size() < 24 && place_among(words, name_key(cell)) != std::string_view::npos;
 }
 
 std::string counted(std::size_t count, const char* what, const char* many) {
@@ -180,17 +178,15 @@ void TableFile::sort_if_needed() {
   if (!series_columns_.empty() && (!sorted || product_selects)) {
     const RowOrderScan::Series series = scan.by_series(series_columns_);
     sorted = series.sorted;
-    if (product_selects && series.symbols.size() > 1 && series.symbols.contains(words_.product)) {
-      words_.symbol = words_.product;
+    const auto named = std::ranges::find(series.symbols, words_.product, product_name_of);
+    if (product_selects && series.symbols.size() > 1 && named != series.symbols.end()) {
+      words_.symbol = series.symbols.contains(words_.product) ? words_.product : *named;
       also_say("only the rows of " + words_.symbol + " read");
     }
   }
   if (sorted) return;
   sort_by_time();
-  if (mixed_date_orders_)
-    throw InputError(
-        InputProblem::doubt, name_, 0,
-        "some dates have the day first and others the month, as after editing in a spreadsheet. Export the file again");
+  if (mixed_date_orders_) throw InputError(InputProblem::doubt, name_, 0, mixed_date_orders_text);
   measure_step(held_times());
   also_say("rows sorted by time");
 }
@@ -324,9 +320,12 @@ bool TableFile::is_no_row() {
     ++headers_;
     return true;
   }
-  if (!kind_.timed) return false;
+  if (!kind_.timed && kind_.date_columns.empty()) return false;
   const std::string_view first = *std::find_if(cells_.begin(), cells_.end(), [](std::string_view cell) { return !cell.empty(); });
-  if (is_total(first) || (layout_.time && *layout_.time < cells_.size() && is_total(cells_[*layout_.time]))) {
+  const std::optional<std::size_t> date_column = layout_.time ? layout_.time : column("date");
+  const std::string_view date = date_column && *date_column < cells_.size() ? cells_[*date_column] : std::string_view();
+  const bool has_date = date.find_first_of("0123456789") != std::string_view::npos;  // a company may be named Total
+  if (is_total_label(date) || (is_total_label(first) && !has_date)) {
     ++totals_;
     return true;
   }
@@ -357,7 +356,7 @@ bool TableFile::is_wanted_symbol() {
 // The cell itself where it is no number: then the error shows it.
 std::string TableFile::number_text_of(std::size_t column) const {
   const bool scaled = std::ranges::find(layout_.scaled_columns, column) != layout_.scaled_columns.end();
-  const std::string with_exponent = scaled ? std::string(cells_[column]) + "e-9" : "";
+  const std::string with_exponent = scaled ? std::string(cells_[column]) + "e-" + std::to_string(layout_.scale_digits) : "";
   const auto number = number_text(scaled ? std::string_view(with_exponent) : cells_[column], layout_.decimal);
   if (number && number->unit == "%")
     fail(InputProblem::no_number, "'" + std::string(cells_[column].substr(0, 48)) + "' is a percentage. Expected an amount");
@@ -392,15 +391,15 @@ Time TableFile::time_of(std::size_t column) const {
 }
 
 std::int64_t TableFile::day_of(std::size_t column) const {
-  const auto time = written_time(cells_[column], words_.time == "month-first" ? DateOrder::month_first
-                                                 : words_.time == "day-first" ? DateOrder::day_first
-                                                                              : DateOrder::unknown);
+  const auto time = written_time(cells_[column], layout_.dates);
   const std::string cell(cells_[column].substr(0, 48));
   if (!time || !time->day)
     fail(InputProblem::no_time,
          layout_.names[column] + ": '" + cell + "' is not a valid date. Expected a date such as 2024-03-31");
   if (time->doubtful)
     fail(InputProblem::doubt, "'" + cell + "' is an ambiguous date. Pass --time day-first or --time month-first");
+  if (time->order != DateOrder::unknown && layout_.dates != DateOrder::unknown && time->order != layout_.dates)
+    fail(InputProblem::doubt, "'" + cell + "': " + mixed_date_orders_text);
   return *time->day;
 }
 

@@ -237,7 +237,8 @@ class Zip final : public Unpacker {
     for (std::size_t at = 0; directory.compare(at, 4, "PK\x01\x02") == 0;) {
       const std::uint32_t name_size = number_at(directory, at + 28, 2);
       const std::string_view name = std::string_view(directory).substr(std::min(at + 46, directory.size()), name_size);
-      if (name == "[Content_Types].xml") refuse("is a spreadsheet workbook. Export the sheet as CSV");
+      if (name == "[Content_Types].xml" || name == "content.xml" || name == "Index/Document.iwa")
+        refuse("is a spreadsheet workbook. Export the sheet as CSV");
       if (!name.ends_with('/') && !name.starts_with("__MACOSX/") && ++files == 1) take(directory, at);
       at += 46 + name_size + number_at(directory, at + 30, 2) + number_at(directory, at + 32, 2);
       if (at >= directory.size()) break;
@@ -268,10 +269,6 @@ UnpackedBytes::UnpackedBytes(const std::filesystem::path& file) : unpacker_(std:
     unpacker_ = std::make_unique<Zstd>(std::move(*unpacker_));
   else if (unpacker_->begins_with("PK\x03\x04"))
     unpacker_ = std::make_unique<Zip>(std::move(*unpacker_));
-  else if (unpacker_->begins_with("\xD0\xCF\x11\xE0"))
-    unpacker_->refuse("is a spreadsheet workbook. Export the sheet as CSV");
-  else if (unpacker_->begins_with("PAR1"))
-    unpacker_->refuse("is a Parquet file, which is not supported. Convert it to CSV");
 }
 UnpackedBytes::~UnpackedBytes() = default;
 UnpackedBytes::UnpackedBytes(UnpackedBytes&&) noexcept = default;

@@ -4,6 +4,9 @@
 #include <array>
 #include <utility>
 
+#include "files/tables/foreign_formats.hpp"
+#include "files/text_lines.hpp"
+
 namespace tally {
 namespace {
 
@@ -47,6 +50,7 @@ Utf8Text::Encoding encoding_of(std::string_view beginning) {
 }
 
 Utf8Text::Utf8Text(const std::filesystem::path& file) : bytes_(file), first_(bytes_.more()) {
+  if (const auto problem = foreign_format_problem(first_)) throw TextFileError(file.filename().string() + ' ' + *problem);
   encoding_ = encoding_of(first_);
   for (const std::string_view mark : {utf8_mark, little_mark, big_mark})
     if (first_.starts_with(mark)) {

@@ -274,6 +274,15 @@ std::optional<WrittenTime> written_number(std::string_view digits, std::string_v
   return epoch(digits, fraction);
 }
 
+// "10/14/2024 as of 10/10/2024" was posted on the first date and took effect on the second. Either may show the order.
+std::optional<WrittenTime> as_of_time(std::string_view posted_text, std::string_view effective_text, DateOrder order) {
+  const auto posted = written_time(posted_text, order);
+  if (!posted || !posted->day) return std::nullopt;
+  auto effective = written_time(effective_text, posted->order == DateOrder::unknown ? order : posted->order);
+  if (effective && effective->order == DateOrder::unknown) effective->order = posted->order;
+  return effective;
+}
+
 // Reads the rest of a serial number after its whole days. The result is at most one day.
 std::optional<std::int64_t> read_day_fraction(Reading& text) {
   if (text.done()) return 0;
@@ -307,6 +316,10 @@ std::optional<WrittenTime> serial_time_of_day(std::string_view whole) {
 }
 
 std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order) {
+  constexpr std::string_view as_of = " as of ";
+  if (whole.size() < 64 && whole.find_first_of("fF") != std::string_view::npos)
+    if (const std::size_t at = lower(whole).find(as_of); at != std::string::npos)
+      return as_of_time(whole.substr(0, at), whole.substr(at + as_of.size()), order);
   Reading text(whole);
   text.skip(" ");
   const Reading beginning = text;

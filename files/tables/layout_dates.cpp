@@ -1,0 +1,60 @@
+// The search for the order of day and month in a table's dates.
+#include <set>
+
+#include "files/tables/cell_formats.hpp"
+#include "files/tables/layout_search.hpp"
+#include "market/calendar/zone.hpp"
+
+namespace tally {
+namespace {
+
+// Monthly rows never show the order by a day above 12. Read the wrong way, they are 1 to 12 January of each year.
+bool find_monthly_date_order(LayoutSearch& search, std::size_t column) {
+  for (const DateOrder order : {DateOrder::day_first, DateOrder::month_first}) {
+    std::set<std::int64_t> months;
+    bool first_days = true;
+    search.sample(LayoutSearch::sample_rows, [&] {
+      const auto time = written_time(search.cells[column], order);
+      if (!time || !time->day) return true;
+      months.insert(*time->day);
+      return first_days = date_text(*time->day).ends_with("-01");
+    });
+    if (!first_days || months.size() <= 12) continue;
+    search.found.dates = order;
+    search.found.taken.emplace_back("dates read as the first day of each month");
+    return true;
+  }
+  return false;
+}
+
+DateOrderEvidence evidence_of_held_rows(LayoutSearch& search, const std::vector<std::size_t>& columns) {
+  DateOrderEvidence evidence;
+  for (std::size_t row = search.found.rows_before; row < search.rows.held(); ++row) {
+    if (!search.cells.split(search.rows.held(row))) continue;
+    for (const std::size_t column : columns)
+      if (column < search.cells.size()) evidence.add(search.cells[column], search.rows.held_line(row));
+  }
+  return evidence;
+}
+
+}  // namespace
+
+void find_date_order(LayoutSearch& search) {
+  constexpr std::size_t bytes_max = std::size_t{1} << 23;
+  std::vector<std::size_t> columns;
+  for (std::size_t i = 0; i < search.found.names.size(); ++i)
+    if (i == search.found.time || place_among(search.kind.date_columns, search.found.names[i]) != std::string_view::npos)
+      columns.push_back(i);
+  DateOrderEvidence evidence = evidence_of_held_rows(search, columns);
+  if (search.options.time.empty() && !columns.empty()) {
+    // All of the first rows may be of a date such as 01/01/2024, which is neither ambiguous nor shows the order.
+    const auto ends_in_year = [](std::string_view cell) { return cell.find_first_of("-/") <= 2; };
+    const bool undecided = evidence.is_ambiguous() || (evidence.order(search.options, search.file) == DateOrder::unknown &&
+                                                       search.all_cells(columns.front(), ends_in_year));
+    if (undecided && search.rows.hold(bytes_max)) evidence = evidence_of_held_rows(search, columns);
+    if (evidence.is_ambiguous() && find_monthly_date_order(search, columns.front())) return;
+  }
+  search.found.dates = evidence.order(search.options, search.file);
+}
+
+}  // namespace tally

@@ -1,0 +1,208 @@
+// The search for a table's header, and the standard names of its columns.
+#include "files/tables/foreign_formats.hpp"
+#include "files/tables/headerless.hpp"
+#include "files/tables/layout_search.hpp"
+#include "files/tables/product_name.hpp"
+#include "files/tables/symbol_header.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t title_rows_max = 60, listed_symbols_max = 10;
+constexpr std::string_view separators = ",;\t|";
+
+char most_frequent_separator(std::string_view row) {
+  const auto count = [&](char separator) { return std::count(row.begin(), row.end(), separator); };
+  return *std::max_element(separators.begin(), separators.end(), [&](char a, char b) { return count(a) < count(b); });
+}
+
+// Another column's own name is never taken for this one.
+bool is_named_itself(LayoutSearch& search, const std::string& key, const KnownColumn& column) {
+  return std::any_of(search.kind.columns.begin(), search.kind.columns.end(),
+                     [&](const KnownColumn& other) { return other.name != column.name && name_key(other.name) == key; });
+}
+
+// The column that is `column`: as --columns says, by our name, or by the best of others' that is not another one's already.
+std::optional<std::size_t> place_of(LayoutSearch& search, const KnownColumn& column, const std::vector<std::string>& keys) {
+  const std::string ours = name_key(column.name);
+  const std::string* const told = search.mapping.of(column.name);
+  const std::string said = told ? name_key(*told) : "";
+  if (told && said == "none") return std::nullopt;
+  std::optional<std::size_t> best;
+  std::size_t best_place = std::string_view::npos;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (!search.found.names[i].empty() || keys[i].empty()) continue;
+    if (!told && is_named_itself(search, keys[i], column)) continue;
+    const std::size_t place = told              ? (keys[i] == said ? 0 : std::string_view::npos)
+                              : keys[i] == ours ? 0
+                                                : place_among(column.also, keys[i]);
+    const std::size_t rank = !told && keys[i] != ours && place != std::string_view::npos ? place + 1 : place;
+    if (rank >= best_place) continue;
+    best = i;
+    best_place = rank;
+  }
+  return best;
+}
+
+// Names the columns that are known. Returns true if the header has all that this kind of table needs.
+bool name_columns(LayoutSearch& search, const std::vector<std::string>& header) {
+  const std::size_t count = header.size();
+  std::vector<std::string> keys;
+  keys.reserve(count);
+  for (const std::string& cell : header) keys.push_back(name_key(cell));
+  search.found.names.assign(count, "");
+  for (const bool told : {true, false})  // what --columns says comes first
+    for (const KnownColumn& column : search.kind.columns)
+      if ((search.mapping.of(column.name) != nullptr) == told)
+        if (const auto at = place_of(search, column, keys)) search.found.names[*at] = column.name;
+  const auto there = [&](std::string_view names) {
+    while (!names.empty()) {
+      const std::string_view name = names.substr(0, names.find(' '));
+      if (!search.found.column(name)) return false;
+      names.remove_prefix(std::min(name.size() + 1, names.size()));
+    }
+    return true;
+  };
+  const bool complete = std::any_of(search.kind.needs.begin(), search.kind.needs.end(), there);
+  search.found.written = header;
+  for (std::size_t i = 0; i < count; ++i) {
+    if (!search.found.names[i].empty()) continue;
+    search.found.names[i] = header[i];
+    if (search.is_known(i)) search.found.names[i] += '*';  // our name, but --columns says another one
+  }
+  return complete;
+}
+
+void select_symbol(LayoutSearch& search, const SymbolHeader& header) {
+  const std::vector<std::string>& symbols = header.symbols;
+  const auto named = std::ranges::find(symbols, search.options.product, product_name_of);
+  const std::string& symbol = !search.options.symbol.empty() ? search.options.symbol
+                              : symbols.size() == 1          ? symbols.front()
+                              : named != symbols.end()       ? *named
+                                                             : search.options.product;
+  if (std::ranges::find(symbols, symbol) == symbols.end()) {
+    std::string list;
+    for (std::size_t i = 0; i < std::min(symbols.size(), listed_symbols_max); ++i) list += (i == 0 ? "" : ", ") + symbols[i];
+    if (symbols.size() > listed_symbols_max) list += ", ...";
+    search.fail(InputProblem::doubt, search.found.header_line,
+                (search.options.symbol.empty() ? "the file contains more than one symbol ("
+                                               : "the file has no symbol " + symbol + " (only ") +
+                    list + "). Select one with --symbol");
+  }
+  name_columns(search, header.names_for(symbol));
+  search.found.rows_before += header.rows_after;
+  search.found.symbol_in_header = true;
+  search.found.documented = false;
+  search.found.taken.push_back("prices read from the columns of " + symbol);
+}
+
+void find_section(LayoutSearch& search) {
+  if (search.cells.size() < 4) return;
+  const std::string_view first = search.cells[0], second = search.cells[1];
+  if (second == "Header")
+    search.found.section = {std::string(first), "Data"};
+  else if (first == "HEADER")
+    search.found.section = {"DATA", std::string(second)};
+}
+
+void note_columns(LayoutSearch& search) {
+  for (const KnownColumn& column : search.kind.columns) {
+    const auto same = [&](const std::string& written) { return name_key(written) == name_key(column.name); };
+    if (!search.mapping.of(column.name) && std::count_if(search.found.written.begin(), search.found.written.end(), same) > 1)
+      search.fail(InputProblem::repeated_column, search.found.header_line,
+                  "column '" + std::string(column.name) + "' appears twice in the header");
+    const auto at = search.found.column(column.name);
+    if (!at || search.found.written[*at] == column.name) continue;
+    const std::string key = name_key(search.found.written[*at]);
+    if (key != name_key(column.name)) {
+      search.found.documented = false;
+      search.found.taken.push_back(std::string(column.name) + " read from column " + search.found.written[*at]);
+    }
+  }
+}
+
+void name_in_order(LayoutSearch& search) {
+  search.found.separator = most_frequent_separator(search.rows.held(0));
+  search.found.names = search.mapping.in_order;
+  search.found.written.resize(search.found.names.size());
+  search.cells = RowCells(search.found.separator);
+  const bool header = search.cells.split(search.rows.held(0)) &&
+                      std::none_of(search.cells.begin(), search.cells.end(), [](std::string_view cell) {
+                        return number_text(cell, '.') || written_time(cell, DateOrder::day_first);
+                      });
+  search.found.rows_before = header ? 1 : 0;
+}
+
+bool find_header(LayoutSearch& search) {
+  if (search.kind.columns.empty()) return false;
+  for (std::size_t row = 0; row < std::min(search.rows.held(), title_rows_max); ++row)
+    for (const char separator : separators) {
+      if (search.rows.held(row).find(separator) == std::string_view::npos) continue;
+      search.cells = RowCells(separator);
+      if (!search.cells.split(search.rows.held(row))) continue;
+      const std::vector<std::string> header(search.cells.begin(), search.cells.end());
+      const bool complete = name_columns(search, header);
+      std::optional<SymbolHeader> symbols;
+      if (&search.kind == &bar_table)
+        symbols = complete ? multi_row_header(search.rows, row, separator) : flattened_header(header);
+      if (!complete && !symbols) continue;
+      search.found.separator = separator;
+      search.found.rows_before = row + 1;
+      search.found.header_line = search.rows.held_line(row);
+      if (symbols) select_symbol(search, *symbols);
+      find_section(search);
+      note_columns(search);
+      return true;
+    }
+  return false;
+}
+
+bool find_headerless(LayoutSearch& search) {
+  const auto form = headerless_form(search.rows, search.kind.what);
+  if (!form) return false;
+  search.found.separator = form->separator;
+  search.found.names = form->names;
+  search.found.written.assign(search.found.names.size(), "");
+  search.found.documented = false;
+  std::string order;
+  for (const std::string& name : search.found.names)
+    if (!name.empty()) order += (order.empty() ? "" : ", ") + name;
+  search.found.taken.push_back("no header found, columns read as " + order);
+  return true;
+}
+
+// As it stands: whoever asks for a column says what is missing.
+void take_first_row(LayoutSearch& search) {
+  if (const std::string_view row = search.rows.held(0);
+      row.starts_with('<') && row.find_first_of("=/!") != std::string_view::npos)
+    search.fail(InputProblem::missing_column, 0, "the file is XML or HTML. Export it as CSV");
+  search.found.separator = most_frequent_separator(search.rows.held(0));
+  search.cells = RowCells(search.found.separator);
+  search.found.header_line = search.rows.held_line(0);
+  if (!search.cells.split(search.rows.held(0)))
+    search.fail(InputProblem::broken_quotes, search.found.header_line,
+                "a quoted field has no closing quote. Add the closing quote");
+  search.found.rows_before = 1;
+  search.found.names.clear();
+  for (const std::string_view cell : search.cells) {
+    if (std::find(search.found.names.begin(), search.found.names.end(), cell) != search.found.names.end())
+      search.fail(InputProblem::repeated_column, search.found.header_line,
+                  "column '" + std::string(cell) + "' appears twice in the header");
+    search.found.names.emplace_back(cell);
+  }
+  search.found.written = search.found.names;
+  if (!search.kind.timed && search.kind.what != "facts") return;
+  name_columns(search, {search.cells.begin(), search.cells.end()});
+  note_columns(search);
+}
+
+}  // namespace
+
+void find_table_header(LayoutSearch& search) {
+  if (!search.mapping.in_order.empty()) return name_in_order(search);
+  if (find_header(search) || find_headerless(search)) return;
+  if (const auto problem = code_page_problem(search.file, search.kind)) search.fail(InputProblem::missing_column, 0, *problem);
+  take_first_row(search);
+}
+
+}  // namespace tally

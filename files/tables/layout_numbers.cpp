@@ -1,0 +1,67 @@
+// The search for a table's decimal separator, and for the unit of its prices.
+#include "files/tables/cell_formats.hpp"
+#include "files/tables/layout_search.hpp"
+
+namespace tally {
+namespace {
+
+bool holds_numbers(const LayoutSearch& search, std::size_t column) {
+  if (search.kind.columns.empty()) return column != search.found.time;
+  const auto known = std::ranges::find(search.kind.columns, search.found.names[column], &KnownColumn::name);
+  return known != search.kind.columns.end() && known->number;
+}
+
+void find_decimal(LayoutSearch& search) {
+  Layout& found = search.found;
+  const std::optional<std::size_t> date = found.time ? found.time : found.column("date");
+  DecimalEvidence evidence;
+  if (!search.kind.columns.empty() || found.separator != ',')
+    search.sample(LayoutSearch::sample_rows, [&] {
+      for (std::size_t i = 0; i < found.names.size(); ++i)
+        if (holds_numbers(search, i)) evidence.add(search.cells[i], date ? search.cells[*date] : std::string_view());
+      return true;
+    });
+  found.decimal = evidence.decimal(found.separator, search.options, search.file);
+  if (found.decimal == ',' && !search.mapping.of("decimal")) found.taken.emplace_back("commas read as decimal separators");
+}
+
+// Databento writes prices as integers in units of 1e-9, unless the download asks for decimals.
+bool has_integer_prices(LayoutSearch& search, const std::vector<std::size_t>& prices) {
+  const auto is_scaled = [](std::string_view cell) {
+    return cell == "0" || (cell.size() >= 7 && cell.find_first_not_of("-0123456789") == std::string_view::npos);
+  };
+  return (search.found.column("ts_event") || search.found.column("rtype")) && !prices.empty() &&
+         std::ranges::all_of(prices, [&](std::size_t column) { return search.all_cells(column, is_scaled); });
+}
+
+void find_price_unit(LayoutSearch& search) {
+  constexpr std::string_view names =
+      "open high low close price bid ask bid_open bid_high bid_low bid_close ask_open ask_high ask_low ask_close";
+  Layout& found = search.found;
+  std::vector<std::size_t> prices;
+  for (std::size_t i = 0; i < found.names.size(); ++i)
+    if (place_among(names, found.names[i]) != std::string_view::npos) prices.push_back(i);
+  const std::string* const unit = search.mapping.of("prices");
+  const bool pence = unit && *unit == "pence";
+  if (!pence && !has_integer_prices(search, prices)) return;
+  found.scaled_columns = std::move(prices);
+  if (pence) found.scale_digits = 2;
+  found.taken.emplace_back(pence ? "prices converted from pence to pounds" : "integer prices read in units of 1e-9");
+}
+
+void require_choice(const LayoutSearch& search, const std::string& key, std::string_view choices) {
+  if (const std::string* const value = search.mapping.of(key); value && place_among(choices, *value) == std::string_view::npos)
+    search.fail(InputProblem::no_value, 0,
+                "--columns " + key + '=' + *value + " is not valid. Use one of: " + std::string(choices));
+}
+
+}  // namespace
+
+void find_number_format(LayoutSearch& search) {
+  require_choice(search, "prices", "pence pounds");
+  require_choice(search, "dividends", "pence pounds none");
+  find_decimal(search);
+  if (search.kind.timed) find_price_unit(search);
+}
+
+}  // namespace tally
