@@ -33,7 +33,7 @@ std::string ActionLog::digest(const StrategyVersionAdopted& version, Time until)
   const bool sees_dividends = version.extensions && version.extensions->program;
   std::string numbers;
   for (const auto& [number, action] : actions)
-    if (action.at <= until && action.new_shares > 0 && (action.is_split() || sees_dividends) &&
+    if (action.at <= until && action.new_shares > 0 && (action.is_split() || action.spin_off || sees_dividends) &&
         std::ranges::count(version.bindings, action.product, &StrategyBinding::product) > 0)
       numbers += std::to_string(number) + ' ';
   return numbers.empty() ? numbers : strategy::hash_text(numbers);

@@ -99,7 +99,7 @@ json::object object_of(const ActionLog& log) {
   json::array rows;
   for (const auto& [number, action] : log.actions)
     rows.push_back(json::array{number, action.product.text(), action.at.ns, action.new_shares, action.old_shares,
-                               action.dividend.text()});
+                               action.dividend.text(), action.spin_off});
   return {{"read", log.read}, {"actions", std::move(rows)}};
 }
 
@@ -109,7 +109,8 @@ ActionLog action_log_of(const json::value& saved) {
   for (const json::value& row : saved.at("actions").as_array()) {
     const auto number = [&](std::size_t index) { return row.at(index).to_number<std::int64_t>(); };
     log.actions[row.at(0).to_number<std::uint64_t>()] = {ProductId(std::string_view(row.at(1).as_string())), Time{number(2)},
-                                                         number(3), number(4), Money::parse(row.at(5).as_string())};
+                                                         number(3), number(4), Money::parse(row.at(5).as_string()),
+                                                         row.as_array().size() > 6 && row.at(6).as_bool()};
   }
   return log;
 }

@@ -1,4 +1,4 @@
-// The part of Strategy that applies splits and dividends. An action takes effect between two time steps, for all roles at once.
+// The part of Strategy that applies corporate actions. An action takes effect between two time steps, for all roles at once.
 #include <algorithm>
 
 #include "strategy/engine/strategy.hpp"
@@ -33,7 +33,7 @@ bool Strategy::unschedule(const strategy::CorporateAction& action) {
   if (known != same_time.end()) actions_.erase(known);
   seek_actions();
   const bool matters = std::ranges::any_of(roles_, [&](const Role& role) { return role.product == action.product; });
-  return !matters || action.ends_product() || !(action.is_split() || run_) || last_step() <= due_after(action);
+  return !matters || action.ends_product() || !(action.is_split() || action.spin_off || run_) || last_step() <= due_after(action);
 }
 
 void Strategy::seek_actions() {
@@ -49,7 +49,7 @@ void Strategy::apply_actions(std::int64_t closed_at) {
   next_action_due_ = INT64_MAX;
   for (; next_action_ < actions_.size(); ++next_action_) {
     const strategy::CorporateAction& action = actions_[next_action_];
-    if (run_ ? action.ends_product() : !action.is_split()) continue;
+    if (run_ ? action.ends_product() : !action.is_split() && !action.spin_off) continue;
     for (std::uint32_t role = 0; role < roles_.size(); ++role) {
       if (roles_[role].product != action.product) continue;
       if (closed_at <= due_after(action)) {
@@ -64,7 +64,7 @@ void Strategy::apply_actions(std::int64_t closed_at) {
         memory_->end_prices(role);
         continue;
       }
-      memory_->split(role, {action.old_shares, action.new_shares});
+      if (!action.spin_off) memory_->split(role, {action.old_shares, action.new_shares});
       if (!positions_.empty() && positions_[role].seen_at <= due_after(action)) positions_[role].split(action);
     }
   }

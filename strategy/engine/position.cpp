@@ -98,7 +98,10 @@ std::optional<RecordedChange> Position::take_recorded(std::int64_t at) {
 void Position::split(const CorporateAction& action) {
   if (action.at.ns <= split_at) return;
   split_at = action.at.ns;
-  indicators::Scale{action.old_shares, action.new_shares}.apply(close, entry, highest, lowest);
+  indicators::Scale scale{action.old_shares, action.new_shares};
+  const Int128 remaining = close - action.dividend.units() / level_one;
+  if (action.spin_off && remaining > 0) scale = {static_cast<std::int64_t>(remaining), close};
+  scale.apply(close, entry, highest, lowest);
 }
 
 void Position::save(StrategyPosition& saved) const {
