@@ -5,6 +5,7 @@
 
 #include "app/exit_code.hpp"
 #include "files/bar_rows.hpp"
+#include "files/tables/product_name.hpp"
 #include "market/bars/timeframe.hpp"
 #include "messages/fixed_divisor.hpp"
 #include "node/feeds/tape_bars.hpp"
@@ -20,10 +21,9 @@ constexpr int volume_decimals_max = 5;  // volumes with more decimals say nothin
 
 BarsArgument parse_bars_argument(const std::string& text) {
   BarsArgument bars;
-  const std::size_t equals = text.find('=');
-  const std::string from = equals == std::string::npos ? text : text.substr(equals + 1);
-  bars.product = equals == std::string::npos ? fs::path(from).filename().string() : text.substr(0, equals);
-  if (equals == std::string::npos) bars.product = bars.product.substr(0, bars.product.find('.'));
+  const auto [product, from] = split_product_and_file(text);
+  const std::string file_name = fs::path(from).filename().string();
+  bars.product = from == text ? product_name_of(file_name.substr(0, file_name.find('.'))) : product;
   if (from.empty() || bars.product.empty())
     refuse_bars("--bars: '" + text + "' is not in the form PRODUCT=FILE, e.g. AAPL=prices.csv");
   if (from != "generate" && !from.starts_with("generate:")) {
@@ -138,7 +138,7 @@ std::vector<std::string> with_directories_listed(const std::vector<std::string>&
     std::set<std::string> files;
     for (const fs::directory_entry& entry : fs::directory_iterator(text))
       if (const std::string name = entry.path().filename().string(); name.find(".csv") != std::string::npos)
-        files.insert(name.substr(0, name.find(".csv")) + '=' + entry.path().string());
+        files.insert(product_name_of(name.substr(0, name.find(".csv"))) + '=' + entry.path().string());
     if (files.empty())
       refuse_bars("--bars: directory " + text + " has no CSV files. Pass a file, a tape or a directory of price files.");
     all.insert(all.end(), files.begin(), files.end());

@@ -8,6 +8,7 @@
 #include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
+#include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/strategy_argument.hpp"
 #include "app/exit_code.hpp"
 #include "files/signals/signal_file.hpp"
@@ -176,6 +177,7 @@ std::string fees_text(const DefaultSettings& settings) {
 // Only the keys that also apply to a file of facts or signals.
 std::string file_entry_text(const fs::path& folder, const std::string& file, const TableOptions& words) {
   TableOptions shared;
+  shared.columns = shared_columns_of(words.columns);
   shared.time = words.time;
   shared.file_zone = words.file_zone;
   return "file: " + seen_from(folder, file) + words_text(shared) + "}\n";
@@ -183,7 +185,11 @@ std::string file_entry_text(const fs::path& folder, const std::string& file, con
 
 std::string facts_text(const std::vector<std::string>& files, const fs::path& folder, const TableOptions& words) {
   std::string text = files.empty() ? "" : "facts:\n";
-  for (const std::string& file : files) text += "  - {" + file_entry_text(folder, file, words);
+  for (const std::string& argument : files) {
+    const FactFileSource source = fact_source_of(argument);
+    text += source.options.product.empty() ? "  - {" : "  - {product: " + quoted(source.options.product) + ", ";
+    text += file_entry_text(folder, source.file, words);
+  }
   return text;
 }
 
@@ -224,7 +230,7 @@ DefaultSource file_source(const std::string& argument, const std::vector<BarsArg
   const std::string file = equals == std::string::npos ? argument : argument.substr(equals + 1);
   DefaultSource source{name, "signals:\n  - {source: " + quoted(name) + ", " + file_entry_text(folder, file, words), {}, true};
   source.runs.push_back({name, false, {}});
-  const TableOptions options{"", words.time, words.file_zone, "", {}};
+  const TableOptions options{shared_columns_of(words.columns), words.time, words.file_zone, "", {}};
   for (const SignalFileRow& row :
        read_signal_file(file, options, bars.size() == 1 ? ProductId(bars.front().product) : ProductId())) {
     const std::string product(row.product.text());

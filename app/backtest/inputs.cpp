@@ -117,6 +117,8 @@ std::string run_id_of(const Config& config, const std::vector<Input>& inputs) {
       if (!word->empty()) all += "of the bars " + *word + '\n';
   for (const BarSource& bars : config.bars)
     if (bars.adjusted) all += std::string("adjusted ") + boost::describe::enum_to_string(*bars.adjusted, "") + '\n';
+  for (const FactFileSource& facts : config.fact_files)
+    if (!facts.options.product.empty()) all += "facts of " + facts.options.product + '\n';
   for (const StrategyChoice& choice : config.strategies)
     for (const auto& [name, value] : choice.parameters) all += name + ' ' + value.text() + '\n';
   for (const SweepAxis& axis : config.sweep) {

@@ -1,5 +1,6 @@
 // The scheduled inputs of a Run: facts, and signals from files.
 #include <algorithm>
+#include <iostream>
 
 #include "app/backtest/run.hpp"
 
@@ -66,7 +67,9 @@ void Run::book(const ScheduledFact& scheduled, Time now) {
     fact.price = close;
   if (split) restated_[fact.product] = {now, price_after_split(close, fact.new_shares, fact.old_shares)};
   if (record_.happened().liquidations > 0) return;
-  ++record_.happened().facts;
+  constexpr std::size_t facts_per_line = 50'000;  // a few seconds
+  if (++record_.happened().facts % facts_per_line == 0)
+    std::cerr << "tally: " + std::to_string(next_fact_ + 1) + " of " + std::to_string(config_.facts.size()) + " facts\n";
   const IdempotencyKey key("fact-" + std::to_string(next_fact_ + 1));
   submit_or_throw(BookFact{key, OperatorId("backtest"), std::move(fact)}, now,
                   scheduled.origin + ": the account denied this fact");

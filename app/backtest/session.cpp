@@ -13,6 +13,7 @@
 #include "app/backtest/default_config.hpp"
 #include "app/backtest/read_ahead.hpp"
 #include "app/backtest/run_files.hpp"
+#include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/backtest/summary_text.hpp"
 #include "app/backtest/trial_files.hpp"
@@ -131,7 +132,7 @@ void amend(Config& config, const DefaultSettings& settings) {
   if (const char* option = settings.first_option_of_defaults())
     throw CommandFailed(exit_usage, std::string(option) + " cannot be combined with --config. Set it in the file. See "
                                                           "docs/reference/backtest-reference.md.");
-  for (const std::string& file : settings.facts) config.fact_files.push_back({file});
+  for (const std::string& file : settings.facts) config.fact_files.push_back(fact_source_of(file));
   PriceAdjustment adjusted{};
   if (!boost::describe::enum_from_string(settings.adjusted.c_str(), adjusted)) return;
   for (BarSource& bars : config.bars) bars.adjusted = bars.adjusted.value_or(adjusted);
@@ -154,8 +155,7 @@ Config config_of(const Asked& asked) {
     throw CommandFailed(exit_usage, error.what());
   }
   if (asked.config) amend(config, asked.settings);
-  for (FactFileSource& facts : config.fact_files) facts.options.say = asked.words.say;
-  for (SignalFileSource& signals : config.signal_files) signals.options.say = asked.words.say;
+  share_table_options(config, asked.words);
   for (BarSource& bars : config.bars) {
     for (const auto word : {&TableOptions::columns, &TableOptions::time, &TableOptions::file_zone, &TableOptions::symbol,
                             &TableOptions::bad_bars})

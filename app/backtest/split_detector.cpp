@@ -1,6 +1,7 @@
 #include "app/backtest/split_detector.hpp"
 
 #include <algorithm>
+#include <cmath>
 
 #include "files/time_text.hpp"
 
@@ -29,10 +30,12 @@ void SplitDetector::warn(Price previous_close, Time previous_at, const BarObserv
   const double jump = static_cast<double>(previous_close.units()) / static_cast<double>(bar.open.units());
   auto ratio = share_ratio_near(jump, 0.07, 1);
   if (!ratio) ratio = share_ratio_near(jump, 0.07, 2);
+  const bool hundredfold = std::abs(std::max(jump, 1 / jump) - 100) < 15;
   --warnings_left_;
   say_(std::string(bar.product.text()) + " jumps from " + previous_close.text() + " to " + bar.open.text() + " on " +
        iso_date(bar.opened_at) + ", which looks like " + (ratio ? "a " + ratio->text() : "a") +
-       " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices");
+       " split. If it is one, the results are wrong. List it in a file for --facts, or use adjusted prices" +
+       (hundredfold ? ". The file may also switch between pence and pounds here" : ""));
 }
 
 }  // namespace tally::backtest

@@ -22,8 +22,9 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
 }  // namespace
 
 void add_market_settings(Command command, backtest::DefaultSettings& settings) {
-  command.add_option("--facts", settings.facts,
-                     "File of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
+  command.add_option(
+      "--facts", settings.facts,
+      "[PRODUCT=]FILE of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
   command
       .add_option("--adjusted", settings.adjusted,
                   "The corporate actions that the prices are already adjusted for. These are not booked again (default: "
@@ -44,8 +45,7 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
 
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
-      "backtest",
-      "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
+      "backtest", "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
   command.example("tally backtest --bars AAPL=prices.csv --strategy crossing --write-config my.yaml")
       .example("tally backtest --config my.yaml")
       .example("tally backtest --bars AAPL=prices.csv --signals signals.csv --facts dividends.csv --commission 0.005")
@@ -54,7 +54,8 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--bars", asked->bars,
                      "Price data: PRODUCT=FILE.csv, PRODUCT=DIRECTORY for a recorded tape, or BTC-USD=generate for synthetic "
                      "bars. A directory of CSV files adds one product per file. Repeatable.");
-  command.add_option("--strategy", asked->strategy, "Strategy file, or the name of a bundled example (crossing, leader, "
+  command.add_option("--strategy", asked->strategy,
+                     "Strategy file, or the name of a bundled example (crossing, leader, "
                      "pullback)");
   add_default_settings(command, asked->settings);
   command.add_option("--write-config", asked->write_config,
@@ -68,15 +69,17 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--run-id", asked->run_id, "Run id (default: a hash of the inputs)");
   command.add_option("--seed", asked->seed,
                      "Random seed for the simulated exchange and for synthetic bars without their own seed");
-  command.add_option("--mode", asked->mode,
-                     "Output mode. The mode matches-only writes only the trades and the FIFO pairs of buys and sells, with no "
-                         "equity curve, journal or report.")
+  command
+      .add_option("--mode", asked->mode,
+                  "Output mode. The mode matches-only writes only the trades and the FIFO pairs of buys and sells, with no "
+                  "equity curve, journal or report.")
       .one_of({"full", "matches-only"});
   command.add_option("--from", asked->from,
                      "Trade only on bars that open at or after this UTC time, e.g. 2024-01-02 or 2024-01-02T12:00:00Z. Earlier "
                      "bars warm up the indicators.");
   command.add_option("--until", asked->until, "Use only bars that close at or before this UTC time");
-  command.add_option("--param", asked->params, "Set a strategy parameter as NAME=VALUE or STRATEGY.NAME=VALUE, e.g. fast=20. "
+  command.add_option("--param", asked->params,
+                     "Set a strategy parameter as NAME=VALUE or STRATEGY.NAME=VALUE, e.g. fast=20. "
                      "Repeatable.");
   command.add_option("--sweep", asked->sweep,
                      "Run one backtest for each combination of parameter values. Write each range as "
@@ -84,9 +87,9 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--walk-forward", asked->walk_forward,
                      "Pick the best --sweep parameters on each training window and test them on the window that follows. Write "
                      "the window lengths as TRAIN:TEST[:STEP], e.g. 30d:7d to train on 30 days and test on 7.");
-  command.add_option("--statistic", asked->statistic, 
-"Statistic that ranks the runs of a sweep or walk-forward test (default: sharpe). Volatility, costs and "
-"similar statistics are minimized.");
+  command.add_option("--statistic", asked->statistic,
+                     "Statistic that ranks the runs of a sweep or walk-forward test (default: sharpe). Volatility, costs and "
+                     "similar statistics are minimized.");
   command.add_option("--model", asked->models,
                      "Filter entry signals with a trained model and compare the result with the unfiltered run. Pass the "
                      "model's name in the strategy file and its hash, e.g. calm=a1b2c3. The bars must be later than the model's "

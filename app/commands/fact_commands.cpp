@@ -90,13 +90,13 @@ void add_fact_import(Command group, CommandLine& line) {
     bool book = false;
   };
   const auto options = std::make_shared<ImportOptions>();
-  command.add_option("FILE", options->file, "File with one fact per line").required();
+  command.add_option("FILE", options->file, "File with one fact per line, or PRODUCT=FILE for a vendor's list").required();
   command.add_flag("--book,--yes", options->book, "Record the new facts (default: only show what would happen)");
   command.add_option("--by", line.by, "Name to record as the sender of the command (default: $USER)");
   add_table_options(command, options->table);
   command.callback([options, &line] {
-    const Zone zone = zone_of_dates(open_journal(line.where), "");
-    import_facts(line, read_fact_file(options->file, options->table, [zone](ProductId) { return zone; }), options->book);
+    const std::vector<FactRow> rows = read_imported_facts(line, options->file.string(), options->table);
+    import_facts(line, rows, options->book);
   });
 }
 

@@ -2,10 +2,15 @@
 
 #include <boost/json.hpp>
 #include <iostream>
+#include <set>
 
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/submit.hpp"
+#include "app/job/progress.hpp"
 #include "app/noun_count.hpp"
+#include "files/facts/minor_units.hpp"
+#include "files/facts/price_adjustment.hpp"
+#include "files/tables/product_name.hpp"
 #include "node/admission/fact_holders.hpp"
 #include "node/answers/account_trial.hpp"
 #include "node/answers/accounting_answers.hpp"
@@ -14,6 +19,28 @@
 
 namespace tally {
 namespace {
+
+// The preview keeps every booking in memory, and each fact reads those before it.
+constexpr std::size_t imported_facts_max = 10'000;
+
+// A line for every 250 facts.
+job::Progress fact_progress(std::size_t count, const char* unit) { return {stderr, false, count, unit, count / 250}; }
+
+void prepare_imported_facts(std::vector<FactRow>& rows, const TreasuryState& treasury) {
+  std::set<ProductId> adjusted;
+  for (FactRow& row : rows) {
+    AccountFact& fact = row.fact;
+    const std::string where = "line " + std::to_string(row.line);
+    if (row.split_adjusted) adjusted.insert(fact.product);
+    if (fact.kind == FactKind::split && adjusted.contains(fact.product))
+      throw CommandFailed(exit_usage,
+                          where +
+                              " is a split, and Yahoo adjusts earlier dividends for it. Write the amounts that were paid, "
+                              "and rename the column Dividends to dividend.");
+    if (const auto market = treasury.markets.find(fact.product); market != treasury.markets.end())
+      convert_minor_units(fact, market->second.terms.currency.empty() ? treasury.currency : market->second.terms.currency);
+  }
+}
 
 void read_fact_outcome(const CommandAnswer& answer, PreviewedFact& previewed) {
   FactShares shares;
@@ -59,6 +86,11 @@ void print_fact_preview(std::span<const PreviewedFact> facts) {
 
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,
                                          std::vector<CommandAnswer>* answers) {
+  if (rows.size() > imported_facts_max)
+    throw CommandFailed(exit_usage, "the file has " + std::to_string(rows.size()) + " facts, and one import takes at most " +
+                                        std::to_string(imported_facts_max) +
+                                        ". Split it by date, and import the oldest part first.");
+  job::Progress progress = fact_progress(rows.size(), "facts checked");
   AccountTrial trial(line.where);
   std::vector<PreviewedFact> previewed;
   std::map<std::uint64_t, int> repeats;
@@ -68,6 +100,7 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
     CommandAnswer answer = trial.run(BookFact{key, parsed<OperatorId>(line.by, "--by"), row.fact});
     read_fact_outcome(answer, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
     if (answers) answers->push_back(std::move(answer));
+    progress.reached(previewed.size());
   }
   return previewed;
 }
@@ -75,8 +108,10 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
 std::size_t book_facts(const CommandLine& line, std::span<const PreviewedFact> facts) {
   refuse_denied_facts(facts);
   std::unique_ptr<NodeAccess> node;
-  std::size_t booked = 0;
+  std::size_t booked = 0, seen = 0;
+  job::Progress progress = fact_progress(facts.size(), "facts recorded");
   for (const PreviewedFact& row : facts) {
+    progress.reached(++seen);
     if (row.outcome == FactOutcome::known) continue;
     if (!node) node = open_account(line.where);
     const Message command = BookFact{row.key, parsed<OperatorId>(line.by, "--by"), row.fact};
@@ -109,6 +144,21 @@ void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool b
     std::cout << "Recorded " << noun_count(booked, "fact") << ". See tally fact list.\n";
   else
     std::cout << "This is a preview. To record " << noun_count(fresh, "fact") << ", repeat the command with --book.\n";
+}
+
+std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::string& argument, TableOptions options) try {
+  const auto [product, file] = split_product_and_file(argument);
+  options.product = product;
+  const OpenedJournal opened = open_journal(line.where);
+  const Zone zone = zone_of_dates(opened, "");
+  std::vector<FactRow> rows = read_fact_file(file, options, [&](ProductId) { return zone; });
+  const auto needs_product = [](const FactRow& row) { return lacks_product(row.fact); };
+  if (!rows.empty() && std::ranges::all_of(rows, needs_product))
+    throw Denied("the file names no product. Pass it as PRODUCT=" + file + ", or add a column named product.");
+  prepare_imported_facts(rows, ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account));
+  return rows;
+} catch (const ActionMismatch& mismatch) {
+  throw CommandFailed(exit_usage, mismatch.what());
 }
 
 Zone zone_of_dates(const OpenedJournal& opened, const std::string& named) {

@@ -30,6 +30,9 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
 // Books those that are new, and returns their number. Throws CommandFailed without booking anything if one of them is denied.
 std::size_t book_facts(const CommandLine& line, std::span<const PreviewedFact> facts);
 
+// `argument` is FILE or PRODUCT=FILE. Amounts in pence are converted to the product's currency.
+std::vector<FactRow> read_imported_facts(const CommandLine& line, const std::string& argument, TableOptions options);
+
 // Prints the preview as a table or as JSON, and books it if `book` is set.
 void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool book);
 

@@ -10,7 +10,7 @@
 #include "app/commands/parsed.hpp"
 #include "app/commands/running_strategy_commands.hpp"
 #include "app/commands/table_options.hpp"
-#include "files/facts/price_history.hpp"
+#include "files/facts/price_adjustment.hpp"
 #include "files/rows_out.hpp"
 #include "files/time_text.hpp"
 #include "node/programs/child_evaluator.hpp"
@@ -109,13 +109,10 @@ void schedule_file_actions(const RunAsked& asked, const strategy::Program& progr
     BarRows rows(file, stamp.side, stamp.words);
     if (!PriceHistory::has_action_columns(rows.table())) continue;
     const PriceHistory history(rows, stamp.at_end, program.anchor_ns);
-    std::vector<AccountFact> facts = history.actions();
-    const PriceAdjustment adjusted = history.adjustment(facts);
-    for (AccountFact& fact : facts) {
-      fact.product = bindings[role_named(program, name, "--bars")].product;
-      const auto action = strategy::corporate_action_of(fact);
-      if (action && adjusted < (action->is_split() ? PriceAdjustment::splits : PriceAdjustment::all)) ran.schedule(*action);
-    }
+    const ProductId product = bindings[role_named(program, name, "--bars")].product;
+    const AdjustmentSettings unchecked{.until = Time{INT64_MIN}};  // this command books no money
+    for (const SourcedFact& one : adjust_to_prices(product, {}, &history, unchecked))
+      if (const auto action = strategy::corporate_action_of(one.fact)) ran.schedule(*action);
   }
 }
 
@@ -220,7 +217,7 @@ void run(const CommandLine& line, const RunAsked& asked) {
 
 // Prints the result, and returns it as JSON.
 json::object check_program(CommandLine& line, const std::string& file, const strategy::Program& program, RunAsked asked) {
-  if (asked.bars.size() == 1 && asked.bars[0].find('=') == std::string::npos)
+  if (asked.bars.size() == 1 && (asked.bars[0].find('=') == std::string::npos || std::filesystem::exists(asked.bars[0])))
     asked.bars[0] = program.definition.roles.front() + '=' + asked.bars[0];
   std::vector<AnchorBar> bars;
   if (!asked.bars.empty())

@@ -19,7 +19,7 @@
 
 namespace tally {
 
-inline constexpr std::size_t fact_rows_max = 1'000'000;
+inline constexpr std::size_t fact_rows_max = 500'000;
 
 struct FactRow {
   AccountFact fact;
@@ -37,6 +37,9 @@ using ExchangeZoneOf = std::function<Zone(ProductId)>;
 // Throws InputError with file and line.
 std::vector<FactRow> read_fact_file(const std::filesystem::path& file, const TableOptions& options = {},
                                     const ExchangeZoneOf& zone_of = {});
+
+// Whether it is a dividend, a split or funding from a file that does not name the product.
+bool lacks_product(const AccountFact& fact);
 
 // The effective time of a fact that is dated `day`.
 Time fact_time_on(std::int64_t day, FactKind kind, const Zone& zone);

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 
-#include "files/tables/table_file.hpp"
+#include "files/facts/ex_dates.hpp"
+#include "files/facts/split_cell.hpp"
+#include "files/tables/column_mapping.hpp"
 
 namespace tally {
 namespace {
@@ -21,8 +23,6 @@ std::optional<std::size_t> action_column(const TableFile& table, std::string_vie
   return std::nullopt;
 }
 
-double approximate(Money value) { return static_cast<double>(value.units()) / 1e18; }
-
 // The amount with the fewest decimals, but at least two, that lies within `tolerance` of `value`.
 Money shortest_amount(double value, double tolerance) {
   std::int64_t scale = 100;
@@ -32,18 +32,8 @@ Money shortest_amount(double value, double tolerance) {
 }
 
 std::optional<SplitRatio> split_in(const TableFile& table, std::size_t column) {
-  if (table.blank(column)) return std::nullopt;
-  std::optional<SplitRatio> ratio = parse_share_ratio(table.cell(column));
-  if (ratio) return ratio->new_shares == ratio->old_shares ? std::nullopt : ratio;
-  const Written<Money> factor = table.measurement(column);
-  if (factor.value == Money{} || factor.value == Money::whole(1)) return std::nullopt;
-  const double value = approximate(factor.value);
-  const double rounding = factor.decimals < 4 ? 1e-9 : std::pow(10.0, -std::min(factor.decimals, 6)) / value;
-  ratio = share_ratio_near(value, rounding, 10'000);
-  if (!ratio)
-    table.fail(InputProblem::out_of_range, table.written()[column] + ": " + factor.text() +
-                                               " is not a valid split ratio. Write new shares per old share, or 0 for no split");
-  return ratio;
+  const auto ratio = ratio_in_cell(table, column);
+  return ratio && ratio->new_shares == ratio->old_shares ? std::nullopt : ratio;
 }
 
 Money dividend_in(const TableFile& table, std::size_t column) {
@@ -51,7 +41,7 @@ Money dividend_in(const TableFile& table, std::size_t column) {
   const Written<Money> amount = table.measurement(column);
   if (amount.value < Money{})
     table.fail(InputProblem::out_of_range, table.written()[column] + ": " + amount.text() + " is negative. Correct the dividend");
-  const double value = approximate(amount.value);
+  const double value = approximate_value(amount.value);
   return amount.decimals <= 9 ? amount.value : shortest_amount(value, value * 1e-7);
 }
 
@@ -60,23 +50,25 @@ bool next_valid_row(BarRows& rows, BarRow& row) try { return rows.next(row); } c
   return false;
 }
 
-// If yfinance has adjusted all prices, Adj Close is missing or repeats Close, and closes before a dividend are not whole cents.
-bool looks_adjusted_for_dividends(const PriceHistory& history) {
-  const auto differs = [](const PriceHistory::Row& row) {
-    return row.factor != 0 && std::abs(row.factor - 1) > row.error + vendor_noise;
-  };
-  if (!history.from_yfinance() || std::ranges::any_of(history.rows(), differs)) return false;
-  std::size_t seen = 0, whole_cents = 0;
-  double later_splits = 1;
-  bool before_dividend = false;
-  const auto is_whole_cents = [](double price) { return std::abs(price * 100 - std::round(price * 100)) <= 1e-3 + price * 2e-5; };
-  for (auto row = history.rows().rbegin(); row != history.rows().rend(); ++row) {
-    seen += before_dividend;
-    whole_cents += before_dividend && (is_whole_cents(row->close) || is_whole_cents(row->close * later_splits));
-    before_dividend = before_dividend || row->dividend != Money{};
-    if (row->split) later_splits *= row->split->factor();
-  }
-  return whole_cents * 2 < seen;
+// A fund's dividend at Yahoo may include its capital gain. The fall of the price decides.
+void add_capital_gain(PriceHistory::Row& row, Money gain, double previous_close) {
+  const bool included =
+      row.dividend >= gain && previous_close - row.close < approximate_value(row.dividend) + approximate_value(gain) / 2;
+  row.other_dividend = approximate_value(included ? row.dividend + gain : row.dividend);
+  if (!included) row.dividend += gain;
+}
+
+// Prices in won or yen are written without decimals. A smaller price has only lost its trailing zeros.
+void read_adjusted_close(PriceHistory::Row& row, const Written<Money>& written, double unit) {
+  const double value = approximate_value(written.value);
+  if (value <= 0 || row.close <= 0) return;
+  row.factor = value * unit / row.close;
+  row.error = 0.5 * std::pow(10.0, -std::max(written.decimals, value < 1'000 ? 2 : 0)) / value;
+}
+
+bool is_mapped_to(const TableFile& table, std::string_view key, std::string_view value) {
+  const ColumnMapping mapping(table.options().columns);
+  return mapping.of(key) && *mapping.of(key) == value;
 }
 
 }  // namespace
@@ -85,33 +77,42 @@ bool PriceHistory::has_action_columns(const TableFile& table) {
   return action_column(table, adjusted_close_names) || action_column(table, dividend_names) || action_column(table, split_names);
 }
 
-PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns) {
+PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns) : bar_ns_(length_ns) {
   const TableFile& table = rows.table();
-  const auto find = [&](std::string_view names) { return with_columns ? action_column(table, names) : std::nullopt; };
-  const auto adjusted = find(adjusted_close_names), dividends = find(dividend_names), splits = find(split_names);
+  const auto find = [&](std::string_view key, std::string_view names) {
+    return with_columns && !is_mapped_to(table, key, "none") ? action_column(table, names) : std::nullopt;
+  };
+  const auto adjusted = find("adj_close", adjusted_close_names), dividends = find("dividends", dividend_names);
+  const auto splits = find("splits", split_names), gains = dividends ? find("dividends", "capitalgains") : std::nullopt;
+  const bool pence = is_mapped_to(table, "prices", "pence");
+  const int dividend_divisor =
+      is_mapped_to(table, "dividends", "pence") || (pence && !is_mapped_to(table, "dividends", "pounds")) ? 100 : 1;
+  const auto cash_in = [&](std::optional<std::size_t> column) {
+    const Money cash = column ? dividend_in(table, *column) : Money{};
+    return dividend_divisor == 1 ? cash : Money::from_units(cash.units() / dividend_divisor);
+  };
   has_dividends_ = dividends.has_value();
   has_splits_ = splits.has_value();
-  from_yfinance_ = dividends && name_key(table.written()[*dividends]) == "dividends";
+  from_yfinance_ =
+      dividends && name_key(table.written()[*dividends]) == "dividends" && adjusted == action_column(table, adjusted_close_names);
   for (const auto& column : {dividends && splits ? std::nullopt : adjusted, dividends, splits})
     if (column) columns_ += (columns_.empty() ? "" : ", ") + table.written()[*column];
 
   Row pending;  // the actions of rows without a price belong to the next bar
   for (BarRow bar; next_valid_row(rows, bar);) {
-    if (dividends) pending.dividend += dividend_in(table, *dividends);
+    pending.dividend += cash_in(dividends);
     if (const auto split = splits ? split_in(table, *splits) : std::nullopt) pending.split = split;
     if (!bar.priced) continue;
     Row row = std::exchange(pending, {});
     row.opened_at = {span_of(bar, at_end, length_ns).start};
-    row.open = approximate(bar.prices[0].value);
-    row.close = approximate(bar.prices[3].value);
-    if (adjusted && !table.blank(*adjusted) && row.close > 0) {
-      const Written<Money> written = table.measurement(*adjusted);
-      row.factor = std::max(approximate(written.value) / row.close, 0.0);
-      row.error = row.factor > 0 ? 0.5 * std::pow(10.0, -std::max(written.decimals, 2)) / approximate(written.value) : 0;
-    }
+    row.open = approximate_value(bar.prices[0].value);
+    row.close = approximate_value(bar.prices[3].value);
+    row.line = table.line();
+    if (adjusted && !table.blank(*adjusted)) read_adjusted_close(row, table.measurement(*adjusted), pence ? 0.01 : 1);
+    if (const Money gain = cash_in(gains); gain != Money{} && !rows_.empty()) add_capital_gain(row, gain, rows_.back().close);
     if (!rows_.empty() && row.split && row.split == rows_.back().split)
       table.fail(InputProblem::doubt, table.written()[*splits] + " repeats the previous row's ratio, so it looks cumulative. " +
-                                          "Rename the column, or pass --adjusted all to ignore it");
+                                          "Rename the column, or pass --columns splits=none to ignore it");
     if (!rows_.empty()) infer_from_adjusted_close(rows_.back(), row);
     rows_.push_back(row);
   }
@@ -121,6 +122,8 @@ PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, b
 void PriceHistory::infer_from_adjusted_close(const Row& before, Row& row) const {
   if (before.factor == 0 || row.factor == 0) return;
   const double growth = row.factor / before.factor, error = before.error + row.error + vendor_noise;
+  const double yield_listed = approximate_value(row.dividend) / before.close;
+  if (!row.split && yield_listed > 0 && std::abs(growth * (1 - yield_listed) - 1) < same_day_yield) return;
   double split = 1;
   if (growth >= evident_split || growth <= 1 / evident_split) {
     std::optional<SplitRatio> ratio = row.split;
@@ -155,24 +158,6 @@ std::vector<AccountFact> PriceHistory::actions() const {
     facts.back().per_unit = row.dividend;
   }
   return facts;
-}
-
-PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) const {
-  double largest = 0;
-  bool jumps = true;
-  for (const AccountFact& fact : facts) {
-    if (fact.kind != FactKind::split || fact.new_shares <= 0 || fact.old_shares <= 0) continue;
-    const auto after = std::ranges::lower_bound(rows_, fact.effective_at, {}, &Row::opened_at);
-    if (after == rows_.begin() || after == rows_.end() || after->open <= 0 || std::prev(after)->close <= 0) continue;
-    const double expected = std::log(SplitRatio{fact.new_shares, fact.old_shares}.factor());
-    if (std::abs(expected) <= largest) continue;
-    largest = std::abs(expected);
-    const double observed = std::log(std::prev(after)->close / after->open);
-    jumps = std::abs(observed - expected) < std::abs(observed);
-  }
-  if (largest > 0 && jumps) return PriceAdjustment::none;
-  if (looks_adjusted_for_dividends(*this)) return PriceAdjustment::all;
-  return jumps ? PriceAdjustment::none : PriceAdjustment::splits;
 }
 
 }  // namespace tally

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "files/tables/product_name.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {
@@ -40,7 +41,7 @@ std::optional<Ratio> stop_ratio_in(const TableFile& rows, std::size_t column) {
 
 ProductId signal_product_in(const TableFile& rows, std::size_t column) try {
   if (rows.cell(column).empty()) rows.fail(InputProblem::no_value, "product: the cell is empty. Name the product");
-  return ProductId(rows.cell(column));
+  return ProductId(product_name_of(rows.cell(column)));
 } catch (const NameError& error) {
   rows.fail(InputProblem::no_value, std::string("product: ") + error.what());
 }

@@ -50,7 +50,9 @@ class Facts(BacktestTest):
         self.assertEqual([Decimal(trip[key]) for key in ("max_qty", "realized_pnl_gross", "income", "realized_pnl_net",
                                                          "worst_moment_pnl_gross")], [200, 1000, 100, 1100, 0])
         self.assertEqual(sum(Decimal(row["realized_pnl_gross"]) for row in self.rows("matches.csv")), 1000)
-        self.assertEqual((result["equity"], result["warnings"]), (11100, []))
+        self.assertEqual(result["equity"], 11100)
+        [note] = result["warnings"]
+        self.assertIn("no adjusted close to check the dividends against", note)
 
     def test_an_order_from_the_eve_of_a_split_trades_in_new_shares(self):
         for day in (4, 5):  # a Friday and a Monday

@@ -1,0 +1,158 @@
+// The comparison of dividends and spin-offs with a price file's adjusted close, and with its prices.
+#include <algorithm>
+#include <cmath>
+
+#include "files/facts/ex_dates.hpp"
+
+namespace tally {
+namespace {
+
+// The dividend that a step of the adjusted close implies.
+struct ImpliedDividend {
+  double amount = 0;      // as a fraction of the previous close, which is Yahoo's method
+  double reinvested = 0;  // at the close of the ex-date, which is the method of CRSP
+  double rounding = 0;
+
+  bool is_step() const { return std::abs(amount) > rounding; }
+  bool matches(double listed, double tolerance) const {
+    const double margin = rounding + listed * tolerance;
+    return listed >= std::min(amount, reinvested) - margin && listed <= std::max(amount, reinvested) + margin;
+  }
+};
+
+// Nothing at a spin-off, which vendors value in different ways.
+std::optional<ImpliedDividend> implied_dividend(const ExDates& dates, std::size_t row) {
+  std::optional<double> growth = dates.factor_growth(row);
+  if (!growth) return std::nullopt;
+  if (const auto date = dates.by_row.find(row); date != dates.by_row.end()) {
+    if (!date->second.distributions.empty()) return std::nullopt;
+    // A vendor that has missed a split in the close may have missed it in the adjusted close too.
+    const double expected = 1 - date->second.dividend() / dates.price_before(row), ratio = date->second.booked_ratio();
+    if (std::abs(ratio / *growth - expected) < std::abs(1 / *growth - expected)) *growth /= ratio;
+  }
+  const double before = dates.price_before(row), error = dates.rows[row - 1].error + dates.rows[row].error;
+  return ImpliedDividend{before * (1 - 1 / *growth), dates.rows[row].close * (*growth - 1), before * (2 * error + 2e-5)};
+}
+
+// A weekly or monthly bar may show the step one row away, relative to a close that is not in the file.
+bool adjusted_close_confirms(const ExDates& dates, std::size_t row, double amount) {
+  const std::size_t reach = dates.has_long_bars() ? 1 : 0;
+  for (std::size_t other = row - reach; other <= row + reach; ++other)
+    if (const auto implied = implied_dividend(dates, other); !implied || implied->matches(amount, reach > 0 ? 0.35 : 0.05))
+      return true;
+  return false;
+}
+
+// Vendors confuse pence and pounds in either column, so the prices decide between two figures that differ a hundredfold.
+// Removes the rows that this settles. `scale` leads from the listed dividend to that of the adjusted close.
+void settle_pence(ExDates& dates, std::vector<std::size_t>& differing, double scale) {
+  constexpr double unmissable_yield = 0.08;
+  std::vector<std::size_t> rows;
+  double yields = 0, falls = 0;
+  for (const std::size_t row : differing) {
+    const double listed = dates.by_row.at(row).dividend();
+    const auto implied = implied_dividend(dates, row);
+    if (!implied || !implied->is_step() || !implied->matches(listed * scale, 0.05)) continue;
+    rows.push_back(row);
+    yields += std::max(listed, listed * scale) / dates.price_before(row);
+    falls += 1 - dates.price_after(row) / dates.price_before(row);
+  }
+  const auto count = static_cast<double>(rows.size());
+  const bool larger = falls > yields / 2 && yields > 2 * dates.noise() * std::sqrt(count);
+  if (!larger && !(falls < yields / 4 && yields > unmissable_yield * count)) return;
+  const bool converts = larger == (scale > 1);
+  const ExDate& first = dates.by_row.at(rows.front());
+  dates.note(first.dividends.front()->origin + ": the dividend is " + approximate_text(first.dividend()) +
+             ", but the adjusted close implies " + approximate_text(first.dividend() * scale) +
+             ". One is in pence and the other in pounds. " + "The prices confirm the " +
+             (converts ? "adjusted close" : "dividend") + ", which is used for all such rows");
+  // Yahoo is late in adjusting for the newest dividend, which is then in pence like the others.
+  const std::size_t last = differing.back();
+  const double last_yield = dates.by_row.at(last).dividend() / dates.price_before(last);
+  if (converts && scale < 1 && last > rows.back() && !implied_dividend(dates, last).value_or(ImpliedDividend{}).is_step() &&
+      last_yield > unmissable_yield && dates.deepest_fall(last) < last_yield / 4) {
+    rows.push_back(last);
+    dates.note(dates.where(last) + ": the adjusted close lacks this dividend. It is read as pence, like the earlier ones");
+  }
+  for (const std::size_t row : rows)
+    for (SourcedFact* one : dates.by_row.at(row).dividends) {
+      const Int128 units = one->fact.per_unit.value_or(Money{}).units();
+      if (converts) one->fact.per_unit = Money::from_units(scale > 1 ? units * 100 : units / 100);
+    }
+  std::erase_if(differing, [&](std::size_t row) { return std::ranges::binary_search(rows, row); });
+}
+
+void report_difference(ExDates& dates, std::size_t row, const std::string& origin, double listed, bool in_column) {
+  const ImpliedDividend implied = implied_dividend(dates, row).value_or(ImpliedDividend{});
+  dates.mismatch(row,
+                 origin + ": the dividend is " + approximate_text(listed) + ", but the adjusted close implies " +
+                     approximate_text(implied.is_step() ? implied.amount : 0) + ", and " + dates.move_text(row),
+                 std::string("Correct the row, or pass --columns adj_close=none to ignore the adjusted close") +
+                     (in_column && implied.amount > -implied.rounding
+                          ? ". To derive the dividends from it instead, pass --columns dividends=none"
+                          : ""));
+}
+
+void check_unlisted_steps(ExDates& dates) {
+  constexpr double yield_min = 0.002;
+  const auto pays = [&](std::size_t row) { return dates.by_row.contains(row) && !dates.by_row.at(row).dividends.empty(); };
+  for (std::size_t row = 1; row < dates.rows.size(); ++row) {
+    const auto implied = implied_dividend(dates, row);
+    if (!implied || std::abs(implied->amount) <= implied->rounding + yield_min * dates.price_before(row)) continue;
+    if (pays(row) || (dates.has_long_bars() && (row == 1 || pays(row - 1) || pays(row + 1)))) continue;
+    report_difference(dates, row, dates.where(row), 0, dates.history.has_column_of(FactKind::dividend));
+  }
+}
+
+// The adjusted close may share this error, and a fall by chance cannot be ruled out.
+void note_hundredfold_fall(const ExDates& dates, std::size_t row, double dividend) {
+  const double fall = dates.price_before(row) - dates.price_after(row);
+  if (fall < std::max(4 * dates.noise(), 0.01) * dates.price_before(row) || std::abs(fall / dividend - 100) > 40) return;
+  dates.note(dates.where(row) + ": " + dates.move_text(row) + ", which is about 100 times the dividend of " +
+             approximate_text(dividend) +
+             ". If that is in pounds and the price in pence, the results are too low. Correct the dividend");
+}
+
+}  // namespace
+
+bool check_against_adjusted_close(ExDates& dates) {
+  bool has_steps = false;
+  for (std::size_t row = 1; row < dates.rows.size() && !has_steps; ++row)
+    has_steps = implied_dividend(dates, row).value_or(ImpliedDividend{}).is_step();
+  if (!has_steps) return false;
+  std::vector<std::size_t> differing;
+  for (const auto& [row, date] : dates.by_row) {
+    const double other = dates.rows[row].other_dividend;
+    if (date.dividends.empty() || (other > 0 && adjusted_close_confirms(dates, row, other))) continue;
+    if (!adjusted_close_confirms(dates, row, date.dividend())) differing.push_back(row);
+  }
+  for (const double scale : {0.01, 100.0}) settle_pence(dates, differing, scale);
+  for (const std::size_t row : differing) {
+    const ExDate& date = dates.by_row.at(row);
+    report_difference(dates, row, date.dividends.front()->origin, date.dividend(), date.dividends.front()->from_prices);
+  }
+  check_unlisted_steps(dates);
+  return true;
+}
+
+void check_against_prices(ExDates& dates) {
+  const double yield_max = dates.has_long_bars() ? 0.5 : 0.15;
+  for (const auto& [row, date] : dates.by_row) {
+    const double close = dates.rows[row - 1].close / date.booked_ratio();
+    const double dividend = date.dividends.empty() || date.dividends.front()->included ? 0 : date.dividend();
+    const double paid = dividend + date.distributed(), fall = close - (1 - dates.deepest_fall(row)) * dates.price_before(row);
+    if (dividend > 0 && dates.is_in_period(row)) note_hundredfold_fall(dates, row, dividend);
+    if (paid < yield_max * close || fall > paid / 4) continue;
+    const SourcedFact& first = *(dividend > 0 ? date.dividends : date.distributions).front();
+    const bool inferred = first.from_prices && !dates.history.has_column_of(FactKind::dividend);
+    const std::string remedy = inferred        ? "To ignore the adjusted close, pass --columns adj_close=none"
+                               : dividend == 0 ? "If the prices include it, remove the row"
+                               : first.from_prices && dates.factor_growth(row)
+                                   ? "If the dividends are in pence, pass --columns dividends=pence,adj_close=none"
+                                   : "If the dividends are in pence, pass --columns dividends=pence";
+    dates.mismatch(row, first.origin + ": " + approximate_text(paid) + " per share is paid out, but " + dates.move_text(row),
+                   remedy + ". To book it anyway, pass --adjusted none (raw prices) or --adjusted splits");
+  }
+}
+
+}  // namespace tally

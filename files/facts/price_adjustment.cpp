@@ -1,0 +1,137 @@
+#include "files/facts/price_adjustment.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "files/facts/ex_dates.hpp"
+
+namespace tally {
+namespace {
+
+// A row of a facts file replaces the same action in a column. A listed spin-off or return of capital explains a step of the
+// adjusted close, and so does a split that is too small to be inferred.
+void add_column_actions(ProductId product, std::vector<SourcedFact>& facts, const PriceHistory& history,
+                        const std::string& file) {
+  std::set<std::pair<FactKind, Time>> listed;
+  for (const SourcedFact& one : facts) listed.emplace(one.fact.kind, one.fact.effective_at);
+  for (AccountFact& action : history.actions()) {
+    const bool inferred = !history.has_column_of(action.kind);
+    const std::int64_t bar_ns = std::max(history.bar_ns(), ns_per_day), month_margin_ns = bar_ns / (9 * ns_per_day) * ns_per_day;
+    const Time after = action.effective_at + -(inferred ? bar_ns + month_margin_ns : ns_per_day);
+    const auto is_listed = [&](FactKind kind) {
+      const auto next = listed.upper_bound({kind, after});
+      return next != listed.end() && next->first == kind && next->second < action.effective_at + (bar_ns + month_margin_ns);
+    };
+    const PriceHistory::Row& row =
+        *std::ranges::lower_bound(history.rows(), action.effective_at, {}, &PriceHistory::Row::opened_at);
+    const auto is_small_split = [&](const SourcedFact& one) {
+      if (one.fact.kind != FactKind::split || one.fact.effective_at != action.effective_at) return false;
+      const double as_dividend = row.open * (SplitRatio{one.fact.new_shares, one.fact.old_shares}.factor() - 1);
+      return as_dividend > 0 && approximate_value(row.dividend) > as_dividend * 0.8;
+    };
+    const bool explained = is_listed(FactKind::spin_off) || is_listed(FactKind::return_of_capital) ||
+                           (!row.split && is_listed(FactKind::split) && std::ranges::any_of(facts, is_small_split));
+    if (is_listed(action.kind) || (inferred && explained)) continue;
+    action.product = product;
+    facts.push_back({std::move(action), file + " line " + std::to_string(row.line), true});
+  }
+}
+
+void restate_per_share(SourcedFact& one, std::int64_t times, std::int64_t over) {
+  constexpr Int128 nine_decimals = 1'000'000'000;
+  AccountFact& fact = one.fact;
+  Int128 units = fact.per_unit.value_or(Money{}).units();
+  bool overflows = __builtin_mul_overflow(units, Int128{times}, &units);
+  if (fact.kind == FactKind::spin_off)
+    overflows = __builtin_mul_overflow(fact.new_shares, times, &fact.new_shares) ||
+                __builtin_mul_overflow(fact.old_shares, over, &fact.old_shares);
+  if (overflows) throw ActionMismatch(one.origin + ": the later splits are too large to restate this row. Check their ratios");
+  if (fact.per_unit) fact.per_unit = Money::from_units((units / over + nine_decimals / 2) / nine_decimals * nine_decimals);
+}
+
+// A facts file has amounts as they were paid, and prices that include a later split are per new share. Yahoo's dividends on raw
+// prices are the opposite case.
+void restate_for_splits(std::vector<SourcedFact>& facts, const PriceHistory* history) {
+  for (const SourcedFact& split : facts) {
+    if (split.fact.kind != FactKind::split) continue;
+    const Time at = split.fact.effective_at;
+    // Prices that end before a split cannot show it. Those of the same vendor include it like its dividends.
+    const bool unseen = history && ex_row_of(*history, at) == history->rows().size() &&
+                        std::ranges::none_of(facts, [&](const SourcedFact& other) {
+                          const std::size_t row = ex_row_of(*history, other.fact.effective_at);
+                          return other.fact.kind == FactKind::split && row > 0 && row < history->rows().size();
+                        });
+    for (SourcedFact& one : facts) {
+      if (one.from_prices || one.fact.effective_at > at || (one.fact.effective_at == at && !one.fact.per_old_share)) continue;
+      if (split.included && !one.split_adjusted) restate_per_share(one, split.fact.old_shares, split.fact.new_shares);
+      if (!split.included && one.split_adjusted && !unseen) restate_per_share(one, split.fact.new_shares, split.fact.old_shares);
+    }
+  }
+}
+
+// "3 dividends and 1 split", or empty.
+std::string action_counts(std::span<const SourcedFact> facts, bool included) {
+  std::string text;
+  for (const FactKind kind : {FactKind::dividend, FactKind::split}) {
+    const auto count =
+        std::ranges::count_if(facts, [&](const SourcedFact& one) { return one.fact.kind == kind && one.included == included; });
+    if (count == 0) continue;
+    text += (text.empty() ? "" : " and ") + std::to_string(count) + (kind == FactKind::split ? " split" : " dividend") +
+            (count == 1 ? "" : "s");
+  }
+  return text;
+}
+
+void note_decisions(const ExDates& dates, std::span<const SourcedFact> facts, bool checked) {
+  const std::string booked = action_counts(facts, false), included = action_counts(facts, true);
+  const bool from_columns = std::ranges::any_of(facts, &SourcedFact::from_prices);
+  const bool unchecked = !checked && std::ranges::any_of(facts, [](const SourcedFact& one) {
+    return one.fact.kind == FactKind::dividend && !one.included;
+  });
+  if (included.empty() && !from_columns && !unchecked) return;
+  dates.note(dates.settings.file + ": the prices look " + (included.empty() ? "unadjusted" : "adjusted for " + included) +
+             ", which leaves " + (booked.empty() ? "nothing" : booked) + " to book" +
+             (from_columns ? " (read from " + dates.history.columns() + ')' : "") +
+             (unchecked ? ". The file has no adjusted close to check the dividends against" : "") +
+             ". To override this, pass --adjusted none, splits or all");
+}
+
+}  // namespace
+
+std::vector<SourcedFact> adjust_to_prices(ProductId product, std::vector<SourcedFact> listed, const PriceHistory* history,
+                                          const AdjustmentSettings& settings) {
+  std::vector<SourcedFact> facts = std::move(listed);
+  if (history) add_column_actions(product, facts, *history, settings.file);
+  for (SourcedFact& one : facts)
+    one.included = (one.fact.kind == FactKind::split && settings.declared >= PriceAdjustment::splits) ||
+                   (one.fact.kind == FactKind::dividend && settings.declared == PriceAdjustment::all);
+  if (history) {
+    ExDates dates(facts, *history, settings);
+    if (!settings.declared) decide_splits(dates, facts);
+    restate_for_splits(facts, settings.declared ? nullptr : history);
+    const bool checked = check_against_adjusted_close(dates);
+    if (!settings.declared && !checked) decide_dividends(dates, facts);
+    check_against_prices(dates);
+    if (!settings.declared) note_decisions(dates, facts, checked);
+  } else {
+    restate_for_splits(facts, nullptr);
+  }
+  std::erase_if(facts, [](const SourcedFact& one) { return one.included; });
+  return facts;
+}
+
+PriceAdjustment PriceHistory::adjustment(std::span<const AccountFact> facts) const {
+  std::vector<SourcedFact> sourced;
+  for (const AccountFact& fact : facts)
+    if (fact.kind == FactKind::dividend || (fact.new_shares > 0 && fact.old_shares > 0)) sourced.push_back({fact, "", true});
+  const AdjustmentSettings unchecked{.until = Time{INT64_MIN}};
+  ExDates dates(sourced, *this, unchecked);
+  decide_splits(dates, sourced);
+  if (!check_against_adjusted_close(dates)) decide_dividends(dates, sourced);
+  PriceAdjustment most = PriceAdjustment::none;
+  for (const SourcedFact& one : sourced)
+    if (one.included) most = std::max(most, one.fact.kind == FactKind::split ? PriceAdjustment::splits : PriceAdjustment::all);
+  return most;
+}
+
+}  // namespace tally

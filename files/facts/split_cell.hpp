@@ -1,0 +1,15 @@
+// A share ratio in a table's cell: "4:1", "1.5/1", "1-for-10", or a factor such as 0.333333.
+#pragma once
+
+#include "files/facts/share_ratio.hpp"
+#include "files/tables/table_file.hpp"
+
+namespace tally {
+
+// Nothing if the cell is blank or zero. Throws InputError.
+std::optional<SplitRatio> ratio_in_cell(const TableFile& table, std::size_t column);
+
+// Nothing unless both numbers are positive. Whole numbers are kept as they are.
+std::optional<SplitRatio> share_ratio_of(Ratio new_shares, Ratio old_shares);
+
+}  // namespace tally

@@ -1,0 +1,117 @@
+"""Whether prices include their dividends and splits, and the checks against the adjusted close."""
+
+import random
+import re
+
+from backtests import BacktestTest, weekdays
+from support import main
+
+DAYS = weekdays(120)
+RAW = [6] * 3 + [5.8] * 4
+
+
+class PriceActions(BacktestTest):
+    def setUp(self):
+        super().setUp()
+        self.strategy()
+        self.configure()
+
+    def file(self, closes, **columns):
+        """A column is a list, or a dict by row with zeros elsewhere."""
+        cells = [",".join(str(one.get(i, 0) if isinstance(one, dict) else one[i]) for one in columns.values())
+                 for i in range(len(closes))]
+        self.prices("x.csv", closes, ",".join(columns), cells if columns else None)
+
+    def facts(self, text):
+        return "--facts", self.write("facts.csv", text)
+
+    def mismatch(self, pattern, *options):
+        finished = self.run_tally("backtest", "--config", "run.yaml", "--out", "refused", *options)
+        self.assertEqual(finished.returncode, 2, finished.stderr)
+        self.assertRegex(finished.stderr, pattern)
+        self.assertFalse((self.folder / "refused").exists())
+        return [advice.split() for advice in re.findall(r"--columns [\w=,]+\w|--adjusted \w+", finished.stderr.splitlines()[-1])]
+
+    def assert_level(self, *options):
+        result = self.backtest(*options)
+        self.assertTrue(result["held"])
+        self.assertAlmostEqual(result["equity"], 10000, delta=1)
+        return result
+
+    def test_a_dividend_that_differs_from_the_adjusted_close_is_refused_until_the_user_chooses(self):
+        for listed, equity in [(0.5, 10500), (0, 9667)]:
+            self.file(RAW, Adj_Close=[5.8] * 7, Dividends={3: listed})
+            column, adjusted = self.mismatch(f"x.csv line 5: the dividend is {listed}, but the adjusted close implies 0.2")
+            self.assertAlmostEqual(self.backtest(*column)["equity"], equity, delta=1)
+            self.assert_level(*adjusted)
+        self.assertIn("overrides this check", self.backtest("--adjusted", "none")["warnings"][0])
+        self.assert_level("--from", DAYS[4])
+
+    def test_the_prices_decide_between_pence_and_pounds(self):
+        for closes, adjusted, listed in [(RAW, [5.8] * 7, 20), ([600] * 3 + [580] * 4, [580] * 7, 0.2),
+                                         ([600] * 3 + [580] * 4, [599.8] * 3 + [580] * 4, 20)]:
+            with self.subTest(adjusted=adjusted, listed=listed):
+                self.file(closes, Adj_Close=adjusted, Dividends={3: listed})
+                self.assertIn("pence", self.assert_level()["warnings"][0])
+
+    def test_a_dividend_that_the_adjusted_close_still_lacks_is_in_pence_like_the_others(self):
+        self.file(RAW + [5.6] * 2, Adj_Close=[5.8] * 7 + [5.6] * 2, Dividends={3: 20, 7: 20})
+        self.assert_level()
+
+    def test_pence_without_an_adjusted_close_need_an_option(self):
+        self.file(RAW, Dividends={3: 20})
+        result = self.assert_level(*self.mismatch("20 per share is paid out, but the price goes from 6 to 5.8")[0])
+        self.assertIn("no adjusted close to check", result["warnings"][0])
+        self.configure("account: {currency: GBP}\n")
+        self.file([600] * 3 + [580] * 4)
+        facts = self.facts(f"Ex-Date,Amount\n{DAYS[3]},20p\n")
+        self.assertEqual(self.assert_level(*facts, *self.mismatch("in pence", *facts)[0])["held"], {"X": 1666})
+
+    def test_rounded_and_high_prices_get_their_dividends_once(self):
+        for level, decimals in [(50, 2), (8000, 0)]:
+            for raw in (True, False):
+                draw, price, closes, dividends = random.Random(1), level, [], {}
+                for day in range(120):
+                    price *= 1 + draw.gauss(0, 0.005)
+                    if day % 15 == 14:
+                        dividends[day] = round(price * 0.015, 2)
+                        price -= dividends[day] if raw else 0
+                    closes.append(round(price, decimals))
+                with self.subTest(level=level, raw=raw):
+                    self.file(closes, Dividends=dividends, Stock_Splits={})
+                    self.assertEqual("dividend" in self.backtest()["income"], raw)
+
+    def test_inconclusive_prices_are_refused(self):
+        self.file([100, 103, 99, 98, 101, 97, 100], Dividends={3: 2})
+        self.assertEqual(self.backtest(*self.mismatch("does not show whether")[0])["income"], {})
+
+    def test_each_action_is_decided_by_itself(self):
+        self.file([100] * 6 + [25] * 3, Stock_Splits={3: 2, 6: 4})
+        self.assertEqual(self.assert_level()["held"], {"X": 400})
+        self.file([100] * 6 + [95] * 3, Dividends={3: 4, 6: 5})
+        self.assertEqual(self.assert_level()["income"], {"dividend": 500})
+
+    def test_an_inverted_or_misdated_split_is_refused(self):
+        for splits, text in [({4: 0.5}, "implies a price of 200"), ({2: 2}, "from 100 to 50 at x.csv line 6")]:
+            self.file([100] * 4 + [50] * 3, Stock_Splits=splits)
+            self.mismatch(text)
+
+    def test_a_capital_gain_is_booked_once(self):
+        for dividend in (1, 5):
+            self.file([100] * 3 + [95] * 3, Adj_Close=[95] * 6, Dividends={3: dividend}, Capital_Gains={3: 4})
+            self.assert_level()
+
+    def test_a_spin_off_is_booked_once_and_triggers_no_trailing_stop(self):
+        self.prices("y.csv", [20] * 9)
+        self.strategy(more="exits: {trail: 0.1}\n")
+        self.configure(products=", {product: Y, tick: 0.01, lot: 1}", bars=", {product: Y, file: y.csv}")
+        spin_off = f"date,product,kind,to,new,old\n{DAYS[4]},X,spin_off,Y,1,1\n"
+        for last, held in [(72.01, {"X": 100, "Y": 100}), (72, {"Y": 100})]:
+            self.file([100] * 4 + [80] * 2 + [last] * 3, Adj_Close=[80] * 6 + [last] * 3)
+            self.assertEqual(self.backtest(*self.facts(spin_off))["held"], held)
+        self.file([20] * 9)
+        self.assertEqual(self.assert_level(*self.facts(spin_off + f"{DAYS[4]},X,split,,1,2\n"))["held"], {"X": 250, "Y": 250})
+
+
+if __name__ == "__main__":
+    main()
