@@ -55,9 +55,11 @@ void Investor::decide(const State& state, const CommandApproved& approved, const
   unguarded.transfer_control = TransferControl::off;
   if (command.ceiling) decide(unguarded, *command.ceiling, moment, out);
   if (!command.withdrawal) return;
-  if (const auto denied = withdrawal_denial(unguarded, *command.withdrawal, moment))
+  WithdrawFunds withdrawal = *command.withdrawal;
+  withdrawal.by = {};  // an investor's own request would start another transfer
+  if (const auto denied = withdrawal_denial(unguarded, withdrawal, moment))
     out(ApprovedWithdrawalDenied{approved.transfer, denied->reason});
-  decide(unguarded, *command.withdrawal, moment, out);
+  decide(unguarded, withdrawal, moment, out);
 }
 
 }  // namespace tally

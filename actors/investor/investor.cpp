@@ -9,6 +9,7 @@
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
+#include "actors/unattended_withdrawals.hpp"
 
 namespace tally {
 
@@ -133,7 +134,7 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
   if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);
 
-  if (state.transfer_control != TransferControl::off)
+  if (state.transfer_control != TransferControl::off || (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
   if (moment.rules >= 6) return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
   if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);

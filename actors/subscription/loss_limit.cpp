@@ -7,6 +7,7 @@
 #include <algorithm>
 
 #include "actors/subscription/wishes.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
 
 namespace tally::wishes {
@@ -14,7 +15,7 @@ namespace {
 
 IdempotencyKey loss_limit_key(const State& state, const Moment& moment) {
   const std::string subscription_version = std::string(moment.self.text()) + ' ' + std::to_string(state.version);
-  return IdempotencyKey("loss-limit-" + std::to_string(fingerprint_of(subscription_version)));
+  return IdempotencyKey(std::string(loss_limit_key_prefix) + std::to_string(fingerprint_of(subscription_version)));
 }
 
 bool is_closed(const State& state) { return !works(state) && !converting(state) && !closable(state, held(state)); }

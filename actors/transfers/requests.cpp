@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "actors/transfers/transfer_steps.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -103,7 +104,9 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 // sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
-  if (!requested && (!state.policy.enabled || settled.paid == Money{})) return;
+  const bool unattended = tracks_unattended_withdrawals(moment.rules) &&
+                          (requested ? is_own_withdrawal(*requested->command.withdrawal) : is_loss_limit_withdrawal(settled.key));
+  if (!requested && (!(state.policy.enabled || unattended) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
   Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
@@ -117,7 +120,7 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   if (transfer.awaits_approval())
     return steps.alert("APPROVAL_NEEDED", Severity::warning, transfer,
                        "is collected and needs approval before it is sent: " + transfer.approval_reason);
-  steps.alert("WITHDRAWAL_COLLECTED", Severity::info, transfer, "is collected and can be sent");
+  steps.alert("WITHDRAWAL_COLLECTED", unattended ? Severity::warning : Severity::info, transfer, "is collected and can be sent");
 }
 
 // An investor who did not know the policy yet could not enforce it.

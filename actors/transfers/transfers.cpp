@@ -29,10 +29,10 @@ bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
   return false;
 }
 
-// Without the workflow, nobody could finish the transfers that are open.
+// Transfers end under the policy that they began with.
 bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, TransferSteps& steps) {
   const auto moves_money = [](const auto& open) { return open.second.kind <= TransferKind::withdrawal; };
-  if (policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
+  if (policy.enabled || !state.policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
   steps.deny("TRANSFERS_OPEN", "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
   return false;
 }

@@ -1,4 +1,5 @@
 // How commands and the venue's reports enter a running account. The rules are in node/admission.
+#include "actors/unattended_withdrawals.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/source_directions.hpp"
 #include "node/account/typo_warnings.hpp"
@@ -21,7 +22,8 @@ AdmissionContext AccountNode::admission() const {
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
-  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message)) {
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&message);
+      withdrawal && !(is_own_withdrawal(*withdrawal) && can_say(message))) {
     std::lock_guard lock(outlook_mutex_);
     if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
   }

@@ -44,7 +44,12 @@ void withdraw(AccountingWorld& world, Random& random) {
   const Money equity = world.oracle().equity(investor);
   const Money amount = random.chance(12) ? multiple_of(equity, one_cent) : part_of(equity, random);
   world.show_all_prices();
-  world.command(WithdrawFunds{world.next_key(), investor, amount, random.chance(60), one_cent, some_operator(random)});
+  WithdrawFunds command{world.next_key(), investor, amount, random.chance(60), one_cent, some_operator(random)};
+  const bool is_own = amount.units() % 3 == 0;
+  if (is_own) command.by = OperatorId(investor.symbol());
+  const auto tracks_it = [&](const auto& transfer) { return transfer.second.key == command.key; };
+  if (world.command(command) && is_own && std::ranges::none_of(world.transfers(), tracks_it))
+    violate("an investor's own withdrawal reaches an operator", investor, "has no transfer for", amount);
 }
 
 // Each history concentrates on a few products, so that longs and shorts meet in them.

@@ -184,6 +184,32 @@ TEST_CASE("Higher leverage, a higher fee, a drift assignment and a new limit wai
   account.check_replay();
 }
 
+TEST_CASE("Without a policy, an investor's own withdrawal and a loss limit's wait until an operator has sent the money") {
+  account::PooledAccount account;
+  account.deposit("ann", 100'000);
+  SECTION("The investor withdraws, and retries") {
+    const WithdrawFunds own{account.key(), InvestorId("ann"), Money::whole(89'000), false, one_cent, OperatorId("ann")};
+    CHECK(account.submit(own).empty());
+    CHECK(account.submit(own).empty());
+  }
+  SECTION("A loss limit withdraws") {
+    AddSubscription add = account.subscription("ann", 100'000);
+    add.loss_limit = Money::whole(90'000);
+    REQUIRE(account.submit(add).empty());
+    account.signal("ann", 1);
+    account.price("89");
+  }
+  const auto open = [&] { return account.rig.state<Transfers>(account.rig.shard().text()).open; };
+  REQUIRE(open().size() == 1);
+  CHECK(open().at(1).amount == Money::whole(89'000));
+  CHECK(account.alerts("WITHDRAWAL_COLLECTED") == 1);
+  CHECK(account.submit(SetTransferPolicy{account.key(), OperatorId("ada"), {}}).empty());
+  for (const Action action : {Action::send, Action::confirm})
+    CHECK(account.submit(AdvanceTransfer{account.key(), OperatorId("ada"), 1, action}).empty());
+  CHECK(open().empty());
+  CHECK(account.paid("ann") == Money::whole(89'000));
+}
+
 TEST_CASE("A loss limit's withdrawal is collected at once, and one operator cannot both approve and send it") {
   GuardedAccount account;
   AddSubscription add = account.subscription("ann", 100'000);
