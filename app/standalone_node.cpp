@@ -66,7 +66,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
   auto running = std::make_unique<Running>();
   AccountNode& node = *(running->node = std::make_unique<AccountNode>(std::move(profile), journal_, "tallyd"));
   running->feeds = follow_feeds(node);
-  ControlServer::Operations& operations = running->operations = node_operations(node, stop_);
+  ControlServer::Operations& operations = running->operations = node_operations(node, stop_, data_);
   operations["feeds"] = [&feeds = running->feeds](const boost::json::object&) { return feeds_json(feeds); };
   running->attached = service_.attach(node, operations);
   configuration_.annotate(operations);

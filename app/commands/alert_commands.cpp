@@ -11,6 +11,7 @@
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
+#include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 
@@ -35,24 +36,28 @@ AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   return alerts;
 }
 
-// The journal cannot record this alert while it lasts, so it comes from the running node.
-void add_no_leader_alert(AlertGroups& alerts, const Where& where, Symbol account) {
+// Empty if no node reports it.
+NodeHealth health_if_running(const Where& where) {
   auto node = ControlClient::connect(data_directory(where).socket());
-  if (!node) return;
   try {
-    const NodeHealth health = health_in(node->ask({{"op", "health"}}));
-    const AccountHealth* status = health.find(account.text());
-    if (!status || !status->leader.empty()) return;
-    const Time since = status->leader_lost_at != 0 ? Time{status->leader_lost_at} : wall_time();
-    alerts.add({RuleId("NO_LEADER"), Severity::critical, status->account, no_leader_text(*status), since}, 0);
+    return node ? health_in(node->ask({{"op", "health"}})) : NodeHealth{};
   } catch (const BadRequest&) {  // an older tallyd
+    return {};
   }
+}
+
+// The journal cannot record this alert while it lasts.
+AlertTriggered no_leader_alert(const AccountHealth& status) {
+  const Time since = status.leader_lost_at != 0 ? Time{status.leader_lost_at} : wall_time();
+  return {RuleId("NO_LEADER"), Severity::critical, status.account, no_leader_text(status), since};
 }
 
 void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
   const OpenedJournal opened = open_journal(line.where);
   AlertGroups alerts = recorded_alerts(*opened.journal, opened.account, arguments.all);
-  add_no_leader_alert(alerts, line.where, opened.account);
+  const NodeHealth health = health_if_running(line.where);
+  const AccountHealth* status = health.find(opened.account.text());
+  if (status && status->leader.empty()) alerts.add(no_leader_alert(*status), 0);
   std::vector<AlertGroup> groups;
   for (const auto& [key, group] : alerts.groups()) groups.push_back(group);
   std::ranges::stable_sort(groups, {}, [](const AlertGroup& group) { return group.newest.at; });
@@ -60,13 +65,15 @@ void list_alerts(const CommandLine& line, const AlertArguments& arguments) {
   Table table({{"LAST"}, {"SEVERITY"}, {"RULE"}, {"SUBJECT"}, {"COUNT", true}, {"TEXT"}});
   for (const auto& [alert, count, first] : groups) {
     const std::string severity(shape::enumerator_name(alert.severity)), rule(alert.rule.text());
-    table.row({iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), alert.text});
+    const bool ended = status && has_cause_ended(health, *status, rule, alert.subject, alert.at.ns);
+    table.row({iso_time(alert.at), severity, rule, alert.subject, std::to_string(count), (ended ? "(ended) " : "") + alert.text});
     rows.emplace_back(boost::json::object{{"at", alert.at.ns},
                                           {"severity", severity},
                                           {"rule", rule},
                                           {"subject", as_utf8(alert.subject)},
                                           {"count", count},
-                                          {"text", as_utf8(alert.text)}});
+                                          {"text", as_utf8(alert.text)},
+                                          {"ended", ended}});
   }
   if (!groups.empty() || line.json) return print(line, rows, table);
   std::cout << (arguments.all ? "There are no alerts.\n" : "No critical alert is open. Use --all to list every alert.\n");

@@ -7,6 +7,7 @@
 
 #include "files/time_text.hpp"
 #include "node/access/node_access.hpp"
+#include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 
@@ -99,6 +100,7 @@ void print_node_health(CommandLine& line) {
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });
   if (health.accounts.empty())
     throw NotFound("the node has no account" + (wanted.empty() ? "" : " '" + wanted + "'") + ". Check --data and --account");
+  for (AccountHealth& account : health.accounts) account.hosted.tasks = tasks_of(health, account);
   health.problems = problems_of(health);
   for (AccountHealth& account : health.accounts) account.hosted.problems = problems_of(account);
   if (!health.problems.empty() || std::ranges::any_of(health.accounts, has_something_wrong)) line.exit_code = exit_differs;

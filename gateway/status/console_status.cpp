@@ -37,7 +37,8 @@ StatusProblem detailed_problem(const HealthProblem& problem) {
   const Severity severity = problem.is_critical()        ? Severity::critical
                             : problem.severity == "info" ? Severity::info
                                                          : Severity::warning;
-  return {problem.code, severity, problem.text, time_if_known(problem.since), problem.remedy};
+  return {problem.code,   severity,        problem.text, time_if_known(problem.since),
+          problem.remedy, problem.subject, problem.more, problem.is_alert};
 }
 
 void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
@@ -60,13 +61,18 @@ void add_hosted_problems(AccountStatus& status, const AccountHealth& health, boo
   }
   if (!health.hosted.mode.empty()) status.mode = health.hosted.mode;
   if (!detailed) return;
-  status.tasks.emplace();
-  for (const HealthProblem& task : health.hosted.tasks) status.tasks->push_back(detailed_problem(task));
   if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
   status.strategies.emplace();
   for (const StrategyHealth& row : health.hosted.strategies)
     status.strategies->push_back({row.strategy, row.state, row.detail, row.warmup_bars, row.warmup_needed});
   status.mismatches = health.hosted.mismatch_counts;
+}
+
+void add_operator_tasks(AccountStatus& status, const NodeHealth& node, const AccountHealth& health) {
+  status.tasks.emplace();
+  for (const HealthProblem& task : tasks_of(node, health)) status.tasks->push_back(detailed_problem(task));
+  status.ended_causes = ended_causes(node, health);
+  status.alerts_checked_through = time_if_known(health.hosted.alerts_checked_through);
 }
 
 std::string halt_text(const ActiveHalt& halt, const Principal& who) {
@@ -116,6 +122,7 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
           {"CATCHING_UP", Severity::critical, "This console is catching up with the journal. Its figures are not current yet."});
     if (health) status.leader = health->leader;
     if (health) add_hosted_problems(status, *health, sees_everything(who));
+    if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health);
   }
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;
   if (mirror.trading) add_trading_problems(status, *mirror.trading, who);

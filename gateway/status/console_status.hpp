@@ -6,6 +6,7 @@
 
 #include "gateway/mirror/mirrors.hpp"
 #include "gateway/users/principal.hpp"
+#include "node/core/alert_causes.hpp"
 
 namespace tally {
 
@@ -14,9 +15,13 @@ struct StatusProblem {
   Severity severity = Severity::critical;
   std::string text;
   std::optional<Time> since{};
-  std::optional<std::string> remedy{};  // only for operators and auditors
+  // Only for operators and auditors. See HealthProblem.
+  std::optional<std::string> remedy{};
+  std::optional<std::string> subject{};
+  std::optional<std::uint32_t> more{};
+  std::optional<bool> is_alert{};
 };
-BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy))
+BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy, subject, more, is_alert))
 
 // StrategyHealth without its last bar, which would change the status with every bar.
 struct StrategyCondition {
@@ -44,10 +49,12 @@ struct AccountStatus {
   std::optional<std::vector<StrategyCondition>> strategies{};
   std::optional<MismatchCounts> mismatches{};
   std::optional<std::vector<StatusProblem>> tasks{};
+  std::optional<std::vector<EndedCause>> ended_causes{};
+  std::optional<Time> alerts_checked_through{};
 };
 BOOST_DESCRIBE_STRUCT(AccountStatus, (),
                       (account, leader, current, age_ms, broker, clock, prices_at, halted, problems, mode, catch_up, strategies,
-                       mismatches, tasks))
+                       mismatches, tasks, ended_causes, alerts_checked_through))
 
 struct ConsoleStatus {
   std::string node;

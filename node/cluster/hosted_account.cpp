@@ -187,7 +187,7 @@ AccountNode& HostedAccount::build(Profile profile) {
   hosting->spreads = profile.cluster.spread;
   hosting->node = std::make_unique<AccountNode>(std::move(profile), here_.journal, here_.node, std::move(right));
   hosting->feeds = follow_feeds(*hosting->node);
-  hosting->operations = node_operations(*hosting->node, here_.stop);
+  hosting->operations = node_operations(*hosting->node, here_.stop, here_.data);
   hosting->attached = here_.service->attach(*hosting->node, hosting->operations);
   hosting->operations["feeds"] = [&feeds = hosting->feeds](const json::object&) { return feeds_json(feeds); };
   hosting->operations["certificate_alert"] = [&node = *hosting->node](const json::object& request) {

@@ -20,6 +20,7 @@ constexpr ProblemRemedy problem_remedies[] = {
     {"PRICES_STALE", "Run `tally broker check`, or `tally feed status` if the prices come from a feed."},
     {"NOT_RECONCILED", "Run `tally reconcile`, and resolve the breaks in `tally drift list`."},
     {"LIMIT_MISSING", "Add them to the profile, and run `tally config apply`."},
+    {"ENTRIES_DENIED", "See `tally risk show`. Change a limit with `tally risk set`, or a budget with `tally risk budget`."},
     {"DRIFT_OPEN", "`tally drift list` shows how to assign the difference."},
     {"TRADING_HALTED", "When the cause is gone, run `tally risk resume --reason TEXT`. `tally risk show` lists the halts."},
     {"ACTOR_STOPPED", "Find them with `tally tree`, and run `tally entity resume ENTITY`."},

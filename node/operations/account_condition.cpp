@@ -3,6 +3,7 @@
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -36,6 +37,18 @@ void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& proble
   }
 }
 
+// The reason why the limits leave no room for any entry, or null.
+const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources& followed) {
+  const RiskLimits& limits = risk.limits;
+  if (limits.position_max == Quantity{} || limits.order_quantity_max == Quantity{} || limits.order_notional_max == Money{} ||
+      limits.gross_notional_max == Money{} || limits.leverage_max == Ratio{} || limits.open_positions_max == 0)
+    return "a risk limit is zero";
+  if (followed.followers.empty()) return nullptr;
+  const auto has_budget = [&](const auto& follower) { return budget_of(risk, follower.first.first).value_or(Money{}) > Money{}; };
+  if (risk.budgets_on && std::ranges::none_of(followed.followers, has_budget)) return "no followed source has a budget";
+  return carrying_equity(risk) < Money{} ? "the equity in subscriptions is negative" : nullptr;
+}
+
 void add_order_problems(const BrokerSessionState& session, std::vector<HealthProblem>& problems) {
   for (const auto& [id, order] : session.open) {
     if (order.standing.status != OrderStatus::unknown) continue;
@@ -47,9 +60,9 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
   }
 }
 
-void add_mismatches(ShardReading& reading, const RiskState& risk, AccountCondition& condition) {
+void add_mismatches(const std::vector<PositionMismatch>& mismatches, const RiskState& risk, AccountCondition& condition) {
   MismatchCounts& counts = condition.mismatch_counts;
-  for (const PositionMismatch& row : position_mismatches(reading)) {
+  for (const PositionMismatch& row : mismatches) {
     ++(row.status == MismatchStatus::missed    ? counts.missed
        : row.status == MismatchStatus::pending ? counts.pending
                                                : counts.working);
@@ -86,11 +99,14 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account) 
   const auto& request = reading.state<Reconciliation>(account).request;
   condition.reconciling = request && (request->cause == "start" || request->cause == "reconnect");
   add_risk_problems(reading.state<RiskAuthority>(account), condition.problems);
+  if (const char* obstacle = obstacle_to_all_entries(reading.state<RiskAuthority>(account), condition.followed))
+    condition.problems.push_back({"ENTRIES_DENIED", "warning", std::string("Every entry is denied, because ") + obstacle + '.'});
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
   if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
     condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
-  add_mismatches(reading, reading.state<RiskAuthority>(account), condition);
-  condition.tasks = account_tasks(reading, account, condition.mismatch_counts);
+  const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
+  add_mismatches(mismatches, reading.state<RiskAuthority>(account), condition);
+  condition.tasks = account_tasks(reading, account, mismatches);
   return condition;
 }
 

@@ -3,6 +3,7 @@
 #include <condition_variable>
 
 #include "actors/host/live/shifted_clock.hpp"
+#include "files/wall_time.hpp"
 #include "node/marks/live_marks.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/storage/starting_point.hpp"
@@ -30,8 +31,9 @@ std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
 
 }  // namespace
 
-HealthMonitor::HealthMonitor(AccountNode& node)
+HealthMonitor::HealthMonitor(AccountNode& node, const std::optional<DataDirectory>& data)
     : node_(node), started_at_(node.time().now()), probe_(node.profile().venue_reach.address) {
+  if (data) users_.emplace(*data);
   condition_.reconciling = true;  // until the first check
   health_ = assess_health(initial_observations());
   thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
@@ -80,7 +82,7 @@ HealthObservations HealthMonitor::initial_observations() const {
   if (!node_.venue_is_remote()) seen.broker.connection = "connected";
   seen.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
   seen.venue = node_.profile().venue.venue.text();
-  seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.simulated();
+  seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
   seen.started_at = started_at_;
   seen.now = node_.time().now();
   return seen;
@@ -105,15 +107,19 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
   HostedHealth health = assess_health(seen);
+  const StatusFacts& facts = fold_.facts();
+  health.alerts_checked_through = facts.newest_alert_at.ns;
+  if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
+  add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, seen.now, health);
   add_alert_tasks(fold_.open_alerts(), health);
   return health;
 }
 
 void HealthMonitor::refresh_condition() {
   const Offset committed = node_.journal().committed(node_.account());
-  fold_.advance(node_.journal(), node_.account());
+  if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
+  fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
   const auto began = Clock::now();
-  if (committed == condition_as_of_ || (began < refresh_not_before_ && !clock_is_shifted())) return;
   condition_ = read_account_condition(node_.journal(), node_.account());
   condition_as_of_ = committed;
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);

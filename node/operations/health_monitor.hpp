@@ -11,13 +11,14 @@
 #include "node/operations/problem_tracker.hpp"
 #include "node/operations/status_fold.hpp"
 #include "node/operations/usual_pauses.hpp"
+#include "node/users/user_log.hpp"
 
 namespace tally {
 
 class HealthMonitor {
  public:
-  // `node` outlives the monitor.
-  explicit HealthMonitor(AccountNode& node);
+  // `node` outlives the monitor. The users are read from `data`.
+  HealthMonitor(AccountNode& node, const std::optional<DataDirectory>& data);
 
   // Does no I/O. Thread-safe.
   NodeHealth report() const;
@@ -44,6 +45,7 @@ class HealthMonitor {
   ProblemTracker tracker_;
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
+  std::optional<UserLog> users_;
   StatusFold fold_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;

@@ -231,7 +231,8 @@ json::object show(AccountNode& node, const json::object& request) {
 
 }  // namespace
 
-ControlServer::Operations node_operations(AccountNode& node, std::function<void()> stop) {
+ControlServer::Operations node_operations(AccountNode& node, std::function<void()> stop,
+                                          const std::optional<DataDirectory>& data) {
   ControlServer::Operations operations;
   operations["ping"] = [&node](const json::object&) {
     return json::object{{"accounts", json::array{node.account().text()}},
@@ -241,7 +242,7 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
                         {"now", node.time().now().ns}};
   };
   operations["current"] = [](const json::object&) { return json::object{{"reached", json::object{}}}; };   // nobody else has more
-  operations["health"] = [monitor = std::make_shared<HealthMonitor>(node)](const json::object&) {
+  operations["health"] = [monitor = std::make_shared<HealthMonitor>(node, data)](const json::object&) {
     return health_json(monitor->report());
   };
   operations["time"] = [&node](const json::object&) { return time(node); };

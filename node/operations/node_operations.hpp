@@ -16,11 +16,14 @@
 #pragma once
 
 #include "node/account/account_node.hpp"
+#include "node/config/data_directory.hpp"
 #include "node/control/control_server.hpp"
 
 namespace tally {
 
 // `node` outlives the server. `stop` is called from a connection's thread and must only ask for the end.
-ControlServer::Operations node_operations(AccountNode& node, std::function<void()> stop);
+// With `data`, the health also lists the changes to users that wait for approval.
+ControlServer::Operations node_operations(AccountNode& node, std::function<void()> stop,
+                                          const std::optional<DataDirectory>& data = {});
 
 }  // namespace tally

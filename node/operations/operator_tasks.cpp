@@ -4,35 +4,38 @@
 
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "market/calendar/zone.hpp"
+#include "messages/money_text.hpp"
+#include "node/core/alert_causes.hpp"
 #include "node/core/first_and_last_line.hpp"
-#include "node/core/remedies.hpp"
+#include "node/users/pending_changes.hpp"
 
 namespace tally {
 namespace {
 
-// Alerts whose cause the status checks, although remedies.hpp does not know their rule.
-constexpr std::string_view other_checked_rules[] = {
-    "ORDER_UNKNOWN",   "STRATEGY_FAILED", "FORCED_FLAT_UNFILLED", "STILL_IN_DOUBT",      "ENTITY_STOPPED",
-    "NEGATIVE_EQUITY", "NODE_NOT_READY",  "PROCESS_DOWN",         "CONFIRMATION_NEEDED", "SUBSCRIPTION_IDLE"};
-
-// Keeps the first task of each code, and counts the others.
 class TaskList {
  public:
-  void add(const std::string& code, const char* severity, std::string_view subject, std::string text, std::string remedy) {
-    if (counts_[code]++ == 0) tasks_.push_back({code, severity, std::move(text), std::string(subject), 0, std::move(remedy)});
+  void add(HealthProblem task) {
+    auto& [count, last] = codes_[task.code];
+    if (++count > rows_per_code_max) return void(++tasks_[last].more);
+    last = tasks_.size();
+    tasks_.push_back(std::move(task));
   }
 
-  std::vector<HealthProblem> summary() const {
-    std::vector<HealthProblem> tasks = tasks_;
-    for (HealthProblem& task : tasks)
-      if (const std::size_t count = counts_.at(task.code); count > 1)
-        task.text += " (and " + std::to_string(count - 1) + " more)";
-    return tasks;
+  void add(const char* code, const char* severity, std::string_view subject, std::string text, std::string remedy) {
+    add({code, severity, std::move(text), std::string(subject), 0, std::move(remedy)});
+  }
+
+  void append_to(std::vector<HealthProblem>& tasks) const {
+    for (HealthProblem task : tasks_) {
+      if (task.more > 0) task.text += " (and " + std::to_string(task.more) + " more)";
+      tasks.push_back(std::move(task));
+    }
   }
 
  private:
   std::vector<HealthProblem> tasks_;
-  std::map<std::string, std::size_t> counts_;
+  std::map<std::string, std::pair<std::size_t, std::size_t>> codes_;  // the number of tasks, and the index of the last listed one
 };
 
 void add_transfer_task(const Transfer& transfer, TaskList& tasks) {
@@ -40,8 +43,12 @@ void add_transfer_task(const Transfer& transfer, TaskList& tasks) {
   if (transfer.awaits_approval())
     tasks.add("APPROVAL_PENDING", "info", number, name + ", waits for a second operator.",
               "Run `tally transfer approve " + number + "` or `tally transfer reject " + number + "`.");
+  else if (transfer.status == TransferStatus::collected)
+    tasks.add("MONEY_TO_SEND", "info", number, name + ", has not been sent yet.",
+              "Order the payment at your broker, and run `tally transfer sent " + number + "`.");
   else if (transfer.status != TransferStatus::approved)
-    tasks.add("TRANSFER_OPEN", "info", number, name + ", is not confirmed yet.", "`tally transfer list` shows the next step.");
+    tasks.add("TRANSFER_OPEN", "info", number, name + ", is not confirmed yet.",
+              "When the broker shows it, run `tally transfer confirm " + number + "`.");
 }
 
 void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) {
@@ -57,6 +64,11 @@ void add_shortfall_task(const std::string& investor, TaskList& tasks) {
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const InvestorIndex index : treasury.insolvent)
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), tasks);
+  if (treasury.cash_check.missing > Money{})
+    tasks.add("CASH_MISSING", "warning", treasury.currency,
+              money_text(treasury.cash_check.missing, treasury.minimum_unit) + ' ' + treasury.currency +
+                  " is missing at the broker, so no withdrawal is paid.",
+              "Compare the broker's statement with the recorded deposits and withdrawals, and run `tally reconcile`.");
   for (const auto& [number, drift] : treasury.drifts)
     if (drift.kind != DriftKind::position)
       tasks.add("CASH_UNASSIGNED", "warning", std::to_string(number),
@@ -69,33 +81,71 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
     if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }
 
+void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
+  const std::string name(mismatch.subscription.text());
+  tasks.add("POSITIONS_DIFFER", "info", name, "The position of " + name + " differs from its source: " + mismatch.reason,
+            "See `tally subscription mismatches`. To enter late, run `tally subscription enter " + name + "`.");
+}
+
+// "2026-03", "2026-Q1" or "2026", in the form of `like`.
+std::string period_label_at(Time at, const std::string& like, const Zone& zone) {
+  const std::string date = zone.date(at.ns);
+  if (like.find('Q') != std::string::npos)
+    return date.substr(0, 5) + 'Q' + std::to_string((std::stoi(date.substr(5, 2)) + 2) / 3);
+  return date.substr(0, like.size() == 4 ? 4 : 7);
+}
+
 }  // namespace
 
-std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const MismatchCounts& mismatches) {
+std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches) {
   TaskList tasks;
   add_treasury_tasks(reading.state<Treasury>(account), tasks);
   for (const auto& [number, transfer] : reading.state<Transfers>(account).open) add_transfer_task(transfer, tasks);
-  if (mismatches.missed > 0)
-    tasks.add("POSITIONS_DIFFER", "info", "",
-              "Positions that differ from their source: " + std::to_string(mismatches.missed) + '.',
-              "See `tally subscription mismatches`. To enter late, run `tally subscription enter NAME`.");
-  return tasks.summary();
+  for (const PositionMismatch& mismatch : mismatches)
+    if (mismatch.status == MismatchStatus::missed) add_mismatch_task(mismatch, tasks);
+  std::vector<HealthProblem> rows;
+  tasks.append_to(rows);
+  return rows;
 }
 
 void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
   TaskList tasks;
   for (const auto& [key, group] : open.groups()) {
-    const std::string& rule = key.first;
-    const std::string code = rule == "STRATEGY_FAILED" ? "STRATEGY_PAUSED" : rule;  // that problem has the same text
-    const auto lists = [&](const auto& rows) { return std::ranges::count(rows, code, &HealthProblem::code) > 0; };
-    if (lists(health.problems) || lists(health.tasks)) continue;
-    // If the status checks this condition itself, the alert adds nothing. Any other cause may still be present.
-    const bool is_checked = !remedy_for(rule, "").empty() || std::ranges::count(other_checked_rules, rule) > 0;
-    tasks.add(rule, is_checked ? "info" : "warning", key.second,
-              "An earlier alert is not acknowledged: " + first_and_last_line(group.newest.text),
-              "When you have dealt with it, run `tally alert ack " + rule + "`.");
+    const auto& [rule, subject] = key;
+    if (is_cause_listed(health, rule, subject)) continue;
+    // A cause without a check may still be present.
+    tasks.add({.code = rule,
+               .severity = is_cause_checked(rule) ? "info" : "warning",
+               .text = "An earlier alert about " + subject + " is not acknowledged: " + first_and_last_line(group.newest.text),
+               .subject = subject,
+               .since = group.newest.at.ns,
+               .remedy = "When you have dealt with it, run `tally alert ack " + rule + "`.",
+               .is_alert = true});
   }
-  for (HealthProblem& task : tasks.summary()) health.tasks.push_back(std::move(task));
+  tasks.append_to(health.tasks);
+}
+
+void add_user_tasks(UserLog& users, Time now, HostedHealth& health) {
+  TaskList tasks;
+  try {
+    for (const UserRecordPtr& change : pending_user_changes(*users.read(), now))
+      tasks.add("USER_APPROVAL_PENDING", "info", change->id, "A change to users waits for a second operator: " + change->text,
+                "Approve or reject it on the console's Users screen.");
+  } catch (const std::runtime_error& error) {  // trading does not depend on the users
+    tasks.add("USERS_UNREADABLE", "warning", "", std::string("The users cannot be read: ") + error.what(),
+              "Run `tally user list` on the leader.");
+  }
+  tasks.append_to(health.tasks);
+}
+
+void add_period_task(const std::string& last_closed, Time open_since, const std::string& time_zone, Time now,
+                     HostedHealth& health) {
+  if (open_since.ns < ns_per_day || now <= open_since) return;  // statements begin in 1970
+  const Zone zone(time_zone.empty() ? "UTC" : time_zone);
+  const std::string period = period_label_at(open_since, last_closed, zone);
+  if (period == period_label_at(now, last_closed, zone)) return;
+  health.tasks.push_back({"PERIOD_TO_CLOSE", "info", "The period " + period + " has ended, and its statements are provisional.",
+                          period, 0, "Run `tally period close " + period + "`."});
 }
 
 }  // namespace tally

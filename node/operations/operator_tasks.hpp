@@ -1,16 +1,26 @@
 // Everything that waits for an operator without preventing trading. A routine task, such as an approval, has the severity info.
+// Each task concerns one subject. At most rows_per_code_max of one code are listed, and the last of them counts the others.
 #pragma once
 
 #include "node/core/health.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/users/user_log.hpp"
 #include "node/views/open_alerts.hpp"
+#include "node/views/position_mismatches.hpp"
 
 namespace tally {
 
-// Transfers, approvals, held withdrawals, cash breaks, shortfalls and missed entries: at most one task of each code.
-std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const MismatchCounts& mismatches);
+// Money to send, approvals, held withdrawals, cash breaks, shortfalls and missed entries.
+std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches);
 
-// Adds one task for each rule with unacknowledged critical alerts, unless `health` already lists that code.
+// The unacknowledged critical alerts whose cause `health` does not list.
 void add_alert_tasks(const AlertGroups& open, HostedHealth& health);
+
+// The changes to users that wait for a second operator at wall time `now`.
+void add_user_tasks(UserLog& users, Time now, HostedHealth& health);
+
+// The period that contains `open_since`, if it has ended. It is as long as `last_closed`, or a month if that is empty.
+void add_period_task(const std::string& last_closed, Time open_since, const std::string& time_zone, Time now,
+                     HostedHealth& health);
 
 }  // namespace tally

@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/core/alert_causes.hpp"
 #include "node/core/remedies.hpp"
 
 namespace tally {
 namespace {
-
-constexpr std::size_t problems_per_code_max = 20;
 
 struct ProblemAlert {
   std::string_view code;
@@ -23,6 +22,7 @@ constexpr ProblemAlert problem_alerts[] = {
     {"BROKER_DISCONNECTED", "BROKER_RECONNECTED", "The broker is connected again."},
     {"PRICES_STALE", "PRICES_CURRENT", "All prices are current again."},
     {"LIMIT_MISSING", "LIMITS_SET", "All risk limits are set."},
+    {"ENTRIES_DENIED", "ENTRIES_ALLOWED", "The risk limits allow entries again."},
     {"STRATEGY_PAUSED", "STRATEGY_RECOVERED", "The strategy is no longer paused."},
     {"STRATEGY_STALLED", "STRATEGY_RECOVERED", "The strategy is no longer stalled."},
     {"STRATEGY_MISSING", "STRATEGY_RECOVERED", "No position follows the missing strategy any more."},
@@ -48,7 +48,7 @@ std::string text_with_remedy(const HealthProblem& problem) {
 
 std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time now) {
   std::map<std::string, std::size_t> counts;
-  std::erase_if(health.problems, [&](const HealthProblem& problem) { return ++counts[problem.code] > problems_per_code_max; });
+  std::erase_if(health.problems, [&](const HealthProblem& problem) { return ++counts[problem.code] > rows_per_code_max; });
   std::vector<AlertTriggered> alerts;
   const auto before = std::exchange(tracked_, {});
   for (HealthProblem& problem : health.problems) {

@@ -1,26 +1,27 @@
 #include "node/operations/status_fold.hpp"
 
+#include "market/boundary/possible.hpp"
 #include "node/storage/cached_fold.hpp"
 
 namespace tally {
 
 struct CachedStatusFold {
   Offset read = 0;
-  std::optional<bool> simulated{};
+  StatusFacts facts{};
   std::vector<AlertTriggered> alerts{};
 };
-BOOST_DESCRIBE_STRUCT(CachedStatusFold, (), (read, simulated, alerts))
+BOOST_DESCRIBE_STRUCT(CachedStatusFold, (), (read, facts, alerts))
 
 void StatusFold::advance(const Journal& journal, Symbol account) {
   const auto take = [this](const Entry& entry) { fold(entry); };
   if (read_ > 0) return for_each_entry(journal, account, read_ + 1, journal.committed(account), take);
   const auto restore = [this](const CachedStatusFold& cached) {
     read_ = cached.read;
-    simulated_ = cached.simulated;
+    facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/1", restore, take, [this] {
-    CachedStatusFold cached{read_, simulated_};
+  fold_on<CachedStatusFold>(journal, account, "status/2", restore, take, [this] {
+    CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
   });
@@ -29,8 +30,20 @@ void StatusFold::advance(const Journal& journal, Symbol account) {
 void StatusFold::fold(const Entry& entry) {
   for (const Event& event : entry.events) {
     fold_open_alerts(alerts_, event.body, entry.offset);
-    if (const auto* connected = std::get_if<VenueConnected>(&event.body)) simulated_ = connected->simulated;
+    if (const auto* connected = std::get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
+    if (const auto* alert = std::get_if<AlertTriggered>(&event.body))
+      facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
+    if (const auto* applied = std::get_if<TransferPolicyApplied>(&event.body))
+      facts_.second_approval = applied->policy.control() == TransferControl::second_approval;
+    if (std::holds_alternative<InvestorLedgerUpdated>(event.body)) facts_.funded = true;
+    if (const auto* closed = std::get_if<PeriodClosed>(&event.body)) {
+      facts_.last_closed_period = closed->seal.period;
+      facts_.period_open_since = closed->seal.to;
+    }
   }
+  // The clock of an account that runs on bars is zero until the first one.
+  if (facts_.funded && facts_.period_open_since == Time{} && !boundary::is_future(entry.at, entry.recorded_at))
+    facts_.period_open_since = entry.at;
   read_ = entry.offset;
 }
 

@@ -1,4 +1,4 @@
-// The facts of the status that no entity keeps: the open alerts, and the kind of venue to which the account last connected.
+// The facts of the status that are folded from the journal: the open alerts, the kind of venue, and the open period.
 #pragma once
 
 #include "node/views/open_alerts.hpp"
@@ -6,20 +6,31 @@
 
 namespace tally {
 
+struct StatusFacts {
+  std::optional<bool> simulated{};  // of the venue to which the account last connected
+  Time newest_alert_at{};
+  bool second_approval = false;
+  bool funded = false;
+  std::string last_closed_period{};
+  Time period_open_since{};  // the end of that period, or else the first time at which the account had money
+};
+BOOST_DESCRIBE_STRUCT(StatusFacts, (),
+                      (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since))
+
 class StatusFold {
  public:
   // Reads the entries that were committed since the last call. The first call starts from the journal's cache.
   void advance(const Journal& journal, Symbol account);
 
   const AlertGroups& open_alerts() const { return alerts_; }  // their counts are not kept in the cache
-  std::optional<bool> simulated() const { return simulated_; }
+  const StatusFacts& facts() const { return facts_; }
 
  private:
   void fold(const Entry& entry);
 
   Offset read_ = 0;
   AlertGroups alerts_;
-  std::optional<bool> simulated_;
+  StatusFacts facts_;
 };
 
 }  // namespace tally

@@ -1,4 +1,6 @@
 // The rules for overdue bars, quotes, closing marks and the status.
+#include "files/time_text.hpp"
+#include "node/core/alert_causes.hpp"
 #include "node/marks/broker_prices.hpp"
 #include "node/marks/daily_closes.hpp"
 #include "node/operations/declared_hours.hpp"
@@ -132,11 +134,56 @@ TEST_CASE("An unacknowledged alert is a warning unless the status checks its cau
   for (const char* rule : {"BROKER_DISCONNECTED", "MARGIN_LOW", "PRODUCT_STUCK"})
     for (const char* subject : {"a", "b"}) open.add({RuleId(rule), Severity::critical, subject, "", moment(0)}, 1);
   HostedHealth health;
-  health.problems.push_back({"PRODUCT_STUCK", "critical"});
+  health.problems.push_back({"PRODUCT_STUCK", "critical", "", "a"});
   add_alert_tasks(open, health);
   std::string tasks;
   for (const HealthProblem& task : health.tasks) tasks.append(task.severity).append(" ").append(task.code).append(";");
-  CHECK(tasks == "info BROKER_DISCONNECTED;warning MARGIN_LOW;");
+  CHECK(tasks == "info BROKER_DISCONNECTED;info BROKER_DISCONNECTED;warning MARGIN_LOW;warning MARGIN_LOW;info PRODUCT_STUCK;");
+}
+
+TEST_CASE("The last listed task of a code counts the others") {
+  AlertGroups open;
+  for (int i = 0; i < 25; ++i) open.add({RuleId("FILL_UNKNOWN"), Severity::critical, std::to_string(i), "", moment(0)}, 1);
+  HostedHealth health;
+  add_alert_tasks(open, health);
+  REQUIRE(health.tasks.size() == 20);
+  CHECK(health.tasks.back().more == 5);
+}
+
+TEST_CASE("The cause of an alert has ended only if a later, complete check does not find it") {
+  const NodeHealth nodes{"a", "cluster", {{"a", true, true}, {"b", false, false}}};
+  AccountHealth account{"demo", "a"};
+  account.hosted.alerts_checked_through = 100;
+  account.hosted.problems = {{"DRIFT_OPEN", "warning", "", "SPY"}, {"TRADING_HALTED", "critical"}};
+  const auto ended = [&](const char* rule, const char* subject, std::int64_t at = 100) {
+    return has_cause_ended(nodes, account, rule, subject, at);
+  };
+  CHECK(ended("POSITION_DRIFT", "QQQ"));
+  CHECK(ended("NODE_LOST", "c"));
+  CHECK_FALSE(ended("POSITION_DRIFT", "QQQ", 101));
+  CHECK_FALSE(ended("POSITION_DRIFT", "SPY"));
+  CHECK_FALSE(ended("NODE_LOST", "b"));
+  CHECK_FALSE(ended("DRAWDOWN_EXCEEDED", "demo"));
+  CHECK_FALSE(ended("FILL_UNKNOWN", "demo"));
+  SECTION("The list is cut off") { account.hosted.problems.assign(rows_per_code_max, {"DRIFT_OPEN", "warning", "", "SPY"}); }
+  SECTION("The check failed") { account.hosted.problems.push_back({"STATUS_UNKNOWN", "critical"}); }
+  SECTION("The account is catching up") { account.hosted.catch_up.step = "orders"; }
+  SECTION("There is no leader") { account.leader.clear(); }
+  CHECK_FALSE(ended("POSITION_DRIFT", "QQQ"));
+}
+
+TEST_CASE("A period is due for closing at its local end, and is as long as the last closed one") {
+  const auto due = [](const char* last_closed, const char* now) {
+    HostedHealth health;
+    add_period_task(last_closed, time_of_iso("2026-01-01T05:00:00Z"), "America/New_York", time_of_iso(now), health);
+    return health.tasks.empty() ? "" : health.tasks[0].subject;
+  };
+  CHECK(due("", "2026-02-01T04:59:59Z").empty());
+  CHECK(due("", "2026-02-01T05:00:00Z") == "2026-01");
+  CHECK(due("2025-12", "2027-01-10T00:00:00Z") == "2026-01");
+  CHECK(due("2025-Q4", "2026-03-31T12:00:00Z").empty());
+  CHECK(due("2025-Q4", "2026-04-01T12:00:00Z") == "2026-Q1");
+  CHECK(due("2025", "2027-01-10T00:00:00Z") == "2026");
 }
 
 TEST_CASE("A lost node is a problem, and alerts carry the remedy of the status") {

@@ -41,5 +41,6 @@ def await_status(test, *codes, data="data"):
         hosted = json.loads(output)["accounts"][0]["hosted"]
         # On a loaded machine, a slow start leaves an alert.
         tasks = [task for task in hosted["tasks"] if task["severity"] != "info" or "alert ack" not in task["remedy"]]
+        tasks = [task for task in tasks if task["code"] != "PERIOD_TO_CLOSE"]  # a month may end during the test
         return hosted["checked_at"] and {row["code"] for row in hosted["problems"] + tasks} == set(codes) and hosted
     return test.eventually(listed)

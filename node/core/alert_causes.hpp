@@ -1,0 +1,31 @@
+// The link between an alert in the journal and the check that shows whether its cause is still present.
+#pragma once
+
+#include "node/core/health.hpp"
+
+namespace tally {
+
+inline constexpr std::size_t rows_per_code_max = 20;  // of the problems, and of the tasks
+
+// The cause of this rule's alerts has ended, except for the listed subjects.
+struct EndedCause {
+  std::string rule{};
+  std::vector<std::string> except{};
+};
+BOOST_DESCRIBE_STRUCT(EndedCause, (), (rule, except))
+
+// Applies to the alerts up to `alerts_checked_through`. A rule is left out if its cause cannot be checked now.
+std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHealth& account);
+
+// The same for one alert, which was raised at `at_ns`.
+bool has_cause_ended(const NodeHealth& health, const AccountHealth& account, std::string_view rule, std::string_view subject,
+                     std::int64_t at_ns);
+
+// Whether a check exists for the rule, and whether it lists the cause of this alert as a problem or a task.
+bool is_cause_checked(std::string_view rule);
+bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::string_view subject);
+
+// The account's tasks. That of an alert states whether its cause has ended.
+std::vector<HealthProblem> tasks_of(const NodeHealth& health, const AccountHealth& account);
+
+}  // namespace tally
