@@ -1,12 +1,11 @@
 #include <boost/json.hpp>
-#include <chrono>
 #include <iostream>
-#include <thread>
 
 #include "app/commands/name_and_value.hpp"
 #include "app/commands/statement_reconciliation.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "node/answers/reconciliation_result.hpp"
 #include "node/answers/state_after.hpp"
 #include "node/views/account_books.hpp"
 
@@ -14,17 +13,6 @@ namespace tally {
 namespace {
 
 namespace json = boost::json;
-
-constexpr std::chrono::seconds answer_wait{15};
-
-std::optional<ReconciliationCompleted> completed_after(const Journal& journal, Symbol account, Offset offset) {
-  std::optional<ReconciliationCompleted> found;
-  for_each_entry(journal, account, offset + 1, journal.committed(account), [&](const Entry& entry) {
-    for (const Event& event : entry.events)
-      if (const auto* completed = std::get_if<ReconciliationCompleted>(&event.body); completed && !found) found = *completed;
-  });
-  return found;
-}
 
 struct Drifts {
   std::string currency;  // the account's
@@ -61,30 +49,12 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
   print(line, rows, table);
 }
 
-void print_cash_check(const CashCheck& cash, const std::string& currency) {
-  if (cash.missing > Money{})
-    std::cout << "CASH MISSING: the broker's balance is " << money_for_people(cash.missing) << ' ' << currency
-              << " lower than the books. No withdrawal is paid until this is explained.\n";
-  if (cash.awaited > Money{})
-    std::cout << "Deposits of " << money_for_people(cash.awaited) << ' ' << currency
-              << " have not reached the broker yet, and cannot be withdrawn until they do.\n";
-}
-
 void reconcile(const CommandLine& line, const std::string& key) {
   const auto node = open_node(line.where);
-  const RequestReconciliation request{key_or_fresh(key), "operator"};
-  const CommandAnswer answer = node->submit(request, line.producer());
-  require_booked(answer, request);
-  const auto until = std::chrono::steady_clock::now() + answer_wait;
-  std::optional<ReconciliationCompleted> completed;
-  while (!completed) {
-    completed = completed_after(*node->journal(), node->account(), answer.cascade.front()->offset);
-    if (completed) break;
-    if (std::chrono::steady_clock::now() > until)
-      throw CommandFailed(exit_failed,
-                          "the venue did not respond within 15 s. The request is still pending. Check `tally drift list` later.");
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  }
+  const auto completed = reconcile_and_wait(*node, {key_or_fresh(key), "operator"}, line.producer());
+  if (!completed)
+    throw CommandFailed(exit_failed,
+                        "the venue did not respond within 15 s. The request is still pending. Check `tally drift list` later.");
   const Drifts drifts = drifts_of(*node->journal(), node->account(), false);
   if (line.json) {
     json::array rows;
@@ -96,12 +66,7 @@ void reconcile(const CommandLine& line, const std::string& key) {
                             {"drifts", rows},
                             {"cash", state_json(completed->cash)}});
   } else {
-    if (completed->unverified)
-      std::cout << "Nothing was verified: the broker did not report its positions. Compare the books with a broker statement: "
-                   "`tally reconcile --statement FILE`.\n";
-    if (!completed->clean) std::cout << "Reconciliation breaks found: " << completed->differences << '\n';
-    else if (!completed->unverified) std::cout << "Reconciliation is clean: the broker's positions match the books.\n";
-    if (completed->cash) print_cash_check(*completed->cash, drifts.currency);
+    for (const std::string& text : reconciliation_lines(*completed, drifts.currency)) std::cout << text << '\n';
     if (!drifts.rows.empty()) print_drifts(line, drifts);
   }
   if (!completed->clean)

@@ -9,6 +9,7 @@
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 #include "node/answers/account_trial.hpp"
+#include "node/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {
@@ -38,6 +39,13 @@ struct BookingToReverse {
   std::string reason;
 };
 BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason))
+
+struct ReconciliationReport {
+  bool clean = false;
+  bool verified = false;  // the broker reported its positions
+  std::vector<std::string> lines{};
+};
+BOOST_DESCRIBE_STRUCT(ReconciliationReport, (), (clean, verified, lines))
 
 bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
   mirrors.require_loaded(account);
@@ -73,6 +81,18 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
   if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
 }
 
+bool tracks_transfers(Mirrors& mirrors, Symbol account) {
+  mirrors.require_loaded(account);
+  return mirrors.with(account, {},
+                      [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.enabled; });
+}
+
+// Whether to mark a withdrawal as the investor's own. Under a policy, an operator's restricted token keeps the operator's name,
+// who could otherwise approve their own request.
+bool withdraws_as_investor(const RequestContext& context, Symbol account) {
+  return context.who.role == Role::investor && !(context.who.restricted && tracks_transfers(context.mirrors, account));
+}
+
 HttpAnswer submit(const RequestContext& context, Symbol account, Message command) {
   if (auto* cancel = std::get_if<CancelTransfer>(&command);
       cancel && cancel->investor.empty() && context.who.role == Role::investor)
@@ -89,6 +109,8 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
     if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
     if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
   }
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&command); withdrawal && withdraws_as_investor(context, account))
+    withdrawal->by = OperatorId(context.who.of);
   return json_response(submit_command(context, account, command));
 }
 
@@ -149,6 +171,12 @@ Message named_reversal(const RequestContext& context, const std::string& key) {
       context.who.name, key);
 }
 
+Message drift_assignment(const RequestContext& context, const std::string& key) {
+  json::object body = context.body.is_object() ? context.body.get_object() : json::object();
+  body["message"] = "ResolveDrift";
+  return command_in(body, context.who.name, key);
+}
+
 template <auto Read>
 HttpAnswer submit_booking(RequestContext& context) {
   const Message booking = Read(context, context.request.idempotency_key);
@@ -170,10 +198,18 @@ HttpAnswer try_booking(RequestContext& context) {
   return preview_answer(context, Read(context, std::string(fresh_key().text())));
 }
 
-bool tracks_transfers(Mirrors& mirrors, Symbol account) {
-  mirrors.require_loaded(account);
-  return mirrors.with(account, {},
-                      [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.enabled; });
+// It ignores the idempotency key, because a retry needs a new comparison.
+HttpAnswer reconciliation_response(RequestContext& context) {
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const auto completed = reconcile_and_wait(*node, {fresh_key(), "operator"}, "console:" + context.who.name);
+  if (!completed)
+    throw TryAgain("the broker did not respond within 15 s. The request is still pending. Check the broker's connection");
+  const std::string currency =
+      context.mirrors.with(account, {}, [](AccountMirror& mirror) { return mirror.books().account.currency; });
+  return json_response(
+      ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, currency)});
 }
 
 // The funds are credited when an operator confirms the deposit. Without transfer workflows, this only raises an alert.
@@ -228,6 +264,10 @@ std::vector<Action> command_actions() {
        type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<named_reversal>},
       {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
        type_of<BookingToReverse>(), type_of<BookingPreview>(), try_booking<named_reversal>},
+      {"POST", "/v1/accounts/{account}/drifts/preview", "Show who would bear a drift (the body has the fields of ResolveDrift)",
+       Access::operators, any, type_of<BookingPreview>(), try_booking<drift_assignment>},
+      {"POST", "/v1/accounts/{account}/reconciliations", "Reconcile with the broker, and wait for the result", Access::operators,
+       nullptr, type_of<ReconciliationReport>(), reconciliation_response},
   };
 }
 

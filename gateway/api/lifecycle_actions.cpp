@@ -1,8 +1,16 @@
-// Endpoints for opening balances and for closing an investor.
+// Endpoints for new investors, opening balances and closing an investor.
+#include <cstdio>
+
+#include "files/lots/opening_file.hpp"
+#include "files/tables/input_error.hpp"
 #include "gateway/api/action.hpp"
+#include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
+#include "gateway/api/new_investor.hpp"
+#include "node/answers/account_trial.hpp"
 #include "node/answers/investor_closing.hpp"
 #include "node/answers/opening_preview.hpp"
+#include "node/statements/period_ledger.hpp"
 
 namespace tally {
 namespace {
@@ -10,11 +18,12 @@ namespace {
 constexpr std::chrono::seconds investor_closing_wait{2};  // short, because it occupies a worker
 
 struct OpeningTable {
-  boost::json::value rows;  // as in ImportBalances
+  std::optional<boost::json::value> rows;  // as in ImportBalances
+  std::optional<std::string> csv;          // instead of `rows`: the text of a file for `tally investor import`
   std::optional<bool> dry_run;
   std::optional<bool> allow_difference;
 };
-BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, dry_run, allow_difference))
+BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, csv, dry_run, allow_difference))
 
 struct InvestorToClose {
   std::string investor;
@@ -26,9 +35,26 @@ M lifecycle_command(const RequestContext& context, boost::json::object fields) {
   return std::get<M>(command_in(std::move(fields), context.who.name, context.request.idempotency_key));
 }
 
+std::vector<OpeningRow> uploaded_opening_rows(const RequestContext& context, const std::string& csv) {
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const Zone zone = context.mirrors.with(account, {}, [](AccountMirror& mirror) { return account_zone(mirror.books()); });
+  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::tmpfile(), std::fclose);
+  if (!file || std::fwrite(csv.data(), 1, csv.size(), file.get()) != csv.size() || std::fflush(file.get()) != 0)
+    throw Failure("cannot store the table in a temporary file. Check the free space in /tmp");
+  try {
+    return read_opening_file("/proc/self/fd/" + std::to_string(::fileno(file.get())), {}, zone);
+  } catch (const InputError& error) {
+    throw BadRequest((error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause);
+  }
+}
+
 HttpAnswer opening_balances_response(RequestContext& context) {
   const auto table = parse_body<OpeningTable>(context);
-  auto command = lifecycle_command<ImportBalances>(context, {{"message", "ImportBalances"}, {"rows", table.rows}});
+  if (table.rows.has_value() == table.csv.has_value()) throw BadRequest("$: specify either rows or csv");
+  auto command = lifecycle_command<ImportBalances>(
+      context, {{"message", "ImportBalances"}, {"rows", table.rows.value_or(boost::json::array())}});
+  if (table.csv) command.rows = uploaded_opening_rows(context, *table.csv);
   command.allow_difference = table.allow_difference.value_or(false);
   const auto node = access_running_node(context.data, std::string(account_in(context).text()));
   const std::string producer = "console:" + context.who.name;
@@ -51,6 +77,10 @@ HttpAnswer investor_closing_response(RequestContext& context) {
 std::vector<Action> lifecycle_actions() {
   using api::type_of;
   return {
+      {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit. An existing name is refused",
+       Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor},
+      {"POST", "/v1/accounts/{account}/investors/preview", "Check a new investor's name, and show the id", Access::operators,
+       type_of<NewInvestor>(), type_of<BookingPreview>(), preview_new_investor},
       {"POST", "/v1/accounts/{account}/opening-balances",
        "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
        type_of<OpeningPreview>(), opening_balances_response},

@@ -36,6 +36,26 @@ std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
   return std::nullopt;
 }
 
+std::string drift_bearer_line(const DriftResolved& drift) {
+  std::string text(drift.investor.value_or(InvestorId{}).text());
+  if (drift.subscription) text += " (" + std::string(drift.subscription->text()) + ')';
+  const std::string currency = drift.cash_currency.empty() ? "" : ' ' + drift.cash_currency;
+  if (drift.kind == DriftKind::cash)
+    return text + (drift.amount < Money{} ? " pays " : " receives ") + allocated_amount_text(abs(drift.amount)) + currency;
+  return text + (drift.quantity < Quantity{} ? " sells " : " buys ") + abs(drift.quantity).text() + ' ' +
+         std::string(drift.product.text()) + " at " + drift.price.text() + currency;
+}
+
+std::vector<std::string> drift_bearer_lines(const CommandAnswer& answer) {
+  std::vector<std::string> lines;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
+        lines.push_back(drift_bearer_line(*drift));
+  if (lines.empty()) lines.emplace_back("No balance changes");
+  return lines;
+}
+
 }  // namespace
 
 AccountTrial::AccountTrial(const Where& where)
@@ -61,6 +81,11 @@ CommandAnswer AccountTrial::run(Message command) {
                            .end = end_,
                            .unrecorded = unrecorded_,
                            .entities = &reading_};
+  std::vector<ProductDefined> products;
+  if (std::holds_alternative<ResolveDrift>(command)) {  // its shares are whole lots
+    for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) products.push_back(held.terms);
+    context.products = products;
+  }
   if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
   CommandAnswer answer{{}, {}, std::move(context.notes)};
   std::vector<Message> input;
@@ -78,7 +103,9 @@ BookingPreview preview_booking(const Where& where, const Message& command) {
   const CommandAnswer answer = trial.run(command);
   require_booked(answer, command);
   const std::optional<AdvanceTransfer> approval = trial_approval(answer);
-  BookingPreview preview{accounting_lines(command, approval ? trial.run(*approval) : answer), answer.notes};
+  const CommandAnswer result = approval ? trial.run(*approval) : answer;
+  const bool assigns_drift = std::holds_alternative<ResolveDrift>(command);
+  BookingPreview preview{assigns_drift ? drift_bearer_lines(result) : accounting_lines(command, result), answer.notes};
   if (approval) preview.lines.insert(preview.lines.begin(), "This needs a second operator. After their approval:");
   return preview;
 }

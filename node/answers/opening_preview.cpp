@@ -6,8 +6,8 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "node/answers/await_event.hpp"
 #include "node/answers/command_result.hpp"
+#include "node/answers/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -15,17 +15,9 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::seconds opening_broker_timeout{15};
-
 // The request also records the present prices. None if the broker does not respond.
 std::optional<ReconciliationCompleted> reconcile_for_opening(NodeAccess& node, const std::string& producer) {
-  const CommandAnswer answer = node.submit(RequestReconciliation{fresh_key(), "opening balances"}, producer);
-  std::optional<ReconciliationCompleted> result;
-  await_event(node, answer.cascade.front()->offset, opening_broker_timeout, [&](const Message& event) {
-    if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) result = *completed;
-    return result.has_value();
-  });
-  return result;
+  return reconcile_and_wait(node, {fresh_key(), "opening balances"}, producer);
 }
 
 // Returns whether a broker has reported its positions.

@@ -44,7 +44,7 @@ class Fund(Account):
 
 
 class HoldingBroker(socketserver.StreamRequestHandler):
-    """Speaks the venue protocol, and holds 400 SPY and its server's cash."""
+    """Speaks the venue protocol, and holds its server's SPY and cash."""
 
     def send(self, **line):
         self.wfile.write(json.dumps(line).encode() + b"\n")
@@ -60,7 +60,7 @@ class HoldingBroker(socketserver.StreamRequestHandler):
                     self.send(op="taped", venue="venue/paper", entries=[], through=0, end=0)
                 elif request["op"] == "send":
                     state = {"message": "VenueStateReported", "request": request["message"]["request"], "complete": True, "at": 0,
-                             "executions": [], "open_orders": [], "positions": [{"product": "SPY", "quantity": "400"}],
+                             "executions": [], "open_orders": [], "positions": [{"product": "SPY", "quantity": self.server.spy}],
                              "cash": self.server.cash, "account": "demo", "since": 0}
                     self.send(op="report", number=0, message=state)
                     self.send(op="taken", number=request["number"], accepted=True, refusal="")
@@ -161,7 +161,7 @@ class OpeningBalances(Fund):
 class BrokerComparison(Fund):
     def open_at_broker(self):
         broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldingBroker)
-        broker.daemon_threads, broker.cash = True, "20000"
+        broker.daemon_threads, broker.cash, broker.spy = True, "20000", "400"
         self.addCleanup(broker.server_close)
         self.addCleanup(broker.shutdown)
         threading.Thread(target=broker.serve_forever, daemon=True).start()

@@ -1,0 +1,42 @@
+#include "node/answers/reconciliation_result.hpp"
+
+#include "node/answers/await_event.hpp"
+#include "node/answers/command_result.hpp"
+#include "node/answers/state_after.hpp"
+
+namespace tally {
+
+std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, const RequestReconciliation& request,
+                                                          const std::string& producer) {
+  constexpr std::chrono::seconds timeout{15};
+  const CommandAnswer answer = node.submit(request, producer);
+  require_booked(answer, request);
+  std::optional<ReconciliationCompleted> result;
+  await_event(node, answer.cascade.front()->offset, timeout, [&](const Message& event) {
+    if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) result = *completed;
+    return result.has_value();
+  });
+  return result;
+}
+
+std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, const std::string& currency) {
+  std::vector<std::string> lines;
+  if (completed.unverified)
+    lines.emplace_back(
+        "Nothing was verified: the broker did not report its positions. Compare the books with a broker statement: "
+        "`tally reconcile --statement FILE`.");
+  if (!completed.clean)
+    lines.push_back("Reconciliation breaks found: " + std::to_string(completed.differences));
+  else if (!completed.unverified)
+    lines.emplace_back("Reconciliation is clean: the broker's positions match the books.");
+  const CashCheck cash = completed.cash.value_or(CashCheck{});
+  if (cash.missing > Money{})
+    lines.push_back("CASH MISSING: the broker's balance is " + money_for_people(cash.missing) + ' ' + currency +
+                    " lower than the books. No withdrawal is paid until this is explained.");
+  if (cash.awaited > Money{})
+    lines.push_back("Deposits of " + money_for_people(cash.awaited) + ' ' + currency +
+                    " have not reached the broker yet, and cannot be withdrawn until they do.");
+  return lines;
+}
+
+}  // namespace tally

@@ -1,0 +1,110 @@
+"""The operator's list, new investors, and the API routes behind the console's back office."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+
+import lifecycle_test
+from support import main
+
+
+class Tasks(lifecycle_test.Fund):
+    open_at_broker = lifecycle_test.BrokerComparison.open_at_broker
+
+    def await_list(self, *expected):
+        """Waits until both `tally status` and the console list exactly these codes and subjects."""
+        def listed(status):
+            return sorted((row["code"], row.get("subject")) for row in status["problems"] + status.get("tasks", []))
+        self.eventually(lambda: listed(json.loads(self.ok("ada", "/status"))["accounts"][0]) == sorted(expected))
+        printed = json.loads(self.run_tally("status", "--json", "--data", "data").stdout)
+        self.assertEqual(listed(printed["accounts"][0]["hosted"]), sorted(expected))
+
+    def alert(self, rule):
+        return next(row for row in self.json("alert list --all") if row["rule"] == rule)
+
+    def post(self, path, **body):
+        return json.loads(self.ok("ada", path, body))
+
+    def test_withdrawals_months_and_limits_are_listed_until_they_are_dealt_with(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.run_line("investor deposit ann 10000")
+        self.serve("ada", "anna")
+        withdrawal = {"message": "WithdrawFunds", "investor": "ann", "amount": "3000"}
+        self.ok("ada", "commands", withdrawal)
+        for key in "aab":
+            self.assertNotIn("paid", self.ok("anna", "commands", {**withdrawal, "key": key, "by": "ada"}))
+        self.assertEqual(self.equity(), {"ann": 1000})
+        self.await_list(("MONEY_TO_SEND", "1"), ("MONEY_TO_SEND", "2"))
+        self.assertNotIn("tasks", self.ok("anna", "/status"))
+        alert = self.alert("WITHDRAWAL_COLLECTED")
+        self.assertEqual((alert["severity"], alert["count"], alert["ended"]), ("warning", 2, False))
+
+        self.run_line("transfer sent 1")
+        self.post("reversals", kind="withdrawal", number=3, reason="requested twice")
+        self.bar("2026-05-04")
+        self.run_line("risk set maxOpenPositions=0")
+        self.await_list(("TRANSFER_OPEN", "1"), ("PERIOD_TO_CLOSE", "2026-03"), ("ENTRIES_DENIED", ""))
+        self.assertTrue(self.alert("WITHDRAWAL_COLLECTED")["ended"])
+        for line in ("transfer confirm 1", "period close 2026-03", "risk set maxOpenPositions=3"):
+            self.run_line(line)
+        self.await_list(("PERIOD_TO_CLOSE", "2026-04"))
+        self.run_line("replay --verify")
+
+    def test_an_operator_cannot_approve_the_withdrawal_of_their_own_restricted_token(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.run_line("investor deposit ann 10000")
+        self.serve("ada")
+        token = self.run_line("user token ada --description portal --role investor --of ann").strip()
+        self.headers["portal"] = {"Authorization": "Bearer " + token}
+        withdrawal = {"message": "WithdrawFunds", "investor": "ann", "amount": "3000"}
+        self.ok("portal", "commands", withdrawal)
+        self.run_line("transfer policy --approval-above 50")
+        self.ok("portal", "commands", withdrawal)
+        self.await_list(("MONEY_TO_SEND", "1"), ("APPROVAL_PENDING", "3"))
+        self.assertIn("SAME_OPERATOR", self.refused("transfer", "approve", 3, "--by", "ada"))
+
+    def test_a_new_investor_is_never_an_existing_one(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.run_line("investor deposit Bob 50")
+        self.do("investor", "name", "Bob", "Robert O'Neil")
+        self.serve("ada")
+
+        def add(name, **fields):
+            return self.request("ada", "investors", {"name": name, "amount": "7", **fields})[0]
+        with ThreadPoolExecutor() as pool:
+            self.assertEqual(sorted(pool.map(add, ["Ann Smith"] * 3)), [200, 422, 422])
+        for name in ("bob", " ANN  smith", "Änn\u00a0Smith", "A\u0308nn Smith", "robert o’neil"):
+            self.assertEqual(add(name), 422, name)
+        for name in ("", "?", "a\nb", "x" * 201):
+            self.assertEqual(add(name), 400, name)
+        self.assertEqual([add("Ann Smith", investor=given) for given in ("bob", "", "ann-2")], [422, 400, 200])
+        self.assertEqual(add("Cid", amount="-1"), 422)
+        self.headers["ada"]["Idempotency-Key"] = "once"
+        self.assertEqual([add("Łukasz Sørby"), add("Łukasz Sørby")], [200, 200])
+        self.assertEqual(self.equity(), {"Bob": 50, "ann-smith": 7, "ann-2": 7, "lukasz-sorby": 7})
+        self.assertIn("Ann Smith", self.ok("ada", "investors"))
+        self.assertRegex(self.post("investors/preview", name="李安", amount="7")["lines"][0], r"id investor-\d+$")
+
+    def test_a_drift_is_assigned_as_its_preview_showed(self):
+        broker = self.open_at_broker()
+        self.serve("ada")
+        table = "investor,cash,product,quantity,cost,date,price\n" \
+                "ann,20000,SPY,270,90,2021-02-01,100\nbob,0,SPY,{},90,2021-02-01,100\n"
+        status, text = self.request("ada", "opening-balances", {"csv": table.format("many")})
+        self.assertEqual((status, json.loads(text)["detail"][:7]), (400, "line 3:"))
+        self.assertTrue(self.post("opening-balances", csv=table.format(130))["booked"])
+        broker.spy, broker.cash = "390", "21000"
+        self.assertFalse(self.post("reconciliations")["clean"])
+        [drift] = [row["drift"] for row in self.json("drift list") if row["kind"] == "position"]
+        assignment = {"drift": drift, "pro_rata": True, "price": "100", "reason": "sold by the broker"}
+        self.assertEqual(self.post("drifts/preview", **assignment)["lines"],
+                         ["ann (ann.SPY) sells 7 SPY at 100", "bob (bob.SPY) sells 3 SPY at 100"])
+        self.assertFalse(self.alert("POSITION_DRIFT")["ended"])
+        self.post("commands", message="ResolveDrift", **assignment)
+        self.assertEqual([one["subscriptions"][0]["position"] for one in self.investors().values()], ["263", "127"])
+
+
+if __name__ == "__main__":
+    main()
