@@ -10,6 +10,7 @@ import { history_tests } from './history.cases.mjs';
 import { role_tests } from './roles.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
 import { strategy_tests } from './strategies.cases.mjs';
+import { task_tests } from './tasks.cases.mjs';
 import { World } from './world.mjs';
 
 const world = new World();
@@ -90,7 +91,7 @@ test('A withdrawal refuses a decimal comma, and moves no money before it is conf
   await page.getByText('Withdraw 12.50 USD from the funds of bob?').waitFor();
   assert.equal(withdrawn(), before);
   await page.getByRole('button', { name: 'Confirm withdrawal' }).click();
-  await page.getByText('Paid 12.50').waitFor();
+  await page.getByText('Collected 12.50').waitFor();
   assert.equal((withdrawn() - before).toFixed(2), '12.50');
 });
 
@@ -211,4 +212,5 @@ test('An operator sets a fee in percent, names an investor and confirms a deposi
   await statement.getByText('Closing equity').first().waitFor();
 });
 
+task_tests(world);
 strategy_tests(world);

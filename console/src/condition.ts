@@ -13,6 +13,7 @@ export type Condition = {
   leader: string | undefined; // empty if there is none, undefined if it is unknown
   age_ms: number | undefined;
   broker: string;
+  mode: string | undefined; // paper, real or dry_run
   problems: StatusProblem[]; // worst first
   tasks: StatusProblem[]; // they wait for an operator, but do not prevent trading
   strategies: StrategyCondition[];
@@ -49,8 +50,19 @@ const labels: Record<string, string> = {
   CONFIRMATION_NEEDED: 'Confirmation needed',
   DRY_RUN: 'Dry run',
   STATUS_UNKNOWN: 'Status unknown',
+  ENTRIES_DENIED: 'Entries denied',
+  MONEY_TO_SEND: 'Money to send',
+  APPROVAL_PENDING: 'Approval',
+  USER_APPROVAL_PENDING: 'Approval',
+  TRANSFER_OPEN: 'Money in transit',
+  WITHDRAWAL_WAITING: 'Withdrawal held',
+  CASH_UNASSIGNED: 'Reconciliation break',
+  CASH_MISSING: 'Cash missing',
+  NEGATIVE_EQUITY: 'Negative equity',
+  POSITIONS_DIFFER: 'Missed signal',
+  PERIOD_TO_CLOSE: 'Period to close',
 };
-export const label_of = ({ code }: StatusProblem): string => labels[code] ?? 'Needs attention';
+export const label_of = ({ code, is_alert }: StatusProblem): string => (is_alert ? 'Alert' : (labels[code] ?? 'Needs attention'));
 
 /** One banner for each code, so that thirty stuck products do not fill the screen. */
 export function banners_of(problems: StatusProblem[]): { problem: StatusProblem; more: StatusProblem[] }[] {
@@ -89,6 +101,7 @@ export function condition_of(
     leader: reachable ? known_leader(own) : undefined,
     age_ms: own?.age_ms === undefined ? undefined : Number(own.age_ms) + silence_ms,
     broker: (current && own?.broker) || 'unknown',
+    mode: own?.mode,
     problems,
     tasks: (current && own?.tasks) || [],
     strategies: (current && own?.strategies) || [],
@@ -98,7 +111,7 @@ export function condition_of(
 
 function headline(worst: StatusProblem | undefined, current: boolean): Pick<Condition, 'label' | 'tone'> {
   if (worst) return { label: label_of(worst), tone: worst.severity === 'critical' ? 'critical' : 'warning' };
-  return current ? { label: 'Live', tone: 'live' } : { label: 'Connecting', tone: 'waiting' };
+  return current ? { label: 'Up to date', tone: 'live' } : { label: 'Connecting', tone: 'waiting' };
 }
 
 const known_leader = (own: AccountStatus | undefined): string | undefined =>

@@ -13,7 +13,7 @@ import { Empty, Loading, Refused } from './parts/shown';
 import { go, useRoute } from './route';
 import { menu_of, screens_of } from './screens';
 import { Search } from './search';
-import { StatusBanners, StatusIndicator } from './status';
+import { StatusBanners, StatusIndicator, TradingMode } from './status';
 import { Stop } from './stop';
 import { ThemeButton } from './theme';
 import { TimeBar } from './time_bar';
@@ -81,7 +81,8 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         <button className="find" onClick={() => set_open('search')}>
           Search<kbd>/</kbd>
         </button>
-        <StatusIndicator />
+        <TradingMode />
+        <StatusIndicator nodes={technical} />
         <Stop />
       </header>
       <nav id="menu" className={open === 'menu' ? 'open' : ''} aria-label="Screens">

@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'react';
 import { to } from './route';
 import type { Screen, ScreenGroup } from './screens';
+import { TaskCount } from './status';
 
 type Props = { current: Screen | undefined; close: () => void };
 
@@ -22,7 +23,9 @@ function Group({ of: { title, collapsed, screens }, current, close }: Props & { 
   }, [inside]);
   return (
     <details open={open} onToggle={(event) => set_open(event.currentTarget.open)}>
-      <summary>{title}</summary>
+      <summary>
+        {title} {!open && screens.map(({ name }) => <TaskCount key={name} screen={name} />)}
+      </summary>
       <Links screens={screens} current={current} close={close} />
     </details>
   );
@@ -34,6 +37,7 @@ const Links = ({ screens, current, close }: Props & { screens: Screen[] }): JSX.
       <li key={name}>
         <a href={to(name)} aria-current={name === current?.name ? 'page' : undefined} onClick={close}>
           {title}
+          <TaskCount screen={name} />
           <kbd>g {key}</kbd>
         </a>
       </li>

@@ -5,6 +5,7 @@ import { Audit } from './screens/audit';
 import { Backtests } from './screens/backtests';
 import { Charts } from './screens/charts';
 import { Cluster } from './screens/cluster';
+import { Reconciliation } from './screens/drifts';
 import { Drills } from './screens/drills';
 import { Facts } from './screens/facts';
 import { Fees } from './screens/fees';
@@ -20,6 +21,7 @@ import { Signals } from './screens/signals';
 import { Statements } from './screens/statements';
 import { Strategies } from './screens/strategies';
 import { Transfers } from './screens/transfers';
+import { Undo } from './screens/undo';
 import { Why } from './screens/why';
 
 export type Screen = {
@@ -62,6 +64,8 @@ const staff: ScreenGroup[] = [
       { name: 'transfers', title: 'Transfers', key: 't', view: Transfers },
       { name: 'facts', title: 'Account facts', key: 'e', view: Facts },
       { name: 'fees', title: 'Fees', key: 'f', view: Fees },
+      { name: 'reconciliation', title: 'Reconciliation', key: 'y', view: Reconciliation },
+      { name: 'undo', title: 'Corrections', key: 'z', view: Undo },
       { name: 'statements', title: 'Statements', key: 'm', view: Statements },
     ],
   },

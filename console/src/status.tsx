@@ -1,23 +1,23 @@
 // Status of the account on every screen and for every role: the indicator in the header, and a banner for each problem.
-import { useEffect, useState, useSyncExternalStore } from 'react';
+import { useEffect, useState } from 'react';
 import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
-import { operates, useMe } from './me';
+import { useLatestStatus } from './latest_status';
+import { operates, sees_all, useMe } from './me';
 import { useRoute } from './route';
 import { capitalized, sentence } from './rules';
 import { Resume } from './stop';
 import { stream } from './stream';
+import { count_for, waiting_in } from './tasks';
 import { span } from './time';
 import { useLink } from './watch';
 import './status.css';
-
-const subscribe = (listener: () => void): (() => void) => stream.on_status(listener);
 
 /** Renders the caller again every second, because the condition gets worse when nothing arrives. */
 export function useCondition(): Condition {
   const { account } = useRoute();
   const link = useLink();
-  const latest = useSyncExternalStore(subscribe, () => stream.status);
+  const latest = useLatestStatus();
   const [, tick] = useState(0);
   useEffect(() => {
     const timer = setInterval(() => tick((count) => count + 1), 1000);
@@ -26,7 +26,24 @@ export function useCondition(): Condition {
   return condition_of(account, latest, link.phase === 'cut' ? link.since : undefined, Date.now());
 }
 
-export function StatusIndicator(): JSX.Element {
+const modes: Record<string, [label: string, meaning: string]> = {
+  paper: ['Paper', 'Trades are simulated, and no real money is at stake'],
+  real: ['Real money', 'Orders go to a real broker'],
+  dry_run: ['Dry run', 'No orders are sent to the broker'],
+};
+
+/** The badge, and a band along the top of the window. */
+export function TradingMode(): JSX.Element | null {
+  const { mode = '' } = useCondition();
+  const [label, meaning] = modes[mode] ?? [];
+  return label ? (
+    <strong className={`mode ${mode}`} title={meaning}>
+      {label}
+    </strong>
+  ) : null;
+}
+
+export function StatusIndicator({ nodes }: { nodes?: boolean }): JSX.Element {
   const { at } = useRoute();
   const { label, tone, node, leader, age_ms } = useCondition();
   const past = at !== undefined && tone === 'live';
@@ -36,14 +53,18 @@ export function StatusIndicator(): JSX.Element {
         {past ? 'Historical' : label}
       </strong>
       <dl>
-        <div title="The server that serves this page">
-          <dt>Node</dt>
-          <dd>{node || 'unknown'}</dd>
-        </div>
-        <div title="The server that trades for this account">
-          <dt>Leader</dt>
-          <dd>{leader === '' ? 'none' : (leader ?? 'unknown')}</dd>
-        </div>
+        {nodes && (
+          <>
+            <div title="The server that serves this page">
+              <dt>Node</dt>
+              <dd>{node || 'unknown'}</dd>
+            </div>
+            <div title="The server that trades for this account">
+              <dt>Leader</dt>
+              <dd>{leader === '' ? 'none' : (leader ?? 'unknown')}</dd>
+            </div>
+          </>
+        )}
         <div title="Time since this page last had confirmation that its data is complete">
           <dt>Data age</dt>
           <dd className="figure">{age_ms === undefined ? 'unknown' : age_ms < 3000 ? '< 3 s' : span(age_ms)}</dd>
@@ -55,7 +76,10 @@ export function StatusIndicator(): JSX.Element {
 
 export function StatusBanners(): JSX.Element | null {
   const me = useMe();
-  const { problems, reachable, alternatives } = useCondition();
+  const { screen, at } = useRoute();
+  const { problems: all, current, reachable, alternatives } = useCondition();
+  const listed_below = sees_all(me) && current && !at && (screen === 'now' || screen === ''); // on the overview
+  const problems = all.filter(({ severity }) => severity === 'critical' || !listed_below);
   if (problems.length === 0) return null;
   return (
     <section className="banners" aria-label="Status">
@@ -83,24 +107,19 @@ export function StatusBanners(): JSX.Element | null {
   );
 }
 
-/** The list that `tally status` prints under the same heading. */
-export function OperatorTasks(): JSX.Element | null {
-  const { tasks } = useCondition();
-  if (tasks.length === 0) return null;
-  return (
-    <section className="tasks">
-      <h2>Waiting for an operator</h2>
-      {tasks.map((task) => (
-        <p key={task.code}>
-          <strong>{capitalized(task.severity)}.</strong> <Explanation of={task} />
-        </p>
-      ))}
-    </section>
-  );
+/** The number beside a screen's link in the menu. */
+export function TaskCount({ screen }: { screen: string }): JSX.Element | null {
+  const me = useMe();
+  const count = count_for(screen, waiting_in(useCondition()));
+  return count > 0 && sees_all(me) ? (
+    <span className="task-count" title="Waiting for an operator">
+      {count}
+    </span>
+  ) : null;
 }
 
 /** The server puts the commands of a remedy between backticks. */
-const Explanation = ({ of: { text, remedy } }: { of: StatusProblem }): JSX.Element => (
+export const Explanation = ({ of: { text, remedy } }: { of: StatusProblem }): JSX.Element => (
   <>
     {sentence(capitalized(text))}
     {remedy && (

@@ -1,36 +1,42 @@
 // The Halt and Resume buttons. A halt blocks new entries and cancels open entry orders. Positions are kept and exits still run.
 import { useState, type FormEvent } from 'react';
 import type { RearmTold, StopTold } from './api';
-import { below, useRequest } from './request';
+import { below, request, useRequest } from './request';
 import { Flatten } from './flatten';
+import { useLatestStatus } from './latest_status';
 import { operates, useMe } from './me';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
 import { Refused } from './parts/shown';
 import { useRoute } from './route';
+import type { Problem } from './wire';
+
+const halt = (key: string, account: string): Promise<StopTold> =>
+  request<StopTold>('POST', `/accounts/${encodeURIComponent(account)}/stop`, {}, key);
 
 export function Stop(): JSX.Element | null {
   const me = useMe();
   const { account } = useRoute();
   const [open, set_open] = useState(false);
-  const stop = useRequest((key) => below<StopTold>('/stop', {}, key));
+  const stop = useRequest(halt);
+  const others = (useLatestStatus()?.status.accounts ?? []).map((one) => one.account).filter((name) => name !== account);
   if (!operates(me) || !account) return null;
   const press = (): void => {
     set_open(true);
-    void stop.run();
+    void stop.run(account);
   };
   return (
     <>
       <button
         className="stop"
         onClick={press}
-        title="Block new positions and cancel the orders that would open them. Existing positions are kept."
+        title={`Block new positions in ${account}, and cancel the orders that would open them. Existing positions are kept.`}
       >
-        Halt
+        Halt{others.length > 0 && ` ${account}`}
       </button>
       {open && (
         <Dialog
-          title={stop.busy ? 'Halting…' : stop.answer ? 'Trading halted' : 'Halt not confirmed'}
+          title={stop.busy ? `Halting ${account}…` : `${stop.answer ? 'Trading halted' : 'Halt not confirmed'} in ${account}`}
           close={() => set_open(false)}
         >
           <div role="status">
@@ -44,7 +50,47 @@ export function Stop(): JSX.Element | null {
             )}
             {stop.answer && <WhatStopped answer={stop.answer} />}
           </div>
+          {others.length > 0 && <OtherAccounts accounts={others} />}
+          {stop.answer && (
+            <>
+              <h3>Close positions in {account}</h3>
+              <Flatten />
+              <h3>Resume trading in {account}</h3>
+              <Rearm />
+            </>
+          )}
         </Dialog>
+      )}
+    </>
+  );
+}
+
+/** Each account has its own request, so that one without a leader does not delay the others. */
+function OtherAccounts({ accounts }: { accounts: string[] }): JSX.Element {
+  const halt_all = useRequest((key) =>
+    Promise.all(
+      accounts.map((account) =>
+        halt(key, account).then(
+          ({ working }) => ({ account, done: working === 0, text: working ? `halted, orders still open: ${working}` : 'halted' }),
+          ({ detail }: Problem) => ({ account, done: false, text: `halt not confirmed. ${detail}` }),
+        ),
+      ),
+    ),
+  );
+  return (
+    <>
+      <h3>Other accounts</h3>
+      <div role="status">
+        {halt_all.answer?.map(({ account, done, text }) => (
+          <p key={account} className={done ? '' : 'loss'}>
+            {account}: {text}
+          </p>
+        )) ?? <p>This halt does not apply to {accounts.join(', ')}.</p>}
+      </div>
+      {!halt_all.answer?.every(({ done }) => done) && (
+        <button className="stop" disabled={halt_all.busy} onClick={() => void halt_all.run()}>
+          Halt all accounts
+        </button>
       )}
     </>
   );
@@ -89,10 +135,6 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
           {said}
         </p>
       ))}
-      <h3>Close positions</h3>
-      <Flatten />
-      <h3>Resume trading</h3>
-      <Rearm />
     </>
   );
 }
@@ -136,14 +178,17 @@ export function Resume(): JSX.Element {
   return (
     <>
       <button onClick={() => set_open(true)}>Resume…</button>
-      {open && (
-        <Dialog title="Resume trading" close={() => set_open(false)}>
-          <p>
-            Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.
-          </p>
-          <Rearm done={() => set_open(false)} />
-        </Dialog>
-      )}
+      {open && <ResumeDialog close={() => set_open(false)} />}
     </>
+  );
+}
+
+export function ResumeDialog({ close }: { close: () => void }): JSX.Element {
+  const { account } = useRoute();
+  return (
+    <Dialog title={`Resume trading in ${account}`} close={close}>
+      <p>Trading signals that arrived during the halt are not executed afterwards. Trading restarts with the next new signal.</p>
+      <Rearm done={close} />
+    </Dialog>
   );
 }

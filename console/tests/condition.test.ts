@@ -37,11 +37,11 @@ test('The page is live only while a recent status confirms it', () => {
   assert.equal(condition_of('demo', undefined, undefined, 0).label, 'Connecting');
   assert.equal(condition_of('other', { status: status(), received_at: 0 }, undefined, 0).label, 'Connecting');
   assert.equal(after(0, { current: false }).label, 'Connecting');
-  assert.equal(after(2000).label, 'Live');
+  assert.equal(after(2000).label, 'Up to date');
   assert.equal(after(6001).label, 'Disconnected');
 });
 
-test('A lost connection ends Live at once, and raises a banner if it does not return', () => {
+test('A lost connection ends "Up to date" at once, and raises a banner if it does not return', () => {
   const brief = after(1100, {}, 1000);
   assert.deepEqual([brief.label, brief.current, brief.problems], ['Connecting', false, []]);
   const lasting = after(3000, {}, 1000);
@@ -53,7 +53,7 @@ test('The age of the data keeps growing while nothing arrives', () => {
   assert.equal(after(0, { age_ms: undefined }).age_ms, undefined);
 });
 
-test('The worst problem replaces Live, even if the page does not know its code', () => {
+test('The worst problem replaces "Up to date", even if the page does not know its code', () => {
   const halted = after(0, { problems: [problem('TRADING_HALTED', 'warning'), problem('PRICES_STALE', 'warning')] });
   assert.deepEqual([halted.label, halted.tone, halted.problems.length], ['Trading halted', 'warning', 2]);
   assert.equal(after(0, { problems: [problem('NEWER_CODE')] }).label, 'Needs attention');

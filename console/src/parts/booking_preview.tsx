@@ -5,7 +5,7 @@ import type { Problem } from '../wire';
 import { DatedText } from './calendar';
 import { Refused } from './shown';
 
-export type PreviewRequest = { path: '/facts/preview' | '/reversals/preview'; body: object };
+export type PreviewRequest = { path: `/${string}/preview`; body: object };
 
 export function Preview({ answer, problem }: { answer?: BookingPreview; problem?: Problem }): JSX.Element {
   if (problem) return <Refused problem={problem} />;

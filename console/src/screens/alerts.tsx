@@ -1,4 +1,5 @@
 // Every alert of the account, below those that wait to be acknowledged.
+import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
@@ -34,7 +35,16 @@ export function Alerts(): JSX.Element {
                 },
                 { head: 'Rule', cell: (row) => row.rule, wide: true },
                 { head: 'Subject', cell: (row) => row.subject, wide: true },
-                { head: 'Message', cell: (row) => row.text, grow: true },
+                {
+                  head: 'Message',
+                  cell: (row) => (
+                    <>
+                      <Ended of={[row]} />
+                      {row.text}
+                    </>
+                  ),
+                  grow: true,
+                },
               ]}
             />
           )}

@@ -1,4 +1,4 @@
-// The dialog that assigns a reconciliation break: to one subscription, to all holders pro rata, or in shares of either sign.
+// The dialog that assigns a reconciliation break: to a subscription or an investor, to all holders pro rata, or in shares.
 import { useContext, useState } from 'react';
 import type { DriftRow } from '../api';
 import { command, useRequest } from '../request';
@@ -17,6 +17,7 @@ export const drift_text = (drift: DriftRow, account_currency: string): string =>
 
 // The choices besides a single subscription, whose name cannot contain a space.
 const by_shares = 'several subscriptions, in shares that you enter';
+const free_cash_of = 'the free cash of ';
 const pro_rata: Record<string, object> = {
   'the holders at the time, pro rata (sides chosen by the cause)': { pro_rata: true },
   'longs and shorts, with opposite signs (as for a dividend)': { pro_rata: true, among: 'all_holders' },
@@ -31,9 +32,8 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const [reason, set_reason] = useState('');
   const [typed, set_typed] = useState<Record<string, string>>({});
   const price = useNumber('', { sign: 'any' });
-  const assign = useRequest((key, fields: object) =>
-    command({ message: 'ResolveDrift', drift: Number(drift.drift), ...fields }, key),
-  );
+  const assign = useRequest((key, fields: object) => command({ message: 'ResolveDrift', ...fields }, key));
+  const investors = useWatch(is_cash && 'investors').rows;
 
   const inputs = candidates.map(({ subscription, position }) => {
     const text = typed[subscription] ?? '';
@@ -47,11 +47,14 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const shares_valid = inputs.every(({ input }) => !input.problem) && compare(total, size_of_drift(drift)) === 0;
   const in_shares = bearer === by_shares;
 
+  const single = bearer.startsWith(free_cash_of) ? { investor: bearer.slice(free_cash_of.length) } : { subscription: bearer };
+  const to = in_shares
+    ? { shares: shares.map(({ subscription, value }) => ({ subscription, [is_cash ? 'amount' : 'quantity']: value })) }
+    : (pro_rata[bearer] ?? single);
+  const body = { drift: Number(drift.drift), ...to, reason, price: price.value };
+  const preview = { path: '/drifts/preview', body } as const;
   const send = async (): Promise<void> => {
-    const to = in_shares
-      ? { shares: shares.map(({ subscription, value }) => ({ subscription, [is_cash ? 'amount' : 'quantity']: value })) }
-      : (pro_rata[bearer] ?? { subscription: bearer });
-    if (await assign.run({ ...to, reason, ...(!is_cash && { price: price.value }) })) close();
+    if (await assign.run(body)) close();
   };
   const complete =
     bearer !== '' && reason.trim() !== '' && (is_cash || price.value !== undefined) && (!in_shares || shares_valid);
@@ -64,8 +67,9 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   );
   return (
     <Dialog title="Assign reconciliation break" close={close}>
-      <ConfirmedForm summary={summary} confirm="Confirm assignment" send={() => void send()} request={assign}>
+      <ConfirmedForm summary={summary} preview={preview} confirm="Confirm assignment" send={() => void send()} request={assign}>
         <p>The broker’s records differ from the account’s by {difference}. Choose which investors bear the difference.</p>
+        <p className="muted">Reconcile first, because a delayed fill needs no assignment. Record an investor’s payment as a deposit.</p>
         <label>
           Assign to
           <select value={bearer} onChange={(event) => set_bearer(event.target.value)}>
@@ -77,6 +81,9 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
               <option key={subscription} value={subscription}>
                 {subscription}, position {signed(position)}
               </option>
+            ))}
+            {investors.map(({ investor }) => (
+              <option key={`${free_cash_of}${investor}`}>{`${free_cash_of}${investor}`}</option>
             ))}
           </select>
         </label>
@@ -93,6 +100,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
           </>
         )}
         {!is_cash && <NumberField of={price}>Execution price</NumberField>}
+        {is_cash && drift.currency && <NumberField of={price}>Exchange rate (empty if the account holds this currency)</NumberField>}
         <label>
           Reason
           <input value={reason} onChange={(event) => set_reason(event.target.value)} />

@@ -2,11 +2,14 @@
 import { useState } from 'react';
 import type { CommandTold } from '../api';
 import { command, useRequest } from '../request';
+import { useStrategies } from '../request_strategy';
+import { useProducts } from '../configuration';
 import { percent } from '../decimal';
 import { fresh_name } from '../fresh_name';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, Money } from '../parts/figures';
+import { SourceField } from '../parts/name_fields';
 import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { useWatch } from '../watch';
 import { Pay } from './pay';
@@ -82,10 +85,16 @@ export const SizingNote = (): JSX.Element => (
 
 export function Follow({ investor, free, close }: Props): JSX.Element {
   const known = useWatch('subscriptions').rows;
-  const prices = useWatch('prices').rows;
+  const configured = useProducts().answer?.products ?? [];
+  const priced = useWatch('prices').rows;
   const [source, set_source] = useState('');
   const [chosen, choose] = useState('');
-  const product = chosen || prices[0]?.product || '';
+  const all = [...new Set([...priced, ...configured].map((row) => row.product))];
+  const roles = useStrategies().rows.find(({ strategy }) => strategy === source)?.roles ?? [];
+  // A role that rolls contracts is no product itself.
+  const traded = roles.length > 0 && roles.every((role) => all.includes(role.product));
+  const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
+  const product = products.includes(chosen) ? chosen : (products[0] ?? '');
   const capital = useAmount();
   const risk = usePercentage('0.01');
   const leverage = useNumber('1');
@@ -108,20 +117,14 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   return (
     <Dialog title={`New subscription for ${investor}`} close={close}>
       <ConfirmedForm summary={summary} confirm="Confirm subscription" send={() => void send()} request={follow}>
-        <label>
+        <SourceField value={source} set={set_source}>
           Signal source (strategy or signal provider)
-          <input list="sources" value={source} onChange={(event) => set_source(event.target.value.trim())} autoComplete="off" />
-          <datalist id="sources">
-            {[...new Set(known.map((each) => each.source))].map((each) => (
-              <option key={each} value={each} />
-            ))}
-          </datalist>
-        </label>
+        </SourceField>
         <label>
           Product
           <select value={product} onChange={(event) => choose(event.target.value)}>
-            {prices.map((price) => (
-              <option key={price.product}>{price.product}</option>
+            {products.map((name) => (
+              <option key={name}>{name}</option>
             ))}
           </select>
         </label>

@@ -1,23 +1,50 @@
-// Where the market's records differ from ours: what it is, what to try first, and who has to carry it.
+// Reconciliation with the broker, and the differences that wait to be assigned.
 import { useContext, useState } from 'react';
-import type { DriftRow as Drift } from '../api';
-import { command, useRequest } from '../request';
+import type { DriftRow as Drift, ReconciliationReport } from '../api';
+import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { Currency } from '../parts/figures';
-import { Refused } from '../parts/shown';
+import { Refused, Shown } from '../parts/shown';
 import { When } from '../parts/when';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { AssignDrift, drift_text } from './assign_drift';
 
-export function Drifts(): JSX.Element | null {
+export function Reconciliation(): JSX.Element {
+  const me = useMe();
+  const { at } = useRoute();
+  const drifts = useWatch('drifts');
+  const compare = useRequest((key) => below<ReconciliationReport>('/reconciliations', {}, key));
+  return (
+    <>
+      <header className="head">
+        <h1>Reconciliation</h1>
+        {operates(me) && !at && (
+          <button onClick={() => void compare.run()} disabled={compare.busy}>
+            {compare.busy ? 'Waiting for the broker…' : 'Reconcile now'}
+          </button>
+        )}
+      </header>
+      {compare.problem && <Refused problem={compare.problem} />}
+      <div role="status">
+        {compare.answer?.lines.map((line) => (
+          <p key={line} className="lead">
+            {line}
+          </p>
+        ))}
+      </div>
+      <Shown watch={{ ...drifts, rows: drifts.rows.filter(({ open }) => open) }} empty="No reconciliation break is open.">
+        {({ rows }) => <Drifts open={rows} />}
+      </Shown>
+    </>
+  );
+}
+
+function Drifts({ open }: { open: Drift[] }): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const currency = useContext(Currency);
-  const open = useWatch('drifts').rows.filter((drift) => drift.open);
   const [chosen, choose] = useState<Drift>();
-  const compare = useRequest((key) => command({ message: 'RequestReconciliation', cause: 'operator' }, key));
-  if (!open.length) return null;
   return (
     <section className="drifts">
       <h2>Reconciliation breaks</h2>
@@ -40,12 +67,6 @@ export function Drifts(): JSX.Element | null {
           </li>
         ))}
       </ul>
-      {operates(me) && !at && (
-        <button onClick={() => void compare.run()} disabled={compare.busy}>
-          Reconcile now
-        </button>
-      )}
-      {compare.problem && <Refused problem={compare.problem} />}
       {chosen && <AssignDrift drift={chosen} close={() => choose(undefined)} />}
     </section>
   );

@@ -5,8 +5,9 @@ import { command, useRequest } from '../request';
 import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { operates, useMe } from '../me';
-import { ChoiceField, CommandDialog, TextField } from '../parts/command_dialog';
+import { ChoiceField, CommandDialog } from '../parts/command_dialog';
 import { Money } from '../parts/figures';
+import { InvestorField, SourceField } from '../parts/name_fields';
 import { NumberField, usePercentage } from '../parts/number_field';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
@@ -142,7 +143,6 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   const [chosen_period, set_period] = useState<string>();
   const rate = usePercentage('', 'not negative');
   const payers = useInvestorChoices('All investors without their own terms');
-  const sources = useWatch('subscriptions').rows.map((row) => row.source);
   const set = useRequest((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
   const source = kind === 'provider_share' ? typed_source.trim() : '';
   const of_kind = useWatch('fees/terms').rows.filter((row) => row.kind === kind && row.source === source);
@@ -170,13 +170,13 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
       </ChoiceField>
       <NumberField of={rate}>{kind === 'management_fee' ? 'Rate (% of equity a year)' : 'Rate (% of gains)'}</NumberField>
       {kind === 'provider_share' && (
-        <TextField value={typed_source} set={set_source} known={sources}>
+        <SourceField value={typed_source} set={set_source}>
           Signal source
-        </TextField>
+        </SourceField>
       )}
-      <TextField value={recipient} set={set_recipient} known={payers.slice(1).map(([name]) => name)}>
-        Recipient (an investor’s name, new or existing)
-      </TextField>
+      <InvestorField value={recipient} set={set_recipient} also={['manager']} other="Somebody else…">
+        Recipient
+      </InvestorField>
       <ChoiceField value={investor} set={set_investor} choices={payers}>
         Paid by
       </ChoiceField>

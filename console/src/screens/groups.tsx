@@ -6,6 +6,7 @@ import { sign, size } from '../decimal';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
+import { SourceField } from '../parts/name_fields';
 import { NumberField, useAmount, useNumber } from '../parts/number_field';
 import { useRoute } from '../route';
 import { useWatch } from '../watch';
@@ -46,7 +47,6 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const [source, set_source] = useState('');
   const [listed, set_listed] = useState('');
   const [auto_convert, set_auto_convert] = useState(false);
-  const sources = useWatch('subscriptions').rows.map((row) => row.source);
   const capital = useAmount();
   const slots = useNumber('2', { places: 0 });
   const leverage = useNumber('1');
@@ -72,9 +72,9 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
       <TextField value={group} set={(text) => set_group(text.trim())}>
         Name
       </TextField>
-      <TextField value={source} set={(text) => set_source(text.trim())} known={sources}>
+      <SourceField value={source} set={set_source}>
         Signal source (strategy or signal provider)
-      </TextField>
+      </SourceField>
       <TextField value={listed} set={set_listed} hint="SPY, QQQ, EEM">
         Products
       </TextField>

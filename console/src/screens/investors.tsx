@@ -1,14 +1,15 @@
 // Everybody who has money in the account; one of them opens as investor.tsx. An investor sees that page alone.
 import { useState } from 'react';
-import { ratio } from '../decimal';
 import { operates, useMe } from '../me';
 import { Gain, Money, Share } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
+import { CloseInvestor } from './close_investor';
 import { Investor } from './investor';
-import { NewInvestor } from './pay';
+import { NewInvestor } from './new_investor';
+import { OpeningBalances } from './opening_balances';
 
 export function Investors(): JSX.Element {
   const me = useMe();
@@ -23,14 +24,24 @@ function Everybody(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const investors = useWatch('investors');
-  const [taking_in, take_in] = useState(false);
+  const returns = new Map(useWatch('performance/investors').rows.map((row) => [row.investor, row.time_weighted]));
+  const [dialog, set_dialog] = useState<'new' | 'opening' | 'closing'>();
+  const close = (): void => set_dialog(undefined);
   return (
     <>
       <header className="head">
         <h1>Investors</h1>
-        {operates(me) && !at && <button onClick={() => take_in(true)}>New investor…</button>}
+        {operates(me) && !at && (
+          <>
+            <button onClick={() => set_dialog('new')}>New investor…</button>
+            <button onClick={() => set_dialog('opening')}>Opening balances…</button>
+            {investors.rows.length > 0 && <button onClick={() => set_dialog('closing')}>Close an investor…</button>}
+          </>
+        )}
       </header>
-      {taking_in && <NewInvestor close={() => take_in(false)} />}
+      {dialog === 'new' && <NewInvestor close={close} />}
+      {dialog === 'opening' && <OpeningBalances close={close} />}
+      {dialog === 'closing' && <CloseInvestor close={close} />}
       <Shown watch={investors} empty="No investors yet. To add an investor, an operator records the investor’s first deposit.">
         {({ rows }) => (
           <Table
@@ -49,8 +60,8 @@ function Everybody(): JSX.Element {
               },
               {
                 head: 'Return',
-                title: 'P&L divided by deposits. The Statements screen has time-weighted returns',
-                cell: (row) => <Share of={ratio(row.result, row.deposits, 4)} />,
+                title: 'Time-weighted, so deposits and withdrawals do not change it',
+                cell: (row) => <Share of={returns.get(row.investor)} />,
                 figure: true,
                 wide: true,
               },

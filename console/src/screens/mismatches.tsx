@@ -9,6 +9,7 @@ import { Refused } from '../parts/shown';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
+import { useCondition } from '../status';
 import { moment } from '../time';
 import { useWatch } from '../watch';
 
@@ -17,18 +18,18 @@ const direction_of = (row: PositionMismatch): string => ['short', 'flat', 'long'
 const reason_of = ({ reason, expires_at }: PositionMismatch): string =>
   sentence(capitalized(reason)) + (expires_at ? ` The entry expires on ${moment(expires_at)}.` : '');
 
+export const can_enter_late = (row: PositionMismatch): boolean =>
+  row.status === 'missed' && direction_of(row) !== 'flat' && !['INACTIVE', 'PRODUCT_ENDED'].includes(row.rule);
+
 export function Mismatches(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();
   const [entering, set_entering] = useState<PositionMismatch>();
-  // Open orders have their own table.
-  const rows = useWatch('mismatches').rows.filter(({ rule }) => rule !== 'ORDER_OPEN');
-  const can_enter = (row: PositionMismatch): boolean =>
-    operates(me) &&
-    !at &&
-    row.status === 'missed' &&
-    direction_of(row) !== 'flat' &&
-    !['INACTIVE', 'PRODUCT_ENDED'].includes(row.rule);
+  // Open orders have their own table, and the first missed signals are on the operator's list.
+  const { tasks } = useCondition();
+  const is_task = (name: string): boolean => tasks.some(({ code, subject }) => code === 'POSITIONS_DIFFER' && subject === name);
+  const rows = useWatch('mismatches').rows.filter((row) => row.rule !== 'ORDER_OPEN' && (at || !is_task(row.subscription)));
+  const can_enter = (row: PositionMismatch): boolean => operates(me) && !at && can_enter_late(row);
   return (
     <>
       {rows.length > 0 && (
@@ -56,7 +57,7 @@ export function Mismatches(): JSX.Element {
   );
 }
 
-function LateEntry({ row, close }: { row: PositionMismatch; close: () => void }): JSX.Element {
+export function LateEntry({ row, close }: { row: PositionMismatch; close: () => void }): JSX.Element {
   const request = useRequest((key) => command({ message: 'EnterLate', subscription: row.subscription }, key));
   return (
     <Dialog title={`Late entry for ${row.subscription}`} close={close}>

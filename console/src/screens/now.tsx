@@ -1,24 +1,29 @@
 // The account at a glance: does anything need somebody, and how do money, positions, orders and alerts stand?
 import type { AlertRow, Overview } from '../api';
-import { minus, ratio, sign } from '../decimal';
+import { sign } from '../decimal';
+import { operates, useMe } from '../me';
 import { ActorPanel } from '../parts/actor';
+import { Ended } from '../parts/alert_ended';
 import { Gain, Money, Price, Quantity, Share } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
 import { to, useRoute } from '../route';
-import { OperatorTasks, useCondition } from '../status';
+import { useCondition } from '../status';
+import { not_reconciled, trading_obstacle } from '../tasks';
 import { clock, moment } from '../time';
 import { useWatch } from '../watch';
-import { Drifts } from './drifts';
 import { FirstSteps } from './first_steps';
 import { Mismatches } from './mismatches';
 import { OpenAlerts } from './open_alerts';
+import { TaskList } from './task_list';
 
 export function Now(): JSX.Element {
   const { at } = useRoute();
+  const me = useMe();
   const overview = useWatch('');
+  const performance = useWatch('performance').row;
   return (
     <Shown watch={overview} empty="The account has no data yet.">
       {({ row }) =>
@@ -26,6 +31,16 @@ export function Now(): JSX.Element {
           <>
             <header className="head">
               <h1>{at && overview.at ? `${row.account} as of ${moment(overview.at)}` : row.account}</h1>
+              {operates(me) && !at && (
+                <>
+                  <a className="button" href={to('reconciliation')}>
+                    Reconcile…
+                  </a>
+                  <a className="button" href={to('undo')}>
+                    Undo…
+                  </a>
+                </>
+              )}
             </header>
             <dl className="figures">
               <div className="first">
@@ -37,7 +52,7 @@ export function Now(): JSX.Element {
               <div>
                 <dt>P&amp;L</dt>
                 <dd>
-                  <Gain of={row.result} /> <Share of={ratio(row.result, row.deposits, 4)} />
+                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} />
                 </dd>
               </div>
               <div>
@@ -67,9 +82,7 @@ export function Now(): JSX.Element {
             </dl>
             <Health of={row} />
             {!at && <FirstSteps of={row} />}
-            <OpenAlerts />
-            {!at && <OperatorTasks />}
-            {row.open_drifts > 0 && <Drifts />}
+            {at ? <OpenAlerts /> : <TaskList />}
             <Mismatches />
             <div className="two">
               <div>
@@ -89,44 +102,32 @@ export function Now(): JSX.Element {
   );
 }
 
-const trading_obstacles = [
-  'ACCOUNT_CATCHING_UP',
-  'STRATEGY_PAUSED',
-  'STRATEGY_STALLED',
-  'STRATEGY_MISSING',
-  'POSITION_UNPROTECTED',
-  'PRODUCT_STUCK',
-  'ORDER_IN_DOUBT',
-  'DRY_RUN',
-];
+function obstacle_in(row: Overview, of_status: string | undefined): string | undefined {
+  if (row.halted) return `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`;
+  if (of_status) return of_status;
+  if (!row.armed) return not_reconciled;
+  return row.prices_at ? undefined : 'Every entry is denied until the account has prices';
+}
 
 /** Each check in one sentence: what is right, or what to do. */
 function Health({ of: row }: { of: Overview }): JSX.Element {
   const { at } = useRoute();
-  const { current, broker, problems } = useCondition();
+  const { current, broker, problems, tasks } = useCondition();
   if (!at && !current)
     return (
-      <ul className="health" aria-label="Health">
-        <li className="bad">The account’s health is unknown, because the data on this page is not current</li>
-      </ul>
+      <>
+        <ul className="health" aria-label="Health">
+          <li className="bad">The account’s health is unknown, because the data on this page is not current</li>
+        </ul>
+        <OpenAlerts />
+      </>
     );
   const present = (code: string): boolean => !at && problems.some((problem) => problem.code === code);
   const cut_off = present('BROKER_DISCONNECTED');
-  const impaired = trading_obstacles.some(present);
+  const obstacle = obstacle_in(row, at ? undefined : trading_obstacle({ problems, tasks }));
   const checks: { good: boolean; text: JSX.Element | string }[] = [
     ...(!at && broker !== 'unknown' ? [{ good: !cut_off, text: `Broker ${broker}` }] : []),
-    {
-      good: !row.halted && row.armed && !cut_off && !impaired,
-      text: row.halted
-        ? `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`
-        : cut_off
-          ? 'No order can be sent until the broker is connected'
-          : row.armed
-            ? impaired
-              ? 'Some entries and stop-losses may not be executed now'
-              : 'Trading is enabled'
-            : 'New positions are blocked until the account is reconciled with the broker',
-    },
+    { good: !obstacle, text: obstacle ?? (at ? 'Trading was not halted' : 'Trading is enabled') },
     {
       good: row.conservation_holds,
       text: row.conservation_holds ? (
@@ -146,18 +147,6 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
     },
     ...(sign(row.cash_missing) > 0 ? [{ good: false, text: <CashMissing of={row} /> }] : []),
     ...(sign(row.shortfall) > 0 ? [{ good: false, text: <Shortfall of={row} /> }] : []),
-    ...(row.open_transfers > 0
-      ? [
-          {
-            good: false,
-            text: (
-              <a className="link" href={to('transfers')}>
-                Open transfers: {row.open_transfers}
-              </a>
-            ),
-          },
-        ]
-      : []),
     {
       good: row.stopped_entities === 0,
       text:
@@ -165,7 +154,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
           ? 'All actors are running'
           : `Stopped actors: ${row.stopped_entities} (resume them on the Actors screen)`,
     },
-    { good: !present('PRICES_STALE'), text: row.prices_at ? `Last price at ${clock(row.prices_at)}` : 'No prices received yet' },
+    ...(row.prices_at ? [{ good: !present('PRICES_STALE'), text: `Last price at ${clock(row.prices_at)}` }] : []),
   ];
   return (
     <ul className="health" aria-label="Health">
@@ -214,8 +203,8 @@ function Positions(): JSX.Element {
                 figure: true,
                 wide: true,
                 cell: (row) => (
-                  <span className={sign(minus(row.account, row.subscriptions)) ? 'loss' : 'muted'}>
-                    <Quantity of={row.account} way />
+                  <span className={row.differs ? 'loss' : 'muted'}>
+                    {row.broker === undefined ? 'not reported' : <Quantity of={row.broker} way />}
                   </span>
                 ),
               },
@@ -291,6 +280,7 @@ function Alerts(): JSX.Element {
                 <li key={`${first.offset}/${first.number}`} className={first.severity}>
                   <When at={first.at} date seconds={false} entry={first.offset} />
                   <span>
+                    <Ended of={subjects.map((subject) => ({ ...first, subject }))} />
                     {!names_subject(first) && <strong>{subjects.join(', ')} </strong>}
                     {first.text.replace(/[:\s]+$/, '')}
                   </span>

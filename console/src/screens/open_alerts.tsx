@@ -1,6 +1,7 @@
 // Critical alerts that nobody has acknowledged. The notifier repeats each of them until an operator does.
 import { command, useRequest } from '../request';
 import { operates, useMe } from '../me';
+import { Ended } from '../parts/alert_ended';
 import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { capitalized, sentence } from '../rules';
@@ -13,31 +14,38 @@ export function OpenAlerts(): JSX.Element | null {
   const me = useMe();
   const { at } = useRoute();
   const { rows } = useWatch('alerts/open');
-  const acknowledge = useRequest((key, which: object) => command({ message: 'AlertAcknowledged', ...which }, key));
   if (rows.length === 0) return null;
   return (
     <section className="open-alerts">
       <h2>Critical alerts</h2>
-      {acknowledge.problem && <Refused problem={acknowledge.problem} />}
       <ul className="plain transfers">
         {rows.map(({ rule, subject, text, at: raised, count }) => (
           <li key={`${rule} ${subject}`}>
             <div>
+              <Ended of={[{ rule, subject, at: raised }]} />
               {sentence(capitalized(text))}
               <p className="muted">
                 {rule} {subject}, {count === '1' ? '' : `${count} times, last `}on {moment(raised)}
               </p>
             </div>
             <div className="row">
-              {operates(me) && !at && rule !== clears_itself && (
-                <button disabled={acknowledge.busy} onClick={() => void acknowledge.run({ rule, subject })}>
-                  Acknowledge
-                </button>
-              )}
+              {operates(me) && !at && rule !== clears_itself && <Acknowledge rule={rule} subject={subject} />}
             </div>
           </li>
         ))}
       </ul>
     </section>
+  );
+}
+
+export function Acknowledge({ rule, subject }: { rule: string; subject: string }): JSX.Element {
+  const acknowledge = useRequest((key) => command({ message: 'AlertAcknowledged', rule, subject }, key));
+  return (
+    <>
+      <button disabled={acknowledge.busy} onClick={() => void acknowledge.run()}>
+        Acknowledge
+      </button>
+      {acknowledge.problem && <Refused problem={acknowledge.problem} />}
+    </>
   );
 }

@@ -56,35 +56,8 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
   );
 }
 
-/** The first deposit creates an investor. */
-export function NewInvestor({ close }: { close: () => void }): JSX.Element {
-  const [name, set_name] = useState('');
-  const investor = name.trim();
-  const pay = useRequest((key, amount: string) => command({ message: 'DepositFunds', investor, amount }, key));
-  return (
-    <Pay
-      title="New investor"
-      summary={(amount) =>
-        investor && (
-          <>
-            Add investor {investor} with a first deposit of {amount}?
-          </>
-        )
-      }
-      confirm="Confirm deposit"
-      done="Investor added."
-      pay={pay}
-      close={close}
-    >
-      <label>
-        Name
-        <input value={name} onChange={(event) => set_name(event.target.value)} autoComplete="off" />
-      </label>
-    </Pay>
-  );
-}
-
 export function TakeOut({ of: statement, close }: { of: StatementRow; close: () => void }): JSX.Element {
+  const me = useMe();
   const { investor, withdrawable } = statement;
   const [immediate, set_immediate] = useState(false);
   const tracked = useWatch('transfers/policy').row?.enabled;
@@ -101,7 +74,7 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
         </>
       )}
       confirm="Confirm withdrawal"
-      done="Withdrawal requested."
+      done={operates(me) ? 'Withdrawal requested.' : 'Withdrawal requested. An operator is notified, and will send the money.'}
       pay={pay}
       close={close}
     >

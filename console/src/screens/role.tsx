@@ -1,5 +1,5 @@
 // Roles of people, and choosing one.
-import { useWatch } from '../watch';
+import { InvestorField, SourceField } from '../parts/name_fields';
 
 /** What a role means, in a few words. */
 export const reach: { [role: string]: string } = {
@@ -12,7 +12,7 @@ export const reach: { [role: string]: string } = {
 export const role_text = (role: string, of: string): string => (of ? `${role} (for ${of})` : role);
 export const is_of = (role: string): boolean => role === 'investor' || role === 'provider';
 
-/** A role, and whose: an investor or a source of the account that is open, or any other by its name. */
+/** A role, and its investor or source in the account that is open. */
 export function Role({
   role,
   set_role,
@@ -26,14 +26,16 @@ export function Role({
   set_of: (of: string) => void;
   choices: string[];
 }): JSX.Element {
-  const investors = useWatch(role === 'investor' && 'investors', {}, 'now').rows.map(({ investor }) => investor);
-  const sources = useWatch(role === 'provider' && 'subscriptions', {}, 'now').rows.map(({ source }) => source);
-  const known = [...new Set(role === 'investor' ? investors : sources)];
+  const Owner = role === 'investor' ? InvestorField : SourceField;
+  const choose = (next: string): void => {
+    set_role(next);
+    set_of('');
+  };
   return (
     <>
       <label>
         Role
-        <select value={role} onChange={(event) => set_role(event.target.value)}>
+        <select value={role} onChange={(event) => choose(event.target.value)}>
           {choices.map((choice) => (
             <option key={choice} value={choice}>
               {choice || 'same as the user'}
@@ -43,15 +45,9 @@ export function Role({
         </select>
       </label>
       {is_of(role) && (
-        <label>
+        <Owner value={of} set={set_of}>
           {role === 'investor' ? 'Investor' : 'Signal source'}
-          <input value={of} onChange={(event) => set_of(event.target.value)} list="known" autoComplete="off" required />
-          <datalist id="known">
-            {known.map((one) => (
-              <option key={one} value={one} />
-            ))}
-          </datalist>
-        </label>
+        </Owner>
       )}
     </>
   );

@@ -53,7 +53,7 @@ export function InvestorTransfers({ investor }: { investor: string }): JSX.Eleme
 }
 
 function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPolicy, 'approval_expiry_ms'> }): JSX.Element {
-  if (!enabled) return <>Deposits and withdrawals are booked at once, and are not tracked here.</>;
+  if (!enabled) return <>Operators’ bookings take effect at once. Only withdrawals by investors and loss limits are tracked.</>;
   return (
     <>
       Deposits and withdrawals are tracked until an operator has seen them at the broker.{' '}
@@ -69,7 +69,7 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
   );
 }
 
-const labels: Record<Step, string> = {
+export const step_labels: Record<Step, string> = {
   approve: 'Approve',
   send: 'Mark as sent',
   confirm: 'Seen at the broker',
@@ -103,7 +103,7 @@ function TransferList({ rows }: { rows: TransferRow[] }): JSX.Element {
               {!at &&
                 steps_of(transfer, me).map((step) => (
                   <button key={step} onClick={() => take({ transfer, step })}>
-                    {labels[step]}…
+                    {step_labels[step]}…
                   </button>
                 ))}
             </div>
@@ -123,7 +123,7 @@ const explanations: Record<Step, string> = {
   cancel: 'Nothing has been booked for this transfer, so no money moves.',
 };
 
-function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step; close: () => void }): JSX.Element {
+export function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step; close: () => void }): JSX.Element {
   const me = useMe();
   const [note, set_note] = useState('');
   const arrived = useAmount(transfer.amount);
@@ -146,7 +146,7 @@ function TakeStep({ transfer, step, close }: { transfer: TransferRow; step: Step
           Credit <Amount of={arrived.value} /> to {transfer.investor}?
         </>
       )
-    : `${labels[step]}: ${transfer.description}?`;
+    : `${step_labels[step]}: ${transfer.description}?`;
   return (
     <CommandDialog
       title={`Transfer ${transfer.number}`}

@@ -10,6 +10,16 @@ import { useRoute } from '../route';
 import { capitalized } from '../rules';
 import { day, ms_of } from '../time';
 
+export const Undo = (): JSX.Element => (
+  <>
+    <header className="head">
+      <h1>Corrections</h1>
+    </header>
+    <p className="lead muted">You can undo a booking of any kind. You see the result before anything is recorded.</p>
+    <RecentBookings />
+  </>
+);
+
 export function RecentBookings(): JSX.Element {
   const me = useMe();
   const { at } = useRoute();

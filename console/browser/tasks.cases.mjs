@@ -1,0 +1,46 @@
+// The operator's list, and the dialogs of the back office.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { confirm, fill, visit } from './fixture.mjs';
+
+const limit = { timeout: 300_000 };
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+
+export function task_tests(world) {
+  test('An operator imports an investor, sends their withdrawal from the list, and closes them', limit, async () => {
+    const page = await world.page('ada');
+    const equity = () => world.json('statement', 'ida').investors[0].virtual_capital;
+    await page.locator('header .mode', { hasText: 'Paper' }).waitFor();
+    await visit(page, 'investors');
+    await press(page, 'Opening balances…');
+    const buffer = Buffer.from('investor,cash\nida,900\n');
+    await page.getByLabel('CSV file').setInputFiles({ name: 'opening.csv', mimeType: 'text/csv', buffer });
+    await press(page, 'Confirm import');
+    await page.locator('dialog [role=status] > button.main').click();
+
+    await press(page, 'New investor…');
+    await fill(page.locator('dialog'), { Name: 'Ida', Amount: '7000' });
+    await press(page, 'Review…');
+    await page.getByText('ida already exists').waitFor();
+    await page.keyboard.press('Escape');
+
+    world.tally('investor', 'withdraw', 'ida', '300', '--by', 'ida');
+    await visit(page, 'now');
+    await page.locator('#menu a', { hasText: 'Transfers' }).locator('.task-count').waitFor();
+    const row = page.locator('.tasks li', { hasText: '300.00 by ida' });
+    for (const step of ['Mark as sent…', 'Seen at the broker…']) {
+      await press(row, step);
+      await confirm(page, {});
+    }
+    await row.waitFor({ state: 'detached' });
+    assert.equal(equity(), '600');
+
+    await visit(page, 'investors');
+    await press(page, 'Close an investor…');
+    await confirm(page, { Investor: 'ida' });
+    assert.equal(equity(), '0');
+    await visit(page, 'reconciliation');
+    await press(page, 'Reconcile now');
+    await page.getByText('Reconciliation is clean').waitFor();
+  });
+}

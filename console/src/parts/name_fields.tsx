@@ -1,0 +1,53 @@
+// Lists of the account's investors and signal sources. A name that is not listed takes a deliberate step, so a typo creates none.
+import { useState, type ReactNode } from 'react';
+import { useStrategies } from '../request_strategy';
+import { useWatch } from '../watch';
+import { ChoiceField, TextField } from './command_dialog';
+
+type Props = {
+  value: string;
+  set: (value: string) => void;
+  children: ReactNode;
+  none?: string; // the label of the empty choice
+  other?: string; // the label of the choice that lets the user type a new name
+};
+
+const typed_choice = ' '; // no name contains a space
+
+function NameField({ value, set, children, none = 'Select…', other, known }: Props & { known: Map<string, string> }): JSX.Element {
+  const [typing, set_typing] = useState(false);
+  const choices = new Map([['', none], ...known]);
+  if (!typing && !choices.has(value)) choices.set(value, value);
+  if (other) choices.set(typed_choice, other);
+  const choose = (choice: string): void => {
+    set_typing(choice === typed_choice);
+    set(choice.trim());
+  };
+  return (
+    <>
+      <ChoiceField value={typing ? typed_choice : value} set={choose} choices={[...choices]}>
+        {children}
+      </ChoiceField>
+      {typing && (
+        <TextField value={value} set={(text) => set(text.trim())}>
+          New id
+        </TextField>
+      )}
+    </>
+  );
+}
+
+/** `also` are ids that may have no money yet. */
+export function InvestorField({ also = [], ...props }: Props & { also?: string[] }): JSX.Element {
+  const { rows } = useWatch('investors', {}, 'now');
+  const known = new Map(also.map((id) => [id, id]));
+  for (const { investor, name } of rows) known.set(investor, name ? `${name} (${investor})` : investor);
+  return <NameField {...props} known={known} />;
+}
+
+export function SourceField(props: Props): JSX.Element {
+  const strategies = useStrategies().rows.map(({ strategy }) => strategy);
+  const heard = [...useWatch('subscriptions', {}, 'now').rows, ...useWatch('signals', {}, 'now').rows];
+  const names = [...strategies, ...heard.map(({ source }) => source)].sort();
+  return <NameField other="Another source…" {...props} known={new Map(names.map((name) => [name, name]))} />;
+}

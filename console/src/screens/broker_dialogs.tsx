@@ -1,0 +1,53 @@
+// Decisions about the broker that only an operator can take. Each is recorded with a reason.
+import { useState } from 'react';
+import { below, useRequest } from '../request';
+import { CommandDialog, TextField } from '../parts/command_dialog';
+
+type Decision = { title: string; caution: string; question: string; path: string; fields?: object };
+
+/** The decision that ends the problem with this code, if there is one. */
+export function broker_decision(code: string, subject: string): Decision | undefined {
+  const decisions: Record<string, Decision> = {
+    ORDER_IN_DOUBT: {
+      title: 'Resolve order',
+      caution: `First make sure at the broker that order ${subject} cannot fill. Otherwise the trade may be made twice.`,
+      question: `End order ${subject}, which the broker does not have?`,
+      path: '/broker/resolutions',
+      fields: { order: subject },
+    },
+    CONFIRMATION_NEEDED: {
+      title: 'Confirm takeover',
+      caution: 'First make sure that the previous broker process has stopped. Two of them could send the same order twice.',
+      question: 'Confirm that the previous broker process has stopped?',
+      path: '/broker/confirmation',
+    },
+    DRY_RUN: {
+      title: 'Approve trading',
+      caution: 'After the approval, orders go to the broker. In a real account, they trade the investors’ money.',
+      question: 'End the dry run, and send orders from now on?',
+      path: '/broker/mode',
+      fields: { live: true },
+    },
+  };
+  return decisions[code];
+}
+
+export function BrokerDialog({ of, close }: { of: Decision; close: () => void }): JSX.Element {
+  const [reason, set_reason] = useState('');
+  const decide = useRequest((key, body: object) => below(of.path, body, key).then(() => ({ said: [], remarks: [] })));
+  return (
+    <CommandDialog
+      title={of.title}
+      summary={reason.trim() && of.question}
+      confirm="Confirm"
+      request={decide}
+      send={() => void decide.run({ ...of.fields, reason })}
+      close={close}
+    >
+      <p>{of.caution}</p>
+      <TextField value={reason} set={set_reason}>
+        Reason
+      </TextField>
+    </CommandDialog>
+  );
+}

@@ -1,0 +1,74 @@
+// The dialog that closes an investor. It follows the closing while it is open, and the account finishes it in any case.
+import { useEffect, useState } from 'react';
+import type { InvestorClosingResult } from '../api';
+import { below, useRequest } from '../request';
+import { sign } from '../decimal';
+import { ConfirmedForm } from '../parts/confirmed_form';
+import { Dialog } from '../parts/dialog';
+import { Amount, Money } from '../parts/figures';
+import { InvestorField } from '../parts/name_fields';
+import { Refused } from '../parts/shown';
+import { to } from '../route';
+import { useWatch } from '../watch';
+
+const close_investor = (key: string, investor: string): Promise<InvestorClosingResult> =>
+  below('/close-investor', { investor }, key);
+
+export function CloseInvestor({ close }: { close: () => void }): JSX.Element {
+  const [investor, set_investor] = useState('');
+  const chosen = useWatch('investors').rows.find((row) => row.investor === investor);
+  const start = useRequest(close_investor);
+  const summary = chosen && (
+    <>
+      Close all positions of <bdi>{chosen.name || investor}</bdi> at the market price, and pay out their equity, which is now{' '}
+      <Money of={chosen.virtual_capital} />?
+    </>
+  );
+  return (
+    <Dialog title="Close an investor" close={close}>
+      {start.answer ? (
+        <div className="fields" role="status">
+          <Progress first={start.answer} />
+          <button className="main" onClick={close}>
+            Close
+          </button>
+        </div>
+      ) : (
+        <ConfirmedForm summary={summary} confirm="Confirm closing" send={() => void start.run(investor)} request={start}>
+          <InvestorField value={investor} set={set_investor}>
+            Investor
+          </InvestorField>
+          <p className="muted">Their subscriptions end, and their fees are charged. Only they bear the trading costs.</p>
+        </ConfirmedForm>
+      )}
+    </Dialog>
+  );
+}
+
+function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
+  const again = useRequest(() => close_investor(first.key, first.investor));
+  const { investor, closed, pending, paid, remaining, transfer, period } = again.answer ?? first;
+  // Each query is a journal entry, so it waits for the payout instead of polling.
+  const withdrawals = useWatch('investors').rows.find((row) => row.investor === investor)?.withdrawals;
+  useEffect(() => {
+    if (!first.closed && withdrawals !== undefined) void again.run();
+  }, [first.closed, withdrawals, again.run]);
+  if (again.problem) return <Refused problem={again.problem} />;
+  if (!closed) return <p>The closing has started, and continues if you leave this dialog. It is waiting: {pending}.</p>;
+  return (
+    <>
+      <p>
+        Investor {investor} is closed, with a payout of <Amount of={paid} />.{' '}
+        {sign(paid) > 0 && (transfer === '0' ? 'Order the payment at your broker.' : 'The payment is listed on the overview.')}
+      </p>
+      {sign(remaining) !== 0 && (
+        <p>
+          Their remaining equity is <Money of={remaining} />.
+        </p>
+      )}
+      <a className="link" href={to('statements', period)}>
+        Final statement
+      </a>
+    </>
+  );
+}

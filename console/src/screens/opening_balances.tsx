@@ -1,0 +1,102 @@
+// The dialog that imports opening balances: a file, its comparison with the broker, and then the booking.
+import { useState } from 'react';
+import type { OpeningPreview } from '../api';
+import { below, useRequest } from '../request';
+import { CheckField } from '../parts/command_dialog';
+import { Dialog } from '../parts/dialog';
+import { Money, Quantity } from '../parts/figures';
+import { Refused } from '../parts/shown';
+import './opening_balances.css';
+
+const example = 'investor,cash,product,quantity,cost,date\nann,10000,SPY,100,420.50,2024-06-03\nbob,25000';
+
+const send_table = (key: string, table: object): Promise<OpeningPreview> => below('/opening-balances', table, key);
+
+export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
+  const [csv, set_csv] = useState('');
+  const [allow_difference, set_allow_difference] = useState(false);
+  const preview = useRequest(send_table);
+  const book = useRequest(send_table);
+  const choose = async (file: File | undefined): Promise<void> => {
+    preview.forget();
+    book.forget();
+    set_allow_difference(false);
+    if (!file) return;
+    const text = await file.text();
+    set_csv(text);
+    await preview.run({ csv: text, dry_run: true });
+  };
+  const problem = preview.problem ?? book.problem;
+  return (
+    <Dialog title="Opening balances" close={close}>
+      {book.answer ? (
+        <div className="fields" role="status">
+          <p>{book.answer.booked ? 'The balances are imported.' : 'Nothing is imported until a second operator approves it.'}</p>
+          <button className="main" onClick={close}>
+            Close
+          </button>
+        </div>
+      ) : (
+        <div className="fields">
+          <p>Import the cash and positions that your investors already have at the broker, with one row for each lot.</p>
+          <pre className="example">{example}</pre>
+          <label>
+            CSV file
+            <input
+              type="file"
+              disabled={preview.busy || book.busy}
+              onClick={(event) => {
+                event.currentTarget.value = ''; // so that a corrected file of the same name is read again
+              }}
+              onChange={(event) => void choose(event.target.files?.[0])}
+            />
+          </label>
+          {preview.busy && <p role="status">Comparing with the broker…</p>}
+          {preview.answer && <Comparison of={preview.answer} />}
+          {preview.answer?.differs && (
+            <CheckField on={allow_difference} set={set_allow_difference}>
+              Import anyway, and leave the difference as a reconciliation break
+            </CheckField>
+          )}
+          {problem && <Refused problem={problem} />}
+          <button
+            className="main"
+            disabled={book.busy || !preview.answer || (preview.answer.differs && !allow_difference)}
+            onClick={() => void book.run({ csv, allow_difference })}
+          >
+            Confirm import
+          </button>
+        </div>
+      )}
+    </Dialog>
+  );
+}
+
+const Comparison = ({ of: { investors, comparison } }: { of: OpeningPreview }): JSX.Element => (
+  <>
+    <h3>Opening equity</h3>
+    <ul className="plain">
+      {investors.map(({ investor, equity }) => (
+        <li key={investor}>
+          {investor} <Money of={equity} />
+        </li>
+      ))}
+    </ul>
+    <h3>The account after the import</h3>
+    <ul className="plain">
+      {comparison.map(({ name, is_cash, books, broker, differs }) => {
+        const Figure = is_cash ? Money : Quantity;
+        return (
+          <li key={`${is_cash} ${name}`} className={differs ? 'loss' : ''}>
+            <span>
+              {name} <Figure of={books} />
+            </span>
+            <span>
+              {differs && 'Differs. '}Broker: {broker === undefined ? 'not compared' : <Figure of={broker} />}
+            </span>
+          </li>
+        );
+      })}
+    </ul>
+  </>
+);

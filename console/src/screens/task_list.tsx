@@ -1,0 +1,103 @@
+// The list of `tally status`, with an action on each row: a dialog if one settles it, or else a link to the right screen.
+import { useState } from 'react';
+import type { StatusProblem } from '../api';
+import { label_of } from '../condition';
+import { operates, useMe } from '../me';
+import { to } from '../route';
+import { Explanation, useCondition } from '../status';
+import { ResumeDialog } from '../stop';
+import { screen_for, waiting_in } from '../tasks';
+import { steps_of } from '../transfer_steps';
+import { useWatch } from '../watch';
+import { AssignDrift } from './assign_drift';
+import { BrokerDialog, broker_decision } from './broker_dialogs';
+import { LateEntry, can_enter_late } from './mismatches';
+import { Acknowledge } from './open_alerts';
+import { PayIn } from './pay';
+import { TakeStep, step_labels } from './transfers';
+
+type Action = { label: string; dialog: JSX.Element };
+
+export function TaskList(): JSX.Element {
+  const me = useMe();
+  const waiting = waiting_in(useCondition());
+  const [dialog, set_dialog] = useState<JSX.Element>(); // kept here, because it outlives the row that it settles
+  const actions_of = useActions(() => set_dialog(undefined));
+  const row_of = (task: StatusProblem): JSX.Element => {
+    const { code, subject = '', severity, is_alert } = task;
+    const actions = operates(me) && !is_alert ? actions_of(task) : [];
+    // A remedy is for the command line, and a critical problem has it in its banner.
+    const explains = actions.length === 0 && !is_alert && severity === 'warning';
+    return (
+      <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
+        <div>
+          <strong>{label_of(task)}</strong>
+          <p>
+            <Explanation of={explains ? task : { ...task, remedy: undefined }} />
+          </p>
+        </div>
+        <div className="row">
+          {actions.map((action) => (
+            <button key={action.label} onClick={() => set_dialog(action.dialog)}>
+              {action.label}…
+            </button>
+          ))}
+          {is_alert && operates(me) ? <Acknowledge rule={code} subject={subject} /> : !actions.length && <TaskLink of={task} />}
+        </div>
+      </li>
+    );
+  };
+  return (
+    <>
+      {waiting.length > 0 && (
+        <section className="tasks" aria-label="Waiting for an operator">
+          <h2>Waiting for an operator</h2>
+          <ul className="plain transfers">{waiting.map(row_of)}</ul>
+        </section>
+      )}
+      {dialog}
+    </>
+  );
+}
+
+function useActions(close: () => void): (task: StatusProblem) => Action[] {
+  const me = useMe();
+  const transfers = useWatch('transfers', { open: 'true' }).rows;
+  const drifts = useWatch('drifts').rows.filter(({ open }) => open);
+  const mismatches = useWatch('mismatches').rows;
+  return (task) => {
+    const { code, subject = '' } = task;
+    const transfer = screen_for(task) === 'transfers' && transfers.find(({ number }) => number === subject);
+    if (transfer)
+      return steps_of(transfer, me).map((step) => ({
+        label: step_labels[step],
+        dialog: <TakeStep transfer={transfer} step={step} close={close} />,
+      }));
+    const drift =
+      (code === 'CASH_UNASSIGNED' && drifts.find((one) => one.drift === subject)) ||
+      (code === 'DRIFT_OPEN' && drifts.find(({ kind, product }) => kind === 'position' && product === subject));
+    if (drift) return [{ label: 'Assign', dialog: <AssignDrift drift={drift} close={close} /> }];
+    const missed = code === 'POSITIONS_DIFFER' && mismatches.find(({ subscription }) => subscription === subject);
+    if (missed && can_enter_late(missed)) return [{ label: 'Enter now', dialog: <LateEntry row={missed} close={close} /> }];
+    if (code === 'NEGATIVE_EQUITY') return [{ label: 'Record a deposit', dialog: <PayIn investor={subject} close={close} /> }];
+    if (code === 'TRADING_HALTED') return [{ label: 'Resume trading', dialog: <ResumeDialog close={close} /> }];
+    const decision = broker_decision(code, subject);
+    return decision ? [{ label: decision.title, dialog: <BrokerDialog of={decision} close={close} /> }] : [];
+  };
+}
+
+function TaskLink({ of: task }: { of: StatusProblem }): JSX.Element {
+  const me = useMe();
+  const { code, subject = '' } = task;
+  const screen = screen_for(task);
+  const of_subscription = screen === 'investors' && !['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING'].includes(code);
+  const owner = useWatch(of_subscription && 'subscriptions').rows.find(({ subscription }) => subscription === subject)?.investor;
+  const has_page = ['investors', 'strategies', 'statements'].includes(screen) && !of_subscription && code !== 'STRATEGY_MISSING';
+  const href = owner ? to(screen, owner, subject) : has_page ? to(screen, subject) : to(screen);
+  const closes = code === 'PERIOD_TO_CLOSE' && operates(me);
+  return (
+    <a className="button" href={closes ? `${href}?close` : href}>
+      {closes ? 'Close period…' : 'Details'}
+    </a>
+  );
+}

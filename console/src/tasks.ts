@@ -1,0 +1,59 @@
+// What waits for an operator: the problems and tasks of `tally status`, and the screen that deals with each. Pure.
+import type { AccountStatus, StatusProblem } from './api';
+import type { Condition } from './condition';
+import { ms_of } from './time';
+
+const codes_by_screen: Record<string, string[]> = {
+  transfers: ['MONEY_TO_SEND', 'APPROVAL_PENDING', 'TRANSFER_OPEN'],
+  reconciliation: ['DRIFT_OPEN', 'CASH_UNASSIGNED', 'CASH_MISSING', 'NOT_RECONCILED'],
+  investors: ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'POSITIONS_DIFFER', 'POSITION_UNPROTECTED', 'SUBSCRIPTION_IDLE'],
+  orders: ['ORDER_IN_DOUBT', 'PRODUCT_STUCK'],
+  strategies: ['STRATEGY_PAUSED', 'STRATEGY_STALLED', 'STRATEGY_MISSING', 'STRATEGY_WARMING_UP'],
+  risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED'],
+  cluster: ['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'CONFIRMATION_NEEDED'],
+  statements: ['PERIOD_TO_CLOSE'],
+  people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE'],
+  actors: ['ACTOR_STOPPED'],
+  charts: ['PRICES_STALE'],
+};
+
+export const screen_for = ({ code, is_alert }: StatusProblem): string =>
+  (!is_alert && Object.entries(codes_by_screen).find(([, codes]) => codes.includes(code))?.[0]) || 'alerts';
+
+const severities = ['critical', 'warning', 'info'];
+
+/** Worst first. Nothing is listed while the data is not current. */
+export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
+  current ? [...problems, ...tasks].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity)) : [];
+
+/** The overview counts everything. */
+export const count_for = (screen: string, waiting: StatusProblem[]): number =>
+  waiting.filter((row) => screen === 'now' || screen_for(row) === screen).reduce((count, row) => count + 1 + (row.more ?? 0), 0);
+
+export type RaisedAlert = { rule: string; subject: string; at: string };
+
+export function has_ended(
+  { rule, subject, at }: RaisedAlert,
+  { ended_causes = [], alerts_checked_through: checked }: Pick<AccountStatus, 'ended_causes' | 'alerts_checked_through'>,
+): boolean {
+  const covered = ended_causes.some((cause) => cause.rule === rule && !cause.except.includes(subject));
+  return covered && checked !== undefined && ms_of(at) <= ms_of(checked);
+}
+
+/** A problem that this page does not know counts as an obstacle. */
+const allows_trading = ({ code, severity }: StatusProblem): boolean =>
+  severity !== 'critical' && (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN'].includes(code) || code.startsWith('CONFIG_'));
+
+export const not_reconciled = 'New positions are blocked until the account is reconciled with the broker';
+
+/** Why the overview must not state that trading is enabled, apart from a halt. */
+export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems' | 'tasks'>): string | undefined {
+  const present = (code: string): boolean => problems.some((problem) => problem.code === code);
+  if (present('BROKER_DISCONNECTED')) return 'No order can be sent until the broker is connected';
+  if (present('NOT_RECONCILED')) return not_reconciled;
+  if (present('DRY_RUN')) return 'No order is sent during a dry run';
+  if (present('LIMIT_MISSING') || present('ENTRIES_DENIED')) return 'The risk limits deny every entry';
+  if (tasks.some(({ code }) => code === 'MARGIN_LOW')) return 'The broker reported low margin, so entries may be rejected';
+  if (!problems.every(allows_trading)) return 'Some entries and stop-losses may not be executed now';
+  return undefined;
+}
