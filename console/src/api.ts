@@ -63,6 +63,8 @@ export interface AccountStatus {
   strategies?: StrategyCondition[];
   mismatches?: MismatchCounts;
   tasks?: StatusProblem[];
+  ended_causes?: EndedCause[];
+  alerts_checked_through?: Instant;
 }
 
 export interface AccountsHere {
@@ -458,6 +460,11 @@ export interface DrillOffered {
   what: string;
 }
 
+export interface EndedCause {
+  rule: string;
+  except: string[];
+}
+
 export type EntityKind = "none" | "signal" | "investor" | "subscription" | "netting_book" | "risk_authority" | "broker_session" | "reconciliation" | "simulated_exchange" | "strategy" | "treasury" | "transfers";
 
 export interface EntryStory {
@@ -813,6 +820,12 @@ export interface ModelSwitchAsked {
   reason?: string;
 }
 
+export interface NewInvestor {
+  name: string;
+  amount: string;
+  investor?: string;
+}
+
 export interface NewPassword {
   old: string;
   fresh: string;
@@ -897,7 +910,8 @@ export interface OpeningPreview {
 }
 
 export interface OpeningTable {
-  rows: unknown;
+  rows?: unknown;
+  csv?: string;
   dry_run?: boolean;
   allow_difference?: boolean;
 }
@@ -1137,6 +1151,12 @@ export interface RecentBooking {
   reversed: boolean;
 }
 
+export interface ReconciliationReport {
+  clean: boolean;
+  verified: boolean;
+  lines: string[];
+}
+
 export interface RestartRow {
   offset: Whole;
   at: Instant;
@@ -1341,6 +1361,9 @@ export interface StatusProblem {
   text: string;
   since?: Instant;
   remedy?: string;
+  subject?: string;
+  more?: number;
+  is_alert?: boolean;
 }
 
 export interface StopAsked {
