@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/epoch.hpp"
 #include "actors/given_back.hpp"
 
 namespace tally {
@@ -68,7 +69,7 @@ void NettingBook::evolve(State& state, const PositionsConverted& converted, Row 
   if (!netting::voids_intents(converted, row)) return;
   netting::void_batches(state);
   state.product_ended = (state.product_ended && !converted.reversal) || converted.ended;
-  if (converted.kind != FactKind::assignment) state.converted_at = std::max(state.converted_at, converted.effective_at);
+  if (converted.kind != FactKind::assignment) state.converted_at = newest_of(state.converted_at, converted.effective_at);
   if (converted.kind == FactKind::split) netting::convert_prices(state, converted);
 }
 
@@ -76,7 +77,7 @@ void NettingBook::evolve(State& state, const PositionsSettled& settled) {
   for (const SettledRow& holder : settled.rows) state.position += holder.quantity;
   netting::void_batches(state);
   state.product_ended = true;
-  state.converted_at = std::max(state.converted_at, settled.effective_at);
+  state.converted_at = newest_of(state.converted_at, settled.effective_at);
 }
 
 }  // namespace tally

@@ -49,7 +49,7 @@ bool waited(const Moment& moment) { return moment.since < moment.now; }
 
 // Whether risk judged the batch at another moment than it was formed: an entity had stopped.
 bool judged_late(const Batch& batch, const Moment& moment) {
-  return waited(moment) || (moment.rules >= 5 && batch.formed_at < moment.resumed);
+  return waited(moment) || (moment.rules >= 5 && moment.resumed != Time{} && batch.formed_at < moment.resumed);
 }
 
 // Whether risk was stopped since the batch was formed, and still is as far as anybody here knows.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/epoch.hpp"
 #include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
@@ -47,7 +48,7 @@ void remember_split(RiskState& state, const PositionsConverted& split) {
 void forget_false_equity(RiskState& state, const PositionsConverted& split, Money before) {
   const Money after = equity(state);
   if (after < before && after >= Money{} && state.peak > Money{}) state.peak = scaled(state.peak, after, before);
-  if (split.effective_at.ns / ns_per_day < state.day) state.day_start += after - before;
+  if (utc_day_number(split.effective_at) < state.day) state.day_start += after - before;
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ void add_cash(RiskState& state, const std::string& currency, Money amount) {
 
 void set_rate(RiskState& state, const std::string& currency, Price rate, Time at) {
   CurrencyRisk& known = state.currencies[currency];
-  if (rate <= Price{} || at < known.rate_at) return;
+  if (rate <= Price{} || newest_of(known.rate_at, at) != at) return;
   known.rate_at = at;
   if (std::exchange(known.rate, rate) == rate) return;
   revalue_foreign_cash(state);
@@ -116,7 +117,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   const bool is_fact = converted.kind != FactKind::opening_balance;
   if (converted.reversal ? !is_fact : is_split && is_late) {
     forget_false_equity(state, converted, before.equity);
-    before.day = std::min(before.day, converted.effective_at.ns / ns_per_day);
+    before.day = std::min(before.day, utc_day_number(converted.effective_at));
   }
   if (is_fact) (converted.reversal ? restore_checkpoint : keep_checkpoint)(state, before);
   ++state.conversions;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/epoch.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
@@ -35,7 +36,7 @@ void raise_peak_if_flat(RiskState& state) {
 
 // The day's first known moment: losses of the day count from what the account was worth before it.
 void open_day(RiskState& state, Time at) {
-  const std::int64_t day = at.ns / ns_per_day;
+  const std::int64_t day = utc_day_number(at);
   if (day > state.day) start_trading_day(state, day);
 }
 
@@ -48,8 +49,8 @@ void begin_day(RiskState& state, Time at) {
   if (state.marked_at - at > day_begin_within_ns) return open_day(state, at);
   // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
   const bool halted = state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
-  if (state.rules >= 6 && state.day == at.ns / ns_per_day - 1 && !halted && daily_loss_exceeded(state)) return;
-  start_trading_day(state, std::max(state.day, at.ns / ns_per_day));
+  if (state.rules >= 6 && state.day == utc_day_number(at) - 1 && !halted && daily_loss_exceeded(state)) return;
+  start_trading_day(state, std::max(state.day, utc_day_number(at)));
   raise_peak(state);
 }
 
@@ -73,8 +74,9 @@ void trade(RiskState& state, ProductId id, Quantity quantity, Price price, Money
   raise_peak_if_flat(state);
 }
 
-void mark(ProductRisk& product, Price price, Time at) {
-  if ((price == Price{} && at == Time{}) || at < product.mark_at) return;
+void mark(ProductRisk& product, Price price, Time at, std::uint16_t rules) {
+  const bool is_first = product.mark_at == Time{} && trades_before_1970(rules);
+  if ((price == Price{} && at == Time{}) || (at < product.mark_at && !is_first)) return;
   product.mark = price;
   product.mark_at = at;
 }
@@ -169,7 +171,7 @@ void forget_future(RiskState& state, Time now) {
     if (*deadline != Time{}) *deadline = boundary::woken_instead(now);
   for (Time& at : state.rejections) believe(at);
   for (auto& [name, currency] : state.currencies) believe(currency.rate_at);
-  state.day = std::min(state.day, now.ns / ns_per_day);
+  state.day = std::min(state.day, utc_day_number(now));
   for (auto& [id, product] : state.products) {
     believe(product.mark_at);
     for (Reservation& reservation : product.reservations) believe(reservation.expires_at);
@@ -220,7 +222,7 @@ void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
   const ProductRisk& product =
-      change_product(state, captured.product, [&](ProductRisk& marked) { mark(marked, captured.price, captured.at); });
+      change_product(state, captured.product, [&](ProductRisk& marked) { mark(marked, captured.price, captured.at, state.rules); });
   take_late_close(state, captured.product, captured.price, captured.at);
   if (captured.rate && !product.currency.empty()) set_rate(state, product.currency, captured.rate->price, captured.rate->at);
   if (product.is_pair()) set_rate(state, product.base_currency, captured.price, captured.at);
@@ -244,7 +246,7 @@ void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
   open_day(state, batch.formed_at);
   change_product(state, batch.batch.product, [&](ProductRisk& product) {
     product.multiplier = multiplier_of(batch);
-    mark(product, batch.mark, batch.mark_at);
+    mark(product, batch.mark, batch.mark_at, state.rules);
     if (!product.assigned.empty()) place_assigned(product, batch.rows);
     drop_older(product, batch.batch);
   });
@@ -353,6 +355,10 @@ void RiskAuthority::evolve(State& state, const FillCorrected& corrected) {
 void RiskAuthority::evolve(State& state, const PriceReached&) { raise_peak(state); }   // after the marks that came with it
 
 void RiskAuthority::evolve(State& state, const ShardStarted& started) {
+  if (started.at < Time{} && trades_before_1970(started.rules)) {
+    state.seen_at = state.marked_at = started.at;
+    state.day = utc_day_number(started.at) - 1;
+  }
   forget_future(state, started.at);
   see(state, started.at);
   state.armed = false;

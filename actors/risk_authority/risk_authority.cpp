@@ -6,6 +6,7 @@
 #include <stdexcept>
 
 #include "actors/denial.hpp"
+#include "actors/epoch.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
@@ -109,7 +110,7 @@ DeadlineSet sweep_deadline(const Moment& moment, Time at) {
 // While something is open or may soon be, the next day's first equity is taken when that day begins.
 void await_day(const RiskState& state, const Moment& moment, Output& out) {
   if (state.rules < 2 || state.day_at != Time{}) return;
-  const Time next{(moment.now.ns / ns_per_day + 1) * ns_per_day};
+  const Time next{(utc_day_number(moment.now) + 1) * ns_per_day};
   out(DeadlineSet{EntityRef{RiskAuthority::kind, moment.self}, deadlines::day_begin, next});
 }
 

@@ -1,6 +1,7 @@
 #include "actors/risk_authority/trading_day.hpp"
 
 #include "actors/capital.hpp"
+#include "actors/epoch.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "messages/accounting.hpp"
 
@@ -20,7 +21,7 @@ void start_trading_day(RiskState& state, std::int64_t day) {
 }
 
 void take_late_close(RiskState& state, ProductId product, Price price, Time at) {
-  const std::int64_t day = (at.ns - 1) / ns_per_day;  // a close at midnight belongs to the day that it ends
+  const std::int64_t day = utc_day_number(at + -1);  // a close at midnight belongs to the day that it ends
   if (!state.previous_day || day >= state.day || price == Price{}) return;
   PreviousDay& previous = *state.previous_day;
   const auto found = previous.positions.find(product);

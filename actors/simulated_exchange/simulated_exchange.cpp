@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "actors/epoch.hpp"
 #include "actors/simulated_exchange/book_trading.hpp"
 #include "actors/simulated_exchange/draw.hpp"
 #include "actors/simulated_exchange/halts.hpp"
@@ -79,7 +80,7 @@ bool had_its_chance(const State& state, const VenueMarket& market, const VenueOr
 }
 
 bool is_of_an_earlier_day(const VenueOrder& order, const BarObserved& bar) {
-  return order.command.time_in_force == TimeInForce::day && bar.opened_at.ns / ns_per_day > order.arrives_at.ns / ns_per_day;
+  return order.command.time_in_force == TimeInForce::day && utc_day_number(bar.opened_at) > utc_day_number(order.arrives_at);
 }
 
 // What `bar` does to a working order: perhaps a cancel before it, a fill of what is left of it, a cancel after it. Adds to

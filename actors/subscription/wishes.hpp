@@ -32,7 +32,8 @@ inline bool is_conversion(const State& state, const IntentId& intent) {
 
 // The signal may have waited for an entity that was resumed since, or it came while the subscription was inactive.
 inline bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
-  return (heard.at != Time{} && heard.at < moment.resumed) || (heard.while_inactive && moment.rules >= 5);
+  return (heard.at != Time{} && moment.resumed != Time{} && heard.at < moment.resumed) ||
+         (heard.while_inactive && moment.rules >= 5);
 }
 
 // ---- folds (evolve.cpp) ----

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/epoch.hpp"
+
 namespace tally {
 
 InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
@@ -85,7 +87,7 @@ void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
   }
   if (holder.position == Quantity{}) ++market_.open;
   holder.position += quantity;
-  holder.traded_at = std::max(holder.traded_at, at_);
+  holder.traded_at = newest_of(holder.traded_at, at_);
   if (holder.position == Quantity{}) --market_.open;
   auto& positions = state_.accounts[holder.investor].positions;
   const auto net = positions.try_emplace(product_).first;

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "actors/epoch.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
@@ -28,9 +29,13 @@ std::optional<Zone> zone_of(const TreasuryState& state) {
   }
 }
 
+std::int64_t day_in_utc(const TreasuryState& state, Time at) {
+  return trades_before_1970(state.rules) ? utc_day_number(at) : at.ns / ns_per_day;
+}
+
 Time end_of_day(const TreasuryState& state, Time at) {
   const std::optional<Zone> zone = zone_of(state);
-  return {zone ? zone->day_end(at.ns) : (at.ns / ns_per_day + 1) * ns_per_day};
+  return {zone ? zone->day_end(at.ns) : (day_in_utc(state, at) + 1) * ns_per_day};
 }
 
 Time weekdays_before(Time at, int weekdays) {
@@ -198,13 +203,13 @@ void reach_contract(const TreasuryState& state, const DeadlineReached& reached, 
 
 std::int64_t month_number(const TreasuryState& state, Time at) {
   const std::optional<Zone> zone = zone_of(state);
-  const CivilDay day = civil_day(zone ? zone->day_number(at.ns) : at.ns / ns_per_day);
+  const CivilDay day = civil_day(zone ? zone->day_number(at.ns) : day_in_utc(state, at));
   return std::int64_t{day.year} * 12 + day.month - 1;
 }
 
 std::string local_date_text(const TreasuryState& state, Time at) {
   const std::optional<Zone> zone = zone_of(state);
-  return date_text(zone ? zone->day_number(at.ns) : at.ns / ns_per_day);
+  return date_text(zone ? zone->day_number(at.ns) : day_in_utc(state, at));
 }
 
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft) {

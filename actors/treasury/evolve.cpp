@@ -1,6 +1,7 @@
 // The treasury's folds. Those of its own facts and fees are in evolve_facts.cpp.
 #include <algorithm>
 
+#include "actors/epoch.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
@@ -34,14 +35,14 @@ void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Pri
 void take_rate(TreasuryState& state, const std::string& currency, const ExchangeRate& rate) {
   if (currency.empty() || rate.price <= Price{}) return;
   ExchangeRate& known = state.rates[currency];
-  if (rate.at >= known.at) known = rate;
+  if (newest_of(known.at, rate.at) == rate.at) known = rate;
 }
 
 void take_mark(TreasuryState& state, ProductId product, Price price, Time at, const std::optional<ExchangeRate>& rate) {
   if (price == Price{} && at == Time{}) return;
   HeldMarket& market = state.markets[product];
   take_price(state, product, market, price, at);
-  market.marked_at = std::max(market.marked_at, at);
+  market.marked_at = newest_of(market.marked_at, at);
   if (rate) take_rate(state, market.terms.currency, *rate);
 }
 

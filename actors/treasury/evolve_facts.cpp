@@ -1,4 +1,5 @@
 // The treasury's folds of its own facts and fees.
+#include "actors/epoch.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/fact_booking.hpp"
@@ -9,8 +10,8 @@ namespace {
 // A mark from before the event must not come back.
 void set_price(HeldMarket& market, Price price, Time effective_at) {
   market.price = price;
-  market.priced_at = std::max(market.priced_at, effective_at + 1);
-  market.marked_at = std::max(market.marked_at, effective_at + 1);
+  market.priced_at = newest_of(market.priced_at, effective_at + 1);
+  market.marked_at = newest_of(market.marked_at, effective_at + 1);
 }
 
 // A price jump that the event explains no longer holds withdrawals.

@@ -2,6 +2,8 @@
 
 #include <cstdlib>
 
+#include "actors/epoch.hpp"
+
 namespace tally {
 namespace {
 
@@ -178,7 +180,7 @@ void record_fact(FactRegister& facts, const FactRecorded& recorded) {
   if (recorded.status == FactStatus::scheduled)
     listed.scheduled.emplace(fact.effective_at, number);
   else
-    listed.newest_booked = std::max(listed.newest_booked, holding_time(fact));
+    listed.newest_booked = newest_of(listed.newest_booked, holding_time(fact));
 }
 
 void record_allocation(FactRegister& facts, const FactAllocated& allocated) {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/denial.hpp"
+#include "actors/epoch.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/reversal.hpp"
@@ -191,7 +192,7 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (const auto number = dropped_fact(state.facts, fact))
     return FactRefusal{RuleId("FACT_TOO_OLD"), "the " + fact_title(fact) + " was booked as fact " + std::to_string(*number) +
                                                    ", which is too old to be corrected. Assign any difference as a drift"};
-  if (std::max(fact.effective_at, fact.pay_at.value_or(Time{})) > draft.now() && state.facts.open.size() >= facts_open_max)
+  if (newest_of(fact.pay_at.value_or(Time{}), fact.effective_at) > draft.now() && state.facts.open.size() >= facts_open_max)
     return FactRefusal{RuleId("TOO_MANY_FACTS"), std::to_string(facts_open_max) +
                                                      " facts are already scheduled or unpaid. Book this one nearer to its date"};
   if (restates_facts(draft.moment().rules))

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/epoch.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/delayed_fees.hpp"
@@ -168,7 +169,8 @@ std::map<InvestorId, FactRefusal> doubted_payers(const TreasuryState& books, Tim
 
 void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   const TreasuryState& state = draft.state();
-  const bool is_first_day = state.fees.charged_until.ns < ns_per_day;  // the terms were set before a clock of bars began
+  // The terms were set before a clock of bars began.
+  const bool is_first_day = state.fees.charged_until.ns < ns_per_day && (day_end > Time{} || !trades_before_1970(state.rules));
   const std::int64_t month = month_number(state, day_end);
   const std::int64_t charged_month = month_number(state, is_first_day ? day_end + -1 : state.fees.charged_until);
   const bool ends_month = month > charged_month, lacks_marks = !close && state.waiting.ends.contains(day_end);

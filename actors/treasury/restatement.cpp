@@ -146,7 +146,7 @@ bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kin
 bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) {
   if (at < state.fees.history.newest) return true;
   if (state.facts.count == 0) return false;
-  if (at < state.facts.newest_period) return true;
+  if (state.facts.newest_period != Time{} && at < state.facts.newest_period) return true;
   const auto listed = product.empty() ? state.facts.by_product.end() : state.facts.by_product.find(product);
   return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
 }

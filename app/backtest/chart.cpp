@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "actors/epoch.hpp"
 #include "files/html_text.hpp"
 #include "files/time_text.hpp"
 #include "market/calendar/civil_day.hpp"
@@ -172,7 +173,7 @@ std::vector<TimeTick> time_ticks_of(std::int64_t from, std::int64_t until) {
     if ((until - from) / step > time_steps_max) continue;
     std::vector<TimeTick> ticks;
     for (std::int64_t at = from + (step - from % step) % step; at <= until; at += step) {
-      const CivilDay date = civil_day(at / ns_per_day);
+      const CivilDay date = civil_day(utc_day_number({at}));
       const bool midnight = at % ns_per_day == 0;
       ticks.push_back(
           {at, midnight ? std::to_string(date.day) + ' ' + month_names[date.month - 1] : iso_time({at}).substr(11, 5)});

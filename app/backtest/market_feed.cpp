@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/epoch.hpp"
 #include "market/boundary/possible.hpp"
 #include "app/backtest/split_detector.hpp"
 #include "files/bars/bar_stream.hpp"
@@ -186,6 +187,7 @@ bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) 
       if (!source.open || source.bar.closed_at != closed_at) continue;
       if (source.bar.opened_at >= opened_before) break;
       chunk.append(source.bar, static_cast<std::uint32_t>(i), source.quotes ? &*source.quotes : nullptr);
+      chunk.bars.back().closed_at = distinct_from_none(closed_at);
       source.open = source.read(source.bar, source.quotes);
     }
   }

@@ -4,6 +4,8 @@
 #include <cmath>
 #include <utility>
 
+#include "actors/epoch.hpp"
+
 namespace tally::backtest {
 namespace {
 
@@ -157,7 +159,7 @@ void RoundTrips::change(Held& held, const Pending& trade) {
     trip = std::move(begun);
     held.flow = {};
     ++open_in_[held.series];
-    if (open_++ == 0) open_since_ = std::max(trade.at, open_until_);
+    if (open_++ == 0) open_since_ = newest_of(open_until_, trade.at);
   } else {
     judge(held, held.highest);
     judge(held, held.lowest);

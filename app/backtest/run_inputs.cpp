@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "actors/epoch.hpp"
 #include "app/backtest/run.hpp"
 
 namespace tally::backtest {
@@ -42,7 +43,7 @@ void Run::send(const ScheduledSignal& scheduled, Time now) {
   if (const BarObserved* last = last_bar(scheduled.product); last && last->closed_at < now) {
     BarObserved current = *last;
     current.close = mark(scheduled.product);
-    current.closed_at = now;
+    current.closed_at = distinct_from_none(now);
     show(current);
   }
   SendSignal signal{IdempotencyKey("file-" + std::to_string(next_signal_ + 1)), scheduled.source, scheduled.product,

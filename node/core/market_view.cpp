@@ -1,12 +1,13 @@
 #include "node/core/market_view.hpp"
 
+#include "actors/epoch.hpp"
 #include "market/market_data/book_hash.hpp"
 
 namespace tally {
 namespace {
 
 // A price of midnight is the last one of the day that ends.
-std::int64_t day_of(Time at) { return (at.ns - 1) / ns_per_day; }
+std::int64_t day_of(Time at) { return utc_day_number(at + -1); }
 
 constexpr Time end_of_time{INT64_MAX};
 constexpr std::size_t closures_kept = 16;
@@ -66,7 +67,8 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
   std::lock_guard lock(mutex_);
   Seen& seen = seen_[bar.product];
   if (!seen.top || seen.top->at <= top.at) seen.top = std::move(top);
-  if (seen.last_bar.closed_at <= bar.closed_at) seen.last_bar = {bar.closed_at, bar.closed_at - bar.opened_at};
+  if (newest_of(seen.last_bar.closed_at, bar.closed_at) == bar.closed_at)
+    seen.last_bar = {bar.closed_at, bar.closed_at - bar.opened_at};
 }
 
 void MarketView::set(const MarketHoursReported& hours) {

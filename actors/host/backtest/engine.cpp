@@ -58,6 +58,7 @@ void Engine::add(Strategy strategy, const StrategyVersionAdopted& version, const
 bool Engine::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   at_ = looked_ = 0;
+  if (bars_ == 0) now_ = std::min(now_, chunk.bars.front().opened_at);  // a run may begin before 1970
   if (sample_every_ != 0 && next_sample_ == Time{}) next_sample_ = boundary_from(chunk.bars.front().closed_at, sample_every_);
   strategies_.begin(chunk);
   for (;;) {

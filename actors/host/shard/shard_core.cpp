@@ -16,7 +16,7 @@ void ShardCore::sequence_input(Entry& entry, Time now) {
   entry.offset = state_.end + 1;
   entry.causation = 0;
   entry.correlation = entry.offset;
-  entry.at = std::max(now, state_.now);
+  entry.at = state_.end == 0 ? now : std::max(now, state_.now);  // a backtest may begin before 1970
   fold(entry);
 }
 
