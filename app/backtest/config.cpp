@@ -245,7 +245,9 @@ class Reader {
         bind.refuse(binding.role, "the universe of '" + choice.file + "' has no such role");
     for (const std::string& role : definition.roles)
       if (!bound(role)) section.refuse("bind", "role '" + role + "' of '" + choice.file + "' is not bound to a product");
-    if (choice.program->anchor_ns != config_.timeframe_ns)
+    const bool combines_days =
+        config_.timeframe_ns == ns_per_day && choice.program->anchor_ns > ns_per_day && choice.contracts.empty();
+    if (choice.program->anchor_ns != config_.timeframe_ns && !combines_days)
       section.refuse("file", "the strategy's anchor timeframe is " + definition.anchor + ", but the backtest's timeframe is " +
                                  config_.timeframe);
     for (const StrategyChoice& other : config_.strategies)

@@ -204,9 +204,10 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
                               const fs::path& folder, bool grouped) {
   const StrategyDefinition& definition = program.definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
-  if (program.anchor_ns > bars.front().distance_ns)
+  const bool needs_days = program.anchor_ns > ns_per_day;
+  if (program.anchor_ns > bars.front().distance_ns && bars.front().distance_ns != ns_per_day)
     refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
-           " bars. Convert them with `tally resample --to " + definition.anchor + " --bars FILE --out RESAMPLED.csv`.");
+           (bars.front().distance_ns > ns_per_day ? " bars. Pass daily or monthly bars." : " bars. Convert them with `tally resample --to " + (needs_days ? "1d" : definition.anchor) + " --bars FILE --out RESAMPLED.csv`."));
   std::vector<std::string> products;
   for (const BarsArgument& one : bars) products.push_back(one.product);
   const std::vector<Assignment> runs = assignments_of(definition, products, grouped, "--bars");

@@ -178,7 +178,7 @@ void Run::submit_or_throw(Message message, Time now, const std::string& denied) 
 
 void Run::add_strategy(std::size_t index) {
   const strategy::Program& program = *programs_[index];
-  const std::vector<std::uint32_t> series = series_of_role(index);
+  const std::vector<std::uint32_t> series = series_of_roles(config_, config_.strategies[index]);
   Strategy strategy(program.definition.strategy, run_id_);
   strategy.heed(config_.advice);
   if (program.extensions.program) strategy.evaluate_with(make_child_evaluator, program.directory);
@@ -187,15 +187,22 @@ void Run::add_strategy(std::size_t index) {
   strategy.explain(static_cast<bool>(listeners_.journal));
   StrategyVersionAdopted version = strategy.adoption_of(program, config_.strategies[index].bind);
   if (!before_.empty()) version.after = *began_;
-  strategy.adopt(version);
-  const bool checks_warm_up = listeners_.warm_up && !program.extensions.program;
-  if (checks_warm_up) warm_up_checks_.emplace_back(programs_[index], series);
+  BarCombiner combine = bar_combiner(config_, version);
+  if (listeners_.warm_up) warm_up_checks_.emplace_back(programs_[index], series, combine);
+  std::vector<AnchorBar> combined;
+  if (combine) {
+    for (const std::span<const MarketChunk> chunks : before_) combine_until(combine, chunks, *began_, combined);
+    MarketChunk start;  // its time completes a week that has ended on the weekend before the run
+    start.bars.emplace_back().closed_at = *began_;
+    combine(start, combined);
+  }
+  strategy.adopt(version, combined);
   for (const std::span<const MarketChunk> chunks : before_) {
-    warm_up_strategy(strategy, series, chunks, *began_);
-    if (checks_warm_up)
+    if (!combine) warm_up_strategy(strategy, series, chunks, *began_);
+    if (listeners_.warm_up)
       for (const MarketChunk& chunk : chunks) warm_up_checks_.back().take(chunk, false);
   }
-  engine_.add(std::move(strategy), version, series, *began_);
+  engine_.add(std::move(strategy), version, series, *began_, std::move(combine));
 }
 
 // After a liquidation an operator would say whose loss it was before anything is opened. A run has none.
@@ -247,12 +254,15 @@ EngineHooks Run::hooks() {
   };
   hooks.sample = [this](Time at) { record_.sample(at, [this](ProductId product) { return mark(product); }); };
   if (config_.broker) hooks.entry_window = [this](const StrategyIntent& intent) { return expired_window(config_, intent); };
+  if (std::ranges::any_of(programs_, [this](const auto& program) { return program->anchor_ns > config_.timeframe_ns; }))
+    hooks.before_signal = [this](ProductId product, Time now) { renew_mark(product, now); };
   hooks.price_source = source;
   hooks.liquidation = config_.liquidation;
   hooks.liquidated = [this](Time now) { halt(now); };
   hooks.stop = listeners_.stop ? listeners_.stop : [] { return false; };
   open_desk(hooks);
-  if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && !history_ && config_.books.empty())
+  if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && !history_ && config_.books.empty() &&
+      !hooks.before_signal)
     hooks.fill = [this](const Entry& entry) { record_.entry(config_.profile.account.account.symbol(), entry); };
   if (hooks.fill) hooks.keeper = {listeners_.journal, listeners_.rows};
   if (config_.books.empty()) return hooks;
@@ -314,14 +324,6 @@ std::vector<strategy::Subscriber> Run::subscribers(SignalSourceId strategy) {
     all.push_back(subscriber_of(add.subscription, engine_.pair().account().state<Subscription>(add.subscription.text())));
   }
   return all;
-}
-
-std::vector<std::uint32_t> Run::series_of_role(std::size_t strategy) const {
-  std::vector<std::uint32_t> series;
-  for (const std::string& role : programs_[strategy]->definition.roles)
-    for (const StrategyBinding& binding : config_.strategies[strategy].bind)
-      if (binding.role == role) series.push_back(static_cast<std::uint32_t>(engine_.series_of(binding.product)));
-  return series;
 }
 
 std::vector<ProductId> Run::products() const {

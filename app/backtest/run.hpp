@@ -64,13 +64,13 @@ class Run {
   void open_desk(EngineHooks& hooks);
   void record_step(SignalSourceId strategy, std::vector<Message> messages, Time now);
   std::vector<strategy::Subscriber> subscribers(SignalSourceId strategy);
-  std::vector<std::uint32_t> series_of_role(std::size_t strategy) const;
   std::vector<ProductId> products() const;
 
   // run_inputs.cpp
   std::optional<Time> next_input() const;
   void take_inputs(Time now);
   void take_signals(Time now);
+  void renew_mark(ProductId product, Time now);
   void send(const ScheduledSignal& scheduled, Time now);
   void book(const ScheduledFact& scheduled, Time now);
   bool can_be_held(ProductId product) const;

@@ -39,13 +39,17 @@ void Run::take_signals(Time now) {
 }
 
 // Between two bars the last close is the current price, however long the market has been closed.
+void Run::renew_mark(ProductId product, Time now) {
+  const BarObserved* last = last_bar(product);
+  if (!last || last->closed_at >= now) return;
+  BarObserved current = *last;
+  current.close = mark(product);
+  current.closed_at = distinct_from_none(now);
+  show(current);
+}
+
 void Run::send(const ScheduledSignal& scheduled, Time now) {
-  if (const BarObserved* last = last_bar(scheduled.product); last && last->closed_at < now) {
-    BarObserved current = *last;
-    current.close = mark(scheduled.product);
-    current.closed_at = distinct_from_none(now);
-    show(current);
-  }
+  renew_mark(scheduled.product, now);
   SendSignal signal{IdempotencyKey("file-" + std::to_string(next_signal_ + 1)), scheduled.source, scheduled.product,
                     scheduled.direction, scheduled.stop_loss_ratio};
   record_.expect_signal(signal);

@@ -7,8 +7,18 @@
 #include <vector>
 
 #include "actors/host/backtest/strategy_set.hpp"
+#include "app/backtest/config.hpp"
 
 namespace tally::backtest {
+
+// The series of each role, in the order of the strategy's universe.
+std::vector<std::uint32_t> series_of_roles(const Config& config, const StrategyChoice& choice);
+
+// Builds the weekly or monthly bars of a strategy as a node does. It is empty if the run's bars have the anchor's length.
+BarCombiner bar_combiner(const Config& config, const StrategyVersionAdopted& version);
+
+// The anchor bars that those of `chunks` complete by `start`.
+void combine_until(const BarCombiner& combine, std::span<const MarketChunk> chunks, Time start, std::vector<AnchorBar>& bars);
 
 // Passes the bars of `chunks` that close by `start` to a strategy that has just adopted its version.
 void warm_up_strategy(Strategy& strategy, const std::vector<std::uint32_t>& series_of_role, std::span<const MarketChunk> chunks,
@@ -17,7 +27,7 @@ void warm_up_strategy(Strategy& strategy, const std::vector<std::uint32_t>& seri
 // Finds the first bar at which all rules of a strategy have a value. It evaluates the rules only until then.
 class WarmUpCheck {
  public:
-  WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t> series_of_role);
+  WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t> series_of_role, BarCombiner combine);
 
   // The next bars, in time order. `in_run` is false for those before the run.
   void take(const MarketChunk& chunk, bool in_run);
@@ -30,7 +40,8 @@ class WarmUpCheck {
 
   strategy::ProgramPtr program_;
   std::vector<std::uint32_t> series_of_role_;
-  strategy::Memory memory_;
+  BarCombiner combine_;
+  std::optional<strategy::Memory> memory_;  // none for a strategy program, which needs its lookback
   std::uint64_t bars_before_ = 0;  // time steps before the run
   std::uint64_t cold_bars_ = 0;    // time steps of the run at which a rule had no value
   std::optional<Time> ready_at_;

@@ -21,6 +21,25 @@ void AnchorBuilder::adopt(const StrategyVersionAdopted& version) {
   std::erase_if(sources_, [](const auto& entry) { return entry.second.roles.empty(); });
 }
 
+void AnchorBuilder::schedule(const strategy::CorporateAction& action, bool withdrawn) {
+  if (!action.is_split() || action.ends_product()) return;
+  std::erase_if(splits_, [&](const strategy::CorporateAction& known) { return known.is_same(action); });
+  if (!withdrawn) splits_.push_back(action);
+}
+
+// As in the strategy, the middle of a bar decides on which side of a split it lies.
+void AnchorBuilder::apply_splits(Source& source, const BarObserved& bar) const {
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  const Time middle = bar.opened_at + length / 2, previous = source.last_middle.value_or(middle + -length);
+  source.last_middle = std::max(previous, middle);
+  for (const strategy::CorporateAction& split : splits_)
+    if (split.product == bar.product && previous < split.at && split.at <= middle)
+      source.combiner.convert([&](Price price) { return price_after_split(price, split.new_shares, split.old_shares); },
+                              [&](Quantity volume) {
+                                return Quantity::from_units(volume.units() * split.new_shares / split.old_shares);
+                              });
+}
+
 // Local days differ by an hour when the clocks change, and months by three days.
 bool AnchorBuilder::is_anchor_length(std::int64_t length) const {
   const std::int64_t hour = anchor_ns_ < ns_per_day ? 0 : ns_per_day / 24;
@@ -70,7 +89,9 @@ bool AnchorBuilder::take(const BarObserved& bar, std::vector<AnchorBar>& complet
   if (!combines(bar)) return false;
   pass(bar.opened_at, complete);
   const std::int64_t middle = bar.opened_at.ns + length / 2;
-  append(source, source.combiner.add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume}), complete);
+  append(source, source.combiner.pass(middle), complete);
+  apply_splits(source, bar);
+  source.combiner.add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume});
   if (!source.has_anchor_bars) append(source, source.combiner.pass(bar.closed_at.ns), complete);
   return true;
 }

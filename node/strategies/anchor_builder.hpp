@@ -18,6 +18,9 @@ class AnchorBuilder {
   // Unfinished bars are kept if the anchor and the zone stay the same.
   void adopt(const StrategyVersionAdopted& version);
 
+  // A split converts the unfinished bar of its period. Other actions are ignored.
+  void schedule(const strategy::CorporateAction& action, bool withdrawn = false);
+
   // Appends the anchor bars that are complete with this bar, in time order. Returns false if a role cannot use its length.
   bool take(const BarObserved& bar, std::vector<AnchorBar>& complete);
   bool combines(const BarObserved& bar) const;  // whether take() would make it part of a longer bar
@@ -39,15 +42,18 @@ class AnchorBuilder {
     std::vector<std::uint32_t> roles;
     Combiner combiner;
     bool has_anchor_bars = false;
+    std::optional<Time> last_middle{};  // of the last bar that was combined since the start
   };
 
   bool is_anchor_length(std::int64_t length) const;
+  void apply_splits(Source& source, const BarObserved& bar) const;
   void replace_period(Source& source, Time middle, std::vector<AnchorBar>& complete);
   static void append(const Source& source, const std::optional<Combiner::Coarser>& bar, std::vector<AnchorBar>& complete);
 
   std::string anchor_, zone_;
   std::int64_t anchor_ns_ = 0;
   std::map<ProductId, Source> sources_;
+  std::vector<strategy::CorporateAction> splits_;
   Time passed_{INT64_MIN};
 };
 

@@ -129,7 +129,7 @@ void StrategyRunner::reset(Slot& slot) {
   static_cast<StrategyCursor&>(slot) = {};
   slot.gap_download_is_stale = true;
   slot.member.forget();
-  for (const auto& [number, action] : actions_.actions) slot.member.strategy().schedule(action);
+  for (const auto& [number, action] : actions_.actions) slot.member.schedule(action);
 }
 
 bool StrategyRunner::restore(Slot& slot, const StrategyCheckpoint& checkpoint) {

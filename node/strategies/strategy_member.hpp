@@ -64,6 +64,11 @@ class StrategyMember {
   std::vector<StrategyIntent> close_steps(Time time);
   // When the anchor bar of a new intent was known to be complete. That is after its close if it was built from shorter bars.
   Time completed_at(const StrategyIntent& intent) const { return std::max(intent.anchor_closed_at, builder_.passed()); }
+  // Announces or withdraws an action. Returns false if that is too late for bars that were evaluated.
+  bool schedule(const strategy::CorporateAction& action, bool withdrawn = false) {
+    builder_.schedule(action, withdrawn);
+    return withdrawn ? strategy_.unschedule(action) : strategy_.schedule(action);
+  }
   // Restarts its program if that is due, and returns the intents of the time steps that were waiting.
   std::vector<StrategyIntent> supervise(std::int64_t steady_ms);
   ProgramSupervisor& supervisor() { return supervisor_; }

@@ -292,8 +292,7 @@ bool StrategyRunner::follow_actions() {
   bool in_time = true;
   for (const auto& [action, withdrawn] : actions_.follow(*ports_.journal, ports_.account))
     for (const auto& slot : slots_) {
-      Strategy& strategy = slot->member.strategy();
-      if (!(withdrawn ? strategy.unschedule(action) : strategy.schedule(action))) in_time = false;
+      if (!slot->member.schedule(action, withdrawn)) in_time = false;
       if (slot->member.was_adjusted_for(action)) in_time = false;
     }
   if (!in_time) start_over("a split or dividend was recorded after its bars, so the bars are evaluated again");

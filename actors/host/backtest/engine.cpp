@@ -50,9 +50,9 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
 }
 
 void Engine::add(Strategy strategy, const StrategyVersionAdopted& version, const std::vector<std::uint32_t>& series_of_role,
-                 Time now) {
+                 Time now, BarCombiner combine) {
   record({EntityKind::strategy, version.strategy.symbol()}, version, now);
-  strategies_.add(std::move(strategy), series_of_role);
+  strategies_.add(std::move(strategy), series_of_role, std::move(combine));
 }
 
 bool Engine::take(const MarketChunk& chunk) {
@@ -242,6 +242,8 @@ void Engine::act_on(StrategyIntent& intent) {
   shape::for_each_member<StrategyIntent>([&](auto member) { std::ranges::swap(word.*member.pointer, intent.*member.pointer); });
   append({EntityKind::strategy, word.strategy.symbol()}, word.anchor_closed_at);
   if (of_contract) return;
+  now_ = std::max(now_, word.anchor_closed_at);  // a week ends after its last bar
+  if (hooks_.before_signal) hooks_.before_signal(word.product, now_);
   const std::optional<EntryWindow> window = hooks_.entry_window ? hooks_.entry_window(word) : std::nullopt;
   if (!window) return pair_.hear(word, series_of(word.product));
   SendSignal signal = strategy::signal_of(word);

@@ -62,6 +62,7 @@ struct EngineHooks {
   ScheduledInputs scheduled{};    // may be empty
   AccountPair::RateOf rate_of{};  // empty if all products are in the account's currency
   std::function<std::optional<EntryWindow>(const StrategyIntent&)> entry_window{};  // of its signal; may be empty
+  std::function<void(ProductId, Time)> before_signal{};                             // may be empty
 };
 
 class Engine {
@@ -74,7 +75,7 @@ class Engine {
 
   // Before the first bar: records its version.
   void add(Strategy strategy, const StrategyVersionAdopted& version, const std::vector<std::uint32_t>& series_of_role,
-           Time now);
+           Time now, BarCombiner combine = {});
 
   // A fact about the strategies, of the stream of one of them.
   void note(SignalSourceId strategy, Message fact, Time at) {

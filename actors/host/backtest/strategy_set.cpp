@@ -28,8 +28,8 @@ void read_bars(const MarketChunk& chunk, const std::vector<std::uint32_t>& serie
   }
 }
 
-void StrategySet::add(Strategy strategy, const std::vector<std::uint32_t>& series_of_role) {
-  members_.push_back({std::move(strategy), series_of_role});
+void StrategySet::add(Strategy strategy, const std::vector<std::uint32_t>& series_of_role, BarCombiner combine) {
+  members_.push_back({std::move(strategy), series_of_role, std::move(combine)});
 }
 
 // A chunk ends with a whole moment: one that lacks a role's bar is over, too.
@@ -39,7 +39,13 @@ void StrategySet::begin(const MarketChunk& chunk) {
   spoken_ = 0;
   for (std::uint32_t i = 0; i < members_.size(); ++i) {
     Member& member = members_[i];
-    const std::size_t said = member.strategy.foresee(market_, member.series_of_role, member.intents);
+    if (member.combine) {
+      std::vector<AnchorBar> bars;
+      member.combine(chunk, bars);
+      member.strategy.foresee(bars, member.intents);
+    }
+    const std::size_t said =
+        member.combine ? member.intents.size() : member.strategy.foresee(market_, member.series_of_role, member.intents);
     for (std::uint32_t place = 0; place < said; ++place) words_.push_back({member.intents[place].anchor_closed_at, i, place});
   }
   if (members_.size() > 1) std::ranges::stable_sort(words_, {}, &Word::at);

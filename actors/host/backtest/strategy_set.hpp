@@ -4,6 +4,7 @@
 // Law: how bars are cut into chunks changes nothing.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -47,10 +48,13 @@ struct MarketChunk {
 // Appends what a strategy with these roles reads of a chunk, as the doubles nearest to its prices.
 void read_bars(const MarketChunk& chunk, const std::vector<std::uint32_t>& series_of_role, std::vector<AnchorBar>& bars);
 
+// Appends the anchor bars that a chunk of shorter bars completes.
+using BarCombiner = std::function<void(const MarketChunk&, std::vector<AnchorBar>&)>;
+
 class StrategySet {
  public:
   // `series_of_role`: of each role of its universe. The strategy has adopted a version.
-  void add(Strategy strategy, const std::vector<std::uint32_t>& series_of_role);
+  void add(Strategy strategy, const std::vector<std::uint32_t>& series_of_role, BarCombiner combine = {});
 
   // Hands in the next bars. What the last chunk led to has been spoken.
   void begin(const MarketChunk& chunk);
@@ -72,6 +76,7 @@ class StrategySet {
   struct Member {
     Strategy strategy;
     std::vector<std::uint32_t> series_of_role;
+    BarCombiner combine;
     std::vector<StrategyIntent> intents{};  // of this chunk, in order, and memory for more
   };
   struct Word {
