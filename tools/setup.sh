@@ -37,6 +37,7 @@ packages_to_build=(
 packages_to_test=(
   "catch2|tests"
   "librapidcheck-dev|property tests"
+  "python3-distributed|the test of sweeps on Dask"
   "libbenchmark-dev|benchmarks"
   "mold|links the tests faster"
   "ledger|checks the exported accounting"

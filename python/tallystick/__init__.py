@@ -17,8 +17,10 @@ from .window import Bars
 if TYPE_CHECKING:
     from .backtesting import BacktestError, BacktestResult, backtest
     from .client import ApiError, Client
+    from .sweeping import sweep
 
-__all__ = ["ApiError", "BacktestError", "BacktestResult", "Bars", "Client", "Signal", "backtest", "flat", "long", "short"]
+__all__ = ["ApiError", "BacktestError", "BacktestResult", "Bars", "Client", "Signal", "backtest", "flat", "long", "short",
+           "sweep"]
 
 
 def __getattr__(name: str) -> Any:
@@ -29,4 +31,7 @@ def __getattr__(name: str) -> Any:
     if name in ("BacktestError", "BacktestResult", "backtest"):
         from . import backtesting
         return getattr(backtesting, name)
+    if name == "sweep":
+        from . import sweeping
+        return sweeping.sweep
     raise AttributeError(f"module 'tallystick' has no attribute '{name}'")

@@ -1,0 +1,147 @@
+"""Parameter sweeps, on this machine or on the workers of an executor. `tally backtest` computes every figure."""
+
+import io
+import json
+import math
+import os
+import subprocess
+import sys
+import tarfile
+import tempfile
+import warnings
+from concurrent.futures import Executor, Future
+from functools import partial
+from pathlib import Path
+from typing import Any, Iterable, Mapping, Optional, Union
+
+from .backtesting import BacktestError, PathLike, _arguments_of, _as_file, _by_product, _decimal, _find_tally, _pandas
+
+Range = Union[range, tuple[float, float, float]]
+Outcome = Union["subprocess.CompletedProcess[bytes]", BaseException]
+
+BATCHES_DEFAULT = 32
+EXIT_INCOMPLETE = 8
+
+# A worker runs this with subprocess.run, so it needs neither this package nor a shared disk. The archive on standard input has
+# each file under its absolute path. The arguments are the caller's directory, the caller's tally, and the command.
+WORKER_SCRIPT = """set -e
+root=$(mktemp -d)
+trap 'rm -rf "$root"' EXIT
+tally=$2
+[ -x "$tally" ] || tally=${TALLY:-tally}
+tar -xzf - -C "$root"
+mkdir -p "$root$1"
+cd "$root$1"
+shift 2
+"$tally" "$@"
+"""
+
+
+def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optional[Mapping[str, Range]] = None, *,
+          config: Optional[PathLike] = None, parameters: Optional[Mapping[str, object]] = None, lookback: Optional[int] = None,
+          options: Optional[Mapping[str, object]] = None, executor: Optional[Executor] = None, batches: int = BATCHES_DEFAULT,
+          files: Iterable[PathLike] = (), tally: Optional[PathLike] = None) -> Any:
+    """Runs a backtest for each combination of parameter values, and returns the rows of sweep.csv with a column `error`.
+
+    ranges    for each parameter, a `range` or (low, high, step), which includes both ends
+    executor  runs the batches, for example `client.get_executor()` of Dask. The default is all cores of this machine
+    batches   into how many parts the runs are divided for the executor
+    files     further files or folders that the workers need: those that a configuration or a strategy program names
+
+    The other arguments are those of backtest(). The result is a DataFrame if pandas is installed, or else a list of dicts.
+    """
+    bounds = {name: _bounds(name, values) for name, values in (ranges or {}).items()}
+    if not bounds or batches < 1:
+        raise ValueError('pass at least one batch and one range, such as ranges={"fast": range(10, 60, 10)}')
+    program = os.path.abspath(_find_tally(tally))
+    with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
+        work, inputs = Path(temporary), _Inputs(files)
+        named: dict[str, object] = {"strategy": strategy, "config": config, "lookback": lookback, **(options or {})}
+        named["bars"] = [f"{product}={_as_file(table, work / f'bars-{number}.csv')}"
+                         for number, (product, table) in enumerate(_by_product(bars).items())]
+        named["param"] = [f"{name}={_decimal(value)}" for name, value in (parameters or {}).items()]
+        command = ["backtest", "--json", *map(inputs.portable, _arguments_of(named)),
+                   *(f"--sweep={name}={':'.join(map(_decimal, values))}" for name, values in bounds.items())]
+        if executor is None:
+            outcomes: list[Outcome] = [subprocess.run([program, *command, "--batch=1/1"], capture_output=True)]
+        else:
+            runs = math.prod(int((high - low) / step) + 1 for low, high, step in bounds.values())
+            outcomes = _distribute(executor, program, command, inputs.archive(), min(batches, runs))
+        return _table(_merge([program, *command], outcomes, work))
+
+
+def _bounds(name: str, values: Range) -> tuple[float, float, float]:
+    bounds = (min(values), max(values), abs(values.step)) if isinstance(values, range) and values else values
+    if not isinstance(bounds, tuple) or len(bounds) != 3 or bounds[0] > bounds[1] or bounds[2] <= 0:
+        raise ValueError(f"the range of {name} must be a range that is not empty, or the tuple (low, high, step)")
+    return bounds
+
+
+class _Inputs:
+    """The files that a command reads."""
+
+    def __init__(self, files: Iterable[PathLike]) -> None:
+        self.paths = {os.path.abspath(file) for file in files}
+
+    def portable(self, argument: str) -> str:
+        """Notes the file of --OPTION=FILE or --OPTION=PRODUCT=FILE, and makes its path relative."""
+        option, _, value = argument.partition("=")
+        path = value if os.path.exists(value) else value.partition("=")[2]
+        if option not in ("--strategy", "--config", "--bars", "--facts") or not os.path.exists(path):
+            return argument
+        self.paths.add(os.path.abspath(path))
+        return argument.removesuffix(path) + os.path.relpath(path)
+
+    def archive(self) -> bytes:
+        packed = io.BytesIO()
+        with tarfile.open(fileobj=packed, mode="w:gz", compresslevel=1, dereference=True) as archive:
+            for path in sorted(self.paths):
+                archive.add(path)
+        return packed.getvalue()
+
+
+def _distribute(executor: Executor, program: str, command: list[str], archive: bytes, count: int) -> list[Outcome]:
+    shell = ["sh", "-c", WORKER_SCRIPT, "sweep", os.getcwd(), program, *command]
+    if not any(argument.startswith("--jobs=") for argument in command):
+        shell.append("--jobs=1")
+    futures: list[Future[Any]] = [
+        executor.submit(partial(subprocess.run, [*shell, f"--batch={number + 1}/{count}"], input=archive, capture_output=True))
+        for number in range(count)]
+    try:
+        return [future.exception() or future.result() for future in futures]
+    finally:
+        for future in futures:
+            future.cancel()
+
+
+def _failure(outcome: Outcome) -> str:
+    if isinstance(outcome, BaseException):
+        return f"{type(outcome).__name__}: {outcome}"
+    return outcome.stderr.decode(errors="replace").strip() or f"tally ended with code {outcome.returncode}"
+
+
+def _merge(command: list[str], outcomes: list[Outcome], work: Path) -> list[dict[str, str]]:
+    results = [one.stdout for one in outcomes if not isinstance(one, BaseException) and one.returncode == 0]
+    if not results:
+        raise BacktestError(_failure(outcomes[0]))
+    (work / "batches").write_bytes(b"".join(results))
+    merged = subprocess.run([*command, f"--merge={work / 'batches'}", f"--out={work / 'out'}"], capture_output=True)
+    if merged.returncode not in (0, EXIT_INCOMPLETE):
+        raise BacktestError(_failure(merged))
+    sys.stderr.write(merged.stderr.decode(errors="replace"))
+    errors = {run["run"] - 1: run["error"] for result in results for run in json.loads(result)["runs"]}
+    rows = [{**row, "error": errors[index] if index in errors else _failure(outcomes[index % len(outcomes)])}
+            for index, row in enumerate(json.loads(merged.stdout)["rows"])]
+    if failed := [row for row in rows if row["error"]]:
+        warnings.warn(f"{len(failed)} of {len(rows)} runs failed. Run {failed[0]['run']}: {failed[0]['error']}", stacklevel=3)
+    return rows
+
+
+def _table(rows: list[dict[str, str]]) -> Any:
+    pandas = _pandas()
+    if not pandas:
+        return rows
+
+    def number(text: str) -> float:
+        return int(text) if text.isdigit() else float(text or "nan")
+    return pandas.DataFrame([{key: text if key == "error" else number(text) for key, text in row.items()} for row in rows])
