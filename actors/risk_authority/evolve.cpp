@@ -222,7 +222,8 @@ void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
   const ProductRisk& product =
-      change_product(state, captured.product, [&](ProductRisk& marked) { mark(marked, captured.price, captured.at, state.rules); });
+      change_product(state, captured.product,
+                     [&](ProductRisk& marked) { mark(marked, captured.price, captured.at, state.rules); });
   take_late_close(state, captured.product, captured.price, captured.at);
   if (captured.rate && !product.currency.empty()) set_rate(state, product.currency, captured.rate->price, captured.rate->at);
   if (product.is_pair()) set_rate(state, product.base_currency, captured.price, captured.at);

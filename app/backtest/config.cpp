@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/python_strategy.hpp"
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/compile.hpp"
 #include "app/backtest/config_accounts.hpp"
@@ -175,6 +176,7 @@ class Reader {
       choice.file = beside(section.value<std::string>("file")).string();
       if (section.has("name")) choice.name = section.value<SignalSourceId>("name");
       if (section.has("anchor")) choice.anchor = section.value<std::string>("anchor");
+      if (is_python_file(choice.file)) choice.lookback = value_if<std::uint32_t>(section, "lookback").value_or(default_lookback);
       std::optional<YamlSection> bind;
       if (section.has("bind")) read_bindings(bind.emplace(section.section("bind")), node["bind"], choice);
       if (section.has("parameters")) {
@@ -215,7 +217,11 @@ class Reader {
 
   void load(YamlSection& section, StrategyChoice& choice) {
     try {
-      choice.program = load_strategy_file(choice.file, choice.parameters);
+      std::vector<std::string> roles;
+      for (const StrategyBinding& bound : choice.bind) roles.push_back(bound.role);
+      choice.program = is_python_file(choice.file)
+                           ? python_strategy(choice.file, roles, config_.timeframe, choice.lookback, choice.parameters)
+                           : load_strategy_file(choice.file, choice.parameters);
       if (choice.name || !choice.anchor.empty()) {
         StrategyDefinition ours = choice.program->definition;
         if (choice.name) ours.strategy = *choice.name;

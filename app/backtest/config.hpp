@@ -77,6 +77,7 @@ struct StrategyChoice {
   std::vector<ContractRoleChoice> contracts{};   // the roles that trade contracts
   ParameterChoices parameters;
   strategy::ProgramPtr program;  // compiled with `parameters`
+  std::uint32_t lookback = 0;    // only of a Python file
 
   SignalSourceId source() const { return program->definition.strategy; }
 };
@@ -105,6 +106,7 @@ struct SignalFileSource {
   std::string file;
   TableOptions options{};
   ProductId product{};  // selects rows, or replaces a missing product column; may be empty
+  std::string stamp{};  // "open": a signal has its bar's opening time. "end": the time at which it is known. Empty: not stated
 };
 
 struct ScheduledSignal {
@@ -113,6 +115,7 @@ struct ScheduledSignal {
   ProductId product;
   Direction direction;
   std::optional<Ratio> stop_loss_ratio;
+  bool stamp_is_assumed = false;  // its time is taken to be the end of its bar
 };
 
 // The series whose closes are the exchange rate of a foreign currency.
@@ -174,6 +177,7 @@ struct Config {
   std::optional<Ratio> liquidation = Ratio{};  // maintenance margin, as a fraction of gross exposure; none: no check
   bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
   std::shared_ptr<const BrokerModel> broker{};  // only in a rehearsal
+  bool has_default_costs = false;
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none

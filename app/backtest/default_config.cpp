@@ -1,6 +1,7 @@
 #include "app/backtest/default_config.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <cmath>
 #include <map>
 #include <set>
@@ -8,6 +9,7 @@
 #include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
+#include "app/backtest/python_strategy.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/strategy_argument.hpp"
 #include "app/exit_code.hpp"
@@ -50,8 +52,13 @@ std::string seen_from(const fs::path& folder, const fs::path& file) {
   return quoted(near.empty() || *near.begin() == ".." ? whole.string() : near.string());
 }
 
-strategy::ProgramPtr program_of(const fs::path& file) {
+// A Python file gets the products as its roles, and the timeframe of their bars.
+strategy::ProgramPtr program_of(const fs::path& file, const std::vector<BarsArgument>& bars) {
+  std::vector<std::string> roles;
+  roles.reserve(bars.size());
+  for (const BarsArgument& one : bars) roles.push_back(bars.size() == 1 ? "main" : one.product);
   try {
+    if (is_python_file(file)) return python_strategy(file, roles, length_text(bars.front().distance_ns), default_lookback, {});
     return load_strategy_file(file.string());
   } catch (const StrategyFileError& error) {
     std::string lines;
@@ -66,6 +73,37 @@ std::string number_option(const char* option, const std::string& text) try {
   return text;
 } catch (const DecimalError& error) {
   refuse(std::string(option) + ": " + error.what());
+}
+
+std::int64_t whole_option(const char* option, const std::string& text, std::int64_t usual, std::int64_t largest) {
+  if (text.empty()) return usual;
+  std::int64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size() || number < 1 || number > largest)
+    refuse(std::string(option) + ": '" + text + "' must be a whole number from 1 to " + std::to_string(largest) + ", such as " +
+           std::to_string(usual));
+  return number;
+}
+
+std::string risk_option(const std::string& text) {
+  if (const Ratio risk = Ratio::parse(number_option("--risk", text)); risk == Ratio{} || risk > Ratio::whole(1))
+    refuse("--risk: " + text + " must be above 0 and at most 1. Write 2 % as 0.02");
+  return text;
+}
+
+std::string slippage_option(const std::string& text) {
+  if (text.empty()) return "0";
+  if (Ratio::parse(number_option("--slippage", text)) > Ratio::parse("0.1"))
+    refuse("--slippage: " + text + " must be a fraction of the price, at most 0.1. Write 5 basis points as 0.0005");
+  return text;
+}
+
+std::string python_keys_text(const DefaultSettings& settings) {
+  std::string values;
+  for (const auto& [name, value] : settings.parameters)
+    values += (values.empty() ? "" : ", ") + quoted(name) + ": " + quoted(value);
+  return "    lookback: " + std::to_string(whole_option("--lookback", settings.lookback, default_lookback, 100'000)) +
+         "\n    parameters: {" + values + "}\n";
 }
 
 std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSettings& settings) {
@@ -124,21 +162,23 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
 }
 
 // A stop ratio sizes the position only if every entry is known to have one. A group's slot is used in full.
-std::string terms_text(bool stops, const std::optional<EntryTerms>& entry) {
+std::string terms_text(bool stops, const std::string& risk, const std::optional<EntryTerms>& entry) {
   return std::string("    riskFraction: ") +
-         (stops ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
-                : "1             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
+         (!risk.empty() ? risk_option(risk) + "          # notional = capital x riskFraction / stop ratio, which defaults to 1\n"
+          : stops       ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
+                  : "1             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
          "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
          "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
 }
 
 std::string subscriptions_text(const std::vector<Assignment>& runs, const std::string& terms, const DefaultSettings& settings) {
   const std::string& slots = settings.slots;
+  const std::int64_t capital = whole_option("--capital", settings.capital, default_deposit, 1'000'000'000);
   if (settings.same_open && slots.empty()) refuse("--same-open applies to a group. Add --slots.");
-  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(default_deposit) + "}\n";
+  std::string text = "investors:\n  - {investor: me, deposit: " + std::to_string(capital) + "}\n";
   if (!slots.empty())
     return text + "groups:                       # all products share one pool of capital\n  - group: me\n    investor: me\n" +
-           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(default_deposit) +
+           "    source: " + quoted(runs.front().name) + "\n    capital: " + std::to_string(capital) +
            "\n    slots: " + number_option("--slots", slots) + (settings.same_open ? "\n    sameOpen: true\n" : "\n") + terms;
   std::size_t count = 0, number = 0;
   for (const Assignment& run : runs) count += run.bind.size();
@@ -147,7 +187,7 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const std::s
     for (const auto& [role, product] : run.bind)
       text += "  - subscription: me-" + std::to_string(++number) + "\n    investor: me\n    source: " + quoted(run.name) +
               "\n    product: " + quoted(product) +
-              "\n    capital: " + std::to_string(default_deposit / static_cast<std::int64_t>(count)) + '\n' + terms;
+              "\n    capital: " + std::to_string(capital / static_cast<std::int64_t>(count)) + '\n' + terms;
   return text;
 }
 
@@ -163,7 +203,7 @@ std::string costs_text(const DefaultSettings& settings) {
                                                       : "0";
   return "costs:                        # fees are fractions of the notional; the half spread is in ticks\n  {takerFee: " +
          (rate.empty() ? "0.0004, makerFee: 0.0002" : rate + ", makerFee: " + rate) +
-         ", halfSpreadTicks: 1, slippageTicks: 0, slippage: 0" + commission + "}\n";
+         ", halfSpreadTicks: 1, slippageTicks: 0, slippage: " + slippage_option(settings.slippage) + commission + "}\n";
 }
 
 std::string fees_text(const DefaultSettings& settings) {
@@ -201,20 +241,24 @@ struct DefaultSource {
 };
 
 DefaultSource strategy_source(const fs::path& file, const strategy::Program& program, const std::vector<BarsArgument>& bars,
-                              const fs::path& folder, bool grouped) {
+                              const fs::path& folder, const DefaultSettings& settings) {
   const StrategyDefinition& definition = program.definition;
   const std::string timeframe = length_text(bars.front().distance_ns);
   const bool needs_days = program.anchor_ns > ns_per_day;
   if (program.anchor_ns > bars.front().distance_ns && bars.front().distance_ns != ns_per_day)
     refuse("strategy '" + file.string() + "' needs " + definition.anchor + " bars, but the data has " + timeframe +
-           (bars.front().distance_ns > ns_per_day ? " bars. Pass daily or monthly bars." : " bars. Convert them with `tally resample --to " + (needs_days ? "1d" : definition.anchor) + " --bars FILE --out RESAMPLED.csv`."));
+           (bars.front().distance_ns > ns_per_day
+                ? " bars. Pass daily or monthly bars."
+                : " bars. Convert them with `tally resample --to " + (needs_days ? "1d" : definition.anchor) +
+                      " --bars FILE --out RESAMPLED.csv`."));
   std::vector<std::string> products;
   for (const BarsArgument& one : bars) products.push_back(one.product);
-  const std::vector<Assignment> runs = assignments_of(definition, products, grouped, "--bars");
+  const std::vector<Assignment> runs = assignments_of(definition, products, !settings.slots.empty(), "--bars");
   const auto lacks_stop = [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); };
   return {std::string(definition.strategy.text()),
-          strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : ""), runs,
-          !definition.rules.empty() && std::ranges::none_of(definition.rules, lacks_stop)};
+          strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
+              (is_python_file(file) ? python_keys_text(settings) : ""),
+          runs, definition.rules.empty() ? settings.program_has_stops : std::ranges::none_of(definition.rules, lacks_stop)};
 }
 
 std::string missing_bars_text(const std::string& file, std::size_t line, const std::string& product) {
@@ -224,12 +268,16 @@ std::string missing_bars_text(const std::string& file, std::size_t line, const s
 
 // `argument` is FILE or SOURCE=FILE.
 DefaultSource file_source(const std::string& argument, const std::vector<BarsArgument>& bars, const fs::path& folder,
-                          const TableOptions& words) {
+                          const TableOptions& words, const std::string& stamp) {
   std::error_code unreadable;
   const std::size_t equals = fs::exists(argument, unreadable) ? std::string::npos : argument.find('=');
   const std::string name = equals == std::string::npos ? "signals" : argument.substr(0, equals);
   const std::string file = equals == std::string::npos ? argument : argument.substr(equals + 1);
-  DefaultSource source{name, "signals:\n  - {source: " + quoted(name) + ", " + file_entry_text(folder, file, words), {}, true};
+  DefaultSource source{name,
+                       "signals:\n  - {source: " + quoted(name) + (stamp.empty() ? ", " : ", stamp: " + stamp + ", ") +
+                           file_entry_text(folder, file, words),
+                       {},
+                       true};
   source.runs.push_back({name, false, {}});
   const TableOptions options{shared_columns_of(words.columns), words.time, words.file_zone, "", {}};
   for (const SignalFileRow& row :
@@ -266,6 +314,11 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
 const char* DefaultSettings::first_option_of_defaults() const {
   for (const auto& [option, value] : {std::pair{"--signals", &signals},
                                       {"--slots", &slots},
+                                      {"--capital", &capital},
+                                      {"--risk", &risk},
+                                      {"--slippage", &slippage},
+                                      {"--signal-stamp", &signal_stamp},
+                                      {"--lookback", &lookback},
                                       {"--fee-rate", &fee_rate},
                                       {"--commission", &commission},
                                       {"--commission-min", &commission_min},
@@ -282,7 +335,10 @@ const char* DefaultSettings::first_option_of_defaults() const {
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
                            const std::optional<EntryTerms>& entry, const fs::path& folder, const DefaultSettings& settings) {
   const fs::path file = settings.signals.empty() ? strategy_file(strategy) : fs::path();
-  const strategy::ProgramPtr program = settings.signals.empty() ? program_of(file) : nullptr;
+  if (!settings.lookback.empty() && !is_python_file(file))
+    refuse("--lookback applies to --strategy FILE.py. A strategy file has the key program.lookback.");
+  if (!settings.signal_stamp.empty() && settings.signals.empty()) refuse("--signal-stamp applies to a file. Add --signals.");
+  strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
   std::vector<BarsArgument> bars;
   for (const std::string& text : with_directories_listed(asked)) {
     bars.push_back(measured_bars(text, words, program ? program->anchor_ns : ns_per_minute));
@@ -292,14 +348,15 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
              " bars. Use `tally resample` to convert the shorter ones.");
   }
   const std::string timeframe = length_text(bars.front().distance_ns);
-  const DefaultSource source = program ? strategy_source(file, *program, bars, folder, !settings.slots.empty())
-                                       : file_source(settings.signals, bars, folder, words);
+  if (is_python_file(file)) program = program_of(file, bars);
+  const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
+                                       : file_source(settings.signals, bars, folder, words, settings.signal_stamp);
   return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
          bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
-         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), entry), settings) +
+         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), settings.risk, entry), settings) +
          costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();

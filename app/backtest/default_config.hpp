@@ -6,6 +6,7 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +26,11 @@ struct DefaultSettings {
   std::string management_fee, performance_fee;
   std::string tick, multiplier, margin;
   bool same_open = false;  // of the group
+  std::string capital{}, risk{}, slippage{};
+  std::string signal_stamp{};
+  std::string lookback{};                           // of a Python file
+  std::map<std::string, std::string> parameters{};  // of a Python file, which declares none
+  bool program_has_stops = false;                   // see entries_have_stops()
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -55,6 +55,7 @@ bool Run::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
   for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
+  if (listeners_.warm_up) input_checks_.take(chunk);
   bars_ = chunk.bars;
   const bool went = engine_.take(chunk);
   const fast_path::SkippedCounts untold = engine_.pair().untold();
@@ -83,6 +84,7 @@ std::vector<std::string> Run::warnings() const {
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));
+  std::ranges::move(input_checks_.warnings(), std::back_inserter(all));
   if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
   for (std::size_t i = 0; i < engine_.strategies().size(); ++i)
     if (const std::uint64_t withheld = engine_.strategies().at(i).counts().withheld_stop; withheld > 0)

@@ -8,6 +8,7 @@
 #include "actors/host/backtest/engine.hpp"
 #include "actors/host/backtest/fast_path/intent_rows.hpp"
 #include "app/backtest/book_feed.hpp"
+#include "app/backtest/input_checks.hpp"
 #include "app/backtest/record.hpp"
 #include "app/backtest/warm_up.hpp"
 #include "node/core/market_view.hpp"
@@ -84,6 +85,7 @@ class Run {
   std::vector<std::span<const MarketChunk>> before_;
   std::vector<WarmUpCheck> warm_up_checks_;
   std::vector<std::string> price_warnings_;
+  InputChecks input_checks_{config_};
   bool checks_denials_ = false;
   std::optional<CommandDenied> denial_;
   std::size_t next_fact_ = 0, next_signal_ = 0;

@@ -98,7 +98,10 @@ std::vector<std::string> signal_file_warnings(const Config& config, Time began, 
   std::vector<std::string> warnings;
   for (const SignalFileSource& source : config.signal_files)
     warnings.push_back("The signals in " + std::filesystem::path(source.file).filename().string() +
-                       " were not checked for look-ahead bias. Each must depend only on data from before its time.");
+                       " were not checked for look-ahead bias. Each must depend only on data from before its time." +
+                       (source.stamp.empty() && config.timeframe_ns < ns_per_day
+                            ? " If they have the timestamps of their bars, pass --signal-stamp open."
+                            : ""));
   const auto is_outside = [&](const ScheduledSignal& signal) { return signal.at <= began || signal.at > end; };
   if (const auto outside = static_cast<std::uint64_t>(std::ranges::count_if(config.signals, is_outside)); outside > 0)
     warnings.push_back("Ignored " + noun_count(outside, "signal") + " from before the first bar or after the last.");

@@ -33,7 +33,9 @@ void load_signals(Config& config) {
       const auto day = daily && row.midnight_of ? row.midnight_of : row.day;  // daily bars read such a stamp as a date, too
       const bool local_date = day && (source.options.file_zone.empty() || daily);
       const Time at = local_date ? Time{exchange_zone_of(config, row.product).start_of(*day + 1)} : row.at;
-      config.signals.push_back({at, source.source, row.product, row.direction, row.stop_loss_ratio});
+      const std::int64_t into_bar = !day && source.stamp == "open" ? 1 : 0;  // a signal within a bar waits for its close
+      config.signals.push_back(
+          {at + into_bar, source.source, row.product, row.direction, row.stop_loss_ratio, !day && source.stamp.empty()});
     }
   }
   std::ranges::stable_sort(config.signals, {},
@@ -62,6 +64,9 @@ void read_input_files(YamlSection& top, const YAML::Node& root, Config& config) 
     SignalFileSource source{section.value<SignalSourceId>("source"),
                             file_beside(config, section.value<std::string>("file")).string(), table_keys_of(section)};
     if (section.has("product")) source.product = section.value<ProductId>("product");
+    if (section.has("stamp")) source.stamp = section.value<std::string>("stamp");
+    if (section.has("stamp") && source.stamp != "open" && source.stamp != "end")
+      section.refuse("stamp", "'" + source.stamp + "' is not one of open, end");
     if (!source.product.empty() && !config.bars_of(source.product))
       section.refuse("product", "the 'bars' section does not list '" + std::string(source.product.text()) + "'");
     section.finish();

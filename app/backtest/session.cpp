@@ -9,13 +9,16 @@
 #include <thread>
 
 #include "app/backtest/advised.hpp"
+#include "app/backtest/assumptions.hpp"
 #include "app/backtest/interrupt.hpp"
 #include "app/backtest/default_config.hpp"
+#include "app/backtest/python_strategy.hpp"
 #include "app/backtest/read_ahead.hpp"
 #include "app/backtest/run_files.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/backtest/summary_text.hpp"
+#include "app/backtest/sweep_batches.hpp"
 #include "app/backtest/trial_files.hpp"
 #include "app/job/progress.hpp"
 #include "files/staged_file.hpp"
@@ -100,7 +103,36 @@ std::string unsaved_options(const Asked& asked) {
   return text;
 }
 
-// What was not said is made up, shown, and kept where that is asked for.
+// Each parameter of --param and --sweep, with its first value.
+std::map<std::string, std::string> named_parameters(const Asked& asked) {
+  std::map<std::string, std::string> values;
+  for (const std::vector<std::string>* texts : {&asked.sweep, &asked.params})
+    for (const std::string& text : *texts)
+      if (const std::size_t equals = text.find('='); equals != std::string::npos)
+        values[text.substr(0, equals)] = text.substr(equals + 1, text.find(':') - equals - 1);
+  return values;
+}
+
+// An error does not name a line, because the user has no such file.
+Config read_default_config(const std::string& text, const fs::path& file) try {
+  Config config = read_config_text(text, file);
+  config.made_up = text;
+  config.has_default_costs = true;
+  return config;
+} catch (const ProfileError& error) {
+  const std::string message = error.what(), name = file.string() + ':';
+  if (!message.starts_with(name)) throw;
+  throw ProfileError("the options give an invalid configuration:" + message.substr(message.find(' ', name.size())));
+}
+
+bool runs_program_with_stops(Config config, const Asked& asked) {
+  if (config.strategies.empty() || !config.strategies.front().program->extensions.program) return false;
+  for (const std::string& text : asked.params) set_parameter(config, text);
+  if (!asked.until.empty()) config.until = option("--until", [&] { return time_of(asked.until); });
+  return entries_have_stops(config);
+}
+
+// The default configuration for --bars with --strategy or --signals.
 Config config_of_strategy(const Asked& asked) {
   if (asked.config)
     throw CommandFailed(exit_usage, "--config cannot be combined with --bars or --strategy. Set both in the file.");
@@ -112,19 +144,26 @@ Config config_of_strategy(const Asked& asked) {
   if (!asked.strategy.empty() && !asked.settings.signals.empty())
     throw CommandFailed(exit_usage, "--signals cannot be combined with --strategy. To test both, list them in a --config file.");
   const fs::path file = asked.write_config.value_or("made-up.yaml");
-  const std::string text =
-      made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), asked.settings);
-  if (asked.write_config) {
-    keep(text, file);
-    if (!asked.json)
-      std::cout << "Wrote the configuration to " << file.string() << ". To run it again: tally backtest --config "
-                << file.string() << unsaved_options(asked) << "\n\n";
-    return read_config(file);
+  DefaultSettings settings = asked.settings;
+  settings.parameters = named_parameters(asked);
+  const auto read = [&] {
+    const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), settings);
+    return read_default_config(text, file);
+  };
+  Config config = read();
+  if (settings.risk.empty() && settings.slots.empty() && runs_program_with_stops(config, asked)) {
+    settings.program_has_stops = true;
+    config = read();
   }
-  if (!asked.json) std::cout << text << "# To save this configuration, pass --write-config FILE.\n\n";
-  Config config = read_config_text(text, file);
-  config.made_up = text;
+  if (asked.write_config) keep(std::exchange(config.made_up, {}), file);
   return config;
+}
+
+// Follows the result.
+void print_assumptions(const Asked& asked, const Config& config, const OutputDirectory& directory) {
+  if (asked.config || asked.json) return;
+  std::cout << assumptions_text(config) << "\nTo change any setting, edit the configuration and run: tally backtest --config "
+            << asked.write_config.value_or(directory.path() / "config.yaml").string() << unsaved_options(asked) << '\n';
 }
 
 // The options that apply to a configuration file, too.
@@ -181,6 +220,8 @@ Config config_of(const Asked& asked) {
     const std::string statistic = option("--statistic", [&] { return check_statistic(asked.statistic); });
     if (config.walk_forward) config.walk_forward->statistic = statistic;
   }
+  if ((!asked.batch.empty() || !asked.merge.empty()) && (config.sweep.empty() || config.walk_forward))
+    throw CommandFailed(exit_usage, "--batch and --merge apply to a sweep without --walk-forward");
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
   return config;
@@ -265,6 +306,7 @@ int run_one(const Asked& asked, Config config) {
   }
   for (std::string& warning : run.warnings()) warnings->push_back(std::move(warning));
   const Summary summary = files.finish(run, complete, *warnings);
+  if (!config.made_up.empty()) save_default_config(config, directory);
   directory.commit();
   if (comparison && asked.json) {
     std::string text = summary_json(summary, directory.path().string());
@@ -274,6 +316,7 @@ int run_one(const Asked& asked, Config config) {
     print_summary(summary, directory.path(), config.profile.account.minimum_unit, asked.json);
     if (comparison) std::cout << '\n' << comparison->text();
   }
+  print_assumptions(asked, config, directory);
   return complete ? exit_done : exit_interrupted;
 }
 
@@ -285,12 +328,23 @@ Crew crew_of(const Asked& asked, job::Progress& progress) {
   return crew;
 }
 
+int run_batch(const Asked& asked, const Config& config, const Market& market, const std::string& fingerprint) {
+  job::Progress progress(stderr, false, 0, "runs", 100);
+  Crew crew = crew_of(asked, progress);
+  crew.done = {};
+  crew.batch = option("--batch", [&] { return sweep_batch_of(asked.batch); });
+  std::cout << batch_result(sweep(config, config.sweep, market, crew), *crew.batch, fingerprint) << '\n';
+  return exit_done;
+}
+
 int run_trials(const Asked& asked, Config config) {
   load_scheduled_inputs(config);
   check_axes(config, config.sweep);
   std::optional<Market> generated;
   const std::vector<Input> inputs = inputs_of(config, asked.chunk, generated);
-  const std::string run_id = run_id_of(config, inputs);
+  const std::string run_id = run_id_of(config, inputs), fingerprint = sweep_fingerprint(config, inputs);
+  if (!asked.batch.empty())
+    return run_batch(asked, config, generated ? std::move(*generated) : market_of(config, asked.chunk), fingerprint);
   const char* kind = config.walk_forward ? "-walk-forward-" : "-sweep-";
   OutputDirectory directory(
       asked.out || config.output ? directory_of(asked, config, run_id) : fs::path("backtests") / (config.name + kind + run_id),
@@ -302,13 +356,18 @@ int run_trials(const Asked& asked, Config config) {
   job::Progress progress(stderr, terminal(), count, "runs", 100);
   const Crew crew = crew_of(asked, progress);
   TrialFiles files(config, run_id, inputs, directory);
+  std::vector<Trial> trials;
+  if (!asked.merge.empty()) trials = option("--merge", [&] { return merge_batches(asked.merge, config.sweep, fingerprint); });
+  else if (!config.walk_forward) trials = sweep(config, config.sweep, market, crew);
   if (config.walk_forward) files.write(walk_forward(config, config.sweep, *config.walk_forward, market, crew));
-  else files.write(sweep(config, config.sweep, market, crew), asked.statistic);
+  else files.write(trials, asked.statistic);
   if (shown(asked)) progress.finish();
-  const bool complete = !Interrupt::asked();
+  const bool complete = !Interrupt::asked() && std::ranges::all_of(trials, &Trial::complete);
   files.finish(complete);
+  if (!config.made_up.empty()) save_default_config(config, directory);
   directory.commit();
   files.print(std::cout, asked.json, directory.path().string(), isatty(STDOUT_FILENO) != 0);
+  print_assumptions(asked, config, directory);
   return complete ? exit_done : exit_interrupted;
 }
 

@@ -42,6 +42,7 @@ struct Asked {
   bool json = false;
   bool progress = false;  // print progress even if stderr is not a terminal
   std::shared_ptr<const BrokerModel> broker{};  // see Config::broker
+  std::string batch{}, merge{};                 // see sweep_batches.hpp
 };
 
 // The configuration that the options select. Throws CommandFailed and TextFileError.

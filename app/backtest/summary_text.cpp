@@ -210,6 +210,12 @@ std::vector<RunNotice> notices_of(const Summary& summary) {
   for (const std::string& text : summary.warnings) all.push_back({warning, "Inputs", "warning: " + text});
   for (const DataGaps& gaps : summary.gaps) all.push_back({warning, "Gaps", "gaps in the data: " + text_of(gaps)});
   if (summary.stop_breaches.breached > 0) all.push_back({warning, "Stops", "warning: " + text_of(summary.stop_breaches)});
+  const auto figure = [&](const char* name) { return figure_named(summary.figures, name); };
+  if (const double most = figure("largest_exposure"); most > 0 && most < 0.5 && !std::isnan(figure("buy_and_hold_return")))
+    all.push_back({warning, "Size",
+                   "position size: the run invested " + percent(figure("mean_exposure")) + " of its capital on average and " +
+                       percent(most) + " at most, but buy-and-hold invests all of it. To invest more, raise --risk " +
+                       "(riskFraction in a configuration), up to 1."});
   if (!summary.no_statistics.empty()) all.push_back({warning, "Statistics", "no equity statistics: " + summary.no_statistics});
   return all;
 }
@@ -222,6 +228,12 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   Table table({{"BACKTEST " + summary.name}, {"", true}});
   const auto row = [&](const char* what, const std::string& value) { table.row({what, value}); };
   const auto money = [&](const std::string& exact) { return money_text(Money::parse(exact), unit) + ' ' + summary.currency; };
+  row("initial equity", money(summary.initial_equity));
+  row("final equity", money(summary.final_equity));
+  row("last fill", summary.last_fill.empty() ? "none" : summary.last_fill);
+  row("fees", money(summary.fees));
+  for (const IncomeLine& line : summary.income) table.row({income_label(line.kind), money(line.amount.text())});
+  add_figure_rows(table, summary);
   row("run", summary.run_id);
   row("from", summary.first);
   row("until", summary.last);
@@ -230,12 +242,6 @@ void print_summary(const Summary& summary, const std::filesystem::path& director
   row("orders", std::to_string(summary.happened.orders));
   row("fills", std::to_string(summary.happened.fills));
   row("denied by risk checks", std::to_string(summary.happened.risk_rejections));
-  row("initial equity", money(summary.initial_equity));
-  row("final equity", money(summary.final_equity));
-  row("last fill", summary.last_fill.empty() ? "none" : summary.last_fill);
-  row("fees", money(summary.fees));
-  for (const IncomeLine& line : summary.income) table.row({income_label(line.kind), money(line.amount.text())});
-  add_figure_rows(table, summary);
   table.print(std::cout, isatty(STDOUT_FILENO) != 0);
   for (const FinalPosition& position : summary.open_positions)
     std::cout << "open at the end: " << open_position_text(position, summary.currency) << '\n';

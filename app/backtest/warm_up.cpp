@@ -58,7 +58,10 @@ WarmUpCheck::WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t
 void WarmUpCheck::take(const MarketChunk& chunk, bool in_run) {
   if (ready_at_) return;
   std::vector<AnchorBar> bars;
-  if (combine_) combine_(chunk, bars); else read_bars(chunk, series_of_role_, bars);
+  if (combine_)
+    combine_(chunk, bars);
+  else
+    read_bars(chunk, series_of_role_, bars);
   for (std::size_t i = 0; i < bars.size() && !ready_at_; ++i) {
     if (memory_) memory_->take(bars[i].role, bars[i].closed_at, bars[i].bar);
     if (i + 1 < bars.size() && bars[i + 1].closed_at == bars[i].closed_at) continue;
@@ -84,8 +87,9 @@ std::optional<std::string> WarmUpCheck::warning(bool expects_history) const {
   if (cold_bars_ == 0 || (ready_at_ && !expects_history)) return std::nullopt;
   const std::string name(program_->definition.strategy.text());
   if (!ready_at_ && !memory_)
-    return "Strategy '" + name + "' never ran, because its lookback of " + noun_count(program_->extensions.program->lookback, "bar") +
-           " is longer than the data, which has " + std::to_string(bars_before_ + cold_bars_) + ". Use more bars or a shorter lookback.";
+    return "Strategy '" + name + "' never ran, because its lookback of " +
+           noun_count(program_->extensions.program->lookback, "bar") + " is longer than the data, which has " +
+           std::to_string(bars_before_ + cold_bars_) + ". Use more bars or a shorter lookback.";
   if (!ready_at_)
     return "The indicators of strategy '" + name + "' never finished their warm-up in " +
            noun_count(bars_before_ + cold_bars_, "bar") + ". Use more bars or shorter indicator periods.";

@@ -42,8 +42,8 @@ class WarmUpCheck {
   std::vector<std::uint32_t> series_of_role_;
   BarCombiner combine_;
   std::optional<strategy::Memory> memory_;  // none for a strategy program, which needs its lookback
-  std::uint64_t bars_before_ = 0;  // time steps before the run
-  std::uint64_t cold_bars_ = 0;    // time steps of the run at which a rule had no value
+  std::uint64_t bars_before_ = 0;           // time steps before the run
+  std::uint64_t cold_bars_ = 0;             // time steps of the run at which a rule had no value
   std::optional<Time> ready_at_;
 };
 

@@ -11,6 +11,16 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
   command.add_option(
       "--signals", settings.signals,
       "Test the signals in this file instead of a strategy. Columns: ts_utc, product, direction, stop_loss_ratio.");
+  command
+      .add_option("--signal-stamp", settings.signal_stamp,
+                  "Whether a signal's time is the open of the bar that it was computed from, or its end (default: end)")
+      .one_of({"open", "end"});
+  command.add_option("--lookback", settings.lookback, "Number of bars that a Python file's decide() sees (default: 250)");
+  command.add_option("--capital", settings.capital, "Initial capital (default: 100000)");
+  command.add_option("--risk", settings.risk,
+                     "Fraction of the capital that a position loses at its stop. 1 invests all of it (default: 0.01, or 1 "
+                     "without stop ratios).");
+  command.add_option("--slippage", settings.slippage, "Slippage of market orders as a fraction of the price, e.g. 0.0005");
   add_market_settings(command, settings);
   command.add_option("--management-fee", settings.management_fee,
                      "Show results net of this yearly fraction of equity, e.g. 0.02");
@@ -45,8 +55,9 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
 
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
-      "backtest", "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
-  command.example("tally backtest --bars AAPL=prices.csv --strategy crossing --write-config my.yaml")
+      "backtest",
+      "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
+  command.example("tally backtest --bars AAPL=prices.csv --strategy trend --write-config my.yaml")
       .example("tally backtest --config my.yaml")
       .example("tally backtest --bars AAPL=prices.csv --signals signals.csv --facts dividends.csv --commission 0.005")
       .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
@@ -54,9 +65,7 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--bars", asked->bars,
                      "Price data: PRODUCT=FILE.csv, PRODUCT=DIRECTORY for a recorded tape, or BTC-USD=generate for synthetic "
                      "bars. A directory of CSV files adds one product per file. Repeatable.");
-  command.add_option("--strategy", asked->strategy,
-                     "Strategy file, or the name of a bundled example (crossing, leader, "
-                     "pullback)");
+  command.add_option("--strategy", asked->strategy, "Strategy file, Python file, or the name of a bundled example such as trend");
   add_default_settings(command, asked->settings);
   command.add_option("--write-config", asked->write_config,
                      "Save the configuration built from --bars and --strategy to this file, so that you can edit it");
@@ -95,6 +104,8 @@ void add_backtest_command(Command app, CommandLine& line) {
                      "model's name in the strategy file and its hash, e.g. calm=a1b2c3. The bars must be later than the model's "
                      "training data. See docs/reference/advice.md.");
   command.add_option("--jobs", asked->jobs, "Number of threads for a sweep (default: one per core)");
+  command.add_option("--batch", asked->batch, "Run one batch of a sweep, such as 2/5, and print its result for --merge");
+  command.add_option("--merge", asked->merge, "Take a sweep's runs from this file of --batch results");
   command.add_flag("--no-fast-path", asked->no_fast_path,
                    "Run every bar through the live trading code instead of the optimized backtest code. The run is slower, and "
                    "its results are identical.");

@@ -34,10 +34,9 @@ void AnchorBuilder::apply_splits(Source& source, const BarObserved& bar) const {
   source.last_middle = std::max(previous, middle);
   for (const strategy::CorporateAction& split : splits_)
     if (split.product == bar.product && previous < split.at && split.at <= middle)
-      source.combiner.convert([&](Price price) { return price_after_split(price, split.new_shares, split.old_shares); },
-                              [&](Quantity volume) {
-                                return Quantity::from_units(volume.units() * split.new_shares / split.old_shares);
-                              });
+      source.combiner.convert(
+          [&](Price price) { return price_after_split(price, split.new_shares, split.old_shares); },
+          [&](Quantity volume) { return Quantity::from_units(volume.units() * split.new_shares / split.old_shares); });
 }
 
 // Local days differ by an hour when the clocks change, and months by three days.

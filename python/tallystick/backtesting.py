@@ -35,15 +35,16 @@ class BacktestResult:
         return f"<BacktestResult: {len(self.trades)} trades, {len(self.round_trips)} round trips>"
 
 
-def backtest(strategy: Optional[PathLike] = None, bars: Optional[Mapping[str, Any]] = None, *, signals: Any = None,
+def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: Any = None,
              config: Optional[PathLike] = None, parameters: Optional[Mapping[str, object]] = None,
              lookback: Optional[int] = None, timeframe: str = "1m", out: Optional[PathLike] = None,
              options: Optional[Mapping[str, object]] = None, tally: Optional[PathLike] = None) -> BacktestResult:
     """Runs one backtest.
 
     strategy    a strategy file, a bundled example's name, or a Python file with `decide`
-    bars        for each product, a DataFrame or a file. Parquet, Feather and Excel files are read with pandas
-    signals     a DataFrame or a file of signals, instead of a strategy
+    bars        a DataFrame or a file, or a dict of them by product. Parquet, Feather and Excel files are read with pandas
+    signals     instead of a strategy: a Series of directions with the bars' index, each of which acts after its bar, or a
+                DataFrame or a file, whose times are those at which the signals are known
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
@@ -52,18 +53,22 @@ def backtest(strategy: Optional[PathLike] = None, bars: Optional[Mapping[str, An
     options     further options of the command, such as {"from": "2020-01-01"}
     tally       the program. The default is $TALLY, then `tally` on the PATH, then the build of this checkout
     """
+    bars = _by_product(bars)
+    if hasattr(signals, "to_frame"):
+        signals = signals.astype(object).replace({True: "1", False: "0"}).to_frame("direction")
+        options = {"signal-stamp": "open", **{name.replace("_", "-"): value for name, value in (options or {}).items()}}
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
         work = Path(temporary)
         output = Path(out) if out is not None else work / "out"
         command = [_find_tally(tally), "backtest", "--json", "--out", str(output)]
-        for number, (product, table) in enumerate((bars or {}).items()):
+        for number, (product, table) in enumerate(bars.items()):
             command += ["--bars", f"{product}={_as_file(table, work / f'bars-{number}.csv')}"]
         if signals is not None:
             command += ["--signals", _as_file(signals, work / "signals.csv")]
         if config is not None:
             command += ["--config", os.fspath(config)]
         if strategy is not None and Path(strategy).suffix == ".py":
-            strategy = _write_strategy(Path(strategy), list(bars or {}), parameters or {}, lookback, timeframe, work)
+            strategy = _write_strategy(Path(strategy), list(bars), parameters or {}, lookback, timeframe, work)
         if strategy is not None:
             command += ["--strategy", os.fspath(strategy)]
         for name, value in (parameters or {}).items():
@@ -72,7 +77,14 @@ def backtest(strategy: Optional[PathLike] = None, bars: Optional[Mapping[str, An
         if finished.returncode != 0:
             raise BacktestError(finished.stderr.strip() or f"tally ended with code {finished.returncode}")
         sys.stderr.write(finished.stderr)
-        return _read_result(output)
+        result = _read_result(output)
+        for warning in result.run.get("warnings", ()):
+            print(f"warning: {warning}", file=sys.stderr)
+        return result
+
+
+def _by_product(bars: Any) -> Mapping[str, Any]:
+    return {} if bars is None else bars if isinstance(bars, Mapping) else {"main": bars}
 
 
 def _pandas() -> Any:
@@ -100,7 +112,7 @@ def _arguments_of(options: Mapping[str, object]) -> list[str]:
     arguments = []
     for name, value in options.items():
         if name in ("sweep", "walk-forward", "walk_forward"):
-            raise ValueError("backtest() returns one run. Call it in a loop, or use `tally backtest --sweep`")
+            raise ValueError("backtest() returns one run. Use sweep() with ranges, or `tally backtest --walk-forward`")
         flag = "--" + name.replace("_", "-")
         for item in value if isinstance(value, list) else [value]:
             if item is not False and item is not None:

@@ -62,8 +62,10 @@ class Check {
     if (definition_.roles.empty()) wrong("universe", "a universe needs at least one role");
     if (definition_.roles.size() > roles_max)
       wrong("universe", "a universe can have at most " + std::to_string(roles_max) + " roles");
+    // No expression names the roles of a program, so they may be products such as BTC-USD.
+    const auto is_free = [this](const std::string& role) { return is_copy(role) || (extensions_.program && !role.empty()); };
     for (std::size_t i = 0; i < definition_.roles.size(); ++i)
-      if (!is_copy(definition_.roles[i]) || !names_.insert(definition_.roles[i]).second)
+      if (!is_free(definition_.roles[i]) || !names_.insert(definition_.roles[i]).second)
         bare_name("universe[" + std::to_string(i) + ']', definition_.roles[i]);
   }
 

@@ -1,5 +1,6 @@
 // A backtest of which only the strategy and the bars were said.
 #include <cmath>
+#include <fstream>
 
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
@@ -39,6 +40,11 @@ std::string daily_bars(double scale, int decimals) {
   return text;
 }
 
+std::string saved_config(const Shell& shell) {
+  std::ifstream file(shell.path() / "out/config.yaml");
+  return {std::istreambuf_iterator<char>(file), {}};
+}
+
 }  // namespace
 
 TEST_CASE("A file of bars and a strategy are enough, and what was made up can be kept and run again with the same result") {
@@ -48,9 +54,7 @@ TEST_CASE("A file of bars and a strategy are enough, and what was made up can be
   const Ended shown = shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml");
   CAPTURE(shown.out, shown.err);
   REQUIRE(shown.code == exit_done);
-  CHECK(shown.out.find("timeframe: 1d") != std::string::npos);
-  CHECK(shown.out.find("{product: 'AAPL', tick: 0.01, lot: 1, multiplier: 1}") != std::string::npos);
-  CHECK(shown.out.find("--write-config") != std::string::npos);
+  CHECK(shown.out.find("Assumed: capital 100,000.00 USD") != std::string::npos);
   CHECK(shell.tally("backtest --bars AAPL=prices.csv --strategy cross.yaml").code == exit_done);  // again, into the same place
 
   const boost::json::value first =
@@ -86,11 +90,12 @@ TEST_CASE("The default tick fits every price in the file, and the default lot is
   shell.file("cross.yaml", strategy);
   const auto product = [&](double scale, int decimals) {
     shell.file("p.csv", daily_bars(scale, decimals));
-    const Ended ended = shell.tally("backtest --bars P=p.csv --strategy cross.yaml");
+    const Ended ended = shell.tally("backtest --bars P=p.csv --strategy cross.yaml --out out --overwrite");
     CAPTURE(ended.err);
     REQUIRE(ended.code == exit_done);
-    const std::size_t from = ended.out.find("tick:");
-    return ended.out.substr(from, ended.out.find(", multiplier", from) - from);
+    const std::string saved = saved_config(shell);
+    const std::size_t from = saved.find("tick:");
+    return saved.substr(from, saved.find(", multiplier", from) - from);
   };
   CHECK(product(1.9, 6) == "tick: 0.000001, lot: 1");
   CHECK(product(1.9, 0) == "tick: 0.01, lot: 1");
@@ -103,11 +108,11 @@ TEST_CASE("Several products are traded each by itself, and a strategy for finer 
   const Shell shell;
   shell.file("a.csv", daily_bars(1, 2));
   shell.file("b.csv", daily_bars(2, 2));
-  const Ended both = shell.tally("backtest --bars a.csv --bars B=b.csv --strategy crossing");
+  const Ended both = shell.tally("backtest --bars a.csv --bars B=b.csv --strategy crossing --out out");
   CAPTURE(both.out, both.err);
   CHECK(both.code == exit_done);
-  CHECK(both.out.find("name: 'crossing-a'") != std::string::npos);
-  CHECK(both.out.find("anchor: 1d") != std::string::npos);
+  CHECK(saved_config(shell).find("name: 'crossing-a'") != std::string::npos);
+  CHECK(saved_config(shell).find("anchor: 1d") != std::string::npos);
   const Ended generated = shell.tally("backtest --bars BTC-USD=generate:3000 --strategy crossing --json");
   CHECK(generated.code == exit_done);
   const Ended finer = shell.tally("backtest --bars BTC-USD=generate:3000 --strategy " + shell.file("d.yaml", strategy).string());

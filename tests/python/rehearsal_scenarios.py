@@ -34,6 +34,7 @@ RECIPES = {
     "rsi_reversion": Recipe(["main"], True, 60, {"oversold": 45, "stop": 0.03, "take": 0.03, "days": 4}, True),
     "leader": Recipe(["follower", "leader"], False, 300, {"channel": 10}),
     "pullback": Recipe(["main"], False, 500, {"trend": 5, "low": 45, "high": 55, "ranges": 1}, True),
+    "trend": Recipe(["main"], True, 30, {"fast": 2, "slow": 5}, True),
 }
 
 

@@ -1,0 +1,15 @@
+// What a backtest without --config shows and saves of its default configuration.
+#pragma once
+
+#include "app/backtest/config.hpp"
+#include "app/backtest/output_directory.hpp"
+
+namespace tally::backtest {
+
+// One line with the capital, the position size and the costs.
+std::string assumptions_text(const Config& config);
+
+// Writes config.yaml, with paths that lead from the directory to the inputs.
+void save_default_config(const Config& config, const OutputDirectory& directory);
+
+}  // namespace tally::backtest
