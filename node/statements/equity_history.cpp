@@ -10,7 +10,6 @@ namespace {
 constexpr std::size_t equity_read_count = 512;
 constexpr Offset last_bar_search_entries = 64;
 constexpr std::size_t first_prices_max = 64;
-constexpr std::size_t open_flows_max = 256;
 
 Time last_bar_time(BarTape* tape) {
   const Offset end = tape ? tape->end().value_or(0) : 0;

@@ -35,7 +35,7 @@ struct EquityQuery {
 
 struct PeriodPerformance {
   std::string period;                    // "all", a month or a day, in the account's time zone
-  std::optional<Ratio> time_weighted{};  // none: nothing was invested, or equity has been negative
+  std::optional<Ratio> time_weighted{};  // none: nothing was invested, or equity was negative
   std::optional<Money> profit{};         // as booked. None for a source, because its provider must not see the capital
 };
 BOOST_DESCRIBE_STRUCT(PeriodPerformance, (), (period, time_weighted, profit))
@@ -57,6 +57,8 @@ BOOST_DESCRIBE_STRUCT(InvestorReturn, (), (investor, time_weighted))
 
 class EquityHistory {
  public:
+  static constexpr std::size_t open_flows_max = 256;  // of each book
+
   EquityHistory();
   EquityHistory(const EquityHistory&) = delete;
   EquityHistory& operator=(const EquityHistory&) = delete;
