@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/accounting/exchange_terms.hpp"
 #include "actors/netting_book/split.hpp"
 #include "market/lots/lots.hpp"
 
@@ -90,8 +91,8 @@ Money cash_in_lieu(const AccountFact& fact, Money value, bool rounded_up, const 
   return plausible ? *fact.broker_amount : expected;
 }
 
-// Early, the contracts are allotted to one side in whole lots.
-std::vector<Int128> exercised_contracts(const AccountFact& fact, std::span<const FactHolder> holders, Quantity lot) {
+// A fact with a quantity concerns a part of the position, which is allotted to one side in whole lots.
+std::vector<Int128> affected_positions(const AccountFact& fact, std::span<const FactHolder> holders, Quantity lot) {
   std::vector<Int128> contracts = positions_of(holders);
   if (!fact.quantity) return contracts;
   const int side = fact.kind == FactKind::assignment ? -1 : 1;
@@ -110,19 +111,29 @@ std::vector<Int128> exercised_contracts(const AccountFact& fact, std::span<const
   return contracts;
 }
 
+// The cash part of a merger, or the price of a subscription. The net side bears the broker's rounding.
+void add_cash_per_share(const AccountFact& fact, const std::vector<Int128>& positions, Money unit, std::vector<Money>& amounts) {
+  if (!fact.per_unit) return;
+  std::vector<Money> cash;
+  for (const Int128 position : positions)
+    cash.push_back(prorated(*fact.per_unit, Quantity::from_units(position), Quantity::whole(1)));
+  const std::vector<Money> rounding = shares_of(nearest_unit(total_of(cash), unit) - total_of(cash), net_side_of(positions));
+  for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += cash[i] + rounding[i];
+}
+
 }  // namespace
 
 Price fraction_price(const AccountFact& fact) {
-  const Price price = fact.price.value_or(Price{});
+  const Price price = fact.price.value_or(Price{}) - cash_per_share(fact);
   return fact.kind == FactKind::spin_off ? price : price_after_split(price, fact.new_shares, fact.old_shares);
 }
 
 PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactHolder> holders, const AllocationTerms& terms) {
   PositionAllocation result = unchanged_rows(holders);
-  const std::vector<Int128> positions = positions_of(holders);
+  const std::vector<Int128> positions = affected_positions(fact, holders, offer_step(fact, terms.lot));
   std::vector<Int128> exact;
   for (const Int128 position : positions) exact.push_back(checked_product(position, fact.new_shares));
-  const Int128 net = checked_product(net_position(holders).units(), fact.new_shares);
+  const Int128 net = checked_product(fact.quantity.value_or(net_position(holders)).units(), fact.new_shares);
   const Int128 step = checked_product(terms.lot.units(), fact.old_shares);
   const Int128 total = broker_lots(fact, net, step, terms.lot, result);
   const std::vector<Int128> lots = round_to_steps(fact, holders, exact, step, total, time_for_ties(fact, terms));
@@ -137,7 +148,7 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
   for (std::size_t i = 0; i < holders.size(); ++i) {
     ConvertedRow& row = result.rows[i];
     (fact.kind == FactKind::split ? row.after : row.delivered) = Quantity::from_units(lots[i] * terms.lot.units());
-    if (fact.kind == FactKind::share_exchange) row.after = {};
+    if (fact.kind == FactKind::share_exchange) row.after -= Quantity::from_units(positions[i]);
     fractions.push_back(exact[i] - lots[i] * step);
     amounts.push_back(value_of(fractions[i]));
   }
@@ -145,6 +156,7 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
   const Money paid = cash_in_lieu(fact, value_of(result.fraction.units()), rounded_up, terms, result);
   const std::vector<Money> rest = shares_of(paid - total_of(amounts), net_side_of(fractions));
   for (std::size_t i = 0; i < amounts.size(); ++i) amounts[i] += rest[i];
+  add_cash_per_share(fact, positions, terms.unit, amounts);
   pay_rows(amounts, fact.broker_fee.value_or(Money{}), net_side_of(positions), terms.unit, result);
   return result;
 }
@@ -152,7 +164,7 @@ PositionAllocation allocate_ratio(const AccountFact& fact, std::span<const FactH
 PositionAllocation allocate_exercise(const AccountFact& fact, std::span<const FactHolder> holders, const ContractTerms& contract,
                                      const AllocationTerms& terms) {
   PositionAllocation result = unchanged_rows(holders);
-  const std::vector<Int128> contracts = exercised_contracts(fact, holders, terms.lot);
+  const std::vector<Int128> contracts = affected_positions(fact, holders, terms.lot);
   std::vector<Money> amounts;
   for (std::size_t i = 0; i < holders.size(); ++i) {
     ConvertedRow& row = result.rows[i];
@@ -169,12 +181,13 @@ PositionAllocation allocate_settlement(const AccountFact& fact, std::span<const 
                                        const AllocationTerms& terms) {
   PositionAllocation result = unchanged_rows(holders);
   std::vector<Money> amounts;
-  for (ConvertedRow& row : result.rows) {
-    row.after = {};
-    amounts.push_back(notional(fact.price.value_or(Price{}), row.before, terms.multiplier));
+  const std::vector<Int128> settled = affected_positions(fact, holders, terms.lot);
+  for (std::size_t i = 0; i < settled.size(); ++i) {
+    result.rows[i].after -= Quantity::from_units(settled[i]);
+    amounts.push_back(notional(fact.price.value_or(Price{}), Quantity::from_units(settled[i]), terms.multiplier));
   }
   const Money fee = margined ? fact.broker_fee.value_or(Money{}) : fee_with_rounding(fact, total_of(amounts), terms.unit, result);
-  pay_rows(amounts, fee, net_side_of(positions_of(holders)), terms.unit, result);
+  pay_rows(amounts, fee, net_side_of(settled), terms.unit, result);
   return result;
 }
 

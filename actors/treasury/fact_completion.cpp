@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <tuple>
 
+#include "actors/accounting/exchange_terms.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_validation.hpp"
 
@@ -128,13 +129,34 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
   if (fact.kind == FactKind::spin_off)
     fact.price = delivered;
   else if (delivered)
-    fact.price = price_after_split(*delivered, fact.old_shares, fact.new_shares);
+    fact.price = price_after_split(*delivered, fact.old_shares, fact.new_shares) + accounting::cash_per_share(fact);
   else if (market.price && fact.kind == FactKind::split && market.priced_at > fact.effective_at)
     fact.price = price_after_split(*market.price, fact.old_shares, fact.new_shares);
   else
     fact.price = market.price;
+  if (!fact.price && fact.per_unit.value_or(Money{}) < Money{}) fact.price = Price{};  // the new shares are worth what they cost
   if (fact.price || record.holders->empty()) return std::nullopt;
   return price_missing(fact, fact.kind == FactKind::split ? fact.product : fact.into);
+}
+
+std::optional<FactRefusal> check_cash_part(const AccountFact& fact) {
+  if (!fact.per_unit || !fact.price || accounting::cash_per_share(fact) < *fact.price) return std::nullopt;
+  return FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(fact) + " pays " + fact.per_unit->text() +
+                                                 " per share, which leaves nothing of the price " + fact.price->text() +
+                                                 ". Give the value of the whole offer as its price"};
+}
+
+std::optional<FactRefusal> check_offered_quantity(const TreasuryState& state, const FactRecord& record) {
+  const AccountFact& fact = record.fact;
+  const Int128 step = accounting::offer_step(fact, state.markets.at(fact.product).terms.lot).units();
+  Quantity held;
+  for (const FactHolder& holder : *record.holders)
+    if (holder.position > Quantity{}) held += Quantity::from_units(holder.position.units() / step * step);
+  held = std::min(held, accounting::net_position(*record.holders));
+  if (*fact.quantity <= held) return std::nullopt;
+  return FactRefusal{RuleId("FACT_MISMATCH"), "the " + fact_title(fact) + " is for " + fact.quantity->text() +
+                                                  " shares, but the account can deliver only " + held.text() +
+                                                  ". Check the quantity and the date"};
 }
 
 bool can_deliver(const TreasuryState& state, const HeldMarket& option) {
@@ -239,7 +261,12 @@ std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord&
                        "the " + fact_title(fact) + " is not possible, because the product has been settled"};
   decide_exercise(state, fact);
   record.holders = product_holders(state, record);
-  if (has_share_ratio(fact.kind)) return complete_ratio(state, record);
+  if (accounting::is_partial_offer(fact))
+    if (auto refused = check_offered_quantity(state, record)) return refused;
+  if (has_share_ratio(fact.kind)) {
+    if (auto refused = complete_ratio(state, record)) return refused;
+    return check_cash_part(fact);
+  }
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment)
     return complete_exercise(state, fact, *record.holders);
   if (fact.kind == FactKind::broker_fee && fact.quantity) return complete_fee_asset(state, fact);

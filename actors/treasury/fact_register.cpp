@@ -120,7 +120,7 @@ void drop_old_facts(FactRegister& facts) {
 }  // namespace
 
 bool ends_product(const AccountFact& fact) {
-  return is_settlement(fact.kind) || fact.kind == FactKind::share_exchange || (fact.kind == FactKind::exercise && !fact.quantity);
+  return !fact.quantity && (is_settlement(fact.kind) || fact.kind == FactKind::share_exchange || fact.kind == FactKind::exercise);
 }
 
 Time holding_time(const AccountFact& fact) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/accounting/exchange_terms.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -130,12 +131,22 @@ Refused check_cash_fact(const AccountFact& fact) {
   }
 }
 
-Refused check_ratio_fact(const AccountFact& fact) {
+Refused check_partial_offer(const HeldMarket& market, const AccountFact& fact) {
+  const Quantity step = accounting::offer_step(fact, market.terms.lot);
+  if (*fact.quantity > Quantity{} && fact.quantity->units() % step.units() == 0) return std::nullopt;
+  return invalid_fact(fact, "needs a quantity above zero that is a multiple of " + step.text());
+}
+
+Refused check_ratio_fact(const AccountFact& fact, std::uint16_t rules) {
   const auto in_range = [](std::int64_t count) { return count > 0 && count <= accounting::share_count_max; };
   if (!in_range(fact.new_shares) || !in_range(fact.old_shares))
     return invalid_fact(fact, "needs a ratio of two whole numbers above zero, such as 7:1 or 1:10");
-  if (fact.per_unit) return invalid_fact(fact, "cannot pay cash per share. Book that cash as a return of capital first");
-  if (fact.price && *fact.price <= Price{}) return invalid_fact(fact, "needs a price above zero");
+  if (fact.per_unit && (fact.kind != FactKind::share_exchange || rules < 7))
+    return invalid_fact(fact, "cannot pay cash per share. Book that cash as a return of capital first");
+  if (fact.per_unit && *fact.per_unit < Money{} && !fact.quantity)
+    return invalid_fact(fact, "has a subscription price, so it needs the quantity of rights that were used");
+  const bool may_be_worthless = fact.kind == FactKind::spin_off && rules >= 7;  // rights often have no price yet
+  if (fact.price && *fact.price <= Price{} && !may_be_worthless) return invalid_fact(fact, "needs a price above zero");
   if (fact.kind == FactKind::split)
     return fact.new_shares == fact.old_shares ? Refused(invalid_fact(fact, "has the ratio 1:1, which changes nothing"))
                                               : std::nullopt;
@@ -187,9 +198,13 @@ std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact
                        "reverse`, or assign the broker's refund with `tally drift resolve`"};
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment || fact.kind == FactKind::expiry)
     return check_contract_fact(state.markets.at(fact.product), fact);
-  if (fact.kind != FactKind::broker_fee || fact.into.empty()) fact.quantity.reset();
+  if (accounting::is_partial_offer(fact) && state.rules >= 7) {
+    if (auto refused = check_partial_offer(state.markets.at(fact.product), fact)) return refused;
+  } else if (fact.kind != FactKind::broker_fee || fact.into.empty()) {
+    fact.quantity.reset();
+  }
   if (is_cash_fact(fact.kind)) return check_cash_fact(fact);
-  if (has_share_ratio(fact.kind)) return check_ratio_fact(fact);
+  if (has_share_ratio(fact.kind)) return check_ratio_fact(fact, state.rules);
   if (fact.kind == FactKind::ticker_change && fact.symbol.empty()) return invalid_fact(fact, "needs the new symbol");
   if (fact.kind == FactKind::cash_offer && !fact.price) return invalid_fact(fact, "needs the price per share");
   return std::nullopt;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/accounting/exchange_terms.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "market/lots/lots.hpp"
 
@@ -61,6 +62,15 @@ Price mark_afterwards(const HeldMarket& market, const AccountFact& fact) {
   if (fact.kind != FactKind::spin_off) return mark;
   const Int128 left = mark.units() - prorated_units(fact.price.value_or(Price{}).units(), fact.new_shares, fact.old_shares);
   return left > 0 ? Price::from_units(static_cast<std::int64_t>(left)) : mark;
+}
+
+// In a merger for cash and stock, the cost basis is divided by the value of the two parts.
+Ratio delivered_cost_share(const AccountFact& fact) {
+  if (fact.kind == FactKind::split || fact.kind == FactKind::cash_offer) return {};
+  if (fact.kind == FactKind::spin_off) return fact.rate.value_or(Ratio{});
+  if (fact.kind != FactKind::share_exchange || !fact.per_unit || !fact.price || fact.quantity) return Ratio::whole(1);
+  const Int128 sold = prorated_units(Ratio::whole(1).units(), accounting::cash_per_share(fact).units(), fact.price->units());
+  return Ratio::whole(1) - Ratio::from_units(static_cast<std::int64_t>(sold));
 }
 
 // A conversion that has no ratio and no rows yet.
@@ -125,12 +135,11 @@ void emit_positions(const TreasuryState& state, std::uint64_t number, const Acco
   for (const ConvertedRow& row : allocation.rows) paid += row.cash + row.residual;
   TALLY_ASSERT(paid == allocation.broker_cash);
   draft.may_cause_shortfall = draft.may_cause_shortfall || !allocation.rows.empty();
-  if (is_settlement(fact.kind)) return emit_settlement(state, number, fact, allocation, draft);
+  if (is_settlement(fact.kind) && ends_product(fact)) return emit_settlement(state, number, fact, allocation, draft);
   PositionsConverted event = conversion_of(number, fact, draft);
   event.into = delivered_product(state, fact);
   if (has_share_ratio(fact.kind)) std::tie(event.new_shares, event.old_shares) = std::pair(fact.new_shares, fact.old_shares);
-  if (fact.kind != FactKind::split)
-    event.cost_share = fact.kind == FactKind::spin_off ? fact.rate.value_or(Ratio{}) : Ratio::whole(1);
+  event.cost_share = delivered_cost_share(fact);
   event.ended = ends_product(fact);
   event.broker_cash = allocation.broker_cash;
   event.mark = mark_afterwards(market, fact);

@@ -34,7 +34,7 @@ void Benchmark::take(const AccountFact& fact, Price close) {
   if (fact.kind == dividend || fact.kind == return_of_capital) paid = number_of(fact.per_unit.value_or(Money{}));
   if (fact.kind == spin_off) paid = ratio * number_of(fact.price.value_or(Price{}));
   if (fact.kind == split) factor = ratio;
-  if (fact.kind == cash_offer || fact.kind == delisting || (fact.kind == expiry && fact.price))
+  if ((fact.kind == cash_offer && !fact.quantity) || fact.kind == delisting || (fact.kind == expiry && fact.price))
     holding->settled = {fact.effective_at, number_of(fact.price.value_or(Price{}))};
   if (paid > 0 && paid < number_of(close)) factor = number_of(close) / (number_of(close) - paid);
   if (factor != 1)

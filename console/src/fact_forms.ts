@@ -70,7 +70,18 @@ export const fact_forms: Partial<Record<FactKind, FactForm>> = {
   cash_in_lieu: form('Cash in lieu', 'Date', product, required('broker_amount', 'Broker’s whole payment', 'amount')),
   split: form('Split', 'First day in new shares', product, ...shares, last_close, ...fraction),
   ticker_change: form('Ticker change', 'Date', product, required('symbol', 'New ticker', 'text')),
-  share_exchange: form('Share exchange', 'Date', product, into, ...shares, last_close, ...fraction, fee),
+  share_exchange: form(
+    'Share exchange',
+    'Date',
+    product,
+    into,
+    ...shares,
+    optional('per_unit', 'Cash per old share', 'amount'),
+    optional('quantity', 'Old shares, if not all', 'positive'),
+    last_close,
+    ...fraction,
+    fee,
+  ),
   spin_off: form(
     'Spin-off',
     'Ex-date',
@@ -85,7 +96,14 @@ export const fact_forms: Partial<Record<FactKind, FactForm>> = {
   expiry: form('Expiry', 'Last trading day', product, optional('price', 'Settlement price', 'price'), fee),
   exercise: form('Exercise', 'Date', product, underlying, optional('quantity', 'Contracts exercised early', 'positive'), fee),
   assignment: form('Assignment', 'Date', product, required('quantity', 'Contracts assigned', 'positive'), underlying, fee),
-  cash_offer: form('Cash offer', 'Date', product, required('price', 'Amount per share', 'price'), fee),
+  cash_offer: form(
+    'Cash offer',
+    'Date',
+    product,
+    required('price', 'Amount per share', 'price'),
+    optional('quantity', 'Shares, if not all', 'positive'),
+    fee,
+  ),
   delisting: form('Delisting', 'Date', product, optional('price', 'Amount per share', 'price'), fee),
 };
 

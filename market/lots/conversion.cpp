@@ -83,7 +83,21 @@ Lots detach_cost(Lots& lots, Ratio share, Multiplier multiplier, Multiplier deli
   return detached;
 }
 
-// The premium of the exercised contracts becomes part of the cost basis of the shares.
+// The cost basis that does not move is realized against the cash part of the merger.
+void merge_lots(Lots& lots, const PositionsConverted& event, ConvertedRow row, Multiplier multiplier,
+                Multiplier delivered_multiplier, LotConversion& result) {
+  result.delivered = detach_cost(lots, event.cost_share, multiplier, delivered_multiplier);
+  if (event.cost_share != Ratio::whole(1)) {
+    const Quantity exact = Quantity::from_units(prorated_units(row.before.units(), event.new_shares, event.old_shares));
+    const Money cash_part = cash_before_fee(row) - notional(event.price, exact - row.delivered, delivered_multiplier);
+    result.realized = cash_part - cost_basis(lots, multiplier);
+    row.cash -= cash_part;
+  }
+  lots.clear();
+  split_and_settle(result.delivered, event, row, row.delivered, delivered_multiplier, result);
+}
+
+// The cost of the exercised contracts or rights becomes part of the cost basis of the shares.
 void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                    Multiplier delivered_multiplier, LotConversion& result) {
   const Money cost = cost_basis(remove_lots(lots, row.before - row.after, multiplier), multiplier) - cash_before_fee(row);
@@ -174,18 +188,18 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier) {
 LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                            Multiplier delivered_multiplier) {
   LotConversion result;
-  if (event.kind == FactKind::broker_fee || event.reversal) {
+  if (event.kind == FactKind::broker_fee || event.kind == FactKind::cash_offer || event.reversal) {
     trade_for_cash(lots, event, row, multiplier, result);
   } else if (event.kind == FactKind::split && has_later_trades(event, row, multiplier)) {
     split_older_lots(lots, event, row, multiplier, result);
   } else if (event.kind == FactKind::split) {
     split_and_settle(lots, event, row, row.after, multiplier, result);
-  } else if (event.kind == FactKind::share_exchange || event.kind == FactKind::spin_off) {
-    const bool exchange = event.kind == FactKind::share_exchange;
-    result.delivered = detach_cost(lots, exchange ? Ratio::whole(1) : event.cost_share, multiplier, delivered_multiplier);
-    if (exchange) lots.clear();
+  } else if (event.kind == FactKind::share_exchange && event.ended) {
+    merge_lots(lots, event, row, multiplier, delivered_multiplier, result);
+  } else if (event.kind == FactKind::spin_off) {
+    result.delivered = detach_cost(lots, event.cost_share, multiplier, delivered_multiplier);
     split_and_settle(result.delivered, event, row, row.delivered, delivered_multiplier, result);
-  } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment) {
+  } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment || event.kind == FactKind::share_exchange) {
     exercise_lots(lots, event, row, multiplier, delivered_multiplier, result);
   } else if (event.kind == FactKind::opening_balance) {
     result.realized = import_lots(lots, event, row, multiplier);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/treasury/fact_questions.hpp"
@@ -115,6 +116,9 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
 
   if (context.journal) complete_command(command, context);
   fit_to_format(command, context);
+  // Older rules ignore the quantity, and would close every position.
+  if (fact && accounting::is_partial_offer(*fact->fact) && rules_of_format(context.format) < 7)
+    return AdmissionRefusal{not_yet_refusal};
   if (fact) complete_fact(*fact, context);
   if (fact) question_fact(*fact->fact, context);
   if (!context.can_record(command)) return AdmissionRefusal{not_yet_refusal};

@@ -182,7 +182,14 @@ void AccountingOracle::check_conversion(const AccountFact& fact, const Converted
   const long double delivered = approximately(row.delivered);
   long double cash = 0;
   bool fits = true;
-  if (fact.new_shares > 0) {
+  if (fact.kind == FactKind::cash_offer || (fact.kind == FactKind::share_exchange && fact.per_unit)) {
+    const long double given = before - after, price = approximately(*fact.price);
+    const long double ratio =
+        static_cast<long double>(fact.new_shares) / static_cast<long double>(std::max<std::int64_t>(fact.old_shares, 1));
+    cash = given * price - (fact.per_unit ? delivered * (price - approximately(*fact.per_unit)) / ratio : 0);
+    fits =
+        std::abs(given * ratio - delivered) < 1 && (fact.quantity ? given >= 0 && given <= std::max(before, 0.0L) : after == 0);
+  } else if (fact.new_shares > 0) {
     const long double ratio = static_cast<long double>(fact.new_shares) / static_cast<long double>(fact.old_shares);
     const long double fraction = before * ratio - (fact.kind == FactKind::split ? after : delivered);
     const bool is_spin_off = fact.kind == FactKind::spin_off;

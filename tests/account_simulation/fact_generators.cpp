@@ -171,7 +171,38 @@ void deliver_shares(AccountingWorld& world, Random& random) {
   fact.old_shares = exchanges ? 2 : 11;
   fact.price = world.broker().price(exchanges ? acme : newco);
   if (!exchanges) fact.rate = Ratio::parse("0.08");
+  const Quantity net = world.broker().position(acme);
   fact.broker_amount = convert_at_broker(world.broker(), fact);
+  if (exchanges && fact.new_shares != 2) {  // with a premium in cash
+    fact.per_unit = Money::whole(2);
+    *fact.price += Price::whole(2);
+    world.broker().book(acme, {}, traded_value(acme, Price::whole(2), net));
+  }
+  world.book(fact, random.chance(50));
+  world.show_all_prices();
+}
+
+// A buyback, or a subscription of two new shares for each share and a payment of 1.
+void tender_part(AccountingWorld& world, Random& random) {
+  if (world.oracle().has_ended(newco) || !world.begin_fact(FactKind::cash_offer, acme, 2 * ns_per_day)) return;
+  world.deliver_reports();
+  world.advance(ns_per_ms);
+  AccountingBroker& broker = world.broker();
+  const Quantity given = multiple_of(fraction_of(broker.position(acme), 1, 3), Quantity::whole(1));
+  if (given <= Quantity{}) return;
+  AccountFact fact{FactKind::cash_offer, world.now(), acme};
+  fact.quantity = given;
+  fact.price = broker.price(acme);
+  if (random.chance(40)) {
+    fact.kind = FactKind::share_exchange;
+    fact.into = newco;
+    fact.new_shares = 2;
+    fact.old_shares = 1;
+    fact.per_unit = Money::whole(-1);
+    broker.book(newco, given + given, {});
+  }
+  broker.cancel_orders(acme);
+  broker.book(acme, -given, nearest_cent(traded_value(acme, fact.per_unit ? Price::whole(-1) : *fact.price, given)));
   world.book(fact, random.chance(50));
   world.show_all_prices();
 }
@@ -275,6 +306,7 @@ std::vector<AccountingGenerator> fact_generators() {
       {"split", 5, {"BookFact", "FactReported"}, split_shares},
       {"spin-off or exchange", 2, {"BookFact"}, deliver_shares},
       {"cash offer or delisting", 1, {"BookFact"}, end_listing},
+      {"tender or subscription", 1, {"BookFact"}, tender_part},
       {"early assignment", 3, {"FactReported"}, assign_early},
       {"price correction", 3, {}, correct_price},
       {"ticker change", 1, {"BookFact"}, change_ticker},
