@@ -15,6 +15,7 @@ namespace json = boost::json;
 struct LotsAsked {
   std::string fills, out;
   bool negative_prices = false;
+  bool ignore_mismatches = false;
   TableOptions words;
 };
 
@@ -46,7 +47,7 @@ std::string lot_amount_text(const Written<Money>& amount, std::string_view curre
 void lots(const CommandLine& line, const LotsAsked& asked) {
   BookFilesReport report;
   try {
-    report = write_book_files(asked.fills, asked.out, asked.negative_prices, asked.words);
+    report = write_book_files(asked.fills, asked.out, asked.negative_prices, asked.words, asked.ignore_mismatches);
   } catch (const InputError& error) {
     throw CommandFailed(exit_usage, error.what());
   }
@@ -69,6 +70,8 @@ void lots(const CommandLine& line, const LotsAsked& asked) {
                      {"repeats", report.repeats},
                      {"matches", report.matches},
                      {"open_lots", report.open_lots},
+                     {"checked", report.checked},
+                     {"mismatches", report.mismatches},
                      {"unread_columns", std::move(unread)},
                      {"other_fees", std::move(other_fees)},
                      {"rollup", std::move(rollup)}},
@@ -94,6 +97,8 @@ void add_lots_command(Command app, CommandLine& line) {
   command.add_option("--out", asked->out, "Output directory for matches.csv, after_each_trade.csv, open_lots.csv and rollup.csv")
       .required();
   command.add_flag("--negative-prices", asked->negative_prices, "Accept negative prices");
+  command.add_flag("--ignore-mismatches", asked->ignore_mismatches,
+                   "Write the lots even if they disagree with the statement's own totals, or a row cannot be booked");
   command.add_flag("--json", line.json, "Print JSON instead of a table");
   add_table_options(command, asked->words);
   command.example("tally lots --fills fills.csv --out lots/");

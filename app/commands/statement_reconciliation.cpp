@@ -8,6 +8,7 @@
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/noun_count.hpp"
+#include "files/lots/statement_books.hpp"
 #include "files/statements/comparison.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/time_text.hpp"
@@ -27,6 +28,9 @@ void select_broker_account(BrokerStatement& statement, const std::string& wanted
   const auto account_field = [](const auto& row) { return row.account; };
   select(statement.trades, [](const ImportedTrade& row) { return row.trade.key.account; });
   select(statement.facts, account_field);
+  select(statement.actions, account_field);
+  select(statement.opening, account_field);
+  select(statement.reversals, [](const ImportedReversal& row) { return row.payment.account; });
   select(statement.cash, account_field);
   if (statement.positions) select(*statement.positions, account_field);
   accounts.erase("");
@@ -43,6 +47,7 @@ BrokerStatement statement_to_reconcile(const StatementReconciliationOptions& opt
   try {
     BrokerStatement statement = read_statement_or_fills(options.file, options.table);
     select_broker_account(statement, options.broker_account);
+    check_statement(statement, options.file);
     report_notes(statement, options.file, options.table);
     return statement;
   } catch (const InputError& error) {
@@ -71,6 +76,10 @@ struct StatementBooking {
   std::map<std::size_t, std::string> denied;  // the reason, by line
 };
 
+bool records_a_fact(const EntryPtr& entry) {
+  return std::ranges::any_of(entry->events, [](const Event& event) { return std::holds_alternative<FactRecorded>(event.body); });
+}
+
 // Later facts of a product may depend on one that was denied, such as a dividend per share after a split.
 StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, const StatementComparison& comparison) {
   StatementBooking booking;
@@ -78,19 +87,27 @@ StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, 
   for (const ComparedFact& row : comparison.facts) {
     if (!row.is_bookable()) continue;
     if (blocked.contains(row.fact.product)) {
-      booking.denied[row.line] = "an earlier corporate action of this product was not booked";
+      booking.denied[row.line] = "an earlier corporate action or reversal of this product was not booked";
       continue;
     }
-    const Message command = BookFact{key_or_fresh({}), parsed<OperatorId>(line.by, "--by"), row.fact};
+    const auto by = parsed<OperatorId>(line.by, "--by");
+    const bool reverses = row.status == FactComparison::superseded;
+    const Message command = reverses
+                                ? Message(ReverseFact{key_or_fresh({}), by, row.number, "reversed in the broker's statement"})
+                                : Message(BookFact{key_or_fresh({}), by, row.fact});
     try {
-      require_booked(node.submit(command, line.producer()), command);
-      ++booking.booked;
+      const auto answer = node.submit(command, line.producer());
+      require_booked(answer, command);
+      if (reverses && std::ranges::none_of(answer.cascade, records_a_fact))
+        booking.denied[row.line] = "the reversal needs a second operator's approval. Run this command again afterwards";
+      else
+        ++booking.booked;
     } catch (const Denied& denied) {
       booking.denied[row.line] = denied.what();
     } catch (const BadRequest& refused) {
       booking.denied[row.line] = refused.what();
     }
-    if (booking.denied.contains(row.line) && row.fact.kind >= FactKind::split) blocked.insert(row.fact.product);
+    if (booking.denied.contains(row.line) && (reverses || row.fact.kind >= FactKind::split)) blocked.insert(row.fact.product);
   }
   return booking;
 }
@@ -114,7 +131,9 @@ std::string compared_terms(const AccountFact& fact) {
 
 void print_comparison_json(const BrokerStatement& statement, const StatementComparison& comparison,
                            const StatementBooking& booking) {
-  boost::json::array facts, amounts, unread;
+  boost::json::array facts, amounts, unread, mismatches;
+  for (const StatementMismatch& row : statement.mismatches)
+    mismatches.push_back(boost::json::object{{"line", row.line}, {"text", row.text}});
   for (const ComparedFact& row : comparison.facts)
     facts.push_back(boost::json::object{{"line", row.line},
                                         {"status", shape::enumerator_name(row.status)},
@@ -129,13 +148,16 @@ void print_comparison_json(const BrokerStatement& statement, const StatementComp
                                           {"difference", row.difference},
                                           {"agrees", row.agrees}});
   for (const UnreadRow& row : statement.unread) unread.push_back(boost::json::object{{"line", row.line}, {"text", row.text}});
-  print_json(boost::json::object{{"format", statement.format},
-                                 {"differences", comparison.differences() + statement.unread.size()},
-                                 {"booked", booking.booked},
-                                 {"denied", booking.denied.size()},
-                                 {"facts", std::move(facts)},
-                                 {"amounts", std::move(amounts)},
-                                 {"unread", std::move(unread)}});
+  print_json(
+      boost::json::object{{"format", statement.format},
+                          {"differences", comparison.differences() + statement.unread.size() + statement.mismatches.size()},
+                          {"checked", statement.checked},
+                          {"mismatches", std::move(mismatches)},
+                          {"booked", booking.booked},
+                          {"denied", booking.denied.size()},
+                          {"facts", std::move(facts)},
+                          {"amounts", std::move(amounts)},
+                          {"unread", std::move(unread)}});
 }
 
 void print_comparison_tables(const StatementComparison& comparison) {
@@ -161,6 +183,8 @@ std::shared_ptr<const StatementReconciliationOptions> add_statement_reconciliati
   reconcile.add_option("--statement", options->file,
                        "Compare with this broker statement instead of querying the broker. Nothing is booked without --book.");
   reconcile.add_flag("--book", options->book, "Book the statement's dividends, splits and other facts that the account lacks.");
+  reconcile.add_flag("--ignore-mismatches", options->ignore_mismatches,
+                     "Book even if the statement disagrees with its own totals.");
   reconcile.add_option("--map", options->symbols, "SYMBOL=PRODUCT: the product of a symbol in the statement. May be repeated.");
   reconcile.add_option("--broker-account", options->broker_account, "The broker's account id, if the statement covers several.");
   add_table_options(reconcile, options->table);
@@ -173,7 +197,8 @@ void reconcile_statement(const CommandLine& line, const StatementReconciliationO
   const BrokerStatement statement = statement_to_reconcile(options);
   StatementComparison comparison;
   StatementBooking booking;
-  if (options.book) {
+  const bool refused = !is_consistent(statement) && !options.ignore_mismatches;
+  if (options.book && !refused) {
     const auto node = open_account(line.where);
     booking = book_compared_facts(line, *node, compare_with_journal(statement, *node->journal(), node->account(), options));
     comparison = compare_with_journal(statement, *node->journal(), node->account(), options);
@@ -183,17 +208,18 @@ void reconcile_statement(const CommandLine& line, const StatementReconciliationO
   }
   for (ComparedFact& row : comparison.facts)
     if (const auto denied = booking.denied.find(row.line); denied != booking.denied.end()) row.note = denied->second;
-  const std::size_t differences = comparison.differences() + statement.unread.size();
+  const std::size_t differences = comparison.differences() + statement.unread.size() + statement.mismatches.size();
   const auto bookable = static_cast<std::size_t>(std::ranges::count_if(comparison.facts, &ComparedFact::is_bookable));
   if (line.json) {
     print_comparison_json(statement, comparison, booking);
   } else {
     print_comparison_tables(comparison);
     if (options.book) std::cout << noun_count(booking.booked, "fact") << " booked.\n";
-    if (!options.book && bookable > 0)
+    if (!options.book && !refused && bookable > 0)
       std::cout << "Nothing was booked. Pass --book to book " << noun_count(bookable, "fact") << ".\n";
     if (differences == 0) std::cout << "The books agree with the statement.\n";
   }
+  if (refused) throw CommandFailed(exit_differs, inconsistent_statement_text);
   if (!booking.denied.empty())
     throw CommandFailed(exit_denied,
                         noun_count(booking.denied.size(), "fact") + " could not be booked. The notes give the reasons.");

@@ -13,9 +13,10 @@ struct StatementReconciliationOptions {
   std::string broker_account;
   std::vector<std::string> symbols;  // SYMBOL=PRODUCT
   bool book = false;
+  bool ignore_mismatches = false;
   TableOptions table;
 
-  bool requested() const { return !file.empty() || book || !symbols.empty() || !broker_account.empty(); }
+  bool requested() const { return !file.empty() || book || ignore_mismatches || !symbols.empty() || !broker_account.empty(); }
 };
 
 // Adds the options to `reconcile`. They have their values once the command runs.

@@ -121,36 +121,55 @@ class BookFileSet {
   StagedFile matches_, after_, open_lots_, rollup_;
 };
 
-void write_statement_books(BrokerStatement& statement, const std::filesystem::path& file, const std::filesystem::path& directory,
-                           bool negative_prices, BookFilesReport& report) {
-  bool by_account = false;
-  for (const ImportedTrade& imported : statement.trades) {
-    if (const auto why = impossible_trade(imported.trade, negative_prices))
-      throw InputError(InputProblem::out_of_range, file.string(), imported.line, *why);
-    by_account |= !imported.trade.key.account.empty();
+struct StatementOutput {
+  const std::filesystem::path& directory;
+  Cells owner_columns;
+  std::function<Cells(const BookKey&)> owner_cells;
+  bool ignore_mismatches = false;
+};
+
+void write_statement_books(BrokerStatement& statement, const std::filesystem::path& file, const TableOptions& options,
+                           const StatementOutput& output, BookFilesReport& report) {
+  for (const ImportedTrade& imported : statement.trades)
     if (!imported.fee_asset.empty()) report.other_fees[imported.fee_asset] += imported.asset_fee;
-  }
-  std::filesystem::create_directories(directory);
-  BookFileSet files(directory, by_account ? Cells{"account_id"} : Cells{},
-                    [&](const BookKey& key) { return by_account ? Cells{key.account} : Cells{}; });
+  std::filesystem::create_directories(output.directory);
+  BookFileSet files(output.directory, output.owner_columns, output.owner_cells);
   TradeBooks books;
   book_statement(statement, file.string(), books, [&](const Trade& trade) { files.add(trade, books.book(trade), report); });
+  report_notes(statement, file, options);
+  if (!is_consistent(statement) && !output.ignore_mismatches)
+    throw InputError(InputProblem::contradiction, file.string(), 0, inconsistent_statement_text);
+  report.checked = statement.checked;
+  report.mismatches = statement.mismatches.size() + statement.unread.size();
   files.commit(books, report);
 }
 
 }  // namespace
 
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory, bool negative_prices,
-                                 const TableOptions& words) {
+                                 const TableOptions& words, bool ignore_mismatches) {
   BookFilesReport report;
   report.list = list_of(fills);
   if (auto statement = read_broker_statement(fills, words)) {
-    write_statement_books(*statement, fills, directory, negative_prices, report);
-    report_notes(*statement, fills, words);
+    bool by_account = statement->positions && !statement->positions->empty() && !statement->positions->front().account.empty();
+    for (const ImportedTrade& imported : statement->trades) {
+      if (const auto why = impossible_trade(imported.trade, negative_prices))
+        throw InputError(InputProblem::out_of_range, fills.string(), imported.line, *why);
+      by_account |= !imported.trade.key.account.empty();
+    }
+    const auto owner = [&](const BookKey& key) { return by_account ? Cells{key.account} : Cells{}; };
+    write_statement_books(*statement, fills, words,
+                          {directory, by_account ? Cells{"account_id"} : Cells{}, owner, ignore_mismatches}, report);
     return report;
   }
   FillFile file(fills, negative_prices, words);
   report.unread_columns = file.unread_columns();
+  if (file.is_statement()) {
+    BrokerStatement statement = file.read_all();
+    const auto owner = [&](const BookKey& key) { return file.owner_cells(key); };
+    write_statement_books(statement, fills, words, {directory, file.owner_columns(), owner, ignore_mismatches}, report);
+    return report;
+  }
   std::filesystem::create_directories(directory);
   BookFileSet files(directory, file.owner_columns(), [&](const BookKey& key) { return file.owner_cells(key); });
   TradeBooks books;

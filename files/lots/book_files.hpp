@@ -26,13 +26,15 @@ struct BookFilesReport {
   std::vector<std::string> unread_columns;
   std::vector<std::pair<BookKey, Rollup>> rollups;
   std::map<std::string, Money> other_fees{};  // by asset: fees that are not in the books, because they are in a third asset
+  std::uint64_t checked = 0;                  // figures of a statement that were compared with its rows
+  std::uint64_t mismatches = 0;               // that were ignored, with the rows that were not booked
 };
 
 // Reads `fills` once, writing as it goes; memory is that of the open lots and of seven days of fill ids. The four files
 // appear in `directory`, which is made where it is missing, when all are whole: a failure leaves none and changes none.
-// A broker's statement (files/statements/) is read into memory instead.
+// A broker's statement (files/statements/) is read into memory instead, and is refused if it fails its own checks.
 // Throws InputError and std::system_error.
 BookFilesReport write_book_files(const std::filesystem::path& fills, const std::filesystem::path& directory,
-                                 bool negative_prices = false, const TableOptions& words = {});
+                                 bool negative_prices = false, const TableOptions& words = {}, bool ignore_mismatches = false);
 
 }  // namespace tally

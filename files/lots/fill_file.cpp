@@ -122,6 +122,20 @@ bool FillFile::next(Trade& trade) {
   return true;
 }
 
+BrokerStatement FillFile::read_all() {
+  BrokerStatement all;
+  all.format = "list of fills";
+  all.has_trades = true;
+  if (statement_) statement_->keep_position_rows();
+  for (Trade trade; next(trade);) {
+    all.trades.push_back({trade, rows_.line()});
+    if (statement_) statement_->add_details(all.trades.back());
+  }
+  std::ranges::stable_sort(all.trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
+  if (statement_) add_position_rows(statement_->position_rows(), all);
+  return all;
+}
+
 void FillFile::judge(const Trade& trade) const {
   if (boundary::is_future(trade.at, machine_))
     fail(InputProblem::no_time,
@@ -169,7 +183,8 @@ std::vector<std::string> FillFile::unread_columns() const {
     const std::string& name = rows_.header()[i];
     const bool known = std::any_of(fill_table.columns.begin(), fill_table.columns.end(),
                                    [&](const KnownColumn& column) { return column.name == name; });
-    if (!known && i != rows_.time_column()) unread.push_back(rows_.written()[i]);
+    const bool checked = statement_ && i == statement_->realized_column();
+    if (!known && !checked && i != rows_.time_column()) unread.push_back(rows_.written()[i]);
   }
   return unread;
 }

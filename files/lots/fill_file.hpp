@@ -27,6 +27,9 @@ class FillFile {
   FillFile(const std::filesystem::path& file, bool negative_prices, const TableOptions& words = {});
 
   bool next(Trade& trade);  // false after the last
+  // Instead of next(), which refuses a row that changes a position without being a trade.
+  BrokerStatement read_all();
+  bool is_statement() const { return statement_.has_value(); }  // not in the documented form
   // The names, as our own files spell them, of the columns that say whose book it is: none, one or both.
   const std::vector<std::string>& owner_columns() const { return owner_columns_; }
   std::vector<std::string> owner_cells(const BookKey& key) const;

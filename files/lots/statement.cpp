@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "files/lots/coin_holdings.hpp"
 #include "files/statements/export_rows.hpp"
 
 namespace tally {
@@ -26,6 +27,9 @@ bool says_only_a_side(std::string_view word) {
 
 std::optional<Side> side_named(std::string_view word) {
   const std::string key = name_key(word);
+  if (key.starts_with("youbought")) return Side::buy;
+  if (key.starts_with("yousold")) return Side::sell;
+  if (is_one_of(key, "buyback* shortterm*")) return std::nullopt;
   if (key.ends_with("buy") || is_one_of(key, "b bto btc cover buy* bought* bot* kauf* achat* kjp* kp* compra* acquisto*"))
     return Side::buy;
   if (key.ends_with("sell") || is_one_of(key, "s sto stc sell* sold* sld* short* verkauf* vente* salg* slj* venta* vendita*"))
@@ -62,6 +66,11 @@ Statement::Statement(TableFile& rows)
       total_(rows.column("total")),
       detail_(rows.column("detail")) {
   if (!side_) find_side();
+  for (std::size_t i = 0; i < rows.written().size(); ++i) {
+    const std::string key = name_key(rows.written()[i]);
+    if (is_one_of(key, "realizedpl realizedpnl realisedpl realisedpnl realizedprofit realizedgainloss result")) realized_ = i;
+    if (key == "currencyresult") realized_currency_ = i;
+  }
   if (!multiplier_ && !proceeds_) rows.also_say("multiplier 1 assumed");
   // Of orders and their executions, closed lots and sums, the finest that the file has are the trades.
   constexpr std::string_view details = "execution trade fill order";
@@ -115,9 +124,35 @@ void Statement::find_side() {
   rows_.take_column(*side_, "side");
 }
 
+void Statement::take_other_row(std::string_view type, const std::string& description) {
+  const auto text = [&](const char* name) { return rows_.column(name) ? std::string(rows_.cell(*rows_.column(name))) : ""; };
+  PositionRow row{{text("account_id"), text("strategy_id"), text("symbol")}, rows_.time(), rows_.line(), std::string(type)};
+  try {
+    if (!rows_.blank(quantity_))
+      row.quantity = nearest_written_quantity(Written<Money>::parse(rows_.amount(quantity_).text)).value;
+  } catch (const DecimalError& error) {
+    rows_.fail(InputProblem::no_number, error.what());
+  }
+  const bool lacks_quantity = side_named(type) && rows_.blank(quantity_) && !rows_.blank(price_);
+  if (!lacks_quantity && !changes_position(row)) return rows_.leave_out(description);
+  if (!keeps_position_rows_)
+    rows_.fail(InputProblem::doubt, row.text() + " is not a trade. Replace it with a purchase or a sale");
+  position_rows_.push_back(std::move(row));
+}
+
+void Statement::add_details(ImportedTrade& imported) const {
+  imported.coin = coin_of_pair(imported.trade.key.symbol);
+  if (!realized_ || !number_text(rows_.cell(*realized_), rows_.decimal())) return;
+  const Money realized = rows_.measurement(*realized_).value;
+  if (!realized_currency_ || rows_.cell(*realized_currency_) == imported.trade.currency)
+    imported.realized = realized;
+  else if (realized != Money{})
+    imported.effect = TradeEffect::closes;
+}
+
 bool Statement::is_detail_wanted() {
   if (wanted_detail_.empty() || name_key(rows_.cell(*detail_)) == wanted_detail_) return true;
-  rows_.leave_out("of type " + std::string(rows_.cell(*detail_)));
+  take_other_row(rows_.cell(*detail_), "of type " + std::string(rows_.cell(*detail_)));
   return false;
 }
 
@@ -129,14 +164,15 @@ std::optional<Side> Statement::side(bool sold) {
     rows_.fail(InputProblem::doubt,
                "'" + std::string(word) + "' cancels an earlier trade. Remove cancelled trades from the statement");
   const auto side = side_named(word);
-  if (!side) rows_.leave_out(word.empty() ? "without a side" : "of type " + std::string(word));
+  if (!side && !sold && is_reinvestment(word)) return Side::buy;
+  if (!side) take_other_row(word, word.empty() ? "without a side" : "of type " + std::string(word));
   return side;
 }
 
 bool Statement::read(Trade& trade) {
   if (!is_detail_wanted()) return false;
   if (rows_.blank(quantity_) || rows_.blank(price_)) {
-    rows_.leave_out("without a quantity or a price");
+    take_other_row(side_ ? rows_.cell(*side_) : "", "without a quantity or a price");
     return false;
   }
   const NumberText quantity = rows_.amount(quantity_);

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "market/lots/trade_book.hpp"
+#include "files/lots/position_rows.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {
@@ -17,8 +18,16 @@ class Statement {
 
   // The row's trade but for what every list of fills says alike: symbol, account, time. False where the row is none.
   bool read(Trade& trade);
+  // Adds the broker's P&L and the coin of the row that was just read.
+  void add_details(ImportedTrade& imported) const;
+  std::optional<std::size_t> realized_column() const { return realized_; }
+
+  // Without this call, read() refuses a row that changes a position and is not a trade.
+  void keep_position_rows() { keeps_position_rows_ = true; }
+  const std::vector<PositionRow>& position_rows() const { return position_rows_; }
 
  private:
+  void take_other_row(std::string_view type, const std::string& description);
   void find_side();
   bool is_detail_wanted();
   std::optional<Side> side(bool sold);
@@ -30,6 +39,9 @@ class Statement {
   TableFile& rows_;
   std::size_t quantity_, price_;
   std::optional<std::size_t> side_, fee_, fee_currency_, currency_, multiplier_, proceeds_, total_, detail_;
+  std::optional<std::size_t> realized_, realized_currency_;
+  std::vector<PositionRow> position_rows_;
+  bool keeps_position_rows_ = false;
   std::string wanted_detail_;
   bool costs_below_zero_ = false;
   std::string base_;  // the coin that the row's quantity is of

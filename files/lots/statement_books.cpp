@@ -1,125 +1,285 @@
 #include "files/lots/statement_books.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "files/lots/broker_basis.hpp"
+#include "files/lots/coin_holdings.hpp"
+#include "files/lots/statement_timeline.hpp"
 #include "files/tables/input_error.hpp"
 #include "market/lots/conversion.hpp"
 
 namespace tally {
 namespace {
 
-Restatement unchanged_book(const TradeBooks& books, const BookKey& key, Multiplier multiplier, const std::string& currency) {
-  const TradeBook& book = books.at(key);
-  const bool used = !book.total().currency.empty();
-  return {book.lots(), {}, used ? book.total().multiplier : multiplier, used ? book.total().currency : currency};
-}
-
-Quantity signed_size(const Trade& trade) { return trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value; }
-
-// A trade that closes more than the statement has opened closes lots from before its period. They get the broker's cost basis.
-void open_earlier_lots(const ImportedTrade& imported, TradeBooks& books, BrokerStatement& statement) {
-  const Trade& trade = imported.trade;
-  Restatement book = unchanged_book(books, trade.key, trade.multiplier, trade.currency);
-  const Quantity closed = -signed_size(trade), held = position_of(book.lots);
-  if (sign(held) == -sign(closed) || abs(held) >= abs(closed)) return;
-  Lot lot{closed - held, {}, ExecutionId("before-statement"), statement.from.value_or(trade.at)};
-  const Money basis = prorated(*imported.closed_basis, lot.quantity, abs(closed));
-  set_cost_basis(lot, basis, book.multiplier);
-  book.lots.insert(book.lots.begin(), lot);
-  books.restate(trade.key, std::move(book));
-  ++statement.notes["closing a position from before the statement booked with the broker's cost basis"];
-}
-
-void transfer_lots(const Trade& trade, TradeBooks& books, BrokerStatement& statement) {
-  Restatement book = unchanged_book(books, trade.key, trade.multiplier, trade.currency);
-  const Quantity change = signed_size(trade);
-  if (sign(position_of(book.lots)) == -sign(change)) {
-    remove_lots(book.lots, -change, book.multiplier);
-    ++statement.notes["of outgoing transfers booked without P&L"];
-  } else if (trade.side == Side::buy) {
-    take(book.lots, {change, trade.price.value, book.multiplier, trade.id, trade.at, trade.cost});
-    ++statement.notes["of incoming transfers and rewards booked at market value"];
-  } else {
-    ++statement.notes["of outgoing transfers without an open lot skipped"];
-    return;
+// Adds `amount` to the cost basis, in proportion to each lot's cost, or to its quantity if the lots cost nothing.
+void spread_cost(Lots& lots, Money amount, Multiplier multiplier) {
+  Money total = cost_basis(lots, multiplier);
+  Quantity position = position_of(lots);
+  for (Lot& lot : lots) {
+    const Money cost = cost_basis(lot, multiplier);
+    const Money share = total == Money{} ? prorated(amount, lot.quantity, position) : prorated(amount, cost, total);
+    if (share != Money{}) set_cost_basis(lot, cost + share, multiplier);
+    amount -= share;
+    total -= cost;
+    position -= lot.quantity;
   }
-  books.restate(trade.key, std::move(book));
 }
 
-void apply_action(const ImportedAction& action, TradeBooks& books, BrokerStatement& statement) {
-  const BookKey from{action.account, {}, action.symbol}, into{action.account, {}, action.into};
-  Lots delivered;
-  if (action.kind == FactKind::spin_off) {
-    delivered.push_back({action.after, {}, ExecutionId("line-" + std::to_string(action.line)), action.at});
-    ++statement.notes["of spin-offs booked with a cost basis of zero"];
-  } else {
-    Restatement book = unchanged_book(books, from, 1, action.currency);
-    const Quantity held = position_of(book.lots);
-    if (held == Quantity{}) return;
-    const Quantity by_ratio = Quantity::from_units(prorated_units(held.units(), action.new_shares, action.old_shares));
-    const bool complete = held == action.before;
-    const Quantity after = complete ? action.after : by_ratio;
-    if (after != Quantity{}) rescale_lots(book.lots, after, book.multiplier);
-    if (action.before != Quantity{}) book.realized = prorated(action.cash, held, action.before);
+// One pass over a statement. Its notes and mismatches go to a statement of their own, so that a pass can be discarded.
+class StatementPass {
+ public:
+  StatementPass(const BrokerStatement& statement, const StatementTimeline& timeline, TradeBooks& books, SourceCosts& costs)
+      : statement_(statement), timeline_(timeline), books_(books), costs_(costs) {
+    findings_.fifo = statement.fifo;
+    for (const ImportedFact& one : statement.facts)
+      if (one.fact.kind == FactKind::return_of_capital) returns_[{one.account, {}, one.symbol}].push_back(one.fact.effective_at);
+  }
+
+  BrokerStatement run(const std::string& file, const std::function<void(const Trade&)>& book_trade) {
+    try {
+      for (const auto& [key, holding] : timeline_.holdings) open_holding(key, holding);
+      for (const StatementStep& step : timeline_.steps) {
+        line_ = step.trade ? step.trade->line : step.action->line;
+        if (step.action) {
+          apply_action(*step.action);
+        } else if (step.trade->trade.quantity.value <= Quantity{}) {
+          throw InputError(InputProblem::out_of_range, file, line_, "the quantity, net of its fee, must be positive");
+        } else if (step.trade->origin == TradeOrigin::transfer) {
+          transfer(*step.trade);
+        } else {
+          if (!step.repeated) prepare(*step.trade);
+          book_trade(step.trade->trade);
+        }
+      }
+      for (const auto& [key, holding] : timeline_.holdings) close_holding(key, holding);
+    } catch (const TradeRefused& refused) {
+      throw InputError(InputProblem::contradiction, file, line_, refused.what());
+    } catch (const DecimalError& error) {
+      throw InputError(InputProblem::out_of_range, file, line_, std::string("amounts are too large to book: ") + error.what());
+    }
+    for (const std::size_t source : costs_.unpriced) findings_.mismatches.push_back(sources_.at(source - 1));
+    return std::move(findings_);
+  }
+
+ private:
+  Restatement book_of(const BookKey& key) const {
+    const StatementHolding& holding = timeline_.holdings.at(key);
+    return {books_.at(key).lots(), {}, holding.multiplier, holding.currency};
+  }
+
+  Quantity position(const BookKey& key) const { return books_.at(key).total().position.value; }
+
+  // Adds a lot that was not bought within the statement, and returns its cost.
+  Money add_source(const BookKey& key, Lot lot, Money cost, LotCost kind, const std::string& description) {
+    sources_.push_back(
+        {line_, "the file has no cost basis for " + lot.quantity.text() + ' ' + key.symbol + ' ' + description, true});
+    if (costs_.known) cost += costs_.added[sources_.size()];
+    Restatement book = book_of(key);
+    if (cost != cost_basis(lot, book.multiplier)) set_cost_basis(lot, cost, book.multiplier);
+    book.realized = receive_lots(book.lots, {lot}, book.multiplier);
+    bases_[key].open(lot.execution, {kind, {}, {}, sources_.size()});
+    books_.restate(key, std::move(book));
+    return cost;
+  }
+
+  void open_holding(const BookKey& key, const StatementHolding& holding) {
+    if (holding.opening == Quantity{}) return;
+    line_ = holding.line;
+    Time at = statement_.from.value_or(Time{});
+    if (!timeline_.steps.empty()) {
+      const StatementStep& first = timeline_.steps.front();
+      at = std::min(statement_.from.value_or(Time{INT64_MAX}), first.trade ? first.trade->trade.at : first.action->at);
+    }
+    add_source(key, {holding.opening, {}, ExecutionId("before-statement"), at}, {}, LotCost::unknown,
+               "from before its period (" + holding.evidence + ')');
+    ++findings_.notes["showing a position from before the statement"];
+  }
+
+  // Gives the lots of `matches` the broker's cost basis, if the statement has no other source for it.
+  void price(const BookKey& key, const std::vector<TradeMatch>& matches, std::optional<Money> basis) {
+    Restatement book = book_of(key);
+    if (basis && bases_[key].price(book, matches, *basis, costs_)) {
+      books_.restate(key, std::move(book));
+      ++findings_.notes["booked with the broker's cost basis"];
+      return;
+    }
+    bases_[key].note_unpriced(matches, costs_);
+    if (basis)
+      findings_.mismatches.push_back({line_, "the cost basis of " + abs(*basis).text() + " is too low for " +
+                                                 matched_quantity(matches).text() + ' ' + key.symbol +
+                                                 ", given the purchases in the file"});
+  }
+
+  // A return of capital lowers the broker's cost basis.
+  void note_returns(const BookKey& key, Time until) {
+    for (auto& times = returns_[key]; !times.empty() && times.front() <= until; times.pop_front())
+      bases_[key].mark_estimated(books_.at(key).lots(), times.front());
+  }
+
+  void prepare(const ImportedTrade& imported) {
+    const Trade& trade = imported.trade;
+    BrokerBasis& basis = bases_[trade.key];
+    note_returns(trade.key, trade.at);
+    const LotFill fill{imported.change(), trade.price.value, trade.multiplier, trade.id, trade.at, trade.cost};
+    std::vector<TradeMatch> matches = matches_of(books_.at(trade.key).lots(), fill);
+    const Quantity closed = matched_quantity(matches);
+    if (basis.needs_price(matches)) {
+      price(trade.key, matches, stated_basis(imported, closed));
+      matches = matches_of(books_.at(trade.key).lots(), fill);
+    }
+    if (imported.effect == TradeEffect::closes && closed != -fill.quantity)
+      findings_.check(line_, "the closed quantity of " + trade.key.symbol, trade.quantity.value, abs(closed));
+    basis.compare(imported, matches, closed == position(trade.key), findings_);
+    if (closed == -fill.quantity) return;
+    basis.open(trade.id, {imported.other_method ? LotCost::other_method : LotCost::paid, trade.quantity.value, trade.fee.value});
+    if (trade.side == Side::sell && imported.effect == TradeEffect::unknown && !imported.exchanges_cash)
+      ++findings_.notes["selling more than the file has bought, booked as a short sale"];
+  }
+
+  void transfer(const ImportedTrade& imported) {
+    const Trade& trade = imported.trade;
+    Quantity rest = imported.change();
+    if (sign(position(trade.key)) == -sign(rest)) {
+      Restatement book = book_of(trade.key);
+      rest += position_of(remove_lots(book.lots, -rest, book.multiplier));
+      books_.restate(trade.key, std::move(book));
+      ++findings_.notes["of outgoing transfers booked without P&L"];
+    }
+    if (rest == Quantity{} || (imported.exchanges_cash && rest < Quantity{})) return;
+    add_source(trade.key, {rest, trade.price.value, trade.id, trade.at}, prorated(imported.paid(), rest, imported.change()),
+               imported.cost_unknown ? LotCost::unknown
+               : statement_.fifo     ? LotCost::estimated
+                                     : LotCost::paid,
+               "that were transferred in");
+    ++findings_.notes[imported.paid() == Money{} ? "of incoming transfers and rewards without a value"
+                                                 : "of incoming transfers and rewards booked at market value"];
+  }
+
+  void check_ratio(const ImportedAction& action, Quantity held, Quantity stated) {
+    const Quantity computed = Quantity::from_units(prorated_units(held.units(), action.new_shares, action.old_shares));
+    findings_.check(line_, "the quantity of " + action.into + " from the corporate action", stated, computed, below_one_share);
+  }
+
+  // The value of the new shares moves from the parent's cost basis, until the broker's own division shows.
+  void spin_off(const ImportedAction& action, const BookKey& from, const BookKey& into) {
+    const Quantity held = position(from);
+    const std::size_t earlier = findings_.mismatches.size();
+    if (held != Quantity{}) check_ratio(action, held, action.after);
+    if (findings_.mismatches.size() > earlier && !statement_.positions)
+      findings_.mismatches.back().only_lots =
+          prorated_units(abs(held).units(), action.new_shares, action.old_shares) < abs(action.after).units();
+    Restatement parent = book_of(from);
+    const Money available = abs(cost_basis(parent.lots, parent.multiplier));
+    const Money value = available == Money{} ? action.value : std::min(action.value, available);
+    const Money cost = add_source(into, {action.after, {}, ExecutionId("line-" + std::to_string(line_)), action.at},
+                                  action.after < Quantity{} ? -value : value, LotCost::estimated, "from a spin-off");
+    ++findings_.notes["of spin-offs and rights issues applied"];
+    if (held == Quantity{} && action.cash == Money{}) return;
+    spread_cost(parent.lots, -cost, parent.multiplier);
+    parent.realized = action.cash;
+    bases_[from].mark_estimated(parent.lots);
+    books_.restate(from, std::move(parent));
+  }
+
+  void apply_action(const ImportedAction& action) {
+    const BookKey from{action.account, {}, action.symbol}, into{action.account, {}, action.into};
+    if (action.kind == FactKind::spin_off) return spin_off(action, from, into);
+    note_returns(from, action.at);
+    const Quantity held = position(from);
+    const Quantity given = action.partial && held >= action.before ? action.before : held;
+    if (action.derived && statement_.fifo) check_ratio(action, held, held + action.after - action.before);
+    if (!action.derived && (!action.partial || given != action.before))
+      findings_.check(line_, "the position in " + action.symbol + " before the corporate action", action.before, given);
+    if (given == Quantity{} || action.before == Quantity{}) return;
+    const Quantity after = action.derived ? held + action.after - action.before : prorated(action.after, given, action.before);
+    Restatement book = book_of(from);
+    Lots moved = remove_lots(book.lots, given, book.multiplier);
+    // Cash that the broker does not realize changes the cost basis. A subscription price always does.
+    book.realized = action.realized.value_or(sign(action.cash) == sign(given) ? action.cash : Money{});
+    spread_cost(moved, book.realized - action.cash, book.multiplier);
+    if (after == Quantity{}) book.realized -= cost_basis(std::exchange(moved, {}), book.multiplier);
+    rescale_lots(moved, after, book.multiplier);
+    bases_[into].inherit(bases_[from], moved, after, given);
+    ++findings_.notes[action.kind == FactKind::split ? "of splits applied" : "of share exchanges applied"];
     if (action.kind == FactKind::split) {
+      book.lots = std::move(moved);
       book.new_shares = Quantity::whole(action.new_shares);
       book.old_shares = Quantity::whole(action.old_shares);
-    } else {
-      delivered = std::exchange(book.lots, {});
+      return books_.restate(from, std::move(book));
     }
-    books.restate(from, std::move(book));
-    ++statement.notes[action.kind == FactKind::split ? "of splits applied" : "of share exchanges applied"];
+    Restatement receiver = book_of(into);
+    for (Lot& lot : moved) {
+      set_cost_basis(lot, cost_basis(lot, book.multiplier), receiver.multiplier);
+      if (action.partial && (action.cash < Money{} || !statement_.fifo)) lot.opened_at = action.at;  // a purchase
+    }
+    receiver.realized = receive_lots(receiver.lots, moved, receiver.multiplier);
+    std::ranges::stable_sort(receiver.lots, {}, &Lot::opened_at);
+    books_.restate(from, std::move(book));
+    books_.restate(into, std::move(receiver));
   }
-  if (delivered.empty()) return;
-  Restatement receiver = unchanged_book(books, into, books.at(from).total().multiplier, action.currency);
-  receiver.realized = receive_lots(receiver.lots, delivered, receiver.multiplier);
-  books.restate(into, std::move(receiver));
+
+  void close_holding(const BookKey& key, const StatementHolding& holding) {
+    line_ = holding.closing_line;
+    const Quantity held = position(key);
+    if (statement_.fifo) bases_[key].report(findings_);
+    if (holding.closing) findings_.check(line_, "the closing position in " + key.symbol, *holding.closing, held);
+    note_returns(key, Time{INT64_MAX});
+    const std::vector<TradeMatch> open = matches_of(books_.at(key).lots(), {-held, {}, holding.multiplier, {}, {}});
+    if (!bases_[key].needs_price(open)) return;
+    std::optional<Money> basis;
+    if (holding.closing_cost && holding.closing == held)
+      basis = held < Quantity{} ? -*holding.closing_cost : *holding.closing_cost;
+    price(key, open, basis);
+  }
+
+  const BrokerStatement& statement_;
+  const StatementTimeline& timeline_;
+  TradeBooks& books_;
+  SourceCosts& costs_;
+  BrokerStatement findings_;
+  std::map<BookKey, BrokerBasis> bases_;
+  std::map<BookKey, std::deque<Time>> returns_;
+  std::vector<StatementMismatch> sources_;  // reported if their cost is needed and never shown
+  std::size_t line_ = 0;
+};
+
+BrokerStatement trial_pass(const BrokerStatement& statement, const StatementTimeline& timeline, const std::string& file,
+                           SourceCosts& costs) {
+  TradeBooks books;
+  return StatementPass(statement, timeline, books, costs).run(file, [&](const Trade& trade) { books.book(trade); });
 }
 
-// The statement has no lots for shares that were bought before its period and are still held.
-void note_position_differences(const TradeBooks& books, BrokerStatement& statement) {
-  if (!statement.positions) return;
-  std::map<BookKey, Quantity> reported;
-  for (const ImportedPosition& position : *statement.positions)
-    reported[{position.account, {}, position.symbol}] += position.quantity;
-  for (const auto& [key, total] : books.rollups())
-    if (const auto found = reported.find(key); found != reported.end()) found->second -= total.position.value;
-  for (const auto& [key, difference] : reported)
-    if (difference != Quantity{})
-      ++statement.notes["of open positions with lots from before the statement, which are not listed"];
+void take_mismatches(const BrokerStatement& findings, BrokerStatement& statement) {
+  statement.checked += findings.checked;
+  statement.mismatches.insert(statement.mismatches.end(), findings.mismatches.begin(), findings.mismatches.end());
+  std::ranges::stable_sort(statement.mismatches, {}, &StatementMismatch::line);
 }
 
 }  // namespace
 
+// The cost of an earlier lot shows only when it is sold, or at the end. A trial pass finds it, so that the lot has it throughout.
 void book_statement(BrokerStatement& statement, const std::string& file, TradeBooks& books,
                     const std::function<void(const Trade&)>& book_trade) {
-  std::size_t line = 0;
-  auto action = statement.actions.begin();
-  const auto apply_actions_until = [&](Time at) {
-    for (; action != statement.actions.end() && action->at <= at; ++action) {
-      line = action->line;
-      apply_action(*action, books, statement);
-    }
-  };
-  try {
-    for (const ImportedTrade& imported : statement.trades) {
-      apply_actions_until(imported.trade.at);
-      line = imported.line;
-      if (imported.trade.quantity.value <= Quantity{})
-        throw InputError(InputProblem::out_of_range, file, line, "the quantity, net of its fee, must be positive");
-      if (imported.closed_basis) open_earlier_lots(imported, books, statement);
-      if (imported.origin == TradeOrigin::transfer)
-        transfer_lots(imported.trade, books, statement);
-      else
-        book_trade(imported.trade);
-    }
-    apply_actions_until(Time{INT64_MAX});
-  } catch (const TradeRefused& refused) {
-    throw InputError(InputProblem::contradiction, file, line, refused.what());
-  } catch (const DecimalError& error) {
-    throw InputError(InputProblem::out_of_range, file, line, std::string("amounts are too large to book: ") + error.what());
-  }
-  note_position_differences(books, statement);
+  merge_coin_holdings(statement);
+  const StatementTimeline timeline = statement_timeline(statement);
+  SourceCosts costs;
+  if (statement.fifo) trial_pass(statement, timeline, file, costs);
+  costs.known = statement.fifo;
+  const BrokerStatement findings = StatementPass(statement, timeline, books, costs).run(file, book_trade);
+  for (const auto& [note, rows] : findings.notes) statement.notes[note] += rows;
+  take_mismatches(findings, statement);
+}
+
+void check_statement(BrokerStatement& statement, const std::string& file) {
+  if (statement.spot) return;  // these exports have no P&L and no positions
+  SourceCosts costs;
+  take_mismatches(trial_pass(statement, statement_timeline(statement), file, costs), statement);
+  std::erase_if(statement.mismatches, [](const StatementMismatch& mismatch) { return mismatch.only_lots; });
+}
+
+bool is_consistent(const BrokerStatement& statement) {
+  return statement.mismatches.empty() && std::ranges::none_of(statement.unread, &UnreadRow::moves_position);
 }
 
 }  // namespace tally

@@ -2,6 +2,7 @@
 // has one row per change of a balance.
 #include <algorithm>
 
+#include "files/lots/coin_holdings.hpp"
 #include "files/lots/statement.hpp"
 #include "files/statements/export_rows.hpp"
 
@@ -11,9 +12,22 @@ namespace {
 constexpr std::string_view binance_time = "dateutc timeutc utctime time";
 
 // Recent exports write the year with two digits: 25-01-04 11:08:17.
+bool has_short_year(std::string_view cell) { return cell.size() > 8 && cell[2] == '-' && cell[5] == '-' && cell[8] == ' '; }
+
 Time binance_time_of(const ExportRow& row) {
   const std::string cell = row.required(binance_time);
-  return row.parse_time(cell.size() > 8 && cell[2] == '-' && cell[5] == '-' && cell[8] == ' ' ? "20" + cell : cell);
+  return row.parse_time(has_short_year(cell) ? "20" + cell : cell);
+}
+
+FormatEvidence binance_formats(const std::vector<RaggedRow>& lines) {
+  FormatEvidence evidence;
+  for (const RaggedRow& line : lines) {
+    RaggedRow others(line.line());
+    for (std::size_t i = 0; i < line.size(); ++i)
+      if (!has_short_year(line[i])) others.add(line[i]);
+    evidence.add(others);
+  }
+  return evidence;
 }
 
 struct CoinAmount {
@@ -57,6 +71,12 @@ void add_binance_fill(const ExportRow& order, const ExportRow& fill, BrokerState
   if (!total.empty()) terms.paid = coin_amount(fill, total, {quote}).amount.value;
   terms.id = fill.text("tradeid");
   ImportedTrade imported = imported_trade(terms, fill.line());
+  if (statement.spot) {
+    imported.coin = base;
+    check_trade_amount(imported, statement);
+  } else if (const std::string profit = fill.text("realizedprofit"); !profit.empty()) {
+    imported.realized = coin_amount(fill, profit, {quote}).amount.value;
+  }
   if (const std::string cell = fill.text("fee"); !cell.empty()) {
     const CoinAmount fee = coin_amount(fill, cell, {base, quote});
     charge_fee(imported, fee.amount, fee.coin.empty() ? fill.text("feecoin feeasset") : fee.coin, base);
@@ -67,19 +87,18 @@ void add_binance_fill(const ExportRow& order, const ExportRow& fill, BrokerState
 }
 
 // In the order history, an order may be followed by a header and rows of its fills, whose first cell is empty.
-void read_binance_trades(const ExportSource& source, const std::vector<ExportLine>& lines, BrokerStatement& statement) {
-  const ExportHeader header = export_header(lines.front().cells);
-  const auto is_fill = [&](std::size_t i) { return i < lines.size() && lines[i].cells.front().empty(); };
+void read_binance_trades(const ExportSource& source, const std::vector<RaggedRow>& lines, BrokerStatement& statement) {
+  const ExportHeader header = export_header(lines.front().cells());
+  const auto is_fill = [&](std::size_t i) { return i < lines.size() && lines[i][0].empty(); };
   for (std::size_t i = 1; i < lines.size(); ++i) {
-    if (lines[i].cells == lines.front().cells) continue;
+    if (lines[i].repeats(lines.front())) continue;
     const ExportRow order(source, header, lines[i]);
-    if (lines[i].cells.size() < header->size())
-      order.fail(InputProblem::wrong_width, "the row has fewer cells than the header. Export the file again");
+    order.require_width();
     if (!is_fill(i + 1)) {
       add_binance_fill(order, order, statement);
       continue;
     }
-    const ExportHeader fills = export_header(lines[++i].cells);
+    const ExportHeader fills = export_header(lines[++i].cells());
     while (is_fill(i + 1)) add_binance_fill(order, {source, fills, lines[++i]}, statement);
   }
   std::vector<ImportedTrade>& trades = statement.trades;
@@ -109,6 +128,7 @@ void add_balance_trade(const BalanceChanges& changes, BrokerStatement& statement
                                            {price_per_unit(-quote->second, size.value)},
                                            quote->second},
                                           changes.line);
+  imported.coin = base->first;
   for (const auto& [coin, change] : changes.fees) charge_fee(imported, {-change}, coin, base->first);
   statement.trades.push_back(std::move(imported));
 }
@@ -122,13 +142,26 @@ void add_binance_fact(const ExportRow& row, FactKind kind, BrokerStatement& stat
   statement.facts.push_back(std::move(added));
 }
 
-void read_binance_transactions(const ExportSource& source, const std::vector<ExportLine>& lines, BrokerStatement& statement) {
-  const ExportHeader header = export_header(lines.front().cells);
+// The file has no price for these rows. A reward costs nothing, and the cost of a deposit is not known.
+void add_binance_transfer(const ExportRow& row, bool is_reward, BrokerStatement& statement) {
+  const std::string coin = row.required("coin asset");
+  const Quantity change = row.quantity("change amount");
+  if (is_cash_asset(coin) || change == Quantity{}) return;
+  ImportedTrade& added =
+      statement.trades.emplace_back(imported_trade({{{}, {}, coin}, {}, binance_time_of(row), {change}, {}}, row.line()));
+  added.origin = TradeOrigin::transfer;
+  added.coin = coin;
+  added.cost_unknown = !is_reward;
+}
+
+void read_binance_transactions(const ExportSource& source, const std::vector<RaggedRow>& lines, BrokerStatement& statement) {
+  const ExportHeader header = export_header(lines.front().cells());
   std::map<Time, BalanceChanges> seconds;
   for (auto line = lines.begin() + 1; line != lines.end(); ++line) {
     const ExportRow row(source, header, *line);
     const std::string written = row.required("operation type"), operation = name_key(written);
     const auto is = [&](std::string_view names) { return place_among(names, operation) != std::string_view::npos; };
+    const bool is_coin = !is_cash_asset(row.text("coin asset"));
     if (is("buy sell fee transaction* binanceconvert largeotctrading smallassetsexchange* buycrypto* "
            "stablecoinsautoconversion")) {
       const Time at = binance_time_of(row);
@@ -139,11 +172,17 @@ void read_binance_transactions(const ExportSource& source, const std::vector<Exp
       add_binance_fact(row, FactKind::funding, statement);
     } else if (operation.ends_with("interest")) {
       add_binance_fact(row, FactKind::interest, statement);
+      add_binance_transfer(row, true, statement);
+    } else if (is_coin && is("deposit withdraw*")) {
+      add_binance_transfer(row, false, statement);
+    } else if (is_coin && (operation.ends_with("rewards") || is("distribution airdrop* referral* commission* cashback*"))) {
+      add_binance_transfer(row, true, statement);
     } else if (is("deposit withdraw* fiat* transfer*") || operation.ends_with("subscription") ||
                operation.ends_with("redemption")) {
       ++statement.notes["of deposits, withdrawals and transfers skipped"];
     } else {
-      statement.unread.push_back({row.line(), written + " of " + row.text("change amount") + ' ' + row.text("coin asset")});
+      statement.unread.push_back(
+          {row.line(), written + " of " + row.text("change amount") + ' ' + row.text("coin asset"), is_coin});
     }
   }
   for (auto changes = seconds.begin(); changes != seconds.end(); ++changes) {
@@ -162,9 +201,9 @@ void read_binance_transactions(const ExportSource& source, const std::vector<Exp
 
 }  // namespace
 
-std::optional<BrokerStatement> read_binance(const ExportSource& source, const std::vector<ExportLine>& lines) {
+std::optional<BrokerStatement> read_binance(ExportSource& source, const std::vector<RaggedRow>& lines) {
   if (lines.empty()) return std::nullopt;
-  const ExportHeader header = export_header(lines.front().cells);
+  const ExportHeader header = export_header(lines.front().cells());
   const auto has = [&](std::string_view names) { return has_column(header, names); };
   if (!has(binance_time)) return std::nullopt;
   const bool in_utc = has("dateutc timeutc utctime");
@@ -172,14 +211,17 @@ std::optional<BrokerStatement> read_binance(const ExportSource& source, const st
   if (in_utc) clock.times.zone.reset();
   BrokerStatement statement;
   statement.has_trades = true;
+  statement.spot = !has("realizedprofit");
   if ((has("operation") && has("coin") && has("change")) || (in_utc && header->size() <= 6 && has("type") && has("asset"))) {
     statement.format = "Binance transaction history";
     statement.has_cash_facts = true;
+    clock.decide_formats(binance_formats(lines));
     read_binance_transactions(clock, lines, statement);
   } else if (has("side type") &&
              ((has("pair") && has("executed") && has("amount") && has("fee")) || (in_utc && has("pair") && has("orderamount")) ||
               (in_utc && has("market symbol") && has("feecoin realizedprofit")))) {
     statement.format = "Binance trade history";
+    clock.decide_formats(binance_formats(lines));
     read_binance_trades(clock, lines, statement);
   } else {
     return std::nullopt;

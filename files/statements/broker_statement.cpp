@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "files/lots/fill_file.hpp"
 #include "files/statements/export_rows.hpp"
+#include "files/tables/column_mapping.hpp"
 #include "files/tables/utf8_text.hpp"
 
 namespace tally {
@@ -22,35 +24,39 @@ bool may_be_export(std::string_view start) {
 }
 
 // Empty if the file cannot be an export.
-std::string export_text(const std::filesystem::path& file) {
+std::string export_start(const std::filesystem::path& file) {
   std::string text;
   try {
     if (!std::filesystem::is_regular_file(file)) return {};  // a pipe can be read only once
     Utf8Text input(file);
-    bool probed = false;
     for (std::string_view piece = input.more(); !piece.empty(); piece = input.more()) {
       text += piece;
-      if (text.size() >= export_probe_bytes && !std::exchange(probed, true) && !may_be_export(text)) return {};
-      if (text.size() > export_bytes_max) break;
+      if (text.size() >= export_probe_bytes) return may_be_export(text) ? text : std::string();
     }
   } catch (const TextFileError&) {
     return {};  // the reader of fills reports the cause with its line
   }
-  if (text.size() > export_bytes_max)
-    throw InputError(InputProblem::unreadable, file.string(), 0, "the statement is larger than 256 MiB. Export a shorter period");
   return text;
 }
 
-ExportSource export_source(const std::filesystem::path& file, const TableOptions& options) {
-  ExportSource source{file.string(), {}};
-  if (!options.time.empty()) source.times.dates = options.time == "day-first" ? DateOrder::day_first : DateOrder::month_first;
+std::optional<BrokerStatement> read_export(const std::filesystem::path& file, const TableOptions& options) {
+  const std::string start = export_start(file);
+  if (start.empty()) return std::nullopt;
+  ExportSource source{file.string(), {}, options};
   if (!options.file_zone.empty()) source.times.zone.emplace(options.file_zone);
-  return source;
-}
-
-std::optional<BrokerStatement> read_export(const ExportSource& source, const std::string& text) {
-  if (trimmed(text).starts_with('<') || text.find("<FlexStatement") != std::string::npos) return read_ibkr_xml(source, text);
-  const std::vector<ExportLine> lines = export_lines(text);
+  if (start.find("<Flex") != std::string::npos) return read_ibkr_xml(source);
+  ExportProgress progress(file, options);
+  std::vector<RaggedRow> lines;
+  std::size_t bytes = 0;
+  try {
+    source.separator = read_ragged_rows(file, [&](RaggedRow row, std::size_t size) {
+      lines.push_back(std::move(row));
+      progress.reach(lines.size(), bytes += size);
+    });
+  } catch (const TextFileError&) {
+    if (may_be_export(start)) throw;
+    return std::nullopt;
+  }
   for (const auto reader : {read_ibkr_csv, read_coinbase, read_binance})
     if (auto statement = reader(source, lines)) return statement;
   return std::nullopt;
@@ -59,28 +65,42 @@ std::optional<BrokerStatement> read_export(const ExportSource& source, const std
 // One symbol may be listed in several currencies, and a book has only one.
 void separate_listings(BrokerStatement& statement) {
   std::map<BookKey, std::string> currencies;
+  std::set<std::string> renamed;
   for (ImportedTrade& imported : statement.trades) {
     Trade& trade = imported.trade;
-    if (currencies.try_emplace(trade.key, trade.currency).first->second == trade.currency) continue;
+    if (!imported.coin.empty() || currencies.try_emplace(trade.key, trade.currency).first->second == trade.currency) continue;
     trade.key.symbol += '.' + trade.currency;
     ++statement.notes["in a second currency booked as " + trade.key.symbol];
+    renamed.insert(trade.key.symbol);
   }
+  std::erase_if(statement.opening, [&](const ImportedPosition& one) {  // it has no currency
+    return std::ranges::any_of(renamed, [&](const std::string& name) { return name.starts_with(one.symbol + '.'); });
+  });
+  if (!statement.positions) return;
+  for (ImportedPosition& one : *statement.positions)
+    if (renamed.contains(one.symbol + '.' + one.currency)) one.symbol += '.' + one.currency;
 }
 
 void keep_symbol(BrokerStatement& statement, const std::string& symbol) {
   std::erase_if(statement.trades, [&](const ImportedTrade& one) { return one.trade.key.symbol != symbol; });
   std::erase_if(statement.actions, [&](const ImportedAction& one) { return one.symbol != symbol && one.into != symbol; });
   std::erase_if(statement.facts, [&](const ImportedFact& one) { return one.symbol != symbol; });
+  std::erase_if(statement.opening, [&](const ImportedPosition& one) { return one.symbol != symbol; });
   if (statement.positions) std::erase_if(*statement.positions, [&](const ImportedPosition& one) { return one.symbol != symbol; });
 }
 
 }  // namespace
 
 std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path& file, const TableOptions& options) {
-  if (!options.columns.empty()) return std::nullopt;
+  const ColumnMapping mapping(options.columns);
+  if (!mapping.in_order.empty() || mapping.by_name.size() > (mapping.of("decimal") ? 1U : 0U)) return std::nullopt;
   std::optional<BrokerStatement> statement;
   try {
-    statement = read_export(export_source(file, options), export_text(file));
+    statement = read_export(file, options);
+  } catch (const InputError&) {
+    throw;
+  } catch (const TextFileError& error) {
+    throw InputError(InputProblem::unreadable, file.string(), 0, error.what());
   } catch (const ZoneError& error) {
     throw InputError(InputProblem::no_time, file.string(), 0, error.what());
   } catch (const DecimalError& error) {
@@ -99,22 +119,20 @@ std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path
 
 BrokerStatement read_statement_or_fills(const std::filesystem::path& file, const TableOptions& options) {
   if (auto statement = read_broker_statement(file, options)) return std::move(*statement);
-  BrokerStatement statement;
-  statement.format = "list of fills";
-  statement.has_trades = true;
-  FillFile fills(file, true, options);
-  for (Trade trade; fills.next(trade);) statement.trades.push_back({trade});
-  std::ranges::stable_sort(statement.trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
-  return statement;
+  return FillFile(file, true, options).read_all();
 }
 
 void report_notes(const BrokerStatement& statement, const std::filesystem::path& file, const TableOptions& options) {
   if (!options.say) return;
   std::string text = file.filename().string() + ": " + statement.format;
   for (const auto& [note, rows] : statement.notes) text += "; " + std::to_string(rows) + (rows == 1 ? " row " : " rows ") + note;
+  text += statement.checked == 0 ? "; the file has no totals to check against"
+                                 : "; checked against " + std::to_string(statement.checked) + " of the file's own figures";
   options.say(text);
   for (const UnreadRow& row : statement.unread)
     options.say(file.filename().string() + ':' + std::to_string(row.line) + ": not booked: " + row.text);
+  for (const StatementMismatch& row : statement.mismatches)
+    options.say(file.filename().string() + ':' + std::to_string(row.line) + ": " + row.text);
 }
 
 }  // namespace tally

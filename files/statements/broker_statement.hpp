@@ -23,6 +23,9 @@ enum class TradeOrigin : std::uint8_t {
   transfer,  // from or to another account, or a reward. An outgoing transfer realizes no P&L
 };
 
+// The effect on the position, as the broker marks it.
+enum class TradeEffect : std::uint8_t { unknown, opens, closes, flips };
+
 struct ImportedTrade {
   Trade trade;  // its quantity is net of a fee in the traded coin
   std::size_t line = 0;
@@ -30,7 +33,19 @@ struct ImportedTrade {
   std::string fee_asset{};  // of `asset_fee`, a fee that is in neither the trade's currency nor the traded coin
   Money asset_fee{};
   std::optional<Money> closed_basis{};  // the broker's cost basis (>= 0), if the whole trade closes a position
+  std::optional<Money> realized{};      // the broker's P&L
+  TradeEffect effect = TradeEffect::unknown;
+  bool other_method = false;    // the broker's cost basis is known not to be plain FIFO, as after a wash sale
+  bool cost_unknown = false;    // an incoming transfer without a value
+  bool exchanges_cash = false;  // a currency conversion, which the broker does not list as a position
+  std::string coin{};           // the base asset, if the symbol is a spot pair or a coin
+
+  Quantity change() const { return trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value; }
+  Money paid() const { return trade.cost ? *trade.cost : notional(trade.price.value, change(), trade.multiplier); }
 };
+
+// A broker may round the result of a corporate action to whole shares.
+inline constexpr Quantity below_one_share = Quantity::from_units(999'999'999);
 
 // A split (`into` equals `symbol`), a share exchange or a spin-off, as it changes lots.
 struct ImportedAction {
@@ -42,6 +57,10 @@ struct ImportedAction {
   Quantity after;   // of `into`
   std::int64_t new_shares = 1, old_shares = 1;
   Money cash{};
+  std::optional<Money> realized{};  // the broker's P&L
+  Money value{};                    // of the delivered shares
+  bool partial = false;             // `before` is only a part of the position
+  bool derived = false;             // the row has only the change, and `before` is computed from the ratio
 };
 
 struct ImportedFact {
@@ -50,13 +69,18 @@ struct ImportedFact {
   std::string account, symbol;
   std::string into{};
   bool ex_date_unknown = false;  // a dividend's effective time is its pay date
+  Quantity removed{};            // by a cash offer or a delisting
 };
 
-// A position or cash balance at the end of the period.
+// A position or cash balance at the start or the end of the period.
 struct ImportedPosition {
   std::string account, symbol;
   Quantity quantity;
   std::optional<Price> mark;
+  std::optional<Money> cost{};  // with commissions
+  std::string currency{};
+  Multiplier multiplier = 1;
+  std::size_t line = 0;
 };
 struct ImportedCash {
   std::string account, currency;  // an empty currency is the account's
@@ -66,7 +90,26 @@ struct ImportedCash {
 struct UnreadRow {
   std::size_t line = 0;
   std::string text;
+  bool moves_position = true;
 };
+
+// A dividend that the broker took back.
+struct ImportedReversal {
+  ImportedFact payment;
+  bool payment_listed = false;  // the statement has the original row too
+};
+
+// A figure of the statement that its own rows do not give, or that they leave open.
+struct StatementMismatch {
+  std::size_t line = 0;
+  std::string text;
+  bool only_lots = false;  // history from before the statement is missing, which an account has in its own books
+};
+
+template <class Figure>
+StatementMismatch figure_mismatch(std::size_t line, const std::string& subject, Figure stated, Figure computed) {
+  return {line, subject + " is " + stated.text() + " in the file, but its rows give " + computed.text()};
+}
 
 struct BrokerStatement {
   std::string format;            // "Interactive Brokers activity statement"
@@ -81,16 +124,28 @@ struct BrokerStatement {
   std::map<std::string, std::size_t> notes;  // assumptions and skipped rows, with the number of rows
   bool has_trades = false;                   // it has a section for trades, even if that is empty
   bool has_cash_facts = false;
+  std::vector<ImportedPosition> opening{};  // a symbol that is not listed may have been held too
+  std::vector<ImportedReversal> reversals{};
+  std::vector<StatementMismatch> mismatches{};
+  std::size_t checked = 0;  // figures that were compared with the rows
+  bool fifo = false;        // the broker's P&L is FIFO. Otherwise it can be compared only when a position is flat
+  bool spot = false;        // no position can be short
+
+  template <class Figure>
+  void check(std::size_t line, const std::string& subject, Figure stated, Figure computed, Figure tolerance = {}) {
+    ++checked;
+    if (abs(stated - computed) > tolerance) mismatches.push_back(figure_mismatch(line, subject, stated, computed));
+  }
 };
 
 // Reads a file of Interactive Brokers, Coinbase or Binance into memory. Returns nothing for any other file, and if
-// `options.columns` is set. Throws InputError.
+// `options.columns` maps a column. Throws InputError.
 std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path& file, const TableOptions& options = {});
 
 // The same, but any other file is read as a list of fills (files/lots/fill_file.hpp).
 BrokerStatement read_statement_or_fills(const std::filesystem::path& file, const TableOptions& options = {});
 
-// Passes the format, the notes and the unread rows to `options.say`.
+// Passes the format, the notes, the unread rows and the mismatches to `options.say`.
 void report_notes(const BrokerStatement& statement, const std::filesystem::path& file, const TableOptions& options);
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 
 #include "files/statements/export_rows.hpp"
 #include "files/tables/column_names.hpp"
+#include "files/tables/number_text.hpp"
 
 namespace tally {
 namespace {
@@ -32,7 +33,7 @@ std::vector<std::string> note_words(const ExportRow& row) {
 // The other side of a trade between two coins: it has the row's value, in the opposite direction.
 void add_other_coin(const ExportRow& row, ImportedTerms terms, const std::string& coin, const std::string& quantity, Money value,
                     BrokerStatement& statement) {
-  const Written<Quantity> size = nearest_written_quantity(row.parse_amount(quantity));
+  const Written<Quantity> size = nearest_written_quantity(row.parse_amount(quantity, decimal_sign_in(quantity).value_or('.')));
   if (coin == terms.currency || size.value == Quantity{}) return;
   terms.key.symbol = coin;
   terms.quantity = terms.quantity.value < Quantity{} ? size : -size;
@@ -102,21 +103,24 @@ void add_coinbase_row(const ExportRow& row, const std::string& header_currency, 
 
 }  // namespace
 
-std::optional<BrokerStatement> read_coinbase(const ExportSource& source, const std::vector<ExportLine>& lines) {
+std::optional<BrokerStatement> read_coinbase(ExportSource& source, const std::vector<RaggedRow>& lines) {
   const auto first = std::ranges::find_if(
-      lines, [](const ExportLine& line) { return std::ranges::find(line.cells, "Quantity Transacted") != line.cells.end(); });
+      lines, [](const RaggedRow& line) { return std::ranges::count(line.cells(), "Quantity Transacted") > 0; });
   if (first == lines.end()) return std::nullopt;
-  std::vector<std::string> names = first->cells;
+  source.decide_formats(lines);
+  std::vector<std::string> names = first->cells();
   const std::string currency = strip_currency(names);
   const ExportHeader header = export_header(names);
   std::vector<ExportRow> rows;
   for (auto line = first + 1; line != lines.end(); ++line)
-    if (line->cells != first->cells) rows.emplace_back(source, header, *line);
+    if (!line->repeats(*first)) rows.emplace_back(source, header, *line);
   if (!rows.empty() && rows.front().time("timestamp") > rows.back().time("timestamp")) std::ranges::reverse(rows);
   BrokerStatement statement;
   statement.format = "Coinbase transaction history";
   statement.has_trades = true;
   for (const ExportRow& row : rows) add_coinbase_row(row, currency, statement);
+  statement.spot = true;
+  for (ImportedTrade& imported : statement.trades) imported.coin = imported.trade.key.symbol;
   return statement;
 }
 

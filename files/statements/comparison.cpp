@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "files/tables/column_names.hpp"
 
@@ -61,6 +62,8 @@ bool is_posting(FactKind kind) {
   return kind == FactKind::interest || kind == FactKind::account_charge || kind == FactKind::borrow_fee;
 }
 
+bool is_distribution(FactKind kind) { return kind == FactKind::dividend || kind == FactKind::return_of_capital; }
+
 template <class T>
 bool both_differ(const std::optional<T>& a, const std::optional<T>& b) {
   return a && b && *a != *b;
@@ -71,6 +74,7 @@ bool terms_differ(const AccountFact& ours, const AccountFact& theirs) {
   return Int128{ours.new_shares} * theirs.old_shares != Int128{theirs.new_shares} * ours.old_shares ||
          both_differ(ours.broker_amount, theirs.broker_amount) || both_differ(ours.broker_tax, theirs.broker_tax) ||
          both_differ(ours.per_unit, theirs.per_unit) ||
+         (!ends_contract(ours.kind) && both_differ(ours.quantity, theirs.quantity)) ||
          (ours.kind == FactKind::cash_offer && both_differ(ours.price, theirs.price));
 }
 
@@ -81,12 +85,17 @@ class StatementComparer {
 
   StatementComparison compare() {
     for (const ImportedFact& imported : statement_.facts) result_.facts.push_back(resolved(imported));
+    std::vector<ComparedFact> superseded;
+    for (const ImportedReversal& reversal : statement_.reversals) take_reversal(reversal, superseded);
     for (const bool same_day : {true, false})
       for (std::size_t i = 0; i < statement_.facts.size(); ++i)
         match(result_.facts[i], statement_.facts[i].ex_date_unknown, same_day);
+    for (std::size_t i = 0; i < statement_.facts.size(); ++i) complete_missing(statement_.facts[i], result_.facts[i]);
+    result_.facts.insert(result_.facts.begin(), superseded.begin(), superseded.end());
     if (statement_.has_cash_facts) list_own_facts();
     if (statement_.has_trades) compare_trades();
     if (statement_.positions) compare_positions();
+    if (!statement_.positions) list_transfers();
     compare_cash();
     return std::move(result_);
   }
@@ -135,17 +144,12 @@ class StatementComparer {
     for (const ImportedTrade& one : statement_.trades) {
       const Trade& trade = one.trade;
       const bool closes =
-          trade.key.symbol == (imported.into.empty() ? imported.symbol : imported.into) && change_of(trade) == -fraction;
+          trade.key.symbol == (imported.into.empty() ? imported.symbol : imported.into) && one.change() == -fraction;
       if (!closes || std::abs(trade.at.ns - fact.effective_at.ns) > fraction_sale_delay_max) continue;
-      fact.broker_amount = fact.broker_amount.value_or(Money{}) - paid_for(trade) - trade.fee.value;
+      fact.broker_amount = fact.broker_amount.value_or(Money{}) - one.paid() - trade.fee.value;
       fraction_sales_.insert(&one);
       return;
     }
-  }
-
-  static Quantity change_of(const Trade& trade) { return trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value; }
-  static Money paid_for(const Trade& trade) {
-    return trade.cost.value_or(notional(trade.price.value, change_of(trade), trade.multiplier));
   }
 
   std::string currency_of(const AccountFact& fact) const {
@@ -158,6 +162,7 @@ class StatementComparer {
   std::optional<std::int64_t> time_apart(const AccountFact& ours, const AccountFact& theirs, bool ex_date_unknown) const {
     const bool same_kind = ours.kind == theirs.kind || (ends_contract(ours.kind) && ends_contract(theirs.kind));
     if (!same_kind || ours.product != theirs.product || currency_of(ours) != currency_of(theirs)) return std::nullopt;
+    if (ours.kind == FactKind::spin_off && ours.into != theirs.into) return std::nullopt;
     const std::int64_t apart =
         std::min(std::abs(theirs.effective_at.ns - ours.effective_at.ns),
                  std::abs(theirs.pay_at.value_or(theirs.effective_at).ns - ours.pay_at.value_or(ours.effective_at).ns));
@@ -169,6 +174,86 @@ class StatementComparer {
     const bool paid_later = ex_date_unknown && !ours.pay_at && !ours.broker_amount && ours.effective_at < theirs.effective_at &&
                             apart <= dividend_payment_delay_max && !both_differ(ours.per_unit, theirs.per_unit);
     return paid_later ? std::optional(apart) : std::nullopt;
+  }
+
+  // The account's fact is reversed only if the statement identifies it and has all that replaces it. Otherwise the user decides.
+  void take_reversal(const ImportedReversal& reversal, std::vector<ComparedFact>& rows) {
+    ComparedFact row = resolved(reversal.payment);
+    const AccountFact payment = row.fact;
+    std::optional<std::size_t> best;
+    std::tuple<bool, bool, Time> best_rank;
+    for (std::size_t i = 0; i < books_.facts.size(); ++i) {
+      const AccountFact& ours = books_.facts[i].fact;
+      if (matched_[i] || ours.product != payment.product || ours.kind != payment.kind || terms_differ(ours, payment)) continue;
+      const bool same_date = time_apart(ours, payment, reversal.payment.ex_date_unknown).has_value();
+      if (!same_date && (reversal.payment_listed || ours.effective_at > payment.effective_at)) continue;
+      const std::tuple rank(same_date, same_date != books_.facts[i].reversed, ours.effective_at);
+      if (!best || rank > best_rank) std::tie(best, best_rank) = std::pair(i, rank);
+    }
+    if (!best) return;
+    const RegisteredFact& known = books_.facts[*best];
+    const auto replaces_it = [&](const RegisteredFact& other) {
+      return !other.reversed && is_distribution(other.fact.kind) && other.fact.product == payment.product &&
+             other.fact.effective_at == known.fact.effective_at;
+    };
+    // A longer statement has booked the correction at the original date.
+    if (known.reversed && !std::get<0>(best_rank) && std::ranges::any_of(books_.facts, replaces_it))
+      undecided_.push_back(payment);
+    if (known.reversed) return;
+    const auto is_paid_again = [&](const ComparedFact& other) {
+      return time_apart(payment, other.fact, false) && !terms_differ(known.fact, other.fact);
+    };
+    if (std::ranges::any_of(result_.facts, is_paid_again)) return;
+    matched_[*best] = true;
+    row.status = FactComparison::superseded;
+    row.number = known.number;
+    row.note = "the broker reversed fact " + std::to_string(known.number);
+    if (!reversal.payment_listed && (!std::get<0>(best_rank) || known.fact.broker_tax || known.fact.rate)) {
+      row.status = FactComparison::differs;
+      row.note = "the broker reversed an earlier payment, probably fact " + std::to_string(known.number) +
+                 ". Use a statement that includes it, or reverse it with `tally undo`";
+      undecided_.push_back(payment);
+    }
+    rows.push_back(std::move(row));
+  }
+
+  // Whether the account still has the payment that `fact` corrects, or has it under the other kind.
+  bool would_pay_twice(AccountFact fact, bool ex_date_unknown) const {
+    const FactKind kind = fact.kind;
+    for (const AccountFact& payment : undecided_) {
+      fact.kind = payment.kind;
+      if (time_apart(payment, fact, false)) return true;
+    }
+    fact.kind = kind == FactKind::dividend ? FactKind::return_of_capital : FactKind::dividend;
+    for (std::size_t i = 0; i < books_.facts.size(); ++i)
+      if (!matched_[i] && !books_.facts[i].reversed && time_apart(books_.facts[i].fact, fact, ex_date_unknown)) return true;
+    return false;
+  }
+
+  void complete_missing(const ImportedFact& imported, ComparedFact& row) const {
+    AccountFact& fact = row.fact;
+    if (row.status != FactComparison::missing) return;
+    if (is_distribution(fact.kind) && would_pay_twice(fact, imported.ex_date_unknown)) {
+      row.status = FactComparison::differs;
+      row.note =
+          "the account has this payment with other terms or another date. If that fact is wrong, reverse it with `tally undo`";
+    }
+    // A statement without positions does not show that shares remain.
+    const auto held = books_.positions.find(fact.product);
+    if (imported.removed > Quantity{} && fact.kind == FactKind::cash_offer && !statement_.positions &&
+        held != books_.positions.end() && held->second > imported.removed)
+      fact.quantity = imported.removed;
+    // The account denies the offer if its own position gives another amount.
+    if (imported.removed != Quantity{} && fact.kind == FactKind::cash_offer)
+      fact.broker_amount = notional(*fact.price, imported.removed, multiplier_of(books_.products.at(fact.product)));
+  }
+
+  // Without closing positions, nothing else would show them.
+  void list_transfers() {
+    std::map<std::string, Quantity> moved;
+    for (const ImportedTrade& one : statement_.trades)
+      if (one.origin == TradeOrigin::transfer) moved[products_.name_of(one.trade.key.symbol)] += one.change();
+    for (const auto& [name, quantity] : moved) add_amount("transferred", name, Quantity{}, quantity);
   }
 
   void match(ComparedFact& row, bool ex_date_unknown, bool same_day) {
@@ -212,7 +297,7 @@ class StatementComparer {
   void list_own_facts() {
     const ComparedPeriod period = compared_period(statement_);
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
-      const auto& [fact, reversed, broker_cash] = books_.facts[i];
+      const auto& [fact, reversed, broker_cash, number] = books_.facts[i];
       const bool has_row = fact.kind < FactKind::broker_fee && broker_cash != Money{};
       if (!matched_[i] && !reversed && has_row && period.contains(fact.pay_at.value_or(fact.effective_at)))
         result_.facts.push_back({FactComparison::not_in_statement, fact, 0, std::string(fact.product.text())});
@@ -230,8 +315,7 @@ class StatementComparer {
     for (const auto& [product, ours] : books_.trades) totals[std::string(product.text())].first = ours;
     for (const ImportedTrade& one : statement_.trades)
       if (one.origin == TradeOrigin::execution && !fraction_sales_.contains(&one))
-        totals[products_.name_of(one.trade.key.symbol)].second.add(change_of(one.trade), paid_for(one.trade),
-                                                                   one.trade.fee.value);
+        totals[products_.name_of(one.trade.key.symbol)].second.add(one.change(), one.paid(), one.trade.fee.value);
     for (const auto& [name, both] : totals) {
       const auto& [ours, theirs] = both;
       const Money rounding = Money::from_units(books_.minimum_unit.units() * std::max(ours.count, theirs.count) / 2);
@@ -282,6 +366,7 @@ class StatementComparer {
   SymbolProducts products_;
   std::vector<bool> matched_;  // by the account's facts
   std::set<const ImportedTrade*> fraction_sales_;
+  std::vector<AccountFact> undecided_;  // reversed payments that the user must resolve
   StatementComparison result_;
 };
 

@@ -22,6 +22,7 @@ struct RegisteredFact {
   AccountFact fact;
   bool reversed = false;
   Money broker_cash{};  // the sum of its events
+  std::uint64_t number = 0;
 };
 
 // The account at the end of the statement's period, and its activity within it.
@@ -52,8 +53,10 @@ enum class FactComparison : std::uint8_t {
   reversed,     // an operator reversed it, so it is not booked again
   unknown_product,
   not_in_statement,  // only the account has it
+  superseded,        // the broker reversed it, so it is to be reversed in the account
 };
-BOOST_DESCRIBE_ENUM(FactComparison, booked, missing, unconfirmed, differs, reversed, unknown_product, not_in_statement)
+BOOST_DESCRIBE_ENUM(FactComparison, booked, missing, unconfirmed, differs, reversed, unknown_product, not_in_statement,
+                    superseded)
 
 struct ComparedFact {
   FactComparison status = FactComparison::missing;
@@ -61,19 +64,22 @@ struct ComparedFact {
   std::size_t line = 0;
   std::string symbol{};
   std::string note{};
+  std::uint64_t number = 0;  // of a superseded fact
 
-  bool is_bookable() const { return status == FactComparison::missing || status == FactComparison::unconfirmed; }
+  bool is_bookable() const {
+    return status == FactComparison::missing || status == FactComparison::unconfirmed || status == FactComparison::superseded;
+  }
 };
 
 struct ComparedAmount {
-  std::string item;  // "position", "cash", "bought", "sold", "proceeds" or "fees"
+  std::string item;  // "position", "cash", "bought", "sold", "transferred", "proceeds" or "fees"
   std::string name;  // a product, a currency, or a symbol that is not a product
   std::string books, statement, difference;
   bool agrees = true;
 };
 
 struct StatementComparison {
-  std::vector<ComparedFact> facts;  // those of the statement in order of effective time, then the account's own
+  std::vector<ComparedFact> facts;  // superseded ones, the statement's in order of time, then the account's own
   std::vector<ComparedAmount> amounts;
 
   std::size_t differences() const;

@@ -10,30 +10,6 @@ namespace {
 
 constexpr Int128 money_units_per_nano = 1'000'000'000;
 
-char export_separator(std::string_view text) {
-  const std::string_view first = text.substr(0, text.find('\n'));
-  char best = ',';
-  for (const char other : {';', '\t', '|'})
-    if (std::ranges::count(first, other) > std::ranges::count(first, best)) best = other;
-  return best;
-}
-
-// Interactive Brokers does not escape the quotes within a description.
-std::vector<std::string> loosely_split(std::string_view row, char separator) {
-  std::vector<std::string> cells(1);
-  bool quoted = false;
-  for (std::size_t i = 0; i < row.size(); ++i) {
-    const bool at_end = i + 1 == row.size() || row[i + 1] == separator;
-    if (row[i] == '"' && (quoted ? at_end : cells.back().empty()))
-      quoted = !quoted;
-    else if (row[i] == separator && !quoted)
-      cells.emplace_back();
-    else
-      cells.back() += row[i];
-  }
-  return cells;
-}
-
 std::string_view next_name(std::string_view& names) {
   const std::string_view name = names.substr(0, names.find(' '));
   names.remove_prefix(std::min(name.size() + 1, names.size()));
@@ -47,19 +23,30 @@ Price checked_price(Int128 units) {
 
 }  // namespace
 
-std::vector<ExportLine> export_lines(std::string_view text) {
-  const char separator = export_separator(text);
-  RowCells cells(separator);
-  std::vector<ExportLine> lines;
-  for (std::size_t number = 1; !text.empty(); ++number) {
-    std::string_view row = text.substr(0, text.find('\n'));
-    text.remove_prefix(std::min(row.size() + 1, text.size()));
-    if (row.ends_with('\r')) row.remove_suffix(1);
-    ExportLine line{number,
-                    cells.split(row) ? std::vector<std::string>(cells.begin(), cells.end()) : loosely_split(row, separator)};
-    if (!std::ranges::all_of(line.cells, &std::string::empty)) lines.push_back(std::move(line));
-  }
-  return lines;
+ExportProgress::ExportProgress(const std::filesystem::path& file, const TableOptions& options)
+    : file_(file.string()), options_(options) {
+  if (const std::size_t size = std::filesystem::file_size(file); size > export_bytes_max) reach(0, size);
+}
+
+void ExportProgress::reach(std::size_t rows, std::size_t bytes) {
+  constexpr std::size_t report_bytes = std::size_t{32} << 20;
+  if (rows > export_rows_max || bytes > export_bytes_max)
+    throw InputError(InputProblem::unreadable, file_, 0,
+                     "the statement exceeds the limit of 256 MiB or 1,000,000 rows. Export a shorter period");
+  if (bytes < reported_bytes_ + report_bytes || !options_.say) return;
+  reported_bytes_ = bytes;
+  options_.say(file_ + ": " + std::to_string(bytes >> 20) + " MiB read");
+}
+
+void ExportSource::decide_formats(const FormatEvidence& evidence) {
+  times.dates = evidence.dates.order(options, file);
+  decimal = evidence.decimals.decimal(separator, options, file);
+}
+
+void ExportSource::decide_formats(const std::vector<RaggedRow>& rows) {
+  FormatEvidence evidence;
+  for (const RaggedRow& row : rows) evidence.add(row);
+  decide_formats(evidence);
 }
 
 ExportHeader export_header(const std::vector<std::string>& names) {
@@ -79,10 +66,12 @@ std::int64_t ExportSource::day_of_time(Time at) const {
 std::string ExportRow::text(std::string_view names) const {
   while (!names.empty()) {
     const std::string_view name = next_name(names);
-    for (std::size_t i = 0; i < std::min(header_->size(), line_.cells.size()); ++i) {
-      const std::string& key = (*header_)[i];
-      const bool named = name.ends_with('*') ? key.starts_with(name.substr(0, name.size() - 1)) : key == name;
-      if (named && !line_.cells[i].empty() && line_.cells[i] != "--" && line_.cells[i] != "-") return line_.cells[i];
+    const bool is_prefix = name.ends_with('*');
+    std::size_t column = 0;
+    for (const std::string& key : *header_) {
+      const bool named = is_prefix ? key.starts_with(name.substr(0, name.size() - 1)) : key.size() == name.size() && key == name;
+      if (named && !line_[column].empty() && line_[column] != "--" && line_[column] != "-") return std::string(line_[column]);
+      ++column;
     }
   }
   return {};
@@ -103,9 +92,24 @@ std::optional<Written<Money>> ExportRow::amount_if(std::string_view names) const
   return parse_amount(cell);
 }
 
-Written<Money> ExportRow::parse_amount(std::string_view cell) const {
-  auto number = number_text(cell, '.');
-  if (!number) fail(InputProblem::no_number, "'" + std::string(cell.substr(0, 48)) + "' is not a number");
+std::optional<Money> ExportRow::money_if(std::string_view names) const {
+  const auto written = amount_if(names);
+  return written ? std::optional(written->value) : std::nullopt;
+}
+
+Quantity ExportRow::quantity(std::string_view names) const { return nearest_written_quantity(amount(names)).value; }
+
+void ExportRow::require_width() const {
+  if (line_.size() < header_->size())
+    fail(InputProblem::wrong_width, "the row has fewer cells than its header. Download the statement again");
+  if (line_.used_size() > header_->size())
+    fail(InputProblem::wrong_width, "the row has more cells than its header. Download the statement again");
+}
+
+Written<Money> ExportRow::parse_amount(std::string_view cell, char decimal) const {
+  auto number = number_text(cell, decimal);
+  if (!number || number->unit.find_first_of("0123456789") != std::string_view::npos)
+    fail(InputProblem::no_number, "'" + std::string(cell.substr(0, 48)) + "' is not a number");
   if (const auto point = number->text.find('.'); point != std::string::npos)
     number->text.resize(std::min(number->text.size(), point + 1 + Money::scale));
   try {
@@ -126,7 +130,7 @@ Time ExportRow::parse_time(std::string_view cell, std::string_view of_day) const
 }
 
 void ExportRow::fail(InputProblem problem, const std::string& cause) const {
-  throw InputError(problem, source_->file, line_.number, cause);
+  throw InputError(problem, source_->file, line_.line(), cause);
 }
 
 Written<Quantity> nearest_written_quantity(const Written<Money>& number) {
@@ -162,6 +166,15 @@ ImportedTrade imported_trade(const ImportedTerms& terms, std::size_t line) {
     trade.cost = received ? -abs(*terms.paid) : abs(*terms.paid);
   }
   return imported;
+}
+
+void check_trade_amount(const ImportedTrade& imported, BrokerStatement& statement) {
+  const Trade& trade = imported.trade;
+  if (!trade.cost || trade.price.value == Price{}) return;
+  const Money paid = abs(*trade.cost), at_price = abs(notional(trade.price.value, trade.quantity.value, trade.multiplier));
+  if (abs(paid - at_price) <= Money::from_units(at_price.units() / 20) + Money::parse("0.01")) return;
+  statement.mismatches.push_back(
+      figure_mismatch(imported.line, "the amount of the trade in " + trade.key.symbol, paid, at_price));
 }
 
 void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::string& asset, const std::string& coin) {

@@ -5,20 +5,25 @@
 
 #include "files/statements/broker_statement.hpp"
 #include "files/tables/input_error.hpp"
+#include "files/tables/ragged_rows.hpp"
 #include "files/tables/row_time.hpp"
 
 namespace tally {
 
 inline constexpr std::size_t export_bytes_max = std::size_t{256} << 20;
+inline constexpr std::size_t export_rows_max = 1'000'000;
 
-struct ExportLine {
-  std::size_t number = 0;
-  std::vector<std::string> cells;
+// Enforces both limits with an InputError, and reports the progress in a large file.
+class ExportProgress {
+ public:
+  ExportProgress(const std::filesystem::path& file, const TableOptions& options);
+  void reach(std::size_t rows, std::size_t bytes);
+
+ private:
+  std::string file_;
+  const TableOptions& options_;
+  std::size_t reported_bytes_ = 0;
 };
-
-// The non-empty lines of CSV text. The separator is a comma, or a semicolon or tab if the first line has more of those. A line
-// whose quotes do not pair is split at every separator.
-std::vector<ExportLine> export_lines(std::string_view text);
 
 // Column names as name_key writes them.
 using ExportHeader = std::shared_ptr<const std::vector<std::string>>;
@@ -27,10 +32,15 @@ ExportHeader export_header(const std::vector<std::string>& names);
 // `names` has alternatives with blanks between, the best first, as for place_among.
 bool has_column(const ExportHeader& header, std::string_view names);
 
+// A reader calls decide_formats() once it has recognized the file, and before it parses a cell.
 struct ExportSource {
   std::string file;
   RowTime::Habit times;
+  TableOptions options{};
+  char separator = ',', decimal = '.';
 
+  void decide_formats(const FormatEvidence& evidence);
+  void decide_formats(const std::vector<RaggedRow>& rows);
   Time start_of_day(std::int64_t day) const { return {times.zone ? times.zone->start_of(day) : day * ns_per_day}; }
   std::int64_t day_of_time(Time at) const;
 };
@@ -38,10 +48,10 @@ struct ExportSource {
 // Every function that parses a cell throws InputError with the row's line. Digits beyond a type's scale are rounded.
 class ExportRow {
  public:
-  ExportRow(const ExportSource& source, ExportHeader header, ExportLine line)
+  ExportRow(const ExportSource& source, ExportHeader header, RaggedRow line)
       : source_(&source), header_(std::move(header)), line_(std::move(line)) {}
 
-  std::size_t line() const { return line_.number; }
+  std::size_t line() const { return line_.line(); }
   const ExportHeader& header() const { return header_; }
   const ExportSource& source() const { return *source_; }
 
@@ -51,16 +61,20 @@ class ExportRow {
   std::optional<Written<Money>> amount_if(std::string_view names) const;
   Written<Money> amount(std::string_view names) const { return parse_amount(required(names)); }
   Money amount_or_zero(std::string_view names) const { return amount_if(names).value_or(Written<Money>{}).value; }
-  Written<Money> parse_amount(std::string_view cell) const;
+  Written<Money> parse_amount(std::string_view cell) const { return parse_amount(cell, source_->decimal); }
+  Written<Money> parse_amount(std::string_view cell, char decimal) const;  // a description keeps its own decimal separator
+  std::optional<Money> money_if(std::string_view names) const;
+  Quantity quantity(std::string_view names) const;
   Time time(std::string_view names) const { return parse_time(required(names)); }
   Time parse_time(std::string_view cell, std::string_view of_day = {}) const;  // a date is the start of that day
 
+  void require_width() const;  // as many cells as the header
   [[noreturn]] void fail(InputProblem problem, const std::string& cause) const;
 
  private:
   const ExportSource* source_;
   ExportHeader header_;
-  ExportLine line_;
+  RaggedRow line_;
 };
 
 // These throw DecimalError if the value does not fit.
@@ -86,10 +100,13 @@ ImportedTrade imported_trade(const ImportedTerms& terms, std::size_t line);
 // quantity.
 void charge_fee(ImportedTrade& imported, const Written<Money>& fee, const std::string& asset, const std::string& coin);
 
+// Lists a mismatch if the amount that was paid is far from price x quantity.
+void check_trade_amount(const ImportedTrade& imported, BrokerStatement& statement);
+
 // One reader per broker. Each returns nothing if the file is not its own.
-std::optional<BrokerStatement> read_ibkr_csv(const ExportSource& source, const std::vector<ExportLine>& lines);
-std::optional<BrokerStatement> read_ibkr_xml(const ExportSource& source, const std::string& text);
-std::optional<BrokerStatement> read_coinbase(const ExportSource& source, const std::vector<ExportLine>& lines);
-std::optional<BrokerStatement> read_binance(const ExportSource& source, const std::vector<ExportLine>& lines);
+std::optional<BrokerStatement> read_ibkr_csv(ExportSource& source, const std::vector<RaggedRow>& lines);
+std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source);
+std::optional<BrokerStatement> read_coinbase(ExportSource& source, const std::vector<RaggedRow>& lines);
+std::optional<BrokerStatement> read_binance(ExportSource& source, const std::vector<RaggedRow>& lines);
 
 }  // namespace tally

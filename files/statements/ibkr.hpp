@@ -12,7 +12,7 @@ struct IbkrCashRow {
 };
 
 struct IbkrSections {
-  std::vector<ExportRow> trades, transfers, actions, accruals, positions, balances, instruments;
+  std::vector<ExportRow> trades, transfers, actions, accruals, positions, balances, instruments, opening, performance;
   std::vector<IbkrCashRow> cash;
   std::string base_currency;
 };
@@ -21,7 +21,16 @@ std::string ibkr_account(const ExportRow& row);
 std::string ibkr_currency(const ExportRow& row);
 std::string ibkr_symbol(const ExportRow& row);  // the ISIN, if the export has no symbols
 Time ibkr_time(const ExportRow& row);
+std::string ibkr_codes(const ExportRow& row);  // such as ";C;Ep;"
 bool has_ibkr_code(const ExportRow& row, std::string_view code);
+
+bool is_ibkr_forex(const ExportRow& row);
+Multiplier declared_ibkr_multiplier(const ExportRow& row, std::optional<Written<Money>> number);
+
+// The old shares of a corporate action are named ACME.OLD or 20230315202500ACME. Returns ACME.
+std::string current_ibkr_symbol(std::string symbol);
+// Replaces symbols in the trades and positions.
+void rename_symbols(const std::map<std::string, std::string>& names, BrokerStatement& statement);
 
 // The symbol at the start of a description such as "ACME(US0000000001) Cash Dividend", or an empty text.
 std::string described_symbol(std::string_view description);
@@ -29,6 +38,8 @@ std::string upper_case_text(std::string text);
 
 void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement);
 void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement);
+// Needs the trades of `statement`.
+void read_ibkr_balances(const IbkrSections& sections, BrokerStatement& statement);
 // Needs the trades and positions of `statement`.
 void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement);
 

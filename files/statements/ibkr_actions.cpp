@@ -3,6 +3,7 @@
 //   ACME(US0000000001) Split 1 for 5 (ACME.OLD, ACME INC, US0000000001)   -100
 //   ACME(US0000000001) Split 1 for 5 (ACME, ACME INC, US0000000002)         20
 #include <algorithm>
+#include <array>
 #include <numeric>
 #include <tuple>
 
@@ -19,6 +20,8 @@ struct ActionLeg {
   bool retired = false;  // the broker's temporary name for the old shares
   Quantity quantity;
   Money proceeds;
+  Money value{};
+  std::optional<Money> realized{};
 };
 
 struct ActionLegs {
@@ -27,15 +30,12 @@ struct ActionLegs {
   std::vector<ActionLeg> legs;
 
   bool mentions(std::string_view word) const { return terms.find(word) != std::string::npos; }
+  // The holder chose to take part, so the product stays listed.
+  bool is_voluntary() const {
+    return std::ranges::any_of(std::array{"TENDER", "VOLUNTARY", "BUYBACK", "BUY BACK", "REPURCHASE", "PARTIAL", "SUBSCRIBE"},
+                               [&](const char* word) { return mentions(word); });
+  }
 };
-
-// The old shares are named ACME.OLD or 20230315202500ACME.
-std::string current_symbol(std::string symbol) {
-  constexpr std::size_t stamp_digits = 14;
-  if (symbol.ends_with(".OLD")) symbol.resize(symbol.size() - std::string_view(".OLD").size());
-  if (symbol.size() > stamp_digits && symbol.find_first_not_of("0123456789") >= stamp_digits) symbol.erase(0, stamp_digits);
-  return symbol;
-}
 
 // The start of the final "(SYMBOL, NAME, ISIN)".
 std::size_t leg_details_at(const std::string& description) {
@@ -53,7 +53,7 @@ std::vector<ActionLegs> grouped_legs(const std::vector<ExportRow>& rows) {
   std::map<std::tuple<Time, std::string, std::string, std::string>, ActionLegs> groups;
   for (const ExportRow& row : rows) {
     if ((is_summary(row) && !only_summaries) || name_key(row.text("assetcategory")).starts_with("closedlot")) continue;
-    const std::string description = row.required("description actiondescription");
+    const std::string description = row.required("actiondescription description");
     const std::size_t details = leg_details_at(description);
     const std::string subject = described_symbol(description);
     const std::size_t start = subject.empty() ? 0 : std::min(description.find(')') + 1, details);
@@ -62,13 +62,18 @@ std::vector<ActionLegs> grouped_legs(const std::vector<ExportRow>& rows) {
     if (symbol.empty() && details < description.size())
       symbol = description.substr(details + 1, description.find(',', details) - details - 1);
     if (symbol.empty()) symbol = subject;
-    ActionLegs& group = groups[{ibkr_time(row), ibkr_account(row), current_symbol(subject), terms}];
-    group.subject = current_symbol(subject.empty() ? symbol : subject);
+    ActionLegs& group = groups[{ibkr_time(row), ibkr_account(row), current_ibkr_symbol(subject), terms}];
+    group.subject = current_ibkr_symbol(subject.empty() ? symbol : subject);
     group.terms = terms;
-    const ActionLeg leg{&row, current_symbol(symbol), current_symbol(symbol) != symbol,
-                        nearest_written_quantity(row.amount("quantity")).value, row.amount_or_zero("proceeds")};
+    const ActionLeg leg{&row,
+                        current_ibkr_symbol(symbol),
+                        current_ibkr_symbol(symbol) != symbol,
+                        nearest_written_quantity(row.amount("quantity")).value,
+                        row.amount_or_zero("proceeds"),
+                        row.amount_or_zero("value"),
+                        row.money_if("realizedpl fifopnlrealized")};
     const auto cancelled = std::ranges::find_if(group.legs, [&](const ActionLeg& other) {
-      return other.row->text("description actiondescription") == description && other.quantity == -leg.quantity &&
+      return other.row->text("actiondescription description") == description && other.quantity == -leg.quantity &&
              other.row->text("symbol") == row.text("symbol");
     });
     if (cancelled == group.legs.end())
@@ -106,8 +111,8 @@ std::optional<ShareRatio> described_ratio(const ActionLegs& action) {
       return text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.');
     };
     if (is_number(received) && is_number(given))
-      return lowest_terms(nearest_written_quantity(row.parse_amount(received)).value,
-                          nearest_written_quantity(row.parse_amount(given)).value);
+      return lowest_terms(nearest_written_quantity(row.parse_amount(received, '.')).value,
+                          nearest_written_quantity(row.parse_amount(given, '.')).value);
   }
   return std::nullopt;
 }
@@ -128,103 +133,217 @@ ImportedFact& add_action_fact(FactKind kind, const ExportRow& row, const std::st
   return added;
 }
 
-void add_conversion(FactKind kind, const ActionLegs& action, const ActionLeg& received, ShareRatio ratio, Quantity before,
-                    Quantity after, BrokerStatement& statement) {
-  const ExportRow& row = *received.row;
-  Money cash;
-  for (const ActionLeg& leg : action.legs) cash += leg.proceeds;
-  statement.actions.push_back({kind, ibkr_time(row), row.line(), ibkr_account(row), action.subject, received.symbol,
-                               ibkr_currency(row), before, after, ratio.new_shares, ratio.old_shares, cash});
-  const bool renamed =
-      kind == FactKind::share_exchange && action.mentions("CHANGE") && !action.mentions("EXCHANGE") && before == after;
-  ImportedFact& added = add_action_fact(renamed ? FactKind::ticker_change : kind, row, action.subject, statement);
-  if (renamed) {
-    added.fact.symbol = received.symbol;
-    return;
-  }
-  added.fact.new_shares = ratio.new_shares;
-  added.fact.old_shares = ratio.old_shares;
-  added.fact.broker_position = after;
-  if (cash != Money{}) added.fact.broker_amount = cash;
-  if (kind != FactKind::split) added.into = received.symbol;
-}
-
-bool add_two_legs(ActionLegs action, BrokerStatement& statement) {
-  const auto is_given = [&](const ActionLeg& leg) {
-    return std::tuple(leg.retired, leg.symbol == action.subject, leg.quantity < Quantity{});
-  };
-  if (is_given(action.legs[0]) < is_given(action.legs[1])) std::swap(action.legs[0], action.legs[1]);
-  const ActionLeg &given = action.legs[0], &received = action.legs[1];
-  if (sign(given.quantity) * sign(received.quantity) >= 0) return false;
-  action.subject = given.symbol;
-  const bool same = given.symbol == received.symbol;
-  if (same && given.quantity == -received.quantity && given.proceeds + received.proceeds == Money{}) return true;  // a new ISIN
-  auto ratio = described_ratio(action);
-  if (!ratio) ratio = lowest_terms(received.quantity, given.quantity);
-  if (!ratio) return false;
-  add_conversion(same ? FactKind::split : FactKind::share_exchange, action, received, *ratio, -given.quantity, received.quantity,
-                 statement);
-  return true;
-}
-
-bool is_held_after(const BrokerStatement& statement, const BookKey& key, Time at) {
-  const auto traded = [&](const ImportedTrade& one) { return one.trade.key == key && one.trade.at > at; };
+// Sales on the day of the action do not count, because the action may be dated without a time.
+bool is_held_after(const BrokerStatement& statement, const ActionLeg& leg) {
+  const BookKey key{ibkr_account(*leg.row), {}, leg.symbol};
+  const ExportSource& source = leg.row->source();
+  const Time next_day = source.start_of_day(source.day_of_time(ibkr_time(*leg.row)) + 1);
+  const auto traded = [&](const ImportedTrade& one) { return one.trade.at >= next_day && one.trade.key == key; };
   const auto held = [&](const ImportedPosition& one) { return one.account == key.account && one.symbol == key.symbol; };
   return std::ranges::any_of(statement.trades, traded) ||
          (statement.positions && std::ranges::any_of(*statement.positions, held));
 }
 
-// Shares that leave for cash or for nothing. A fact settles every holder, so it is added only if no position remains.
-void add_removal(const ActionLeg& leg, BrokerStatement& statement) {
+// Shares leave after their last trade of that day.
+Time removal_time(const BrokerStatement& statement, const ActionLeg& leg) {
+  const BookKey key{ibkr_account(*leg.row), {}, leg.symbol};
+  Time at = ibkr_time(*leg.row);
+  const Time next_day = leg.row->source().start_of_day(leg.row->source().day_of_time(at) + 1);
+  for (const ImportedTrade& one : statement.trades)
+    if (one.trade.at >= at && one.trade.at < next_day && one.trade.key == key) at = one.trade.at + 1;
+  return at;
+}
+
+ImportedAction imported_action(FactKind kind, const std::string& symbol, const ActionLeg& received, ShareRatio ratio) {
+  const ExportRow& row = *received.row;
+  ImportedAction action{kind, ibkr_time(row),    row.line(),       ibkr_account(row), symbol, received.symbol, ibkr_currency(row),
+                        {},   received.quantity, ratio.new_shares, ratio.old_shares};
+  action.value = abs(received.value);
+  return action;
+}
+
+AccountFact& add_conversion(const ImportedAction& action, const ExportRow& row, BrokerStatement& statement) {
+  statement.actions.push_back(action);
+  ImportedFact& added = add_action_fact(action.kind, row, action.symbol, statement);
+  if (action.kind != FactKind::split) added.into = action.into;
+  AccountFact& fact = added.fact;
+  fact.effective_at = std::max(fact.effective_at, action.at == ibkr_time(row) ? Time{} : action.at);
+  fact.new_shares = action.new_shares;
+  fact.old_shares = action.old_shares;
+  fact.broker_position = action.after;
+  if (action.cash != Money{}) fact.broker_amount = action.cash;
+  if (action.kind == FactKind::spin_off && action.value != Money{}) fact.price = price_per_unit(action.value, abs(action.after));
+  return fact;
+}
+
+Quantity by_ratio(Quantity quantity, ShareRatio ratio) {
+  return Quantity::from_units(prorated_units(quantity.units(), ratio.new_shares, ratio.old_shares));
+}
+
+// Cash is paid either for each old share, or in lieu of a fraction.
+void describe_exchange(const ActionLegs& legs, const ImportedAction& action, AccountFact& fact) {
+  const Quantity exact = by_ratio(action.before, {action.new_shares, action.old_shares});
+  if (action.partial) fact.quantity = action.before;
+  if (action.cash != Money{} && (action.partial || legs.mentions(" AND ") || exact == action.after)) {
+    fact.per_unit = prorated(action.cash, Quantity::whole(1), action.before);
+    fact.broker_amount.reset();
+  }
+  if (action.value == Money{}) return;
+  const Money offered = prorated(action.value, exact, abs(action.after)) + (fact.per_unit ? action.cash : Money{});
+  if (const Price price = price_per_unit(offered, action.before); price > Price{}) fact.price = price;
+}
+
+// One leg is given up. The most valuable of the others takes its place, and the rest are booked like spin-offs.
+bool add_exchange(ActionLegs action, BrokerStatement& statement) {
+  std::vector<ActionLeg>& legs = action.legs;
+  const bool subscribes = action.mentions("SUBSCRIBE");
+  std::iter_swap(legs.begin(), std::ranges::max_element(legs, {}, [&](const ActionLeg& leg) {
+                   return std::tuple(leg.retired && (legs.size() == 2 || leg.quantity < Quantity{}),
+                                     leg.symbol == action.subject && !subscribes, leg.quantity < Quantity{});
+                 }));
+  std::stable_sort(legs.begin() + 1, legs.end(),
+                   [](const ActionLeg& a, const ActionLeg& b) { return abs(a.value) > abs(b.value); });
+  const ActionLeg &given = legs[0], &received = legs[1];
+  for (std::size_t i = 1; i < legs.size(); ++i)
+    if (sign(given.quantity) * sign(legs[i].quantity) >= 0 || !lowest_terms(legs[i].quantity, given.quantity)) return false;
+  const bool same = given.symbol == received.symbol;
+  const bool partial = !same && given.quantity < Quantity{} && (action.is_voluntary() || is_held_after(statement, given));
+  const auto described = legs.size() == 2 && !subscribes ? described_ratio(action) : std::nullopt;
+  ImportedAction exchange = imported_action(same ? FactKind::split : FactKind::share_exchange, given.symbol, received,
+                                            described ? *described : *lowest_terms(received.quantity, given.quantity));
+  exchange.before = -given.quantity;
+  exchange.partial = partial;
+  if (!same) exchange.at = removal_time(statement, given);
+  for (const ActionLeg& leg : legs) {
+    exchange.cash += leg.proceeds;
+    if (leg.realized) exchange.realized = exchange.realized.value_or(Money{}) + *leg.realized;
+  }
+  if (described)
+    statement.check(exchange.line, "the delivered quantity of " + received.symbol, exchange.after,
+                    by_ratio(exchange.before, *described), below_one_share);
+  for (std::size_t i = 2; i < legs.size(); ++i) {
+    ImportedAction extra =
+        imported_action(FactKind::spin_off, given.symbol, legs[i], *lowest_terms(legs[i].quantity, given.quantity));
+    extra.at = exchange.at;
+    add_conversion(extra, *legs[i].row, statement);
+  }
+  const bool unchanged = exchange.before == exchange.after && exchange.cash == Money{};
+  if (unchanged && same) return true;  // a new ISIN
+  if (unchanged && action.mentions("CHANGE") && !action.mentions("EXCHANGE")) {
+    statement.actions.push_back(exchange);
+    add_action_fact(FactKind::ticker_change, *received.row, given.symbol, statement).fact.symbol = received.symbol;
+    return true;
+  }
+  AccountFact& fact = add_conversion(exchange, *received.row, statement);
+  if (!same) describe_exchange(action, exchange, fact);
+  return true;
+}
+
+// Shares that leave for cash or for nothing, or that are bought in an offering.
+void add_action_trade(const ActionLegs& action, const ActionLeg& leg, BrokerStatement& statement) {
   const ExportRow& row = *leg.row;
   const BookKey key{ibkr_account(row), {}, leg.symbol};
-  const auto traded = std::ranges::find(statement.trades, key, [](const ImportedTrade& one) { return one.trade.key; });
-  const Multiplier multiplier = traded == statement.trades.end() ? Multiplier(1) : traded->trade.multiplier;
+  const auto traded = std::ranges::find_if(statement.trades, [&](const ImportedTrade& one) { return one.trade.key == key; });
+  const Multiplier multiplier =
+      traded == statement.trades.end() ? declared_ibkr_multiplier(row, row.amount_if("multiplier")) : traded->trade.multiplier;
   const Price price = price_per_unit(-leg.proceeds, underlying_quantity(leg.quantity, multiplier));
-  const bool whole = abs(leg.quantity) >= Quantity::whole(1) && !is_held_after(statement, key, ibkr_time(row));
-  ImportedTrade closing = imported_trade(
-      {key, ibkr_currency(row), ibkr_time(row), {leg.quantity}, {price}, leg.proceeds, {}, multiplier}, row.line());
-  if (const auto realized = row.amount_if("realizedpl fifopnlrealized"))
-    closing.closed_basis = abs(leg.proceeds - realized->value);
-  if (whole) {
-    closing.origin = TradeOrigin::fact;
-    add_action_fact(leg.proceeds == Money{} ? FactKind::delisting : FactKind::cash_offer, row, leg.symbol, statement).fact.price =
-        price;
+  const bool partial = action.is_voluntary() || is_held_after(statement, leg);
+  const bool buys = leg.quantity > Quantity{} && (action.mentions("SUBSCRI") || action.mentions("RIGHTS"));
+  const Time at = partial ? ibkr_time(row) : removal_time(statement, leg);
+  ImportedTrade added =
+      imported_trade({key, ibkr_currency(row), at, {leg.quantity}, {price}, leg.proceeds, {}, multiplier}, row.line());
+  added.effect = buys ? TradeEffect::opens : TradeEffect::closes;
+  if (leg.realized != Money{} || leg.proceeds == Money{}) added.realized = leg.realized;
+  if (abs(leg.quantity) >= Quantity::whole(1) && !buys && (!partial || leg.quantity < Quantity{})) {
+    added.origin = TradeOrigin::fact;
+    ImportedFact& offer = add_action_fact(leg.proceeds == Money{} && !partial ? FactKind::delisting : FactKind::cash_offer, row,
+                                          leg.symbol, statement);
+    offer.fact.price = price;
+    offer.removed = -leg.quantity;
+    if (partial) offer.fact.quantity = offer.removed;
   }
-  statement.trades.push_back(std::move(closing));
+  statement.trades.push_back(std::move(added));
 }
 
 bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
   const ActionLeg& leg = action.legs.front();
   auto ratio = described_ratio(action);
   if (leg.quantity == Quantity{}) return leg.proceeds == Money{};
-  if (leg.symbol != action.subject) {
-    if (ratio) add_conversion(FactKind::spin_off, action, leg, *ratio, {}, leg.quantity, statement);
-    return ratio.has_value();
-  }
-  const bool stock_dividend = action.mentions("STOCK DIVIDEND");
-  if ((action.mentions("SPLIT") || stock_dividend) && leg.proceeds == Money{}) {
-    if (ratio && stock_dividend) ratio->new_shares += ratio->old_shares;
-    if (!ratio || ratio->new_shares == ratio->old_shares) return false;
-    const Quantity before =
-        Quantity::from_units(prorated_units(leg.quantity.units(), ratio->old_shares, ratio->new_shares - ratio->old_shares));
-    add_conversion(FactKind::split, action, leg, *ratio, before, before + leg.quantity, statement);
+  const bool ends = action.mentions("DELIST") || action.mentions("WORTHLESS") || action.mentions("EXPIRE");
+  const bool splits = ratio && action.mentions("SPLIT") && abs(leg.quantity) >= Quantity::whole(1);
+  if (ends || (sign(leg.proceeds) == -sign(leg.quantity) && !splits)) {
+    add_action_trade(action, leg, statement);
     return true;
   }
-  const bool ends = action.mentions("DELIST") || action.mentions("WORTHLESS") || action.mentions("EXPIRE");
-  if (leg.proceeds == Money{} && !ends) return false;
-  add_removal(leg, statement);
+  if (!ratio) return false;
+  if (leg.symbol != action.subject) {
+    if (action.mentions("MERGE") || action.mentions("SPLIT") || action.is_voluntary()) return false;  // the other leg is missing
+    ImportedAction spin_off = imported_action(FactKind::spin_off, action.subject, leg, *ratio);
+    spin_off.cash = leg.proceeds;
+    AccountFact& fact = add_conversion(spin_off, *leg.row, statement);
+    if (!fact.price && action.mentions("RIGHT")) fact.price = Price{};
+    return true;
+  }
+  const bool stock_dividend = action.mentions("STOCK DIVIDEND");
+  if (stock_dividend) ratio->new_shares += ratio->old_shares;
+  if ((!action.mentions("SPLIT") && !stock_dividend) || ratio->new_shares == ratio->old_shares) return false;
+  ImportedAction split = imported_action(FactKind::split, leg.symbol, leg, *ratio);
+  split.before = by_ratio(leg.quantity, {ratio->old_shares, ratio->new_shares - ratio->old_shares});
+  split.after += split.before;
+  split.cash = leg.proceeds;
+  split.derived = true;
+  add_conversion(split, *leg.row, statement);
   return true;
+}
+
+// Tendered and subscribed shares wait under a temporary symbol, such as ACME.TEN or ACME.EX. Returns their real symbols.
+std::map<std::string, std::string> temporary_symbols(const std::vector<ActionLegs>& actions) {
+  std::map<std::string, std::string> names;
+  for (const ActionLegs& action : actions) {
+    const auto [given, received] = std::ranges::minmax(action.legs, {}, &ActionLeg::quantity);
+    if (action.legs.size() != 2 || given.quantity != -received.quantity || given.proceeds + received.proceeds != Money{})
+      continue;
+    if (given.symbol.starts_with(received.symbol + ".EX"))
+      names[given.symbol] = received.symbol;
+    else if (action.mentions("TENDERED TO") && !names.contains(given.symbol))
+      names[received.symbol] = given.symbol;
+  }
+  return names;
+}
+
+// Shares that an offer returns were never given up, so its legs in one symbol are netted.
+void use_real_symbols(const std::map<std::string, std::string>& names, ActionLegs& action) {
+  if (names.contains(action.subject)) {
+    action.subject = names.at(action.subject);
+    action.terms += " TENDER";
+  }
+  std::vector<ActionLeg> netted;
+  for (ActionLeg leg : action.legs) {
+    if (names.contains(leg.symbol)) leg.symbol = names.at(leg.symbol);
+    const auto same = std::ranges::find(netted, leg.symbol, &ActionLeg::symbol);
+    if (same == netted.end() || (!action.is_voluntary() && sign(same->quantity) != sign(leg.quantity))) {
+      netted.push_back(std::move(leg));
+      continue;
+    }
+    same->quantity += leg.quantity;
+    same->proceeds += leg.proceeds;
+    same->value += leg.value;
+    if (leg.realized) same->realized = same->realized.value_or(Money{}) + *leg.realized;
+  }
+  action.legs = std::move(netted);
 }
 
 }  // namespace
 
 void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement) {
-  for (const ActionLegs& action : grouped_legs(sections.actions)) {
-    if (action.legs.size() == 1 ? add_one_leg(action, statement) : action.legs.size() == 2 && add_two_legs(action, statement))
-      continue;
+  std::vector<ActionLegs> actions = grouped_legs(sections.actions);
+  const std::map<std::string, std::string> names = temporary_symbols(actions);
+  rename_symbols(names, statement);
+  for (ActionLegs& action : actions) {
+    use_real_symbols(names, action);
+    if (action.legs.size() == 1 ? add_one_leg(action, statement) : add_exchange(action, statement)) continue;
     for (const ActionLeg& leg : action.legs)
-      statement.unread.push_back({leg.row->line(), "corporate action '" + leg.row->text("description actiondescription") + "'"});
+      statement.unread.push_back({leg.row->line(), "corporate action '" + leg.row->text("actiondescription description") + "'"});
   }
 }
 

@@ -1,5 +1,5 @@
-// Cash transactions. Rows that make up one fact are added: a dividend with its payment in lieu, its tax, its fee and its
-// reversal.
+// Cash transactions. Rows that make up one fact are added: a dividend with its payment in lieu, its tax and its fee. A reversal
+// cancels its payment first.
 #include <algorithm>
 #include <tuple>
 
@@ -38,7 +38,8 @@ std::optional<Money> described_rate(const ExportRow& row, const std::string& des
   for (int word = 0; word < 2 && end != std::string::npos && end > 0; ++word) {
     const std::size_t blank = description.rfind(' ', end - 1);
     const std::string text = description.substr(blank + 1, end - blank - 1);
-    if (text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.')) return row.parse_amount(text).value;
+    if (text.find_first_not_of("0123456789.") == std::string::npos && number_text(text, '.'))
+      return row.parse_amount(text, '.').value;
     end = blank;
   }
   return std::nullopt;
@@ -59,19 +60,36 @@ std::optional<std::pair<Time, Time>> described_month(const ExportSource& source,
 struct CashSum {
   const ExportRow* first = nullptr;
   Money amount, tax, fee;
-  std::map<std::string, std::pair<Money, Money>> rates;  // by description: the rate and the amount paid at it
+  std::map<std::string, Money> rates, rates_in_lieu;  // by description
   std::optional<Time> ex_date;
   std::optional<std::pair<Time, Time>> month;
 };
 
 using CashKey = std::tuple<std::string, std::string, std::string, Time, FactKind>;  // account, symbol, currency, pay date
 
-void add_cash_row(const IbkrCashRow& cash, std::map<CashKey, CashSum>& sums, BrokerStatement& statement) {
+struct CashEntry {
+  const ExportRow* row = nullptr;
+  std::string account, symbol, currency, description;
+  Time paid_at;
+  CashMeaning meaning;
+  Money amount;
+  std::optional<Money> rate;
+  bool cancelled = false;
+
+  CashKey key() const { return {account, symbol, currency, paid_at, meaning.kind}; }
+  bool is_in_lieu() const { return contains_text(description, "IN LIEU"); }
+  bool is_payout() const {
+    return !cancelled && meaning.part == CashPart::amount &&
+           (meaning.kind == FactKind::dividend || meaning.kind == FactKind::return_of_capital);
+  }
+};
+
+std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& statement) {
   const ExportRow& row = cash.row;
   const std::string description = upper_case_text(row.text("description"));
   if (cash.type.starts_with("deposits")) {
     ++statement.notes["of deposits and withdrawals skipped"];
-    return;
+    return std::nullopt;
   }
   std::string symbol = row.text("symbol");
   if (symbol.empty()) symbol = described_symbol(row.text("description"));
@@ -79,22 +97,32 @@ void add_cash_row(const IbkrCashRow& cash, std::map<CashKey, CashSum>& sums, Bro
   const auto meaning = cash_meaning(cash.type, description, !symbol.empty());
   const Money amount = row.amount(cash.type == "salestax" ? "salestax amount" : "amount").value;
   if (!meaning) {
-    statement.unread.push_back({row.line(), row.text("type") + " of " + amount.text() + ' ' + ibkr_currency(row)});
-    return;
+    statement.unread.push_back({row.line(), row.text("type") + " of " + amount.text() + ' ' + ibkr_currency(row), false});
+    return std::nullopt;
   }
   if (!symbol.empty() && !row.text("isin").empty()) statement.isins[symbol] = row.text("isin");
   if (meaning->kind == FactKind::interest || meaning->kind == FactKind::account_charge) symbol.clear();
   const Time paid_at = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
-  CashSum& sum = sums[{ibkr_account(row), symbol, ibkr_currency(row), paid_at, meaning->kind}];
+  return CashEntry{&row,
+                   ibkr_account(row),
+                   symbol,
+                   ibkr_currency(row),
+                   description,
+                   paid_at,
+                   *meaning,
+                   amount,
+                   described_rate(row, description)};
+}
+
+void add_cash_entry(const CashEntry& entry, CashSum& sum) {
+  const ExportRow& row = *entry.row;
+  const auto [kind, part] = entry.meaning;
   if (sum.first == nullptr) sum.first = &row;
   if (!row.text("exdate").empty()) sum.ex_date = row.time("exdate");
-  if (!sum.month && meaning->kind != FactKind::account_charge) sum.month = described_month(row.source(), description);
-  (meaning->part == CashPart::amount ? sum.amount : meaning->part == CashPart::tax ? sum.tax : sum.fee) += amount;
-  if (const auto rate = described_rate(row, description); rate && meaning->part == CashPart::amount) {
-    auto& [per_share, paid] = sum.rates[description.substr(0, description.find(" - REVERSAL"))];
-    per_share = *rate;
-    paid += amount;
-  }
+  if (!sum.month && kind != FactKind::account_charge) sum.month = described_month(row.source(), entry.description);
+  (part == CashPart::amount ? sum.amount : part == CashPart::tax ? sum.tax : sum.fee) += entry.amount;
+  if (entry.rate && part == CashPart::amount)
+    (entry.is_in_lieu() ? sum.rates_in_lieu : sum.rates)[entry.description] = *entry.rate;
 }
 
 // The accrual with the nearest pay date, within a week.
@@ -116,8 +144,7 @@ void describe_dividend(const IbkrSections& sections, const CashSum& sum, Importe
   const Time paid_at = fact.effective_at;
   const ExportRow* accrual = accrual_of(sections, added.symbol, paid_at);
   Money rate;
-  for (const auto& [description, part] : sum.rates)
-    if (part.second != Money{}) rate += part.first;
+  for (const auto& [description, part] : sum.rates.empty() ? sum.rates_in_lieu : sum.rates) rate += part;
   if (rate == Money{} && accrual != nullptr) rate = accrual->amount_or_zero("grossrate");
   if (rate != Money{}) fact.per_unit = rate;
   added.ex_date_unknown = !sum.ex_date && accrual == nullptr;
@@ -153,6 +180,7 @@ ImportedFact cash_fact(const IbkrSections& sections, const CashKey& key, const C
 
 // An account identifies a fact by product, kind, currency and effective time, so two payments for one month become one fact.
 void add_cash_fact(ImportedFact added, std::vector<ImportedFact>& facts) {
+  if (added.fact.kind != FactKind::interest && added.fact.kind != FactKind::borrow_fee) return facts.push_back(std::move(added));
   const auto same = std::ranges::find_if(facts, [&](const ImportedFact& other) {
     return other.fact.period_from && other.fact.effective_at == added.fact.effective_at && other.fact.kind == added.fact.kind &&
            other.account == added.account && other.symbol == added.symbol && other.fact.currency == added.fact.currency;
@@ -163,14 +191,66 @@ void add_cash_fact(ImportedFact added, std::vector<ImportedFact>& facts) {
     *same->fact.broker_amount += *added.fact.broker_amount;
 }
 
+// The newest payment that `reversal` may take back. Without the broker's mark, a later debit may be a short's next dividend.
+CashEntry* reversed_payment(std::vector<CashEntry>& entries, const CashEntry& reversal, bool marked) {
+  constexpr std::int64_t unmarked_delay_max = 20 * ns_per_day;
+  CashEntry* newest = nullptr;
+  for (CashEntry& other : entries) {
+    if (!other.is_payout() || other.amount != -reversal.amount || other.paid_at > reversal.paid_at) continue;
+    if (other.meaning.kind != reversal.meaning.kind || (other.rate && reversal.rate && other.rate != reversal.rate)) continue;
+    if (!marked && (reversal.paid_at - other.paid_at > unmarked_delay_max || other.description != reversal.description)) continue;
+    // A payment on the day of its reversal may be the replacement of an older one, but then either choice gives the same sum.
+    if (newest == nullptr || other.paid_at > newest->paid_at) newest = &other;
+  }
+  return newest;
+}
+
+// Takes the rows of one security. The other rows of a reversal's day are the correction, and get the date of the payment.
+void cancel_reversals(const IbkrSections& sections, std::vector<CashEntry>& entries, BrokerStatement& statement) {
+  std::ranges::stable_sort(entries, {}, &CashEntry::paid_at);
+  std::map<Time, Time> original_days;
+  std::map<CashKey, std::pair<CashSum, bool>> reversed;
+  for (CashEntry& entry : entries) {
+    const bool marked = contains_text(entry.description, "REVERSAL") || entry.description.starts_with("CANCEL");
+    if (!entry.is_payout() || (!marked && entry.amount >= Money{})) continue;
+    CashEntry* const payment = reversed_payment(entries, entry, marked);
+    const auto replaces = [&](const CashEntry& other) {
+      return other.is_payout() && other.paid_at == entry.paid_at && other.amount > Money{};
+    };
+    if (payment == nullptr && !marked && (entry.is_in_lieu() || std::ranges::none_of(entries, replaces))) continue;
+    CashEntry original = payment == nullptr ? entry : *payment;
+    original.amount = -entry.amount;
+    if (original_days.contains(original.paid_at)) original.paid_at = original_days[original.paid_at];
+    original_days[entry.paid_at] = original.paid_at;
+    add_cash_entry(original, reversed[original.key()].first);
+    reversed[original.key()].second = payment != nullptr;
+    entry.cancelled = true;
+    if (payment != nullptr) payment->cancelled = true;
+    for (CashEntry& tax : entries)  // the refund belongs to the payment in an earlier statement
+      if (payment == nullptr && tax.meaning.part == CashPart::tax && tax.paid_at == entry.paid_at && tax.amount > Money{})
+        tax.cancelled = true;
+    ++statement.notes["reversing a dividend"];
+  }
+  for (CashEntry& entry : entries)
+    if (original_days.contains(entry.paid_at)) entry.paid_at = original_days[entry.paid_at];
+  for (const auto& [key, sum] : reversed) statement.reversals.push_back({cash_fact(sections, key, sum.first), sum.second});
+}
+
 }  // namespace
 
 void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement) {
   const auto is_summary = [](const IbkrCashRow& cash) { return name_key(cash.row.text("levelofdetail")) == "summary"; };
   const bool only_summaries = std::ranges::all_of(sections.cash, is_summary);
   std::map<CashKey, CashSum> sums;
+  std::map<std::tuple<std::string, std::string, std::string>, std::vector<CashEntry>> securities;
   for (const IbkrCashRow& cash : sections.cash)
-    if (only_summaries || !is_summary(cash)) add_cash_row(cash, sums, statement);
+    if (const auto entry = only_summaries || !is_summary(cash) ? cash_entry(cash, statement) : std::nullopt)
+      securities[{entry->account, entry->symbol, entry->currency}].push_back(*entry);
+  for (auto& [security, entries] : securities) {
+    cancel_reversals(sections, entries, statement);
+    for (const CashEntry& entry : entries)
+      if (!entry.cancelled) add_cash_entry(entry, sums[entry.key()]);
+  }
   for (const auto& [key, sum] : sums)
     if (sum.amount != Money{} || sum.tax + sum.fee != Money{}) add_cash_fact(cash_fact(sections, key, sum), statement.facts);
 }

@@ -1,7 +1,9 @@
 #include <algorithm>
-#include <pugixml.hpp>
+#include <set>
 
 #include "files/statements/ibkr.hpp"
+#include "files/statements/ibkr_totals.hpp"
+#include "files/statements/xml_elements.hpp"
 #include "files/tables/column_names.hpp"
 #include "files/tables/row_cells.hpp"
 
@@ -44,12 +46,21 @@ class IbkrCollector {
     statement_.to = std::max(statement_.to.value_or(to), to);
   }
 
+  BrokerStatement& statement() { return statement_; }
+
+  void forget_positions(const std::string& account) {
+    std::erase_if(sections_.positions, [&](const ExportRow& row) { return ibkr_account(row) == account; });
+  }
+
   BrokerStatement finish() {
-    read_positions();
-    read_balances();
+    statement_.fifo = true;
+    for (const ExportRow& row : grants_)
+      statement_.unread.push_back({row.line(), "stock grant of " + row.text("quantity") + ' ' + row.text("symbol")});
     read_ibkr_trades(sections_, statement_);
+    read_ibkr_balances(sections_, statement_);
     read_ibkr_actions(sections_, statement_);
     read_ibkr_cash(sections_, statement_);
+    check_realized_summary(sections_, statement_);
     return std::move(statement_);
   }
 
@@ -62,6 +73,9 @@ class IbkrCollector {
     if (is_among("openpositions openposition longopenpositions shortopenpositions", section)) return &sections_.positions;
     if (is_among("cashreport cashreportcurrency", section)) return &sections_.balances;
     if (is_among("financialinstrumentinformation securityinfo", section)) return &sections_.instruments;
+    if (is_among("marktomarketperformancesummary mtmperformancesummaryunderlying", section)) return &sections_.opening;
+    if (section == "realizedunrealizedperformancesummary") return &sections_.performance;
+    if (is_among("grantactivity stockgrantactivity", section)) return &grants_;
     return nullptr;
   }
 
@@ -74,69 +88,37 @@ class IbkrCollector {
     extend_period(row, value.substr(0, dash), dash == std::string::npos ? value : value.substr(dash + 3));
   }
 
-  // A Flex query with daily breakout repeats positions and balances. Only those of the last day count.
-  static std::vector<ExportRow> newest_rows(std::vector<ExportRow> rows) {
-    const auto date = [](const ExportRow& row) {
-      return row.text("reportdate todate").empty() ? Time{} : row.time("reportdate todate");
-    };
-    Time newest;
-    for (const ExportRow& row : rows) newest = std::max(newest, date(row));
-    std::erase_if(rows, [&](const ExportRow& row) { return date(row) != newest; });
-    return rows;
-  }
-
-  void read_positions() {
-    const auto is_lot = [](const ExportRow& row) { return name_key(row.text("datadiscriminator levelofdetail")) == "lot"; };
-    const bool only_lots = std::ranges::all_of(sections_.positions, is_lot);
-    for (const ExportRow& row : newest_rows(sections_.positions)) {
-      if (is_lot(row) && !only_lots) continue;
-      if (!statement_.positions) statement_.positions.emplace();
-      const auto mark = row.amount_if("closeprice markprice");
-      statement_.positions->push_back({ibkr_account(row), ibkr_symbol(row),
-                                       nearest_written_quantity(row.amount("quantity position")).value,
-                                       mark ? std::optional(nearest_written_price(*mark).value) : std::nullopt});
-    }
-  }
-
-  // The summary in the base currency is a balance only if the account has no other currency.
-  void read_balances() {
-    std::vector<ImportedCash> summaries;
-    for (const ExportRow& row : newest_rows(sections_.balances)) {
-      const auto ending = row.amount_if(row.text("currencysummary") == "Ending Cash" ? "total" : "endingcash");
-      if (!ending) continue;
-      const std::string currency = ibkr_currency(row);
-      if (name_key(currency).starts_with("base"))
-        summaries.push_back({ibkr_account(row), sections_.base_currency, ending->value});
-      else
-        statement_.cash.push_back({ibkr_account(row), currency, ending->value});
-    }
-    if (statement_.cash.empty()) statement_.cash = std::move(summaries);
-  }
-
+  std::vector<ExportRow> grants_;
   IbkrSections sections_;
   BrokerStatement statement_;
 };
 
-std::optional<BrokerStatement> read_activity_statement(const ExportSource& source, const std::vector<ExportLine>& lines) {
+std::optional<BrokerStatement> read_activity_statement(ExportSource& source, const std::vector<RaggedRow>& lines) {
   IbkrCollector collector("Interactive Brokers activity statement");
+  const auto is_known = [&](const RaggedRow& line) { return line[1] == "Header" && collector.declare(name_key(line[0])); };
+  if (std::ranges::none_of(lines, is_known)) return std::nullopt;
+  source.decide_formats(lines);
   std::map<std::string, ExportHeader> headers;
-  bool known = false;
-  for (const ExportLine& line : lines) {
-    if (line.cells.size() < 3) continue;
-    const std::string section = name_key(line.cells[0]);
-    ExportLine rest{line.number, {line.cells.begin() + 2, line.cells.end()}};
-    if (line.cells[1] == "Header") {
-      headers[section] = export_header(rest.cells);
-      known |= collector.declare(section);
-    } else if (const auto header = headers.find(section); line.cells[1] == "Data" && header != headers.end()) {
-      const bool cut_off = &line == &lines.back() && rest.cells.size() + 1 < header->second->size();
-      ExportRow row(source, header->second, std::move(rest));
-      if (cut_off && collector.declare(section))
-        row.fail(InputProblem::wrong_width, "the last row is incomplete. Download the statement again");
-      collector.add(section, std::move(row));
+  ActivityTotals totals;
+  for (const RaggedRow& line : lines) {
+    const std::string section = name_key(line[0]);
+    const bool needed = collector.declare(section);
+    if (line[1] == "Header") {
+      headers[section] = export_header(line.without_first(2).cells());
+      continue;
     }
+    ExportRow row(source, headers[section], line.without_first(2));
+    if (!row.header() && needed) row.fail(InputProblem::no_header, "the section has no header row. Download the statement again");
+    if (!row.header()) continue;
+    if (line[1] == "SubTotal" && section == "trades") totals.check_trades(row, collector.statement());
+    if (line[1] != "Data") continue;
+    if (needed && &line == &lines.back() && line.size() <= row.header()->size())
+      row.fail(InputProblem::wrong_width, "the last row is incomplete. Download the statement again");
+    if (section == "trades") totals.add_trade(row);
+    if (is_among(ibkr_cash_sections, section)) totals.take_cash(section, row, collector.statement());
+    collector.add(section, std::move(row));
   }
-  return known ? std::optional(collector.finish()) : std::nullopt;
+  return collector.finish();
 }
 
 // A Flex CSV need not name its sections, so they are recognized by their columns.
@@ -153,27 +135,27 @@ std::string flex_section(const ExportHeader& header) {
   return has("multiplier") && has("symbol") && !has("quantity") ? "securityinfo" : "";
 }
 
-std::optional<BrokerStatement> read_flex_csv(const ExportSource& source, const std::vector<ExportLine>& lines) {
+std::optional<BrokerStatement> read_flex_csv(ExportSource& source, const std::vector<RaggedRow>& lines) {
   IbkrCollector collector("Interactive Brokers Flex statement");
   ExportHeader header;
   std::string section;
+  static constexpr std::string_view flex_columns = "clientaccountid currencyprimary ibcommission";
+  const auto is_header = [](const RaggedRow& line) { return has_column(export_header(line.cells()), flex_columns); };
+  if (std::ranges::none_of(lines, is_header)) return std::nullopt;
+  source.decide_formats(lines);
   bool known = false;
-  for (ExportLine line : lines) {
-    const std::string first = line.cells[0];
-    if (first == "BOF" && line.cells.size() > 5) collector.extend_period({source, header, line}, line.cells[4], line.cells[5]);
-    if (is_among("BOF BOA BOS EOS EOA EOF MSG", first)) continue;
-    if ((first == "HEADER" || first == "DATA") && line.cells.size() > 2)
-      line.cells.erase(line.cells.begin(), line.cells.begin() + 2);
-    const ExportHeader names = export_header(line.cells);
-    if (has_column(names, "clientaccountid currencyprimary ibcommission") ||
-        (header && has_column(names, "symbol conid assetclass fromcurrency reportdate"))) {
+  for (RaggedRow line : lines) {
+    if (line[0] == "BOF") collector.extend_period({source, header, line}, line[4], line[5]);
+    if (is_among("BOF BOA BOS EOS EOA EOF MSG", line[0])) continue;
+    if (line[0] == "HEADER" || line[0] == "DATA") line = line.without_first(2);
+    const ExportHeader names = export_header(line.cells());
+    if (has_column(names, flex_columns) || (header && has_column(names, "symbol conid assetclass fromcurrency reportdate"))) {
       header = names;
       section = flex_section(header);
       known |= collector.declare(section);
     } else if (header && !section.empty()) {
-      const bool complete = line.cells.size() >= header->size();
       ExportRow row(source, header, std::move(line));
-      if (!complete) row.fail(InputProblem::wrong_width, "the row has fewer cells than its header. Download the statement again");
+      row.require_width();
       collector.extend_period(row, row.text("fromdate"), row.text("todate"));
       collector.add(section, std::move(row));
     }
@@ -181,69 +163,77 @@ std::optional<BrokerStatement> read_flex_csv(const ExportSource& source, const s
   return known ? std::optional(collector.finish()) : std::nullopt;
 }
 
-// Turns XML elements into rows, in document order.
+// Turns XML elements into rows. Elements with the same attributes share their header.
 class FlexElementRows {
  public:
-  FlexElementRows(const ExportSource& source, const std::string& text) : source_(source), text_(text) {}
-
-  std::size_t line_at(std::ptrdiff_t offset) {
-    const auto end = std::clamp<std::ptrdiff_t>(offset, counted_, std::ssize(text_));
-    line_ += static_cast<std::size_t>(std::count(text_.begin() + counted_, text_.begin() + end, '\n'));
-    counted_ = end;
-    return line_;
-  }
-
-  ExportRow row_of(const pugi::xml_node& element) {
-    std::vector<std::string> names;
-    ExportLine line{line_at(element.offset_debug()), {}};
-    for (const pugi::xml_attribute& attribute : element.attributes()) {
-      names.emplace_back(attribute.name());
-      line.cells.emplace_back(trimmed(attribute.value()));
+  ExportRow row_of(const XmlElements& element, const ExportSource& source) {
+    RaggedRow names;
+    RaggedRow values = element.attributes(names);
+    evidence_.add(values);
+    ++count_;
+    if (!header_ || !names.repeats(names_)) {
+      ExportHeader& known = headers_[names.cells()];
+      if (!known) known = export_header(names.cells());
+      header_ = known;
+      names_ = std::move(names);
     }
-    if (!header_ || names != names_) header_ = export_header(names);
-    names_ = std::move(names);
-    return {source_, header_, std::move(line)};
+    ExportRow row(source, header_, std::move(values));
+    if (headers_.size() > headers_max)
+      row.fail(InputProblem::unreadable,
+               "the elements have more than 1,000 different sets of attributes. Run the Flex query again");
+    return row;
   }
+
+  std::size_t count() const { return count_; }
+  const FormatEvidence& evidence() const { return evidence_; }
 
  private:
-  const ExportSource& source_;
-  const std::string& text_;
-  std::ptrdiff_t counted_ = 0;
-  std::size_t line_ = 1;
-  std::vector<std::string> names_;
+  static constexpr std::size_t headers_max = 1'000;
+
+  FormatEvidence evidence_;
+  std::map<std::vector<std::string>, ExportHeader> headers_;
+  RaggedRow names_;
   ExportHeader header_;
+  std::size_t count_ = 0;
 };
 
 }  // namespace
 
-std::optional<BrokerStatement> read_ibkr_csv(const ExportSource& source, const std::vector<ExportLine>& lines) {
+std::optional<BrokerStatement> read_ibkr_csv(ExportSource& source, const std::vector<RaggedRow>& lines) {
   if (auto statement = read_activity_statement(source, lines)) return statement;
   return read_flex_csv(source, lines);
 }
 
-std::optional<BrokerStatement> read_ibkr_xml(const ExportSource& source, const std::string& text) {
-  if (text.find("<Flex") == std::string::npos) return std::nullopt;
-  pugi::xml_document document;
-  FlexElementRows rows(source, text);
-  if (const auto parsed = document.load_buffer(text.data(), text.size(), pugi::parse_default, pugi::encoding_utf8); !parsed)
-    throw InputError(InputProblem::unreadable, source.file, rows.line_at(parsed.offset),
-                     std::string("the XML is not valid (") + parsed.description() + "). Download the statement again");
-  const auto statements = document.child("FlexQueryResponse").child("FlexStatements").children("FlexStatement");
-  if (statements.begin() == statements.end())
-    throw InputError(InputProblem::no_header, source.file, 0, "the XML has no FlexStatement element. Run the Flex query again");
+std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source) {
+  ExportProgress progress(source.file, source.options);
   IbkrCollector collector("Interactive Brokers Flex statement");
-  for (const pugi::xml_node& statement : statements) {
-    const ExportRow period = rows.row_of(statement);
-    collector.extend_period(period, period.text("fromdate"), period.text("todate"));
-    for (const pugi::xml_node& section : statement.children()) {
-      if (std::string_view(section.name()) == "AccountInformation") collector.add("accountinformation", rows.row_of(section));
-      collector.declare(name_key(section.name()));
-      for (const pugi::xml_node& element : section.children())
-        if (const std::string name = name_key(element.name()); element.first_attribute() && collector.declare(name))
-          collector.add(name, rows.row_of(element));
-    }
+  FlexElementRows rows;
+  std::vector<ExportRow> periods;
+  std::set<std::string> accounts;
+  bool is_first_period = true;  // a query with daily breakout has one statement per account and day
+  for (XmlElements element(source.file); element.next(); progress.reach(rows.count(), element.bytes())) {
+    constexpr std::size_t row_depth = 4;  // response, statements, statement, section, row
+    const std::string name = name_key(element.name());
+    if (name == "flexstatement")
+      is_first_period = accounts.insert(ibkr_account(periods.emplace_back(rows.row_of(element, source)))).second;
+    if (periods.empty() || (name.starts_with("mtmperformance") && !is_first_period)) continue;
+    if (name == "openpositions") collector.forget_positions(ibkr_account(periods.back()));
+    if (!collector.declare(name) && name != "accountinformation") continue;
+    ExportRow row = rows.row_of(element, source);
+    if (!row.header()->empty() && (element.depth() >= row_depth || !name.ends_with('s'))) collector.add(name, std::move(row));
   }
+  if (periods.empty())
+    throw InputError(InputProblem::no_header, source.file, 0, "the XML has no FlexStatement element. Run the Flex query again");
+  source.decide_formats(rows.evidence());
+  for (const ExportRow& period : periods) collector.extend_period(period, period.text("fromdate"), period.text("todate"));
   return collector.finish();
+}
+
+std::string current_ibkr_symbol(std::string symbol) {
+  constexpr std::size_t stamp_digits = 14;
+  if (symbol.ends_with(".OLD")) symbol.resize(symbol.size() - std::string_view(".OLD").size());
+  if (symbol.size() > stamp_digits && symbol.find_first_not_of("0123456789") >= stamp_digits) symbol.erase(0, stamp_digits);
+  return symbol;
 }
 
 std::string ibkr_account(const ExportRow& row) { return row.text("accountid clientaccountid account"); }
@@ -256,7 +246,9 @@ std::string ibkr_currency(const ExportRow& row) {
 std::string ibkr_symbol(const ExportRow& row) {
   const bool only_isins = has_column(row.header(), "isin") && !has_column(row.header(), "symbol description conid");
   if (only_isins && row.text("isin").empty()) return "FX." + ibkr_currency(row);  // a currency pair has no ISIN
-  return row.required("symbol isin description conid");
+  std::string symbol = row.required("symbol isin description conid");
+  if (symbol.ends_with('%')) symbol = symbol.substr(0, symbol.rfind(' '));  // a bond's trade has its yield appended
+  return current_ibkr_symbol(std::move(symbol));
 }
 
 Time ibkr_time(const ExportRow& row) {
@@ -265,9 +257,12 @@ Time ibkr_time(const ExportRow& row) {
   return row.time("datetime tradedate date settledate reportdate");
 }
 
+std::string ibkr_codes(const ExportRow& row) {
+  return ';' + row.text("code notes notescodes") + ';' + row.text("opencloseindicator") + ';';
+}
+
 bool has_ibkr_code(const ExportRow& row, std::string_view code) {
-  const std::string codes = ';' + row.text("code notes notescodes") + ';' + row.text("opencloseindicator") + ';';
-  return codes.find(';' + std::string(code) + ';') != std::string::npos;
+  return ibkr_codes(row).find(';' + std::string(code) + ';') != std::string::npos;
 }
 
 std::string described_symbol(std::string_view description) {

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <array>
 
 #include "files/lots/statement.hpp"
 #include "files/statements/ibkr.hpp"
@@ -13,7 +14,6 @@ std::string ibkr_category(const ExportRow& row) { return name_key(row.text("asse
 bool is_ibkr_option(const ExportRow& row) {
   return ibkr_category(row).find("opt") != std::string::npos || ibkr_category(row) == "fop";
 }
-bool is_ibkr_forex(const ExportRow& row) { return ibkr_category(row).starts_with("forex") || ibkr_category(row) == "cash"; }
 
 // A statement may list orders, their executions and the closed lots. The finest level that a symbol has is used.
 std::vector<const ExportRow*> finest_trade_rows(const std::vector<ExportRow>& rows) {
@@ -101,11 +101,7 @@ std::map<std::string, Multiplier> ibkr_multipliers(const std::vector<const Expor
   for (const auto& [symbol, row] : largest) {
     auto number = row->amount_if("multiplier");
     if (!number && described.contains(symbol)) number = described[symbol]->amount_if("multiplier");
-    Multiplier declared =
-        number && number->value != Money{} ? ibkr_multiplier_of(*row, *number) : Multiplier(is_ibkr_option(*row) ? 100 : 1);
-    if (place_among("bond* bill* treasurybill*", ibkr_category(*row)) != std::string_view::npos)
-      declared = Multiplier::of(Ratio::parse("0.01"));
-    multipliers[symbol] = checked_multiplier(*row, declared);
+    multipliers[symbol] = checked_multiplier(*row, declared_ibkr_multiplier(*row, number));
   }
   return multipliers;
 }
@@ -156,6 +152,25 @@ void price_exercises(const std::vector<const ExportRow*>& rows, BrokerStatement&
   }
 }
 
+// The broker moves the premium of an exercised option to the delivered shares, so only the cost basis of such rows is comparable.
+void read_broker_result(const ExportRow& row, ImportedTrade& imported) {
+  const std::string codes = ibkr_codes(row);
+  const auto has = [&](const std::string& code) { return codes.find(';' + code + ';') != std::string::npos; };
+  using enum TradeEffect;
+  imported.effect = has("C") ? (has("O") ? flips : closes) : has("O") ? opens : unknown;
+  const bool exercised = has("A") || has("Ex");
+  const auto basis = row.money_if("basis cost costbasis"), realized = row.money_if("realizedpl fifopnlrealized");
+  const bool has_result = realized.value_or(Money{}) != Money{};
+  if (imported.effect == unknown && has_result && codes.find_first_not_of(';') == std::string::npos && basis &&
+      abs(-imported.paid() - imported.trade.fee.value + *basis - *realized) < Money::parse("0.02"))
+    imported.effect = closes;
+  if (!exercised && (has_result || (imported.effect != unknown && basis != Money{}))) imported.realized = realized;
+  if (basis && *basis != Money{} && imported.effect == closes) imported.closed_basis = abs(*basis);
+  // Wash sales, and the ways of choosing lots other than FIFO.
+  imported.other_method = std::ranges::any_of(std::array{"LD", "LI", "HC", "SL", "ML", "MLG", "MLL", "MSG", "MSL"}, has) ||
+                          (exercised && !is_ibkr_option(row) && imported.effect != closes) || !imported.fee_asset.empty();
+}
+
 ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
   const auto paid = row.amount_if(ibkr_proceeds);
   ImportedTrade imported = imported_trade({{ibkr_account(row), {}, ibkr_symbol(row)},
@@ -170,8 +185,10 @@ ImportedTrade ibkr_trade(const ExportRow& row, Multiplier multiplier) {
   imported.trade.order = row.text("iborderid orderid");
   charge_commission(imported, row);
   if (has_ibkr_code(row, "Ep") || has_ibkr_code(row, "A") || has_ibkr_code(row, "Ex")) imported.origin = TradeOrigin::fact;
-  if (const auto basis = row.amount_if("basis cost costbasis"); basis && has_ibkr_code(row, "C") && !has_ibkr_code(row, "O"))
-    imported.closed_basis = abs(basis->value);
+  if (is_ibkr_forex(row))
+    imported.exchanges_cash = true;
+  else
+    read_broker_result(row, imported);
   return imported;
 }
 
@@ -186,12 +203,28 @@ void add_ibkr_transfer(const ExportRow& row, const std::map<std::string, Multipl
       {{ibkr_account(row), {}, ibkr_symbol(row)}, ibkr_currency(row), ibkr_time(row), quantity, {price}, value, {}, multiplier},
       row.line()));
   statement.trades.back().origin = TradeOrigin::transfer;
+  statement.trades.back().cost_unknown = value == Money{};
 }
 
 }  // namespace
 
+bool is_ibkr_forex(const ExportRow& row) { return ibkr_category(row).starts_with("forex") || ibkr_category(row) == "cash"; }
+
+Multiplier declared_ibkr_multiplier(const ExportRow& row, std::optional<Written<Money>> number) {
+  if (place_among("bond* bill* treasurybill*", ibkr_category(row)) != std::string_view::npos)
+    return Multiplier::of(Ratio::parse("0.01"));
+  return number && number->value != Money{} ? ibkr_multiplier_of(row, *number) : Multiplier(is_ibkr_option(row) ? 100 : 1);
+}
+
 void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement) {
   std::vector<const ExportRow*> rows = finest_trade_rows(sections.trades);
+  for (const ExportRow& row : sections.trades) {
+    const std::string level = name_key(row.text("levelofdetail datadiscriminator"));
+    if (!level.empty() && place_among("execution trade order closedlot* lot washsale* symbolsummary assetsummary total*",
+                                      level) == std::string_view::npos)
+      statement.unread.push_back({row.line(), "trade of the unknown type '" + level + "'"});
+  }
+  statement.trades.reserve(rows.size() + sections.transfers.size() + sections.actions.size());
   remove_cancelled(rows, statement);
   const std::map<std::string, Multiplier> multipliers = ibkr_multipliers(rows, sections);
   for (const ExportRow* row : rows) {
@@ -200,6 +233,7 @@ void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement) 
       ++statement.notes["without a quantity skipped"];
       continue;
     }
+    check_trade_amount(imported, statement);
     statement.trades.push_back(imported);
     if (imported.origin == TradeOrigin::fact) add_contract_fact(*row, imported, statement);
   }

@@ -1,6 +1,7 @@
 #include "market/lots/trade_book.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "messages/assert.hpp"
 
@@ -89,7 +90,13 @@ void TradeBook::restate(Restatement change, std::uint64_t& number) {
   }
   std::deque<Opening> openings;
   auto next = lots_.begin();
+  Quantity left_over;
   for (const Lot& lot : change.lots) {
+    if (lot.quantity == std::exchange(left_over, {}) && lot.execution == (next - 1)->execution &&
+        position_of(change.lots) == total_.position.value) {
+      openings.push_back(openings.back());  // the rest of a lot whose first part is about to be closed
+      continue;
+    }
     const auto known = std::ranges::find(next, lots_.end(), lot.execution, &Lot::execution);
     if (known == lots_.end()) {
       openings.push_back({++number, {}, abs(lot.quantity), 0, 0});
@@ -98,6 +105,7 @@ void TradeBook::restate(Restatement change, std::uint64_t& number) {
     Opening& opening = openings.emplace_back(openings_[static_cast<std::size_t>(known - lots_.begin())]);
     opening.whole = std::max(prorated(opening.whole, change.new_shares, change.old_shares), abs(lot.quantity));
     next = known + 1;
+    left_over = known->quantity - lot.quantity;
   }
   openings_ = std::move(openings);
   lots_ = std::move(change.lots);

@@ -100,7 +100,7 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   books.cash = then.foreign_cash;
   books.cash[books.currency] = then.cash;
   for (const auto& [number, recorded] : present.facts)
-    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number]});
+    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number], number});
   return books;
 }
 

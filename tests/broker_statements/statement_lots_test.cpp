@@ -54,7 +54,7 @@ TEST_CASE("An activity statement is booked at its own proceeds") {
             "Trades,Data,Order,Forex,JPY,EUR.JPY,\"2023-01-18, 10:30:00\",-5000,140,-2\n") == "EUR.JPY -5000 0 280 JPY; ");
 }
 
-TEST_CASE("Corporate actions convert or close lots, and an unknown one is reported") {
+TEST_CASE("Corporate actions convert or close lots, and an unknown one is refused") {
   const auto after = [](const std::string& actions) {
     return books_of_statement(activity_trades_header + activity_trade("Stocks", "17", "100,10,-1000,0,0,O") +
                               activity_actions_header + actions);
@@ -67,7 +67,7 @@ TEST_CASE("Corporate actions convert or close lots, and an unknown one is report
   CHECK(after(activity_action("Spinoff  1 for 4", "B", "25,0")) == "A 100 0 0 USD; B 25 0 0 USD; ");
   CHECK(after(activity_action("Merged(Acquisition) FOR USD 12 PER SHARE", "A", "-100,1200")) == "A 0 200 0 USD; ");
   CHECK(after(activity_action("Delisted", "A", "-100,0")) == "A 0 -1000 0 USD; ");
-  CHECK_THAT(after(activity_action("Novelty", "A", "7,0")), ContainsSubstring("statement:4: not booked: corporate action"));
+  CHECK_THROWS_WITH(after(activity_action("Novelty", "A", "7,0")), ContainsSubstring("nothing was booked"));
 }
 
 TEST_CASE("A Flex statement has the same books as XML and in each layout of CSV") {

@@ -75,12 +75,12 @@ TEST_CASE("Coinbase's fills and its report of transactions, where some are no tr
   CHECK(fills_in("You can use this report for your taxes\n\nTransactions\nUser,Ann,1\n"
                  "ID,Timestamp,Transaction Type,Asset,Quantity Transacted,Price Currency,Price at Transaction,Subtotal,Total "
                  "(inclusive of fees and/or spread),Fees and/or Spread,Notes\n"
-                 "a3,2024-01-04 10:00:00 UTC,Reward Income,ETH,0.001,USD,$2200,$2.2,$2.2,$0,x\n"
+                 "a3,2024-01-04 10:00:00 UTC,Deposit,USD,2.2,USD,$1,$2.2,$2.2,$0,x\n"
                  "a2,2024-01-03 10:00:00 UTC,Advanced Trade Sell,BTC,-0.01,USD,\"$43,500\",$435,$433,$2,x\n"
                  "a1,2024-01-02 10:00:00 UTC,Buy,BTC,0.01,USD,\"$43,000\",$430,$432,$2,x\n",
                  {}, &said) ==
         Fills{"2024-01-02T10:00:00Z BTC buy 0.01 43000 fee 2 USD x1", "2024-01-03T10:00:00Z BTC sell 0.01 43500 fee 2 USD x1"});
-  CHECK(said.find("1 row of type Reward Income skipped") != std::string::npos);
+  CHECK(said.find("1 row of type Deposit skipped") != std::string::npos);
 }
 
 TEST_CASE("Alpaca's activities: no fees, long ids, shares sold short") {
@@ -155,7 +155,8 @@ TEST_CASE("Neither a coin, an exchange nor a kind of product is taken for a side
                     sell = "2024-01-02 12:00:00,BTC,BTC,Stock,STO,S,1,6,1\n";
   CHECK(fills_in(head + buy + sell) ==
         Fills{"2024-01-02T10:00:00Z BTC buy 1 5 fee 1 USD x1", "2024-01-02T12:00:00Z BTC sell 1 6 fee 1 USD x1"});
-  CHECK(fills_in(
-            "Date,Symbol,Side,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Stock Split,9,5,0\n2024-01-03 10:00:00,A,STO,1,5,1\n") ==
+  CHECK_THROWS_WITH(fills_in("Date,Symbol,Side,Quantity,Price,Fee\n2024-01-02 10:00:00,A,Stock Split,9,5,0\n"),
+                    ContainsSubstring("'Stock Split' of 9 A is not a trade"));
+  CHECK(fills_in("Date,Symbol,Side,Quantity,Price,Fee\n2024-01-03 10:00:00,A,STO,1,5,1\n") ==
         Fills{"2024-01-03T10:00:00Z A sell 1 5 fee 1 USD x1"});
 }

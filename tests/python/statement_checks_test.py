@@ -1,0 +1,149 @@
+"""tally lots gives the statement's own figures, or refuses the file."""
+
+import csv
+import json
+import os
+import shutil
+
+from activity_statement import action, activity, dividend, position, trade
+from support import ProgramTest, main
+
+BOUGHT = trade(3, 100, 100)
+FLEX = "CurrencyPrimary,Symbol,TradeDate,Quantity,TradePrice,IBCommission\n"
+
+
+def binance(*rows):
+    return "Date(UTC),Pair,Side,Price,Executed,Amount,Fee\n" + "".join(
+        f"2023-01-{day:02} 10:00:00,{base}{quote},{'BUY' if size > 0 else 'SELL'},{price},{abs(size)}{base},"
+        f"{abs(size) * price}{quote},{fee}BNB\n" for day, (base, quote, size, price, fee) in enumerate(rows, 1))
+
+
+def table(*rows):
+    return "Date,Symbol,Action,Quantity,Price,Result\n" + "".join(f"2023-01-0{row[0]},A{row[1:]}\n" for row in rows)
+
+
+class StatementChecksTest(ProgramTest):
+    def lots(self, text, *options):
+        shutil.rmtree(self.folder / "out", ignore_errors=True)
+        self.write("s.csv", text)
+        return self.run_tally("lots", "--fills", "s.csv", "--out", "out", "--json", *options)
+
+    def books(self, text, *options, **expected):
+        """Expects each book's position and realized P&L, and returns the notes."""
+        done = self.lots(text, *options)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual({row["symbol"]: (float(row["final_position"]), float(row["realized_gross"]))
+                          for row in json.loads(done.stdout)["rollup"]}, expected)
+        return done.stderr
+
+    def refused(self, text, reason):
+        done = self.lots(text)
+        self.assertEqual(done.returncode, 2, done.stdout)
+        self.assertIn(reason, done.stderr)
+        self.assertEqual(list(self.folder.glob("out/*")), [])
+
+    def column(self, file, name):
+        return [float(row[name]) for row in csv.DictReader((self.folder / "out" / file).read_text().splitlines())]
+
+    def test_earlier_shares_are_sold_first_at_the_brokers_cost(self):
+        self.books(activity(trade(3, 100, 100, fee=1), trade(4, -200, 110, 15001, fee=1)), A=(0, 7000))
+        self.books(activity(BOUGHT, trade(4, -60, 110, 3000), position(140, 12800)), A=(140, 3600))
+        self.assertEqual(self.column("open_lots.csv", "open_price"), [70, 100])
+        self.assertEqual(self.column("after_each_trade.csv", "open_cost_basis_signed"), [15800, 12800])
+        self.books(activity(BOUGHT, action(4, "Split 2 for 1", "A", 150), trade(5, -300, 60, 12000)), A=(0, 6000))
+        self.books(activity(trade(4, 10, 90, -1000)), A=(0, 100))
+
+    def test_each_disagreement_names_its_row_and_both_figures(self):
+        wrong = activity(BOUGHT, trade(4, -100, 110, 5000))
+        self.refused(wrong, "s.csv:6: the realized P&L of A is 6000 in the file, but its rows give 1000")
+        self.books(wrong, "--ignore-mismatches", A=(0, 1000))
+        for rows, reason in [
+                ([position(90, 9000)], "closing position in A is 90 in the file, but its rows give 100"),
+                ([position(150, 10000)], "the closing position is 150, and the rows give 100"),
+                (["Mark-to-Market Performance Summary,Data,Stocks,A,0,150"], "is 150 in the file, but its rows give 100"),
+                (["Realized & Unrealized Performance Summary,Data,Stocks,A,70"], "is 70 in the file, but its rows give 0"),
+                (["Trades,SubTotal,,Stocks,USD,A,,120,,-12000"], "is 120 in the file, but its rows give 100"),
+                ([dividend(9, 1, 100), "Dividends,Data,Total,,,130"], "is 130 in the file, but its rows give 100"),
+                ([action(4, "Split 2 for 1", "A", 50)], "is 150 in the file, but its rows give 200"),
+                ([action(4, "Spinoff 1 for 4", "B", 20)], "is 20 in the file, but its rows give 25"),
+                ([action(4, "Novelty", "A", 7)], "s.csv:7: not booked")]:
+            with self.subTest(rows):
+                self.refused(activity(BOUGHT, *rows), reason)
+
+    def test_a_sale_by_another_method_is_noted(self):
+        notes = self.books(activity(BOUGHT, trade(4, 100, 105), trade(5, -100, 110, 10500, code=";LI")), A=(100, 1000))
+        self.assertIn("another cost method", notes)
+
+    def test_a_tender_sells_only_the_accepted_shares(self):
+        tender, result = "Tendered to US03 1 FOR 1", "Merged(Voluntary Offer Allocation) FOR USD 120 PER SHARE"
+        self.books(activity(BOUGHT, action(4, tender, "A", -70), action(4, tender, "A.TEN", 70),
+                            action(9, result, "A.TEN", -70, 4800, realized=800, of="A.TEN"),
+                            action(9, result, "A", 30, of="A.TEN"), position(60, 6000)), A=(60, 800))
+
+    def test_mergers_follow_the_brokers_realized_gain(self):
+        terms = "Cash and Stock Merger (Acquisition) US02 1 FOR 2 AND USD 30"
+        for realized in 0, 2000, 3000:
+            self.books(activity(BOUGHT, action(4, terms, "A", -100, 3000, realized=realized), action(4, terms, "B", 50),
+                                trade(5, -50, 180, 7000 + realized, "B")), A=(0, realized), B=(0, 2000 - realized))
+
+    def test_old_and_new_shares_can_be_sold_on_the_day_of_a_merger(self):
+        terms = "Merged(Acquisition) WITH US02 1 FOR 2"
+        for time in "", ", 20:25:00":
+            self.books(activity(BOUGHT, trade(4, -40, 110, 4000), trade(4, -30, 220, 6000, "B"),
+                                action(4, terms, "A", -60, time=time), action(4, terms, "B", 30, time=time)),
+                       A=(0, 400), B=(0, 600))
+
+    def test_spin_offs_and_rights_keep_the_total_cost(self):
+        spun = [BOUGHT, action(4, "Spinoff 1 for 4", "B", 25, value=2000)]
+        self.books(activity(*spun), A=(100, 0), B=(25, 0))
+        self.assertEqual(self.column("open_lots.csv", "open_price"), [80, 80])
+        self.books(activity(*spun, trade(5, -25, 80, 1500, "B")), A=(100, 0), B=(0, 500))
+        self.assertEqual(self.column("open_lots.csv", "open_price"), [85])
+        self.books(activity(BOUGHT, action(4, "Subscribable Rights Issue 1 for 1", "R", 100),
+                            action(6, "Subscribes to (US01)", "R", -80, -1600, of="R"),
+                            action(6, "Subscribes to (US01)", "A", 20, of="R"), action(9, "Delisted", "R", -20, of="R")),
+                   A=(120, 0), R=(0, 0))
+        self.assertEqual(self.column("open_lots.csv", "open_price"), [100, 80])
+
+    def test_a_coin_is_one_holding(self):
+        bought = ("ETH", "USDT", 2, 2000, 0)
+        self.assertIn("no totals to check", self.books(binance(bought, ("ETH", "USDC", -2, 3000, 0)), ETHUSDT=(0, 2000)))
+        self.books(binance(bought, ("ETH", "BTC", -1, 0.1, 0), ("BTC", "USDT", -0.1, 25000, 0)), ETHUSDT=(1, 0), BTCUSDT=(0, 500))
+        self.books(binance(("BNB", "USDT", 1, 300, 0), ("ETH", "USDT", 2, 2000, 0.25)), BNBUSDT=(0.75, 0), ETHUSDT=(2, 0))
+        in_euros = ("ETH", "EUR", -2, 2000, 0)
+        self.books(binance(bought, in_euros, ("EUR", "USDT", 8, 1.25, 0)), ETHUSDT=(0, 1000), EURUSDT=(8, 0))
+        self.refused(binance(bought, in_euros), "needs a rate between EUR and USDT")
+        self.refused(binance(bought, ("ETH", "USDT", -3, 2000, 0)), "no cost basis for 1 ETHUSDT")
+        self.refused("UTC_Time,Operation,Coin,Change\n2023-01-02 10:00:00,Deposit,SOL,3\n", "no cost basis for 3 SOL")
+
+    def test_a_table_of_fills_loses_no_row_that_changes_a_position(self):
+        bought = "1,YOU BOUGHT A INC,10,1000,"
+        for split in ["2,Stock Split,90,,"], ["2,Stock split close,10,1000,", "2,Stock split open,100,100,"]:
+            self.books(table(bought, *split, "3,Dividend,100,1,", "4,Reinvest Shares,1,100,", "5,Sell,101,120,2020"), A=(0, 2020))
+        self.refused(table(bought, "2,Sell,10,1100,700"), "is 700 in the file, but its rows give 1000")
+        for row in "2,Journaled Shares,5,,", "2,Stock Split,,,", "2,Reverse Split,1,,", "2,Sell,5,,":
+            self.refused(table(bought, row), "s.csv:3: not booked")
+
+    def test_formats_are_decided_for_the_whole_file_and_the_advice_works(self):
+        text = FLEX + "USD,A,01/10/2023,10,10.5,0\nUSD,A,02/01/2023,10,20.5,0\nUSD,A,06/14/2023,-10,30.5,0\n"
+        for form in text, text.replace("\n", "\r"), text.replace(",", ";").replace(".", ","):
+            self.books(form, A=(10, 200))
+        self.refused(text.replace("/14/", "/04/"), "--time month-first")
+        self.books(text.replace("/14/", "/04/"), "--time", "month-first", A=(10, 200))
+        self.refused(text.replace(".", ","), "more cells than its header")
+        tabs = text.replace(",", "\t").replace(".5", ",500")
+        self.refused(tabs, "--columns decimal=comma")
+        self.assertIn("Flex statement", self.books(tabs, "--columns", "decimal=comma", A=(10, 200)))
+
+    def test_xml_is_streamed_up_to_a_stated_size(self):
+        start = "<FlexQueryResponse><FlexStatements><FlexStatement><Trades><!-- <Trade> it's unused -->"
+        row = "<Trade symbol='A' description='a > b' tradeDate='20230103' quantity='2' tradePrice='5'/>"
+        end = "</Trades></FlexStatement></FlexStatements></FlexQueryResponse>"
+        self.assertIn("32 MiB read", self.books(start + f"<!--{' ' * 100_000}-->" * 340 + row + end, A=(2, 0)))
+        os.truncate(self.folder / "s.csv", 257 << 20)
+        self.assertIn("limit of 256 MiB", self.run_tally("lots", "--fills", "s.csv", "--out", "out").stderr)
+        self.refused(start + row, "it ends within Trades")
+
+
+if __name__ == "__main__":
+    main()
