@@ -86,11 +86,14 @@ bool BrokerBasis::price(Restatement& book, const std::vector<TradeMatch>& matche
     const Money added = prorated(missing, match.quantity, open);
     missing -= added;
     open -= match.quantity;
-    if (!costs.known) costs.added[origin.source] += added;
     Lot rest = book.lots[i];
-    const Money rest_cost =
-        cost_basis(rest, book.multiplier) - match.cost - (costs.known && origin.source != 0 ? added : Money{});
+    Money rest_cost = cost_basis(rest, book.multiplier) - match.cost;
     rest.quantity -= match.quantity;
+    // An estimate is off for the whole lot. An unknown position may consist of many purchases.
+    const Money rest_added =
+        origin.cost == LotCost::estimated ? to_eight_decimals(prorated(added, rest.quantity, match.quantity)) : Money{};
+    rest_cost += costs.known && origin.source != 0 ? -added : rest_added;
+    if (!costs.known) costs.added[origin.source] += added + rest_added;
     book.lots[i].quantity = match.quantity;
     set_cost_basis(book.lots[i], match.cost + added, book.multiplier);
     if (rest.quantity == Quantity{}) continue;

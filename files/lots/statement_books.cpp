@@ -93,7 +93,9 @@ class StatementPass {
     }
     add_source(key, {holding.opening, {}, ExecutionId("before-statement"), at}, {}, LotCost::unknown,
                "from before its period (" + holding.evidence + ')');
-    ++findings_.notes["showing a position from before the statement"];
+    ++findings_
+          .notes[holding.closing ? "showing a position from before the statement"
+                                 : "showing an earlier position, which may be larger, because the file has no closing positions"];
   }
 
   // Gives the lots of `matches` the broker's cost basis, if the statement has no other source for it.

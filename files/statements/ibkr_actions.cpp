@@ -4,8 +4,8 @@
 //   ACME(US0000000001) Split 1 for 5 (ACME, ACME INC, US0000000002)         20
 #include <algorithm>
 #include <array>
-#include <numeric>
 #include <tuple>
+#include <utility>
 
 #include "files/statements/ibkr.hpp"
 #include "files/tables/column_names.hpp"
@@ -91,11 +91,19 @@ struct ShareRatio {
   std::int64_t new_shares = 0, old_shares = 0;
 };
 
+// An account accepts terms of up to nine digits. A longer ratio becomes the last convergent of its continued fraction that fits.
 std::optional<ShareRatio> lowest_terms(Quantity received, Quantity given) {
-  const Int128 new_units = abs(received).units(), old_units = abs(given).units();
-  if (new_units == 0 || old_units == 0 || std::max(new_units, old_units) > INT64_MAX / 2) return std::nullopt;
-  const std::int64_t common = std::gcd(static_cast<std::int64_t>(new_units), static_cast<std::int64_t>(old_units));
-  return ShareRatio{static_cast<std::int64_t>(new_units) / common, static_cast<std::int64_t>(old_units) / common};
+  constexpr Int128 term_max = 500'000'000;  // a stock dividend adds the two terms
+  ShareRatio ratio{1, 0}, previous{0, 1};
+  for (Int128 above = abs(received).units(), below = abs(given).units(); below != 0;
+       above = std::exchange(below, above % below)) {
+    const Int128 whole = std::min(above / below, term_max + 1);
+    const Int128 new_shares = whole * ratio.new_shares + previous.new_shares,
+                 old_shares = whole * ratio.old_shares + previous.old_shares;
+    if (std::max(new_shares, old_shares) > term_max) break;
+    previous = std::exchange(ratio, {static_cast<std::int64_t>(new_shares), static_cast<std::int64_t>(old_shares)});
+  }
+  return ratio.new_shares == 0 || ratio.old_shares == 0 ? std::nullopt : std::optional(ratio);
 }
 
 // "10 FOR 1"
@@ -292,7 +300,9 @@ bool add_one_leg(const ActionLegs& action, BrokerStatement& statement) {
   split.after += split.before;
   split.cash = leg.proceeds;
   split.derived = true;
-  add_conversion(split, *leg.row, statement);
+  AccountFact& fact = add_conversion(split, *leg.row, statement);
+  const bool may_be_rounded = ratio->old_shares > 1 && leg.quantity.units() % Quantity::whole(1).units() == 0;
+  if (may_be_rounded) fact.broker_position.reset();
   return true;
 }
 

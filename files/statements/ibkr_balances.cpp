@@ -76,7 +76,7 @@ std::map<std::string, std::string> changed_tickers(const IbkrSections& sections)
   for (const auto* list : {&sections.actions, &sections.positions, &sections.trades, &sections.opening})
     for (const ExportRow& row : *list) {
       const std::string id = row.text("conid"), symbol = current_ibkr_symbol(row.text("symbol"));
-      if (id.empty() || symbol.empty()) continue;
+      if (id.empty() || symbol.empty() || is_ibkr_forex(row)) continue;
       const std::string& known = first.try_emplace(id + ' ' + row.text("isin"), symbol).first->second;
       if (known != symbol && !converted.contains(symbol)) names[symbol] = known;
     }

@@ -104,6 +104,7 @@ std::optional<BrokerStatement> read_activity_statement(ExportSource& source, con
     const std::string section = name_key(line[0]);
     const bool needed = collector.declare(section);
     if (line[1] == "Header") {
+      totals = {};
       headers[section] = export_header(line.without_first(2).cells());
       continue;
     }

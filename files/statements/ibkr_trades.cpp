@@ -164,7 +164,8 @@ void read_broker_result(const ExportRow& row, ImportedTrade& imported) {
   if (imported.effect == unknown && has_result && codes.find_first_not_of(';') == std::string::npos && basis &&
       abs(-imported.paid() - imported.trade.fee.value + *basis - *realized) < Money::parse("0.02"))
     imported.effect = closes;
-  if (!exercised && (has_result || (imported.effect != unknown && basis != Money{}))) imported.realized = realized;
+  if (!exercised && (has_result || (imported.effect != unknown && basis.value_or(Money{}) != Money{})))
+    imported.realized = realized;
   if (basis && *basis != Money{} && imported.effect == closes) imported.closed_basis = abs(*basis);
   // Wash sales, and the ways of choosing lots other than FIFO.
   imported.other_method = std::ranges::any_of(std::array{"LD", "LI", "HC", "SL", "ML", "MLG", "MLL", "MSG", "MSL"}, has) ||

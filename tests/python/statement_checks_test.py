@@ -74,6 +74,9 @@ class StatementChecksTest(ProgramTest):
         notes = self.books(activity(BOUGHT, trade(4, 100, 105), trade(5, -100, 110, 10500, code=";LI")), A=(100, 1000))
         self.assertIn("another cost method", notes)
 
+    def test_a_stock_dividend_may_have_a_long_ratio_and_be_rounded(self):
+        self.books(activity(BOUGHT, action(4, "Stock Dividend US01 416666667 for 10000000000", "A", 4)), A=(104, 0))
+
     def test_a_tender_sells_only_the_accepted_shares(self):
         tender, result = "Tendered to US03 1 FOR 1", "Merged(Voluntary Offer Allocation) FOR USD 120 PER SHARE"
         self.books(activity(BOUGHT, action(4, tender, "A", -70), action(4, tender, "A.TEN", 70),
@@ -97,8 +100,8 @@ class StatementChecksTest(ProgramTest):
         spun = [BOUGHT, action(4, "Spinoff 1 for 4", "B", 25, value=2000)]
         self.books(activity(*spun), A=(100, 0), B=(25, 0))
         self.assertEqual(self.column("open_lots.csv", "open_price"), [80, 80])
-        self.books(activity(*spun, trade(5, -25, 80, 1500, "B")), A=(100, 0), B=(0, 500))
-        self.assertEqual(self.column("open_lots.csv", "open_price"), [85])
+        self.books(activity(*spun, trade(5, -5, 80, 300, "B")), A=(100, 0), B=(20, 100))
+        self.assertEqual(self.column("open_lots.csv", "open_price"), [85, 60])
         self.books(activity(BOUGHT, action(4, "Subscribable Rights Issue 1 for 1", "R", 100),
                             action(6, "Subscribes to (US01)", "R", -80, -1600, of="R"),
                             action(6, "Subscribes to (US01)", "A", 20, of="R"), action(9, "Delisted", "R", -20, of="R")),
