@@ -39,7 +39,7 @@ class LeaderHistoryTape final : public BarTape {
   std::string account_;
 };
 
-// Extends the last bar of `series` or begins the next. The last one may stay unfinished, so that it ends at the latest price.
+// Extends the last bar of `series` or begins the next.
 void combine_into(std::deque<BarObserved>& series, BarObserved bar, const bars::Timeframe& timeframe) {
   const std::int64_t length = bar.closed_at - bar.opened_at;
   const Time middle = bar.opened_at + length / 2;
@@ -72,6 +72,8 @@ class BarExporter {
     if (plan_.series.front().source.empty()) read_recording();
     for (const ExportedSeries& one : plan_.series)
       if (!one.source.empty()) read_source(one);
+    for (auto& [product, series] : series_)
+      if (!series.empty() && series.back().closed_at > plan_.until) series.pop_back();  // unfinished
     if (plan_.from && plan_.warm_up_ns > 0 && !cancelled_()) add_warm_up();
     for (const ExportedSeries& one : plan_.series)
       if (!cancelled_()) write(one);
@@ -149,7 +151,7 @@ class BarExporter {
 
   void write(const ExportedSeries& one) const {
     if (series_.at(one.product).empty())
-      throw Failure(fmt::format("The account has recorded no bars of {} that can be combined into {}. Use a price file instead",
+      throw Failure(fmt::format("The prices of {} have no complete bar of {}. Use other prices, or another timeframe",
                                 one.product.text(), plan_.timeframe));
     std::string text = std::string(exported_bar_header) + '\n';
     for (const BarObserved& bar : series_.at(one.product)) text.append(exported_bar_row(bar)).append("\n");

@@ -7,6 +7,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "gateway/charts/chart_rows.hpp"
 #include "gateway/strategies/strategy_backtest.hpp"
 
 namespace tally {
@@ -15,20 +16,25 @@ namespace {
 constexpr const char* live_period_file = "live.json";
 constexpr std::size_t compared_signals_max = 20'000;  // the newest
 constexpr std::size_t compared_subscriptions_max = 500;
+constexpr std::size_t revalued_products_max = 16;  // each takes a place in the cache of price charts
 constexpr std::int64_t comparison_lifetime_ns = 300 * ns_per_s;
 
-struct FirstTradedSignal {
-  Offset offset = 0;
-  Time bar_closed_at{};
-  std::uint32_t signals_since = 0;  // including those of its own bar
+struct SignalledBar {
+  Offset offset = 0;  // of its first signal
+  Time closed_at{};
+};
+
+struct ComparedSignals {
+  SignalledBar first{}, last{};
+  std::uint32_t count = 0;  // 0: no subscription has acted on any
 };
 
 // The key of a strategy's signal begins with its version and ends with the close of its bar: see signal_key_of().
-std::optional<FirstTradedSignal> first_traded_signal(HistoryIndex& history, HistoryQuery query, std::uint64_t version) {
+ComparedSignals compared_signals(HistoryIndex& history, HistoryQuery query, std::uint64_t version) {
   query.limit = compared_signals_max;
   const std::string prefix = fmt::format("v{}-", version);
   const HistoryPage<SignalRow> page = history.page<SignalRow>(query);
-  std::optional<FirstTradedSignal> first;
+  ComparedSignals signals;
   std::uint32_t count = 0;
   for (const SignalRow& signal : page.rows) {
     const std::string_view key = signal.key.text();
@@ -36,11 +42,12 @@ std::optional<FirstTradedSignal> first_traded_signal(HistoryIndex& history, Hist
     if (!key.starts_with(prefix) ||
         std::from_chars(key.data() + key.rfind('-') + 1, key.data() + key.size(), closed_at.ns).ec != std::errc())
       continue;
-    ++count;
-    if (signal.intents > 0 || (first && first->bar_closed_at == closed_at))
-      first = FirstTradedSignal{signal.offset, closed_at, count};
+    if (++count == 1 || signals.last.closed_at == closed_at) signals.last = {signal.offset, closed_at};
+    if (signal.intents == 0 && signals.first.closed_at != closed_at) continue;
+    signals.first = {signal.offset, closed_at};
+    signals.count = count;
   }
-  return first;
+  return signals;
 }
 
 // The subscriptions that followed the strategy when the period began.
@@ -79,9 +86,13 @@ ComparedCohort cohort_of(AccountMirror& mirror, const CompiledDraft& running) {
   return cohort;
 }
 
-void add_live_result(AccountMirror& mirror, const ComparedCohort& cohort, const std::string& strategy, LivePeriod& period) {
+void add_live_result(AccountMirror& mirror, const std::vector<MarkCaptured>& closes, const ComparedCohort& cohort,
+                     const std::string& strategy, LivePeriod& period) {
+  AccountBooks books = mirror.books();
+  for (const MarkCaptured& close : closes) books.see(close);
+  const AccountStatement statement = statement_of(mirror.states(), books);
   std::set<std::string> notes;
-  for (const InvestorStatement& investor : mirror.statement().investors)
+  for (const InvestorStatement& investor : statement.investors)
     for (const SubscriptionStatement& line : investor.subscriptions) {
       if (line.source.text() != strategy) continue;
       if (!cohort.lines.contains(line.subscription)) {
@@ -97,6 +108,8 @@ void add_live_result(AccountMirror& mirror, const ComparedCohort& cohort, const 
       const bool is_resized = !state.slot && std::max(flow, -flow).units() > start.virtual_capital.units() / 100;
       if (is_resized || state.terms != cohort.terms.at(line.subscription))
         notes.emplace("The capital or the terms of a subscription have changed. The backtest keeps those of the start.");
+      if (line.position != Quantity{} && std::ranges::count(closes, line.product, &MarkCaptured::product) == 0)
+        notes.emplace("Some live positions are valued at an earlier price than the last close.");
       if (start.position != Quantity{}) notes.emplace("A position was open at the start. The backtest starts flat.");
     }
   period.notes.assign(notes.begin(), notes.end());
@@ -130,9 +143,9 @@ class ComparisonRuns {
     const std::string key = fmt::format("{}{} {} {}\n", version_key_, fills.empty() ? 0 : fills.front().offset,
                                         now.ns / comparison_lifetime_ns, wall_clock().ns / comparison_lifetime_ns);
     if (!context_.runs.all(key).empty()) return;
-    const auto first = first_traded_signal(*history, query, version_);
-    if (!first) throw BadRequest("the comparison begins when a subscription acts on a signal of the running version");
-    context_.runs.start_prepared(prepare(*first), "the console", key);
+    const ComparedSignals signals = compared_signals(*history, query, version_);
+    if (signals.count == 0) throw BadRequest("the comparison begins when a subscription acts on a signal of the running version");
+    context_.runs.start_prepared(prepare(signals, now), "the console", key);
   }
 
   LiveComparison newest() const {
@@ -150,25 +163,58 @@ class ComparisonRuns {
   }
 
  private:
-  PreparedRun prepare(const FirstTradedSignal& first) const {
+  // The close of the last finished bar.
+  MarkCaptured last_close(const CompiledDraft& running, ProductId product, Time now) const {
+    const CandleChart chart =
+        context_.mirrors.charts().candles(account_, {product, backtest_timeframe(*running.program), name_, {}, 3});
+    MarkCaptured close;
+    for (const ChartCandle& candle : chart.candles)
+      if (candle.closed_at <= now) close = {product, candle.close, "bar-close", candle.closed_at, {}};
+    return close;
+  }
+
+  std::vector<MarkCaptured> closes_of_positions(const CompiledDraft& running, const AsOf& end, Time until) const {
+    std::set<ProductId> held;
+    context_.mirrors.with(account_, end, [&](AccountMirror& mirror) {
+      mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+        if (state.source.text() == name_ && state.position != Quantity{} && held.size() < revalued_products_max)
+          held.insert(state.product);
+      });
+    });
+    std::vector<MarkCaptured> closes;
+    for (const ProductId product : held)
+      if (MarkCaptured close = last_close(running, product, until); !close.product.empty()) closes.push_back(std::move(close));
+    return closes;
+  }
+
+  PreparedRun prepare(const ComparedSignals& signals, Time now) const {
     const ConfigSnapshot config(context_);
     const CompiledDraft running = compile_draft(config, {config.strategy(name_).text, name_});
-    const ComparedCohort cohort =
-        context_.mirrors.with(account_, {first.offset}, [&](AccountMirror& mirror) { return cohort_of(mirror, running); });
-    // The extra half bar allows for days that do not begin at midnight UTC.
-    const Time from = first.bar_closed_at + running.program->anchor_ns / 2 * -3;
-    BacktestScope scope{name_ + ", live period", cohort.stakes, from};
-    LivePeriod period{first.bar_closed_at};
-    context_.mirrors.with(account_, {}, [&](AccountMirror& mirror) {
+    const std::int64_t half_bar = running.program->anchor_ns / 2;
+    LivePeriod period{signals.first.closed_at,
+                      std::max(signals.last.closed_at, last_close(running, running.setting.bind.front().product, now).at)};
+    period.live.signals = signals.count;
+
+    // A live bar's own fills are recorded a moment after its close. The orders that follow from its signal belong to the next
+    // bar.
+    const bool is_live = config.profile().clock == ClockChoice::live;
+    AsOf end{{}, period.until + (is_live ? std::min(half_bar, 5 * ns_per_s) : 0)};
+    if (is_live && signals.last.closed_at == period.until) end = {signals.last.offset};
+    const std::vector<MarkCaptured> closes = closes_of_positions(running, end, period.until);
+    const ComparedCohort cohort = context_.mirrors.with(account_, {signals.first.offset},
+                                                        [&](AccountMirror& mirror) { return cohort_of(mirror, running); });
+
+    // The backtest must evaluate the first signal's bar and not the one before, also if days do not begin at midnight UTC.
+    BacktestScope scope{name_ + ", live period", cohort.stakes, period.from + half_bar * (half_bar > ns_per_day ? -1 : -3)};
+    context_.mirrors.with(account_, end, [&](AccountMirror& mirror) {
       scope.recorded = recorded_market(mirror.books());
       scope.allows_short = account_allows_short(mirror);
-      add_live_result(mirror, cohort, name_, period);
+      add_live_result(mirror, closes, cohort, name_, period);
     });
-    period.until = scope.recorded->until;
-    period.live.signals = first.signals_since;
+    scope.recorded->until = period.until;
     for (BacktestStake& stake : scope.stakes) {
       period.capital += stake.capital;
-      stake.same_open = stake.same_open || config.profile().clock == ClockChoice::live;
+      stake.same_open = stake.same_open || is_live;
     }
     PreparedRun run = prepare_backtest(config, running, scope);
     run.put_json(live_period_file, period);
@@ -185,9 +231,6 @@ class ComparisonRuns {
     const auto amount = [&](const char* name) { return Money::parse(std::string(detail.result->at(name).as_string())); };
     comparison.backtest = ComparedResult{amount("final_equity") - amount("initial_equity"), amount("fees"),
                                          detail.result->at("happened").at("signals").to_number<std::uint32_t>()};
-    if (time_of_iso(detail.result->at("last_bar_closed").as_string()) < comparison.period->until)
-      comparison.period->notes.emplace_back(
-          "The backtest ends with the last finished bar. The live result includes later prices and fills.");
     comparison.difference = comparison.period->live.pnl - comparison.backtest->pnl;
   }
 

@@ -1,7 +1,7 @@
 // A strategy's live result beside a backtest of the same period.
 //
 // The period begins with the first signal of the running version on which a subscription acted. The backtest gets the bars that
-// the account recorded, and the capital and terms that the subscriptions had then. Both sides end at the same moment.
+// the account recorded, and the capital and terms that the subscriptions had then. Both sides end with the last finished bar.
 #pragma once
 
 #include "gateway/api/action.hpp"

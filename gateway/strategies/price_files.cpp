@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <boost/algorithm/string/erase.hpp>
 #include <boost/algorithm/string/replace.hpp>
 
 #include "files/bar_rows.hpp"
@@ -101,7 +102,10 @@ std::filesystem::path store_upload_piece(const DataDirectory& data, const std::s
 }
 
 ImportedPrices import_prices(const std::filesystem::path& file, ProductId product, TableOptions options) {
-  const auto without_path = [&](const std::string& text) { return boost::replace_all_copy(text, file.string(), "the file"); };
+  const auto without_path = [&](const std::string& text) {
+    return boost::replace_all_copy(boost::erase_all_copy(text, (file.parent_path() / "").string()), file.filename().string(),
+                                   "the file");
+  };
   ImportedPrices imported;
   options.product = product.text();
   options.say = [&](const std::string& note) { imported.notes.push_back(without_path(note)); };

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/host/live/time_authority.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "gateway/runs/bar_export.hpp"
@@ -98,11 +99,12 @@ class BacktestWriter {
   }
 
   BarExport export_plan() const {
-    return {config_.account(), anchor_, draft_.program->definition.zone, scope_.from, Time{INT64_MAX}};
+    return {config_.account(), backtest_timeframe(*draft_.program), draft_.program->definition.zone, scope_.from, wall_clock()};
   }
 
   void write_price_files() {
     BarExport plan = export_plan();
+    if (price_file_summary(config_, products_.front()).timeframe == anchor_) plan.timeframe = anchor_;
     text_ += "timeframe: " + plan.timeframe + "\nbars:\n";
     for (const ProductId product : products_) {
       const std::string timeframe = price_file_summary(config_, product).timeframe;
@@ -113,7 +115,8 @@ class BacktestWriter {
                         "timeframes.anchor to {2}, or use other prices",
                         plan.timeframe, product.text(), timeframe));
       std::string file = copy_of(config_.profile().price_files.at(product));
-      if (length < needed) file = plan.series.emplace_back(ExportedSeries{product, "combined-" + file, "", file, length}).file;
+      if (length < needed)
+        file = plan.series.emplace_back(ExportedSeries{product, fmt::format("combined-{}", file), "", file, length}).file;
       text_ += fmt::format("  - {{product: {}, file: {}}}\n", yaml_scalar(product.text()), file);
     }
     if (plan.series.empty()) return;
@@ -217,6 +220,10 @@ RecordedMarket recorded_market(const AccountBooks& books) {
 bool account_allows_short(AccountMirror& mirror) {
   return mirror.states().state<RiskAuthority>(mirror.account()).limits.allow_short &&
          mirror.states().state<Treasury>(mirror.account()).allows_short;
+}
+
+std::string backtest_timeframe(const strategy::Program& program) {
+  return program.anchor_ns > ns_per_day ? "1d" : program.definition.anchor;
 }
 
 std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake whole) {

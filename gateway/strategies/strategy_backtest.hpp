@@ -38,6 +38,9 @@ struct BacktestScope {
   bool allows_short = true;
 };
 
+// A weekly or monthly strategy runs on daily bars, so that its orders fill on the next day.
+std::string backtest_timeframe(const strategy::Program& program);
+
 // Divides the capital of `whole` among the products that the strategy trades, or makes them one group.
 std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake whole);
 

@@ -127,8 +127,8 @@ class PaperAccount(Console, ProgramTest):
     def do(self, command):
         return self.settled(*command.split())
 
-    def play(self, until):
-        return self.result(self.call("playback", until=until + "T00:00:00Z")["id"])["bars"]
+    def play(self, until, hour=0):
+        return self.result(self.call("playback", until=f"{until}T{hour:02}:00:00Z")["id"])["bars"]
 
     def comparison(self):
         return self.eventually(lambda: not (result := self.call("strategies/trend/comparison"))["updating"] and result)
@@ -144,7 +144,7 @@ class PaperAccount(Console, ProgramTest):
             self.refuses(cause, "products", **{"base": "2", "product": "IWM", "lot": "1", "tick": "1", **fields})
 
         ambiguous = prices(12, stamp="%d/%m/%Y").replace("\n", ",0\n").replace("volume,0", "volume,Dividends")
-        for cause, text, more in (("line 2", prices().replace(",111,", ",80,", 1), {}), ("the file", "", {}),
+        for cause, text, more in (("the file line 2", prices().replace(",111,", ",80,", 1), {}), ("the file", "", {}),
                                   ("missing", "x", {"position": 900000}), ("8 MiB", "x", {"position": 8 << 20})):
             self.refuses(cause, "products/QQQ/prices", base="2", base64=base64.b64encode(text.encode()).decode(), **more)
         self.assertEqual(self.upload("QQQ", ambiguous[:-2] + "0.5\n", time="day-first")["prices"]["last"], "2024-01-12T00:00:00Z")
@@ -209,8 +209,8 @@ class PaperAccount(Console, ProgramTest):
 
     def test_the_live_result_equals_its_backtest_until_a_halt_costs_a_trade(self):
         self.change("products", product="QQQ", lot="1", tick="0.01")
-        self.upload("SPY", prices())
-        self.upload("QQQ", prices())
+        for product in ("SPY", "QQQ"):
+            self.upload(product, prices())
         self.change("deployments", draft=new(TREND, "SPY", "QQQ"))
         self.assertEqual(self.play("2024-01-15"), 2 * 14)
         self.do("investor deposit ann 90000")
@@ -236,6 +236,20 @@ class PaperAccount(Console, ProgramTest):
         self.assertEqual([run["id"] for run in self.call("/runs")["rows"] if run["kind"] == "backtest"], [halted["run"]])
         self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})
         self.eventually(lambda: "begins when" in self.comparison()["problem"])
+
+    def test_both_sides_end_with_the_last_finished_bar_and_warm_up_on_the_price_file(self):
+        bars = prices(60, timedelta(hours=1), "%Y-%m-%dT%H:%M:%SZ").splitlines(True)
+        self.upload("SPY", "".join(bars[:1] + bars[21:]))
+        self.play("2024-01-01", 22)
+        self.upload("SPY", "".join(bars))
+        self.change("deployments", draft=new(TREND.replace("1d", "2h")), warm_up=True)
+        self.do("investor deposit ann 30000")
+        self.do("subscription add ann --product SPY --investor ann --source trend --capital 30000 --risk 0.02 --leverage 1")
+        self.play("2024-01-03", 5)
+        result = self.comparison()
+        self.assertEqual((result["period"]["from"], result["period"]["until"]), ("2024-01-02T00:00:00Z", "2024-01-03T04:00:00Z"))
+        self.assertEqual(result["period"]["live"], result.get("backtest"), result)
+        self.assertNotEqual(result["backtest"]["pnl"], self.call("sources")["rows"][0]["net"])
 
 
 class BrokerCluster(Console, ServiceTest):

@@ -80,7 +80,7 @@ function Results({ of: { backtest, difference, run }, period }: { of: LiveCompar
         </p>
         <p className="muted">
           From <When at={from} date seconds={false} />, when the running version first traded, to{' '}
-          <When at={until} date seconds={false} />. Both start with <Money of={capital} />. The{' '}
+          <When at={until} date seconds={false} />, the end of the last bar. Both start with <Money of={capital} />. The{' '}
           <a href={to('backtests', run ?? '')}>backtest</a> uses the account’s recorded bars, and no risk limits.{' '}
           {notes.join(' ')}
         </p>
