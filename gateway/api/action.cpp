@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/api/config_actions.hpp"
+#include "gateway/reads/account_access.hpp"
 #include "gateway/reads/paging.hpp"
 #include "gateway/reads/target.hpp"
 
@@ -54,6 +55,8 @@ HttpAnswer json_answer(const boost::json::value& value, int status) {
   return {status, "application/json", boost::json::serialize(value), {{"Cache-Control", "no-store"}}};
 }
 
-Symbol account_in(const RequestContext& context) { return context.mirrors.account_named(context.named.text("account")); }
+Symbol account_in(const RequestContext& context) {
+  return accessible_account(context.mirrors, context.who, context.named.text("account"));
+}
 
 }  // namespace tally

@@ -45,6 +45,14 @@ bool matches(std::string_view pattern, std::string_view path, Named& named) {
   return true;
 }
 
+// If an account requires a second factor, a session without one can only set it up.
+void refuse_without_second_factor(const std::optional<Principal>& who, std::string_view path) {
+  constexpr auto allowed = std::to_array<std::string_view>(
+      {"/v1/me", "/v1/login", "/v1/logout", "/v1/link", "/v1/link/password", "/v1/second-factor", "/v1/second-factor/key"});
+  if (who && who->needs_second_factor && std::ranges::count(allowed, path) == 0)
+    throw Forbidden("your account requires a second factor. Reload the console to set it up");
+}
+
 Problem problem_here(const std::exception& error) {
   if (dynamic_cast<const Forbidden*>(&error)) return {403, "Forbidden", error.what()};
   Problem problem = problem_of(error);
@@ -78,6 +86,7 @@ void ApiRouter::add_status_headers(const HttpRequest& request, HttpAnswer& answe
   if (!request.path.starts_with("/v1/") || answer.status == 401) return;
   const ConsoleStatus status = console_status(mirrors_, Principal{});
   answer.headers.emplace_back("Tally-Node", status.node);
+  if (status.accounts.size() > 1 && (answer.status == 403 || answer.status == 404)) return;  // it may be someone else's account
   for (const AccountStatus& account : status.accounts) {
     const std::string prefix = std::string(accounts_prefix).append(account.account.text()).append("/");
     if (status.accounts.size() > 1 && !(request.path + '/').starts_with(prefix)) continue;
@@ -162,6 +171,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   }
   if (request.path == "/v1/openapi.json") return json_answer(openapi());
   const std::optional<Principal> caller = who(request);
+  refuse_without_second_factor(caller, request.path);
   bool path_known = false;
   for (const Action& action : actions()) {
     Named named;
@@ -196,6 +206,7 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   if (!request.body.empty()) body = parse_json_text(request.body);
   static const Principal nobody;
   RequestContext context{request, body, named, who ? *who : nobody, mirrors_, people_, data_, runs_};
+  if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);  // for every handler
   return run_action(action, context);
 }
 
@@ -224,6 +235,7 @@ std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(c
     const std::optional<Principal> caller = who(request);
     if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
     if (!request.authorization.starts_with(bearer)) refuse_foreign_origin(request);
+    refuse_without_second_factor(caller, request.path);
     return watches_.begin(*caller, std::move(wake));
   } catch (const std::exception& error) {
     return problem_here(error).answer();

@@ -8,6 +8,7 @@
 #include "files/time_text.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
+#include "gateway/api/user_policy.hpp"
 #include "node/answers/account_trial.hpp"
 #include "node/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
@@ -102,6 +103,7 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
   if (const auto* step = std::get_if<AdvanceTransfer>(&command);
       step && step->action == TransferAction::approve && context.who.by_token)
     throw Forbidden("an API token cannot approve a request. Log in with your password, in the console or with POST /v1/login");
+  if (const auto* change = std::get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
   if (std::holds_alternative<ClosePeriod>(command))
     throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
   // Ceilings bind everyone but operators, whatever the request claims.

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "files/yaml_section.hpp"
+#include "gateway/api/user_policy.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/bundle/config_views.hpp"
 
@@ -69,6 +70,7 @@ HttpAnswer config_change(RequestContext& context) {
     json::object& files = request["files"].emplace_object();
     for (const ConfigFileText& file : *body.files) files[bundle_name(file.name)] = file.text;
   }
+  refuse_lockout_by_config(context, request);
   return config_answer<ConfigResult>(context, request);
 }
 

@@ -2,6 +2,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/api/action.hpp"
+#include "gateway/reads/account_access.hpp"
 #include "gateway/status/console_status.hpp"
 #include "node/core/fresh_key.hpp"
 
@@ -80,14 +81,14 @@ HttpAnswer clock_response(RequestContext& context, Symbol account) {
 HttpAnswer clock_of_named_account(RequestContext& context) { return clock_response(context, account_in(context)); }
 
 HttpAnswer clock_of_first_account(RequestContext& context) {
-  const auto all = context.mirrors.accounts();
+  const auto all = accessible_accounts(context.mirrors, context.who);
   if (all.empty()) throw NotFound("this node has no account yet. Start tallyd, or create an account");
   return clock_response(context, all.front());
 }
 
 HttpAnswer accounts(RequestContext& context) {
   AccountsHere here;
-  for (const Symbol account : context.mirrors.accounts()) {
+  for (const Symbol account : accessible_accounts(context.mirrors, context.who)) {
     const bool caught_up = context.mirrors.caught_up(account);
     here.rows.push_back(context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
       const auto& settings = mirror.books().account;

@@ -1,6 +1,7 @@
 // Endpoints for logging in and for managing users, passwords and API tokens.
-#include "actors/transfers/transfers.hpp"
-#include "gateway/api/action.hpp"
+#include "gateway/api/identity_actions.hpp"
+#include "gateway/api/user_policy.hpp"
+#include "gateway/users/user_rules.hpp"
 #include "gateway/api/session_cookie.hpp"
 #include "node/users/user_sync.hpp"
 
@@ -10,8 +11,9 @@ namespace {
 struct Login {
   std::string name;
   std::string password;
+  std::optional<std::string> code;  // from the authenticator app, or a recovery code
 };
-BOOST_DESCRIBE_STRUCT(Login, (), (name, password))
+BOOST_DESCRIBE_STRUCT(Login, (), (name, password, code))
 
 struct FirstLogin {
   std::string token;
@@ -31,8 +33,10 @@ struct Me {
   std::string role;
   std::string of;  // the investor or signal source that the user represents
   Time expires;
+  std::string account;               // of an investor or provider; empty until an operator has chosen it
+  bool needs_second_factor = false;  // the session can do nothing else until one is set up
 };
-BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires))
+BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires, account, needs_second_factor))
 
 struct TokenRow {
   std::string id;
@@ -42,8 +46,9 @@ struct TokenRow {
   Time made;
   Time expires;
   std::string parent;  // the id of the token that created this one, or empty
+  std::string account;
 };
-BOOST_DESCRIBE_STRUCT(TokenRow, (), (id, what, role, of, made, expires, parent))
+BOOST_DESCRIBE_STRUCT(TokenRow, (), (id, what, role, of, made, expires, parent, account))
 
 struct PersonRow {
   std::string name;
@@ -53,34 +58,36 @@ struct PersonRow {
   Time since;
   std::optional<Time> last_login;
   std::vector<TokenRow> tokens;
+  std::string account{};
+  bool second_factor = false;
+  std::int32_t recovery_codes = 0;     // unused ones
+  std::optional<Time> link_expires{};  // of an unused invitation or reset link
 };
-BOOST_DESCRIBE_STRUCT(PersonRow, (), (name, role, of, password, since, last_login, tokens))
+BOOST_DESCRIBE_STRUCT(PersonRow, (),
+                      (name, role, of, password, since, last_login, tokens, account, second_factor, recovery_codes, link_expires))
 
 struct PeopleRow {
   std::vector<PersonRow> rows;
 };
 BOOST_DESCRIBE_STRUCT(PeopleRow, (), (rows))
 
-struct UserChange {
-  std::vector<std::string> pending_nodes;  // cluster nodes that do not have the change yet; they get it when they reconnect
-};
-BOOST_DESCRIBE_STRUCT(UserChange, (), (pending_nodes))
-
 struct NewPerson {
   std::string name;
   std::string role;
   std::optional<std::string> of;
   std::optional<std::string> password;  // without one, the user can only use API tokens
+  std::optional<std::string> account;
 };
-BOOST_DESCRIBE_STRUCT(NewPerson, (), (name, role, of, password))
+BOOST_DESCRIBE_STRUCT(NewPerson, (), (name, role, of, password, account))
 
 struct TokenAsked {
   std::string what;
   std::optional<std::int32_t> days;
   std::optional<std::string> role;
   std::optional<std::string> of;
+  std::optional<std::string> account;
 };
-BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of))
+BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of, account))
 
 struct TokenMade {
   std::string secret;  // returned only once
@@ -89,21 +96,17 @@ struct TokenMade {
 };
 BOOST_DESCRIBE_STRUCT(TokenMade, (), (secret, token, pending_nodes))
 
-Requester requester_of(const RequestContext& context) { return {context.who, context.request.peer}; }
-
 HttpAnswer replicated_change(const RequestContext& context, int status = 200) {
   return json_response(UserChange{sync_user_log(context.data)}, status);
 }
 
-Role role_named(const std::string& text) {
-  if (const auto role = role_of(text)) return *role;
-  throw BadRequest("the role must be operator, auditor, investor or provider");
+Me me_of(const Principal& who) {
+  return {who.name, std::string(text_of(who.role)), who.of, who.expires, who.account, who.needs_second_factor};
 }
 
-Me me_of(const Principal& who) { return {who.name, std::string(text_of(who.role)), who.of, who.expires}; }
-
 TokenRow row_of(const Users::Token& token) {
-  return {token.id, token.what, std::string(text_of(token.role)), token.of, token.made, token.expires, token.parent};
+  return {token.id,     token.what,   std::string(text_of(token.role)), token.of, token.made, token.expires,
+          token.parent, token.account};
 }
 
 // Behind a TLS proxy the request itself is unencrypted. The router has checked its Origin header.
@@ -124,7 +127,7 @@ HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
 
 HttpAnswer log_in(RequestContext& context) {
   const auto login = parse_body<Login>(context);
-  return let_in(context, context.people.log_in(login.name, login.password, context.request.peer));
+  return let_in(context, context.people.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
 }
 
 HttpAnswer first(RequestContext& context) {
@@ -153,9 +156,12 @@ HttpAnswer list(RequestContext& context) {
   PeopleRow people;
   for (const Users::User& one : context.people.list()) {
     if (!all && one.name != who.name) continue;
-    PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}};
+    PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}, one.account};
+    row.second_factor = one.second_factor;
+    row.recovery_codes = static_cast<std::int32_t>(one.recovery_codes);
+    row.link_expires = one.link_expires;
     const bool token_only = !all && who.restricted;
-    if (token_only) row = {who.name, std::string(text_of(who.role)), who.of, false, one.since, {}, {}};
+    if (token_only) row = {who.name, std::string(text_of(who.role)), who.of, false, one.since, {}, {}, who.account};
     for (const Users::Token& token : one.tokens)
       if (!token_only || token.id == who.session) row.tokens.push_back(row_of(token));
     people.rows.push_back(std::move(row));
@@ -163,32 +169,20 @@ HttpAnswer list(RequestContext& context) {
   return json_response(people);
 }
 
-// An operator who holds the login of another operator or of an investor could request a withdrawal and also approve it.
-void refuse_second_identity(const RequestContext& context, Role role, const char* command) {
-  if (role != Role::operator_ && role != Role::investor) return;
-  for (const Symbol account : context.mirrors.accounts()) {
-    context.mirrors.require_loaded(account);
-    const TransferControl control = context.mirrors.with(
-        account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.control(); });
-    if (control == TransferControl::second_approval)
-      throw Forbidden(
-          "the account " + std::string(account.text()) +
-          " requires a second approval, so you cannot create a login for another operator or an investor here. Run `" + command +
-          "` on the node's machine");
-  }
+void refuse_second_identity(const RequestContext& context, Role role, const std::string& remedy) {
+  if (can_move_money(role) && approval_policy(context).required())
+    throw Forbidden("an account requires a second approval, so you cannot hold a login of another operator or an investor. " +
+                    remedy);
 }
 
 HttpAnswer add(RequestContext& context) {
   const auto person = parse_body<NewPerson>(context);
-  refuse_second_identity(context, role_named(person.role), "tally user add");
-  context.people.add(person.name, role_named(person.role), person.of.value_or(""),
-                     person.password ? std::optional<std::string_view>(*person.password) : std::nullopt, requester_of(context));
+  const Role role = role_named(person.role);
+  const std::string of = person.of.value_or("");
+  refuse_second_identity(context, role, "Invite the user instead");
+  context.people.add(person.name, role, of, person.password ? std::optional<std::string_view>(*person.password) : std::nullopt,
+                     requester_of(context), account_for_login(context, role, of, person.account));
   return replicated_change(context, 201);
-}
-
-HttpAnswer remove(RequestContext& context) {
-  context.people.remove(context.named.text("name"), requester_of(context));
-  return replicated_change(context);
 }
 
 // Operators manage any user's tokens. Other users manage only their own.
@@ -203,9 +197,16 @@ HttpAnswer make_token(RequestContext& context) {
   const auto asked = parse_body<TokenAsked>(context);
   Users::TokenRequest wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
   if (asked.role) wish.role = role_named(*asked.role);
-  for (const Users::User& owner : context.people.list())
-    if (owner.name == context.named.text("name") && owner.name != context.who.name)
-      refuse_second_identity(context, wish.role.value_or(owner.role), "tally user token");
+  const Users::Directory users = context.people.directory();
+  const StoredUser& owner = existing_user(*users, context.named.text("name"));
+  wish.account = wish.role && owner.role == Role::operator_ ? account_for_login(context, *wish.role, wish.of, asked.account)
+                                                            : asked.account.value_or("");
+  if (!wish.role && wish.of.empty()) {  // pinned, so that a concurrent promotion cannot pass the check below
+    wish.role = owner.role;
+    wish.of = owner.of;
+  }
+  if (owner.name != context.who.name)
+    refuse_second_identity(context, wish.role.value_or(owner.role), "Ask the user to create the token");
   const Users::MadeToken made = context.people.make_token(context.named.text("name"), wish, requester_of(context));
   return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
@@ -222,8 +223,9 @@ HttpAnswer revoke_token(RequestContext& context) {
 std::vector<Action> user_actions() {
   using api::type_of;
   const api::TypePtr change = type_of<UserChange>();
-  return {
-      {"POST", "/v1/login", "Log in with a username and password", Access::anybody, type_of<Login>(), type_of<Me>(), log_in},
+  std::vector<Action> all{
+      {"POST", "/v1/login", "Log in with a username, a password and any second factor", Access::anybody, type_of<Login>(),
+       type_of<Me>(), log_in},
       {"POST", "/v1/first", "Create the first operator, using the setup token printed at startup", Access::anybody,
        type_of<FirstLogin>(), type_of<Me>(), first},
       {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
@@ -233,8 +235,6 @@ std::vector<Action> user_actions() {
       {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
        type_of<PeopleRow>(), list},
       {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add, {}, false, 201},
-      {"DELETE", "/v1/people/{name}", "Remove a user and revoke their sessions and tokens", Access::operators, nullptr, change,
-       remove},
       {"POST",
        "/v1/people/{name}/tokens",
        "Create an API token (the secret is returned only once)",
@@ -248,6 +248,8 @@ std::vector<Action> user_actions() {
       {"DELETE", "/v1/people/{name}/tokens/{id}", "Revoke an API token and the tokens that were created with it", Access::some,
        nullptr, change, revoke_token},
   };
+  for (const auto section : {access_actions, second_factor_actions}) std::ranges::move(section(), std::back_inserter(all));
+  return all;
 }
 
 }  // namespace tally

@@ -69,9 +69,9 @@ HttpAnswer receive_alert(RequestContext& context) {
     throw Forbidden(
         "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");
   const WebhookAlert alert = parse_alert(context.body);
-  const Symbol account = account_in(context);
   const RequestContext as_provider{context.request, context.body,   context.named, *who,
                                    context.mirrors, context.people, context.data,  context.runs};
+  const Symbol account = account_in(as_provider);
   SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert);
   try {
     return json_response(submit_command(as_provider, account, signal));

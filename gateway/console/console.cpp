@@ -7,6 +7,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "gateway/console/page_files.hpp"
 #include "gateway/api/api_router.hpp"
+#include "gateway/api/user_policy.hpp"
 #include "gateway/users/console_certificate.hpp"
 #include "node/control/line_socket.hpp"
 
@@ -37,7 +38,10 @@ class Console::Components {
  public:
   Components(const DataDirectory& data, const ConsoleSettings& settings)
       : mirrors_(data.socket()),
-        people_(data, {.record = [this](const AlertTriggered& alert) { record(alert); }}),
+        people_(data,
+                {.record = [this](const AlertTriggered& alert) { record(alert); },
+                 .candidate_accounts =
+                     [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
         watches_(mirrors_, [this](const Principal& who) { return people_.still_in(who); }),
         runs_(data, {{}, settings.data_files}),
         router_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),

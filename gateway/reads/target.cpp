@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "gateway/reads/account_access.hpp"
 #include "gateway/reads/paging.hpp"
 #include "messages/utf8.hpp"
 
@@ -111,7 +112,7 @@ Target target_of(std::string_view path, std::string_view query, const Principal&
   if (parts.empty()) throw missing();
   Target target;
   target.who = who;
-  target.account = mirrors.account_named(unescaped(parts.front()));
+  target.account = accessible_account(mirrors, who, unescaped(parts.front()));
   parts.erase(parts.begin());
   for (const Read& read : reads())
     if (may_read(read, who.role) && matches(read, parts, target.named)) {

@@ -141,7 +141,9 @@ ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
     row.reachable = node.reachable;
     row.console = mirrors.node().console();
   }
-  for (const Symbol account : mirrors.accounts()) status.accounts.push_back(account_status(mirrors, node, account, who));
+  for (const Symbol account : mirrors.accounts())  // the router's own query has no user
+    if (who.name.empty() || may_access(who, account.text()))
+      status.accounts.push_back(account_status(mirrors, node, account, who));
   return status;
 }
 

@@ -284,7 +284,7 @@ void Watches::report_status(const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     std::map<std::string, StatusFrame> frames;  // by role and owner
     for (Viewer* viewer : viewers_) {
-      const auto [frame, added] = frames.try_emplace(text_of(viewer->who().role, viewer->who().of));
+      const auto [frame, added] = frames.try_emplace(text_of(viewer->who().role, viewer->who().of) + ' ' + viewer->who().account);
       if (added) frame->second = status_frame(mirrors_, viewer->who());
       viewer->offer_status(frame->second);
     }

@@ -25,9 +25,11 @@ std::optional<AuditEvent> audit_event(const std::string& text) {
   if (text.empty()) return std::nullopt;
   if (AuditEvent event{}; boost::describe::enum_from_string(text.c_str(), event) && event != AuditEvent::session_used)
     return event;
-  throw BadRequest(
-      "'event' must be login, logout, login_failed, user_added, user_removed, role_changed, password_changed, token_created, "
-      "token_revoked or imported");
+  std::string names;
+  boost::mp11::mp_for_each<boost::describe::describe_enumerators<AuditEvent>>([&](auto known) {
+    if (known.value != AuditEvent::session_used) names.append(names.empty() ? "" : ", ").append(known.name);
+  });
+  throw BadRequest("'event' must be one of " + names);
 }
 
 // A cursor is "CLOCK.ID", so it is valid on every node.

@@ -9,6 +9,7 @@
 #include "files/wall_time.hpp"
 #include "gateway/users/peer_address.hpp"
 #include "gateway/users/secret.hpp"
+#include "gateway/users/user_rules.hpp"
 
 namespace tally {
 namespace {
@@ -27,7 +28,21 @@ void refuse_unless_password(std::string_view password) {
 
 Principal principal_of(const StoredUser& user, const StoredToken& token) {
   const Role role = stored_role(token.role);
-  return {user.name, role, token.of, token.expires, id_of_secret(token.hash), true, role != user.role || token.of != user.of};
+  return {user.name,
+          role,
+          token.of,
+          token.expires,
+          id_of_secret(token.hash),
+          true,
+          role != user.role || token.of != user.of,
+          account_of_token(user, token)};
+}
+
+Principal session_principal(const UserDirectory& users, const StoredUser& user, const std::string& hash, Time expires) {
+  Principal who{user.name, user.role, user.of, expires, id_of_secret(hash)};
+  who.account = user.account;
+  who.needs_second_factor = !user.second_factor && users.requires_second_factor(user);
+  return who;
 }
 
 // For work that is repeated later, so that a failure loses nothing of importance.
@@ -89,11 +104,15 @@ void Users::maintain(const std::stop_token& stopping) {
   std::mutex mutex;
   std::condition_variable_any never_notified;
   std::unique_lock lock(mutex);
+  std::size_t left_unassigned = 0;  // by the last migration, which is repeated only if more logins have no account
   while (!never_notified.wait_for(lock, stopping, people_maintenance_interval, [&] { return stopping.stop_requested(); })) {
     try {
       record_failed_logins();
       record_session_use(settings_.idle_ns / 4);
       raise_alerts();
+      const std::size_t unassigned = logins_without_account(*directory(), now()).size();
+      if (unassigned > left_unassigned) assign_accounts();
+      left_unassigned = std::min(unassigned, logins_without_account(*directory(), now()).size());
     } catch (const std::exception& error) {
       spdlog::debug("console: user maintenance will be retried: {}", error.what());
     }
@@ -113,6 +132,11 @@ void Users::record_failed_logins() {
       return std::vector{new_record(AuditEvent::login_failed, "", std::move(sentence))};
     });
   });
+}
+
+void Users::queue_alert(const char* rule, const std::string& subject, std::string text) {
+  const std::scoped_lock lock(mutex_);
+  alerts_.insert_or_assign(rule, AlertTriggered{RuleId(rule), Severity::warning, subject, std::move(text), now()});
 }
 
 void Users::raise_alerts() {
@@ -165,15 +189,15 @@ Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& p
   login.address = address;
   login.target = hash;
   login.extension.checked_factor = checked_factor;
-  LetIn in{{name, {}, {}, login.at + settings_.session_ns, id_of_secret(hash)}, cookie};
+  Principal who;
   commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
     const StoredUser* user = users.find(name);
     if (!user || user->password != proven) throw NotLetIn("the password was changed during login. Log in again");
+    if (!passes_second_factor(*user, record)) throw NotLetIn("the second factor was changed during login. Log in again");
     record.version = user->version();
-    in.who.role = user->role;
-    in.who.of = user->of;
+    who = session_principal(users, *user, hash, record.at + settings_.session_ns);
   });
-  return in;
+  return {with_account(std::move(who)), cookie};
 }
 
 std::optional<Principal> Users::by_session(std::string_view cookie) {
@@ -183,9 +207,10 @@ std::optional<Principal> Users::by_session(std::string_view cookie) {
     for (const StoredSession& session : user.sessions) {
       if (session.hash != hash) continue;
       if (end_of(session) <= now()) return std::nullopt;
-      const std::scoped_lock lock(mutex_);
+      std::unique_lock lock(mutex_);
       used_[hash] = now();
-      return Principal{name, user.role, user.of, session.made + settings_.session_ns, id_of_secret(hash)};
+      lock.unlock();
+      return with_account(session_principal(*users, user, hash, session.made + settings_.session_ns));
     }
   return std::nullopt;
 }
@@ -195,11 +220,19 @@ std::optional<Principal> Users::by_token(std::string_view token) {
   const std::string hash = hash_of_secret(token);
   for (const auto& [name, user] : users->users())
     for (const StoredToken& stored : user.tokens)
-      if (stored.hash == hash) return stored.expires > now() ? std::optional(principal_of(user, stored)) : std::nullopt;
+      if (stored.hash == hash)
+        return stored.expires > now() ? std::optional(with_account(principal_of(user, stored))) : std::nullopt;
   return std::nullopt;
 }
 
-bool Users::still_in(const Principal& who) { return is_valid(*directory(), who); }
+bool Users::still_in(const Principal& who) {
+  const Directory users = directory();
+  if (!is_valid(*users, who)) return false;
+  const StoredUser& user = existing_user(*users, who.name);
+  const Principal current =
+      who.by_token ? principal_of(user, *user.token(who.session)) : session_principal(*users, user, who.session, who.expires);
+  return current.account == who.account && !current.needs_second_factor;
+}
 
 bool Users::is_valid(const UserDirectory& users, const Principal& who) {
   const StoredUser* user = users.find(who.name);
@@ -210,7 +243,7 @@ bool Users::is_valid(const UserDirectory& users, const Principal& who) {
 }
 
 void Users::log_out(const Principal& who, const std::string& address) {
-  if (who.by_token || !still_in(who)) return;
+  if (who.by_token || !is_valid(*directory(), who)) return;
   UserRecord logout = new_record(AuditEvent::logout, who.name, "User " + who.name + " logged out.");
   logout.address = address;
   logout.target = who.session;
@@ -256,9 +289,10 @@ PasswordHash Users::prove(const std::string& name, std::string_view password, co
 }
 
 Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address,
-                           std::string_view /*code*/) {
+                           std::string_view code) {
   const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
-  return begin_session(bounded, prove(bounded, password, address), address);
+  const PasswordHash proven = prove(bounded, password, address);
+  return begin_session(bounded, proven, address, check_code(bounded, code, address));
 }
 
 void Users::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {

@@ -26,7 +26,7 @@ def legacy_user(name, role, password, since, token, of=""):
             "sessions": [{"hash": sha256(sha256(token)), "made": now, "used": now}]}
 
 
-class Users(ProgramTest):
+class Consoles(ProgramTest):
     def setUp(self):
         super().setUp()
         self.write("password", PASSWORD)
@@ -84,6 +84,8 @@ class Users(ProgramTest):
         (self.folder / data / "console").mkdir(parents=True)
         return self.write(f"{data}/console/people.json", f'{{"format":1,"sha256":"{sha256(book)}","book":{book}}}\n')
 
+
+class Users(Consoles):
     def test_users_survive_a_failover_and_a_lost_quorum(self):
         self.create_cluster()
         ada = self.add("a", "ada")
