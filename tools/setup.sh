@@ -26,6 +26,7 @@ packages_to_build=(
   "prometheus-cpp-dev|the metrics endpoint"
   "libxxhash-dev|hashes of snapshots and caches"
   "esbuild|bundles the console's page"
+  "node-qrcode-generator|the QR code for an authenticator app"
   "node-react|the console's page"
   "node-react-dom|the console's page"
   "node-chart.js|the console's charts"

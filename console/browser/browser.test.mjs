@@ -11,6 +11,7 @@ import { role_tests } from './roles.cases.mjs';
 import { screen_tests } from './screens.cases.mjs';
 import { strategy_tests } from './strategies.cases.mjs';
 import { task_tests } from './tasks.cases.mjs';
+import { user_tests } from './users.cases.mjs';
 import { World } from './world.mjs';
 
 const world = new World();
@@ -44,6 +45,7 @@ test('An investor closes one position, and every other position stays', { timeou
 figure_tests(world);
 role_tests(world);
 screen_tests(world);
+user_tests(world);
 history_tests(world);
 chart_tests(world);
 

@@ -2,22 +2,39 @@
 import { useState, type FormEvent } from 'react';
 import type { Me } from './api';
 import { request, useRequest } from './request';
+import { CodeField } from './parts/credentials';
 import { Refused } from './parts/shown';
+import type { Problem } from './wire';
 
 export function Login({ entered }: { entered: (me: Me) => void }): JSX.Element {
-  const login = useRequest((_key, name: string, password: string) => request<Me>('POST', '/login', { name, password }));
   const [name, set_name] = useState('');
   const [password, set_password] = useState('');
+  const [code, set_code] = useState<string>(); // undefined until the server requires one
+  const login = useRequest(() =>
+    request<Me>('POST', '/login', { name, password, code }).catch((problem: Problem) => {
+      if (problem.rule === 'CODE_REQUIRED' || code !== undefined) set_code('');
+      else set_password('');
+      throw problem;
+    }),
+  );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    const me = await login.run(name, password);
+    const me = await login.run();
     if (me) entered(me);
-    else set_password('');
+  };
+  const change_user = (next: string): void => {
+    set_code(undefined);
+    set_name(next);
   };
   return (
     <LoginForm title="Log in" submit={submit}>
-      <NameAndPassword name={name} set_name={set_name} password={password} set_password={set_password} known />
-      {login.problem && <Refused problem={login.problem} />}
+      <NameAndPassword name={name} set_name={change_user} password={password} set_password={set_password} known />
+      {code !== undefined && (
+        <CodeField value={code} set={set_code} focus>
+          Code from your app, or a recovery code
+        </CodeField>
+      )}
+      {login.problem && login.problem.rule !== 'CODE_REQUIRED' && <Refused problem={login.problem} />}
       <button className="main" disabled={login.busy}>
         {login.busy ? 'Logging in…' : 'Log in'}
       </button>
@@ -82,7 +99,7 @@ const NameAndPassword = ({
   </>
 );
 
-const LoginForm = ({
+export const LoginForm = ({
   title,
   submit,
   children,

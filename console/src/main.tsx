@@ -6,6 +6,7 @@ import type { Me } from './api';
 import { request } from './request';
 import { First, Login } from './login';
 import { Frame } from './frame';
+import { IncompleteLogin, is_complete, PasswordLink, usePasswordLink } from './login_steps';
 import { MeContext } from './me';
 import { Loading, Refused } from './parts/shown';
 import { stream } from './stream';
@@ -16,6 +17,7 @@ function Page(): JSX.Element {
   const [me, set_me] = useState<Me | null>(); // null: nobody yet
   const [problem, set_problem] = useState<Problem>();
   const [token, set_token] = useState(() => /^#first=(.+)/.exec(location.hash)?.[1]);
+  const link = usePasswordLink();
 
   useEffect(() => {
     if (me || token) return undefined;
@@ -32,13 +34,17 @@ function Page(): JSX.Element {
     return () => clearTimeout(timer);
   }, []);
   useEffect(() => {
-    if (me) stream.start();
+    if (me && is_complete(me)) stream.start();
     return () => stream.stop();
   }, [me]);
   // A login ends while the page is open: the stream is cut, and the server says why when it is asked.
   const { phase } = useLink();
   useEffect(() => {
-    if (me && phase === 'cut') request<Me>('GET', '/me').catch((refused: Problem) => refused.status === 401 && set_me(null));
+    if (!me || phase !== 'cut') return;
+    request<Me>('GET', '/me').then(
+      (current) => is_complete(current) || set_me(current),
+      (refused: Problem) => refused.status === 401 && set_me(null),
+    );
   }, [phase]);
 
   const entered = (who: Me): void => {
@@ -52,6 +58,7 @@ function Page(): JSX.Element {
     set_me(null);
   };
 
+  if (link) return <PasswordLink key={link} link={link} />;
   if (token) return <First token={token} entered={entered} />;
   if (problem)
     return (
@@ -66,6 +73,7 @@ function Page(): JSX.Element {
       </main>
     );
   if (me === null) return <Login entered={entered} />;
+  if (!is_complete(me)) return <IncompleteLogin me={me} entered={entered} leave={leave} />;
   return (
     <MeContext.Provider value={me}>
       <Frame leave={leave} />

@@ -4,7 +4,14 @@ import type { Me } from './api';
 
 export type Role = 'operator' | 'auditor' | 'investor' | 'provider';
 
-export const MeContext = createContext<Me>({ name: '', role: 'auditor', of: '', expires: '' });
+export const MeContext = createContext<Me>({
+  name: '',
+  role: 'auditor',
+  of: '',
+  expires: '',
+  account: '',
+  needs_second_factor: false,
+});
 export const useMe = (): Me => useContext(MeContext);
 
 export const sees_all = (me: Me): boolean => me.role === 'operator' || me.role === 'auditor';

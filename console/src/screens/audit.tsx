@@ -17,6 +17,15 @@ const events: AuditEvent[] = [
   'password_changed',
   'token_created',
   'token_revoked',
+  'account_assigned',
+  'link_created',
+  'second_factor_enabled',
+  'second_factor_disabled',
+  'recovery_code_used',
+  'second_factor_required',
+  'second_factor_optional',
+  'change_requested',
+  'change_rejected',
   'imported',
 ];
 

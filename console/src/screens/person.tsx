@@ -1,14 +1,18 @@
-// One person who gets in: their tokens for programs, their password, and the end of it.
+// One user's page: API tokens, password and second factor.
 import { useState, type FormEvent } from 'react';
 import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
 import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
+import { PasswordField, Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
 import { Empty, Refused } from '../parts/shown';
-import { go, to } from '../route';
+import { to } from '../route';
 import { day } from '../time';
 import { reach, Role, role_text } from './role';
+import { SecondFactor } from './second_factor';
+import { UserActions } from './user_access';
+import { scope_of, user_path } from './user_changes';
 
 type Props = { name: string; person: PersonRow | undefined; again: () => void };
 
@@ -29,18 +33,21 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           )}
           {name}
         </h1>
-        {operates(me) && !own && <Remove name={name} exists={person !== undefined} again={again} />}
+        {operates(me) && !own && <UserActions user={person} again={again} />}
       </header>
       {person ? (
         <>
           <p className="lead muted">
-            {name} has the role {role_text(person.role, person.of)} and {reach[person.role]}. Added on {day(person.since)}. Last
-            login: {person.last_login ? day(person.last_login) : 'never'}.
+            {name} has the role {role_text(person.role, person.of)} and {reach[person.role]}
+            {person.account && ` in account ${person.account}`}. Added on {day(person.since)}. Last login:{' '}
+            {person.last_login ? day(person.last_login) : 'never'}.
+            {person.link_expires && ` An unused password link expires on ${day(person.link_expires)}.`}
           </p>
           <div className="two">
             <Tokens person={person} again={again} />
             {own && person.password && <Password />}
           </div>
+          {own && person.password && <SecondFactor user={person} again={again} />}
         </>
       ) : (
         <Empty>No user is named {name}. Choose a user on the Users screen.</Empty>
@@ -82,13 +89,11 @@ function Tokens({ person, again }: { person: PersonRow; again: () => void }): JS
   );
 }
 
-const path_of = (name: string): string => `/people/${encodeURIComponent(name)}`;
-
 type TokenProps = { of: TokenRow; owner: PersonRow; may: boolean; revoked: (change: UserChange | undefined) => void };
 
 function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
   const [sure, set_sure] = useState(false);
-  const end = useRequest(() => request<UserChange>('DELETE', `${path_of(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
+  const end = useRequest(() => request<UserChange>('DELETE', `${user_path(owner.name)}/tokens/${encodeURIComponent(token.id)}`));
   const parent = owner.tokens.find(({ id }) => id === token.parent);
   const less = token.role !== owner.role || token.of !== owner.of;
   return (
@@ -96,7 +101,8 @@ function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
       <span>
         <strong>{token.what}</strong>{' '}
         <span className="muted">
-          {less && `restricted to the role ${role_text(token.role, token.of)}, `}expires {day(token.expires)}
+          {less && `restricted to the role ${role_text(token.role, token.of)}${token.account && ` in ${token.account}`}, `}expires{' '}
+          {day(token.expires)}
           {parent && `, or when the token “${parent.what}” is revoked`}
         </span>
         {end.problem && <Refused problem={end.problem} />}
@@ -120,10 +126,10 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   const [days, set_days] = useState('90');
   const [role, set_role] = useState('');
   const [of, set_of] = useState('');
-  const make = useRequest((_key, wish: object) => request<TokenMade>('POST', `${path_of(person.name)}/tokens`, wish));
+  const make = useRequest((_key, wish: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, wish));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await make.run({ what, days: Number(days), ...(role && { role, ...(of && { of }) }) })) again();
+    if (await make.run({ what, days: Number(days), ...(role && scope_of(role, of)) })) again();
   };
   if (make.answer) return <Once made={make.answer} close={close} />;
   return (
@@ -156,17 +162,12 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
 
 function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Element {
   const { secret, token } = made;
-  const [copied, set_copied] = useState(false);
-  const copy = (): void => void navigator.clipboard?.writeText(secret).then(() => set_copied(true));
   return (
     <Dialog title={`API token: ${token.what}`} close={close}>
       <p>
         <strong>Copy the token now.</strong> The token will not be shown again.
       </p>
-      <div className="row">
-        <input className="secret" aria-label="API token" value={secret} readOnly onFocus={(event) => event.target.select()} />
-        {'clipboard' in navigator && <button onClick={copy}>{copied ? 'Copied' : 'Copy'}</button>}
-      </div>
+      <Secret label="API token" text={secret} />
       <p className="muted">
         Send the API token with every request, in the HTTP header <code>Authorization: Bearer …</code>
       </p>
@@ -196,68 +197,17 @@ function Password(): JSX.Element {
       <h2>Change password</h2>
       <form className="fields" onSubmit={submit}>
         <input hidden readOnly autoComplete="username" value={me.name} />
-        <label>
+        <PasswordField value={old} set={set_old}>
           Current password
-          <input
-            type="password"
-            value={old}
-            onChange={(event) => set_old(event.target.value)}
-            autoComplete="current-password"
-            required
-          />
-        </label>
-        <label>
+        </PasswordField>
+        <PasswordField value={fresh} set={set_fresh} fresh>
           New password
-          <input
-            type="password"
-            value={fresh}
-            onChange={(event) => set_fresh(event.target.value)}
-            autoComplete="new-password"
-            minLength={8}
-            required
-          />
-        </label>
+        </PasswordField>
         {change.problem && <Refused problem={change.problem} />}
         <div role="status">{change.answer && <p>Password changed. Your other sessions have been logged out.</p>}</div>
         <PendingNodes of={change.answer} />
         <button disabled={change.busy}>Change password</button>
       </form>
     </section>
-  );
-}
-
-function Remove({ name, exists, again }: { name: string; exists: boolean; again: () => void }): JSX.Element | null {
-  const [open, set_open] = useState(false);
-  const remove = useRequest(() => request<UserChange>('DELETE', path_of(name)));
-  const leave = (): void => {
-    again();
-    go({ screen: 'people', rest: [] });
-  };
-  const submit = async (event: FormEvent): Promise<void> => {
-    event.preventDefault();
-    if ((await remove.run())?.pending_nodes.length === 0) leave();
-  };
-  if (remove.answer)
-    return (
-      <Dialog title={`User ${name} removed`} close={leave}>
-        <PendingNodes of={remove.answer} />
-      </Dialog>
-    );
-  if (!exists) return null;
-  return (
-    <>
-      <button onClick={() => set_open(true)}>Remove user…</button>
-      {open && (
-        <Dialog title={`Remove user ${name}`} close={() => set_open(false)}>
-          <form className="fields" onSubmit={submit}>
-            <p>Removing a user logs them out and revokes their API tokens. Removing a user does not affect funds or positions.</p>
-            {remove.problem && <Refused problem={remove.problem} />}
-            <button className="stop" disabled={remove.busy}>
-              Remove {name}
-            </button>
-          </form>
-        </Dialog>
-      )}
-    </>
   );
 }

@@ -13,6 +13,7 @@ import { moment } from '../time';
 import { status_text, steps_of, type Step } from '../transfer_steps';
 import { useWatch } from '../watch';
 import { RecentBookings } from './undo';
+import { PendingUserChanges } from './user_changes';
 
 export function Transfers(): JSX.Element {
   const me = useMe();
@@ -32,6 +33,7 @@ export function Transfers(): JSX.Element {
         </p>
       )}
       {editing && policy && <EditPolicy of={policy} close={() => set_editing(false)} />}
+      {operates(me) && !at && <PendingUserChanges />}
       <Paged of={transfers} empty="No transfers yet.">
         {({ rows }) => <TransferList rows={rows} />}
       </Paged>
@@ -62,7 +64,7 @@ function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPoli
       ) : (
         <>
           A second operator must approve withdrawals and charges above <Money of={approval_above} /> in 24 hours, new payees,
-          reversals, and changes to fees, leverage and this policy.
+          reversals, and changes to fees, leverage, users and this policy.
         </>
       )}
     </>
