@@ -4,6 +4,11 @@ export type Decimal = string;  // exact decimal, such as "-0.318"
 export type Whole = string;    // 64-bit integer
 export type Instant = string;  // ISO 8601 in UTC, with up to nanosecond precision
 
+export interface AccountAssignment {
+  account: string;
+  token?: string;
+}
+
 export interface AccountClock {
   account: string;
   mode: string;
@@ -771,6 +776,21 @@ export interface LimitRow {
   value: string;
 }
 
+export interface LinkDetails {
+  name: string;
+  needs_code: boolean;
+}
+
+export interface LinkPassword {
+  link: string;
+  password: string;
+  code?: string;
+}
+
+export interface LinkSecret {
+  link: string;
+}
+
 export interface LiveComparison {
   updating: boolean;
   problem: string;
@@ -791,6 +811,15 @@ export interface LivePeriod {
 export interface Login {
   name: string;
   password: string;
+  code?: string;
+}
+
+export interface LoginPolicy {
+  second_factor_required: boolean;
+}
+
+export interface LoginReset {
+  second_factor?: boolean;
 }
 
 export interface LotRow {
@@ -805,6 +834,8 @@ export interface Me {
   role: string;
   of: string;
   expires: Instant;
+  account: string;
+  needs_second_factor: boolean;
 }
 
 export interface MismatchCounts {
@@ -836,6 +867,7 @@ export interface NewPerson {
   role: string;
   of?: string;
   password?: string;
+  account?: string;
 }
 
 export interface NewProduct {
@@ -849,6 +881,13 @@ export interface NewProduct {
   base_currency?: string;
   margin?: string;
   dry_run?: boolean;
+}
+
+export interface NewSecondFactor {
+  password: string;
+  key: string;
+  code: string;
+  current_code?: string;
 }
 
 export interface OpenAlertRow {
@@ -1042,6 +1081,10 @@ export interface PersonRow {
   since: Instant;
   last_login?: Instant;
   tokens: TokenRow[];
+  account: string;
+  second_factor: boolean;
+  recovery_codes: number;
+  link_expires?: Instant;
 }
 
 export interface PlaceRow {
@@ -1157,6 +1200,11 @@ export interface ReconciliationReport {
   lines: string[];
 }
 
+export interface RecoveryCodes {
+  recovery_codes: string[];
+  pending_nodes: string[];
+}
+
 export interface RestartRow {
   offset: Whole;
   at: Instant;
@@ -1266,6 +1314,11 @@ export type RunState = "waiting" | "running" | "done" | "found" | "failed" | "st
 export interface ScopeAsked {
   kind: string;
   name?: string;
+}
+
+export interface SecondFactorRemoval {
+  password: string;
+  current_code: string;
 }
 
 export type Severity = "info" | "warning" | "critical";
@@ -1506,6 +1559,7 @@ export interface TokenAsked {
   days?: number;
   role?: string;
   of?: string;
+  account?: string;
 }
 
 export interface TokenMade {
@@ -1522,6 +1576,12 @@ export interface TokenRow {
   made: Instant;
   expires: Instant;
   parent: string;
+  account: string;
+}
+
+export interface TotpKey {
+  key: string;
+  uri: string;
 }
 
 export interface TraceRecord {
@@ -1569,6 +1629,28 @@ export type TransferStatus = "announced" | "requested" | "approved" | "collected
 
 export interface UserChange {
   pending_nodes: string[];
+  request?: string;
+  link?: string;
+  code?: string;
+  expires?: Instant;
+}
+
+export interface UserRequestRow {
+  id: string;
+  by: string;
+  user: string;
+  text: string;
+  expires: Instant;
+}
+
+export interface UserRequests {
+  rows: UserRequestRow[];
+}
+
+export interface UserRole {
+  role: string;
+  of?: string;
+  account?: string;
 }
 
 export interface WorthRow {
