@@ -74,9 +74,9 @@ TEST_CASE("Times without a zone are UTC, and said to be, or those of --file-zone
   std::string said;
   CHECK(bars_in(file, {}, &said)[0] == "2024-03-10T01:30:00Z 2 3 1 2 0");
   CHECK(says(said, "times read as UTC"));
+  said.clear();
   const auto there = bars_in(file, {"", "", "America/New_York", "", nullptr}, &said);
   CHECK(there[0] == "2024-03-10T06:30:00Z 2 3 1 2 0");
-  said.clear();
   CHECK(there[1] == "2024-03-10T07:30:00Z 2 3 1 2 0");
   CHECK_FALSE(says(said, "read as UTC"));
   // The hour that comes twice in autumn.
