@@ -3,11 +3,13 @@
 import json
 from concurrent.futures import ThreadPoolExecutor
 
+import console_api_test
 import lifecycle_test
 from support import main
 
 
 class Tasks(lifecycle_test.Fund):
+    log_in = console_api_test.Api.log_in
     open_at_broker = lifecycle_test.BrokerComparison.open_at_broker
 
     def await_list(self, *expected):
@@ -50,18 +52,20 @@ class Tasks(lifecycle_test.Fund):
         self.await_list(("PERIOD_TO_CLOSE", "2026-04"))
         self.run_line("replay --verify")
 
-    def test_an_operator_cannot_approve_the_withdrawal_of_their_own_restricted_token(self):
+    def test_approvals_are_listed_and_a_restricted_token_is_no_second_operator(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.run_line("investor deposit ann 10000")
-        self.serve("ada")
+        self.serve("ada", "ben")
         token = self.run_line("user token ada --description portal --role investor --of ann").strip()
         self.headers["portal"] = {"Authorization": "Bearer " + token}
         withdrawal = {"message": "WithdrawFunds", "investor": "ann", "amount": "3000"}
         self.ok("portal", "commands", withdrawal)
         self.run_line("transfer policy --approval-above 50")
         self.ok("portal", "commands", withdrawal)
-        self.await_list(("MONEY_TO_SEND", "1"), ("APPROVAL_PENDING", "3"))
+        self.log_in("ada")
+        invitation = self.post("/people/cy/invitation", role="operator")["request"]
+        self.await_list(("MONEY_TO_SEND", "1"), ("APPROVAL_PENDING", "3"), ("USER_APPROVAL_PENDING", invitation))
         self.assertIn("SAME_OPERATOR", self.refused("transfer", "approve", 3, "--by", "ada"))
 
     def test_a_new_investor_is_never_an_existing_one(self):
