@@ -6,6 +6,7 @@ import { fact_forms, fact_request, kind_title, number_rules, type FactField } fr
 import { operates, useMe } from '../me';
 import { AccountDay, DatedText } from '../parts/calendar';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { InvestorField } from '../parts/name_fields';
 import { NumberField } from '../parts/number_field';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
@@ -94,10 +95,7 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
   const [kind, set_kind] = useState<FactKind>('dividend');
   const [typed, set_typed] = useState<Record<string, string>>({});
   const book = useRequest((key, body: FactToBook) => below<Outcome>('/facts', body, key));
-  const known = {
-    product: useWatch('prices').rows.map((row) => row.product),
-    investor: useWatch('investors').rows.map((row) => row.investor),
-  };
+  const products = useWatch('prices').rows.map((row) => row.product);
   const { date = '', fields: own = [] } = fact_forms[kind] ?? {};
   const fields: FactField[] = [{ name: 'date', label: date, type: 'date', required: true }, ...own];
   const request = fact_request(kind, typed);
@@ -124,6 +122,12 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
         const set = (next: string): void => set_typed({ ...typed, [name]: next });
         const rules = number_rules[type];
         const caption = required ? label : `${label} (optional)`;
+        if (type === 'investor')
+          return (
+            <InvestorField key={name} value={text} set={set} none="Shared by all investors">
+              {caption}
+            </InvestorField>
+          );
         return rules ? (
           <NumberField key={name} of={{ ...read_number(text, rules), text, set }}>
             {caption}
@@ -133,7 +137,7 @@ function BookFact({ close }: { close: () => void }): JSX.Element {
             key={name}
             value={text}
             set={set}
-            known={type === 'product' || type === 'investor' ? known[type] : []}
+            known={type === 'product' ? products : []}
             hint={type === 'date' ? '2026-03-20 or 2026-03-20T08:00:00Z' : undefined}
           >
             {caption}

@@ -100,7 +100,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
                     <div>
                       <h3>Free cash</h3>
                       <p className="muted">
-                        <Money of={have.withdrawable} /> is available to withdraw.
+                        In total, <Money of={have.withdrawable} /> is available to withdraw without closing positions.
                       </p>
                       {operates(me) && !at && (
                         <div className="row">
