@@ -5,12 +5,14 @@ import { test } from 'node:test';
 import { confirm, eventually, fill, Fixture, log_in, password, press, shows, visit } from './fixture.mjs';
 import * as strategy from './strategy_steps.mjs';
 
+const no_trading_costs = 'venue: {halfSpreadTicks: 0, takerFee: 0}\n'; // so that the expected amounts are easy to check
+
 const equity = (page) => page.locator('[aria-label=Equity] .large');
 const task = (page, code) => page.locator(`.tasks li[data-code=${code}]`);
 
 /** Starts an empty account, and returns the page of its first operator. */
 async function first_operator(fixture) {
-  writeFileSync(join(fixture.folder, 'profile.yaml'), strategy.new_account_profile);
+  writeFileSync(join(fixture.folder, 'profile.yaml'), strategy.new_account_profile + no_trading_costs);
   await fixture.start('tallyd', ['--data', 'data', '--profile', 'profile.yaml'], /node\.sock/);
   const { match } = await fixture.start('tally', ['console', '--data', 'data', '--listen', '127.0.0.1:0'], /(http\S+#first=\S+)\s/);
   const page = await fixture.blank_page(match[1]);
@@ -81,7 +83,7 @@ test('A manager takes a new account from its first product to its first month en
   await strategy.add_product(manager, 'ACME');
   await strategy.upload_prices(manager, 'ACME');
   await strategy.write_strategy(manager, 'ACME');
-  await shows(await strategy.backtest_strategy(manager), /Net profit \+[1-9]/);
+  await shows(await strategy.backtest_strategy(manager), /Total return \+?[1-9]/);
   await strategy.deploy_strategy(manager);
   await strategy.play_prices(manager, '2024-01-10');
 
