@@ -24,14 +24,18 @@ struct NamedFee {
   const char* option;
 };
 
+// Closes the journal again, because without a node a command needs the data directory's lock.
+FeeRegister present_fee_register(const CommandLine& line) {
+  const OpenedJournal opened = open_journal(line.where);
+  return ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account).fees;
+}
+
 // Without a rate, --to and --period change the fees that exist: the provider's share of --source, or else the manager's.
 void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
   const bool names_rate = !(options.management + options.performance + options.provider_share).empty();
   if (names_rate && options.provider_share.empty() != options.source.empty())
     throw CommandFailed(exit_usage, "--provider-share and --source must be used together.");
-  const OpenedJournal opened = open_journal(line.where);
-  ShardReading reading(*opened.journal, opened.account);
-  const FeeRegister& fees = reading.state<Treasury>(opened.account).fees;
+  const FeeRegister fees = present_fee_register(line);
   const InvestorId investor = parsed_if<InvestorId>(options.investor, "--investor").value_or(InvestorId{});
   const SignalSourceId source = parsed_if<SignalSourceId>(options.source, "--source").value_or(SignalSourceId{});
   SetFeeTerms command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}};

@@ -120,6 +120,11 @@ class Figures(lifecycle_test.Fund):
         self.assertIn("nobody follows", self.refused("returns", "--source", "other"))
         self.assertIn("Omit --period", self.refused("returns", "--monthly", "--period", "2026"))
 
+    def test_fees_can_be_set_and_listed_without_a_node(self):
+        self.do("investor", "deposit", "ann", 100, "--profile", self.write_profile())
+        self.run_line("fee set --performance 0.2 --to manager")
+        self.assertRegex(self.run_line("fee list"), r"ann +performance fee +manager +0\.2 +100\.00 +0\.00 +0\.00")
+
     def test_a_position_that_only_the_broker_has_is_shown(self):
         self.open_at_broker()
         self.serve("ada")
