@@ -31,9 +31,8 @@ export function figure_tests(world) {
       },
       risk: {
         '.room-left': [risk.usage.gross_exposure, risk.usage.drawdown, risk.usage.daily_loss],
-        '.source-pnl': statement.sources.map(({ net }) => net),
+        '.source-pnl': [...statement.sources.map(({ net }) => net), ...exposures],
       },
-      strategies: { table: exposures },
     };
     const page = await world.page('ada');
     for (const [screen, places] of Object.entries(screens)) {

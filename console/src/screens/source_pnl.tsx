@@ -7,11 +7,13 @@ import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { to } from '../route';
 import { useWatch } from '../watch';
+import { useBudgets } from './budget';
 
 const label = 'P&L by strategy and signal provider';
 
 export function SourcePnl(): JSX.Element {
   const sources = useWatch('sources');
+  const budgets = useBudgets();
   const running = new Set(useStrategies().rows.map(({ strategy }) => strategy));
   const kind = ({ source, strategy }: SourcePnlRow): string =>
     strategy || running.has(source) ? 'Strategy' : source === 'delivered' ? 'Delivered shares' : 'Signal provider';
@@ -30,6 +32,7 @@ export function SourcePnl(): JSX.Element {
               { head: 'Kind', cell: kind },
               { head: 'Subscriptions', cell: (row) => row.subscriptions, figure: true, wide: true },
               { head: 'Equity', cell: (row) => <Money of={row.equity} />, figure: true, wide: true },
+              { head: 'Exposure', cell: (row) => <Money of={budgets?.open_of(row.source)} />, figure: true, wide: true },
               { head: 'Realized', cell: (row) => <Gain of={row.realized} />, figure: true, wide: true },
               { head: 'Unrealized', cell: (row) => <Gain of={row.unrealized} />, figure: true, wide: true },
               { head: 'Commissions', cell: (row) => <Gain of={negative(row.fees)} />, figure: true, wide: true },
