@@ -29,7 +29,7 @@ export function strategy_tests(world) {
     const slower = trend_strategy.replaceAll(', 5)', ', 40)');
     await type_strategy(page, slower);
     await page.reload(); // the draft survives
-    assert.match(await (await backtest_strategy(page)).textContent(), /DraftRunning.*Total return/);
+    assert.match(await (await backtest_strategy(page)).textContent(), /Draft\s*Running.*Total return/);
     assert.equal(in_force(), trend_strategy);
     await page.setViewportSize({ width: 375, height: 800 });
     await eventually(async () => (await layout_problems(page)).join(), 'the editor at 375 px');

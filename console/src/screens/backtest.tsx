@@ -269,10 +269,10 @@ const Figures = ({ rows, heads }: FiguresOf): JSX.Element => (
       <tr>
         <th scope="col">Statistic</th>
         <th scope="col" className="right">
-          {heads[0]}{' '}
+          {heads[0]}
         </th>
         <th scope="col" className="right">
-          {heads[1]}{' '}
+          {heads[1]}
         </th>
         <th scope="col" className="right">
           Difference
