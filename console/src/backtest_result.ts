@@ -61,7 +61,7 @@ const grouped = (value: number, places: number): string =>
   value.toLocaleString('en-US', { minimumFractionDigits: places, maximumFractionDigits: places }).replace('-', '−');
 
 export function figure_text(value: number | string | null | undefined, as: Way): string {
-  if (typeof value !== 'number') return value ? String(value) : '–';
+  if (typeof value !== 'number') return value && !/^-?(nan|inf)$/.test(value) ? value : '–';
   if (as === 'share') return `${grouped(value * 100, Math.abs(value) < 0.0995 ? 2 : 1)} %`;
   if (as === 'count') return grouped(value, 0);
   if (as === 'time')
@@ -88,9 +88,9 @@ export function differences(here: Statistics, there: Statistics): { differ: Diff
       figure,
       here: shown_a,
       there: shown_b,
-      by: text,
+      by: typeof a === 'number' && typeof b === 'number' ? text : '–',
       better,
-      size: shown_a === shown_b ? 0 : Math.abs(by) / (scale || 1),
+      size: shown_a === shown_b ? 0 : Math.abs(by) / (scale || 1) || Number.MIN_VALUE,
     };
   });
   return {
