@@ -238,16 +238,16 @@ class PaperAccount(Console, ProgramTest):
         self.eventually(lambda: "begins when" in self.comparison()["problem"])
 
     def test_both_sides_end_with_the_last_finished_bar_and_warm_up_on_the_price_file(self):
-        bars = prices(60, timedelta(hours=1), "%Y-%m-%dT%H:%M:%SZ").splitlines(True)
+        bars = prices(62, timedelta(hours=1), "%Y-%m-%dT%H:%M:%SZ").splitlines(True)
         self.upload("SPY", "".join(bars[:1] + bars[21:]))
         self.play("2024-01-01", 22)
         self.upload("SPY", "".join(bars))
         self.change("deployments", draft=new(TREND.replace("1d", "2h")), warm_up=True)
         self.do("investor deposit ann 30000")
         self.do("subscription add ann --product SPY --investor ann --source trend --capital 30000 --risk 0.02 --leverage 1")
-        self.play("2024-01-03", 5)
+        self.play("2024-01-03", 13)  # after a fall, whose prices the journal does not record
         result = self.comparison()
-        self.assertEqual((result["period"]["from"], result["period"]["until"]), ("2024-01-02T00:00:00Z", "2024-01-03T04:00:00Z"))
+        self.assertEqual((result["period"]["from"], result["period"]["until"]), ("2024-01-02T00:00:00Z", "2024-01-03T12:00:00Z"))
         self.assertEqual(result["period"]["live"], result.get("backtest"), result)
         self.assertNotEqual(result["backtest"]["pnl"], self.call("sources")["rows"][0]["net"])
 
