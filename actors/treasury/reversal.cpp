@@ -32,6 +32,22 @@ void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) 
             draft);
 }
 
+// The interest on a reversed deposit has counted as a gain, so the fees are restated without it. Its days get equal shares.
+void redate_interest(InvestorId investor, const Booking& booking, TreasuryDraft& draft) {
+  if (booking.interest == Money{}) return;
+  std::vector<Time> day_ends;
+  for (const auto& [number, basis] : draft.state().fees.history.kept)
+    if (basis.occasion == FeeOccasion::day_end && basis.effective_at > booking.at) day_ends.push_back(basis.effective_at);
+  const auto days_until = [&](Time end) { return (end - booking.at + ns_per_day - 1) / ns_per_day; };
+  const Money total = accounting::nearest_unit(booking.interest, draft.state().minimum_unit);
+  Money taken;
+  for (const Time end : day_ends) {
+    const Money accrued = Money::from_units(total.units() * days_until(end) / days_until(day_ends.back()));
+    draft.redated.push_back({end + -1, investor, {}, {}, {}, {}, {}, taken - accrued, ChangeCause::cash_fact});
+    taken = accrued;
+  }
+}
+
 std::uint64_t fact_reversal_digest(std::uint64_t number) { return fingerprint_of("reverse " + std::to_string(number)) | 1U; }
 
 std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryDraft& draft) {
@@ -121,6 +137,7 @@ void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft
     return assess_fees_after_flow(reversal.investor, false, draft);
   }
   const Booking booking = found->second;
+  redate_interest(reversal.investor, booking, draft);
   restate_dependents(draft, &booking);
   // All interest that the investor has accrued stems from an opening balance.
   const bool is_opening = booking.id.kind == BookingKind::opening;
