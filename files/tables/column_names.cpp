@@ -71,7 +71,7 @@ constexpr KnownColumn fill_columns[] = {
      "tradeprice tprice fillprice filledprice executionprice avgprice averageprice averagefilledprice avgfillprice "
      "priceattransaction spotpriceattransaction priceshare px kurs preis",
      true},
-    {"fee", "ibcommission commfee commission comm* fees feesandorspread tradingfee gebhr gebhren provision courtage kurtasje",
+    {"fee", "ibcommission commfee commission comm* fees feescomm feesand* tradingfee gebhr gebhren provision courtage kurtasje",
      true},
     {"currency",
      "currencyprimary pricefeetotalunit pricecurrency spotpricecurrency quotecurrency quoteasset currencypriceshare ccy whrung "
