@@ -77,7 +77,7 @@ class GeneratedClient(ProgramTest):
             self.show_bar(minute)
         self.eventually(lambda: len(self.get("/v1/accounts/demo/fills")["rows"]) == 9)
 
-        values = {"account": "demo", "investor": "ann", "kind": "subscription", "key": "ann-spy"}
+        values = {"account": "demo", "investor": "ann", "kind": "subscription", "key": "ann-spy", "source": "trend"}
         paged = set()
         for (_, template), operation in operations.items():
             if not operation["operationId"].startswith("list"):
