@@ -9,6 +9,7 @@
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 #include "gateway/api/user_policy.hpp"
+#include "node/admission/command_parties.hpp"
 #include "node/answers/account_trial.hpp"
 #include "node/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
@@ -60,25 +61,10 @@ bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::s
 void refuse_unless_allowed(const RequestContext& context, Symbol account, const Message& command) {
   const Principal& who = context.who;
   if (rights_of(who.role).changes == Reach::all) return;
-  bool own = false;
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&command))
-    own = may_change(who, {Role::investor, withdrawal->investor.text()});
-  else if (const auto* cancellation = std::get_if<CancelWithdrawal>(&command))
-    own = may_change(who, {Role::investor, cancellation->investor.text()});
-  else if (const auto* change = std::get_if<ChangeSubscription>(&command))
-    own = may_change(who, {Role::investor, change->investor.text()}) &&
-          is_of(context.mirrors, account, change->subscription, who.of);
-  else if (const auto* conversion = std::get_if<ConvertCash>(&command))
-    own = may_change(who, {Role::investor, conversion->investor.text()}) &&
-          is_of(context.mirrors, account, conversion->subscription, who.of);
-  else if (const auto* group = std::get_if<ChangeGroup>(&command))  // as with subscriptions, only operators allot capital
-    own = may_change(who, {Role::investor, group->investor.text()}) && group->capital == Money{} && group->products.empty();
-  else if (const auto* deposit = std::get_if<AnnounceDeposit>(&command))
-    own = may_change(who, {Role::investor, deposit->investor.text()});
-  else if (const auto* transfer = std::get_if<CancelTransfer>(&command))
-    own = may_change(who, {Role::investor, transfer->investor.text()});
-  else if (const auto* signal = std::get_if<SendSignal>(&command))
-    own = may_change(who, {Role::provider, signal->source.text()});
+  const CommandParties parties = command_parties(command);
+  const bool own = may_change(who, {Role::provider, parties.provider.text()}) ||
+                   (may_change(who, {Role::investor, parties.investor.text()}) &&
+                    (!parties.subscription || is_of(context.mirrors, account, *parties.subscription, who.of)));
   if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
 }
 
