@@ -53,8 +53,12 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     options     further options of the command, such as {"from": "2020-01-01"}
     tally       the program. The default is $TALLY, then `tally` on the PATH, then the build of this checkout
     """
+    if strategy is not None and not isinstance(strategy, (str, os.PathLike)):
+        raise TypeError(f"the first argument is a strategy's file or name, not a {type(strategy).__name__}. Pass prices as bars=")
     bars = _by_product(bars)
     if hasattr(signals, "to_frame"):
+        if signals.index.dtype.kind in "iu" and signals.index.name is None:
+            raise ValueError("the Series of signals has row numbers as its index. Use set_axis() to give it the bars' times")
         signals = signals.astype(object).replace({True: "1", False: "0"}).to_frame("direction")
         options = {"signal-stamp": "open", **{name.replace("_", "-"): value for name, value in (options or {}).items()}}
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:

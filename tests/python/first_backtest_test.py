@@ -84,6 +84,10 @@ class FirstBacktest(ProgramTest):
                                                (table.shift(freq="h"), {}, 110.01, False)):
             result = tallystick.backtest(bars=bars, signals=signals, options=options)
             self.assertEqual((list(result.trades.price), "looks ahead" in str(result.run)), ([price], warns))
+        with self.assertRaisesRegex(TypeError, "Pass prices as bars="):
+            tallystick.backtest(bars, signals=bars.iloc[:, 0] > 0)
+        with self.assertRaisesRegex(ValueError, "row numbers"):
+            tallystick.backtest(bars=bars, signals=bars.iloc[:, 0].reset_index(drop=True) > 0)
         both = tallystick.backtest(self.write("x.py", PROGRAM % ""), {"BTC-USD": bars, "ETH-USD": bars}, lookback=1)
         self.assertEqual(list(both.trades.symbol), ["BTC-USD", "ETH-USD"])
 
