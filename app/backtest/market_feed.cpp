@@ -2,11 +2,14 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "actors/epoch.hpp"
 #include "market/boundary/possible.hpp"
 #include "app/backtest/split_detector.hpp"
+#include "app/exit_code.hpp"
 #include "files/bars/bar_stream.hpp"
+#include "files/facts/price_adjustment.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally::backtest {
@@ -48,7 +51,9 @@ class FileBars {
         length_(length),
         until_(until),
         left_out_(std::move(left_out)),
-        splits_(std::move(splits)) {
+        splits_(std::move(splits)),
+        overridden_(source.adjusted.has_value()),
+        say_once_(source.words.say) {
     rows_->prefer_plain();
     if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
@@ -77,7 +82,7 @@ class FileBars {
       fail(bar.closed_at <= before ? "bars are not in time order"
                                    : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
                                        "length of the bars.");
-    if (seen_ && bar.closed_at <= until_) splits_.see(previous_close, before, bar);
+    if (seen_ && bar.closed_at <= until_) check_jump(previous_close, before, bar);
     seen_ = true;
     if (bar.closed_at <= until_) return true;
     rows_->say_taken();
@@ -87,6 +92,16 @@ class FileBars {
  private:
   [[noreturn]] void fail(const std::string& why) const { throw TextFileError(rows_->where() + ": " + why); }
 
+  void check_jump(Price previous_close, Time previous_at, const BarObserved& bar) try {
+    splits_.see(previous_close, previous_at, bar);
+  } catch (const ActionMismatch& mismatch) {
+    const std::string problem = rows_->where() + ": " + mismatch.what();
+    if (!overridden_)
+      throw CommandFailed(exit_usage, problem + ". Convert the rows to one unit. If it is a split, list it in a file for --facts. "
+                                                "If the move is real, pass --adjusted none, splits or all");
+    if (const auto say = std::exchange(say_once_, nullptr)) say(problem + ". --adjusted overrides this check");
+  }
+
   std::shared_ptr<BarRows> rows_;
   ProductDefined product_;
   Time machine_;
@@ -95,6 +110,8 @@ class FileBars {
   Time until_;
   std::shared_ptr<std::uint64_t> left_out_;
   SplitDetector splits_;
+  bool overridden_;
+  std::function<void(const std::string&)> say_once_;
   BarRow row_;
   std::optional<std::string> contract_;
   bool seen_ = false;

@@ -113,6 +113,41 @@ void note_hundredfold_fall(const ExDates& dates, std::size_t row, double dividen
              ". If that is in pounds and the price in pence, the results are too low. Correct the dividend");
 }
 
+// Vendors repeat a dividend a few days later, sometimes at another exchange rate, and adjust for both. A fund that pays daily or
+// weekly has further dividends nearby, and two real payments make the price fall twice.
+void check_repeated_dividends(ExDates& dates) {
+  constexpr std::int64_t repeat_days_max = 7, schedule_days_max = 14;
+  constexpr double amount_tolerance = 0.1;
+  std::vector<std::size_t> rows;
+  for (const auto& [row, date] : dates.by_row)
+    if (!date.dividends.empty() && !date.dividends.front()->included) rows.push_back(row);
+  const auto follows_within = [&](std::size_t i, std::int64_t days) {
+    return i > 0 && i < rows.size() &&
+           dates.rows[rows[i]].opened_at - dates.rows[rows[i - 1]].opened_at < days * ns_per_day + ns_per_day / 2;
+  };
+  const auto evidently_falls = [&](std::size_t row) {
+    const double before = dates.price_before(row);
+    return before - dates.price_after(row) > std::max(dates.by_row.at(row).dividend() / 2, 2 * dates.noise() * before);
+  };
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    if (!follows_within(i, repeat_days_max)) continue;
+    if (follows_within(i - 1, schedule_days_max) || follows_within(i + 1, schedule_days_max)) continue;
+    const ExDate &first = dates.by_row.at(rows[i - 1]), &second = dates.by_row.at(rows[i]);
+    if (std::abs(second.dividend() - first.dividend()) > amount_tolerance * first.dividend()) continue;
+    if (evidently_falls(rows[i - 1]) && evidently_falls(rows[i])) continue;
+    dates.mismatch(rows[i],
+                   second.dividends.front()->origin + ": the dividend of " + approximate_text(second.dividend()) +
+                       " seems to repeat that of " + approximate_text(first.dividend()) + " at " +
+                       first.dividends.front()->origin + ". On the first date " + dates.move_text(rows[i - 1]) +
+                       ", and on the second " + dates.move_text(rows[i]),
+                   std::string(second.dividends.front()->from_prices && !dates.history.has_column_of(FactKind::dividend)
+                                   ? "List the real dividends in a file for --facts"
+                                   : "Remove the wrong dividend") +
+                       (dates.factor_growth(rows[i]) ? " and pass --columns adj_close=none" : "") +
+                       ". To book both, pass --adjusted none (raw prices) or --adjusted splits");
+  }
+}
+
 }  // namespace
 
 bool check_against_adjusted_close(ExDates& dates) {
@@ -153,6 +188,7 @@ void check_against_prices(ExDates& dates) {
     dates.mismatch(row, first.origin + ": " + approximate_text(paid) + " per share is paid out, but " + dates.move_text(row),
                    remedy + ". To book it anyway, pass --adjusted none (raw prices) or --adjusted splits");
   }
+  check_repeated_dividends(dates);
 }
 
 }  // namespace tally

@@ -89,10 +89,14 @@ void note_decisions(const ExDates& dates, std::span<const SourcedFact> facts, bo
     return one.fact.kind == FactKind::dividend && !one.included;
   });
   if (included.empty() && !from_columns && !unchecked) return;
+  const bool guessed =
+      !checked && std::ranges::any_of(dates.by_row, [](const auto& date) { return !date.second.dividends.empty(); });
+  const std::string guess = std::string(". This is a guess from the prices. If it is wrong, dividends are ") +
+                            (unchecked ? "counted twice" : "missing from the results");
   dates.note(dates.settings.file + ": the prices look " + (included.empty() ? "unadjusted" : "adjusted for " + included) +
              ", which leaves " + (booked.empty() ? "nothing" : booked) + " to book" +
-             (from_columns ? " (read from " + dates.history.columns() + ')' : "") +
-             (unchecked ? ". The file has no adjusted close to check the dividends against" : "") +
+             (from_columns ? " (read from " + dates.history.columns() + ')' : "") + (guessed ? guess : "") +
+             (guessed || unchecked ? ". The file has no adjusted close to check the dividends against" : "") +
              ". To override this, pass --adjusted none, splits or all");
 }
 

@@ -81,6 +81,32 @@ class PriceActions(BacktestTest):
                     self.file(closes, Dividends=dividends, Stock_Splits={})
                     self.assertEqual("dividend" in self.backtest()["income"], raw)
 
+    def test_a_repeated_dividend_is_refused_even_if_the_adjusted_close_agrees(self):
+        adjusted = [5.6] * 4 + [5.8] * 3
+        self.file(RAW, Adj_Close=adjusted, Dividends={3: 0.2, 4: 0.2})
+        corrected, both, _ = self.mismatch("line 6: the dividend of 0.2 seems to repeat that of 0.2 at x.csv line 5")
+        self.assertAlmostEqual(self.backtest(*both)["equity"], 10333, delta=1)
+        self.file(RAW, Adj_Close=adjusted, Dividends={3: 0.2})
+        self.assert_level(*corrected)
+
+    def test_weekly_dividends_are_not_repeats(self):
+        self.file([100] * 15, divCash={3: 0.1, 8: 0.1, 13: 0.1})
+        self.assertEqual(self.backtest()["income"], {"dividend": 30})
+
+    def test_a_switch_between_pence_and_pounds_is_refused(self):
+        for before, after in [(5, 510), (500, 5)]:
+            self.file([before] * 4 + [after] * 3)
+            override, = self.mismatch(f"x.csv line 6: X jumps from {before} to {after} .* pence and pounds")
+            self.assertIn("pence and pounds", self.backtest(*override)["warnings"][0])
+        self.assert_level(*self.facts(f"date,product,kind,new,old\n{DAYS[4]},X,split,100,1\n"))
+
+    def test_a_decision_without_an_adjusted_close_is_called_a_guess(self):
+        for closes, effect in [(RAW, "counted twice"), ([6] * 7, "missing")]:
+            self.file(closes, Dividends={3: 0.2})
+            self.assertRegex(self.assert_level()["warnings"][0], f"is a guess .* {effect}")
+        self.file(RAW, Adj_Close=[5.8] * 7, Dividends={3: 0.2})
+        self.assertNotIn("guess", self.assert_level()["warnings"][0])
+
     def test_inconclusive_prices_are_refused(self):
         self.file([100, 103, 99, 98, 101, 97, 100], Dividends={3: 2})
         self.assertEqual(self.backtest(*self.mismatch("does not show whether")[0])["income"], {})
