@@ -5,8 +5,9 @@ import { press, visit } from './fixture.mjs';
 import { World } from './world.mjs';
 
 async function photograph(page, name, path, settle_ms = 1500) {
-  await page.setViewportSize({ width: 1280, height: 800 });
+  await page.setViewportSize({ width: 1440, height: 900 });
   await visit(page, path);
+  await page.getByText('is being computed').waitFor({ state: 'detached', timeout: 300_000 });
   await page.waitForTimeout(settle_ms);
   await page.screenshot({ path: join(process.argv[2], `${name}.png`) });
 }
@@ -24,8 +25,8 @@ try {
 
   await visit(page, 'drills');
   await press(page, 'Start Leader killed');
-  await page.locator('.verdict').waitFor();
-  await page.getByRole('button', { name: /actors run on .* unreachable/ }).click();
+  await page.locator('.verdict').waitFor({ timeout: 300_000 });
+  await page.getByRole('button', { name: /actors run on .* unreachable/ }).last().click();
   await photograph(page, 'drill', 'drills/1');
 } finally {
   await world.end();
