@@ -1,12 +1,13 @@
 // A moment: the clock, and the day where it matters. On hover, the full time with its zone, and in UTC.
 // With `entry` it leads there: every screen as it was after that entry of the journal.
 import { here, write } from '../route';
-import { clock, moment, short_day, zone_name } from '../time';
+import { clock, moment, ms_of, short_day, zone_name } from '../time';
 
 type Props = { at: string | undefined; date?: boolean; seconds?: boolean; entry?: string };
 
 export function When({ at, date = false, seconds = true, entry }: Props): JSX.Element {
   if (at === undefined) return <span className="faint">–</span>;
+  if (ms_of(at) === 0) return <span className="faint">at setup</span>; // a clock that follows prices starts with the first one
   const time = (
     <time
       className="figure"

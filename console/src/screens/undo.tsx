@@ -3,12 +3,13 @@ import { useState } from 'react';
 import type { BookingKind, RecentBooking } from '../api';
 import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
+import { AccountDay } from '../parts/calendar';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized } from '../rules';
-import { day, ms_of } from '../time';
+import { ms_of } from '../time';
 
 export const Undo = (): JSX.Element => (
   <>
@@ -38,7 +39,7 @@ export function RecentBookings(): JSX.Element {
             all={all}
             id={(row) => `${row.kind} ${row.number}`}
             columns={[
-              { head: 'Date', cell: (row) => day(row.at), wide: true },
+              { head: 'Date', cell: (row) => <AccountDay at={row.at} />, wide: true },
               { head: 'Booking', cell: (row) => `${capitalized(row.kind)} ${row.number}` },
               { head: 'Details', cell: (row) => row.title, grow: true },
               { head: 'Reversal', cell: action },
