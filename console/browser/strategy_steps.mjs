@@ -1,5 +1,5 @@
 // The steps of the strategy loop, as an operator takes them on the page of the account `demo`.
-import { confirm, visit } from './fixture.mjs';
+import { confirm, eventually, visit } from './fixture.mjs';
 
 /** A paper account without a strategy. Its clock follows the prices that the page plays. */
 export const new_account_profile = `account: {account: demo, currency: USD, reconcileEveryMs: 0}
@@ -61,7 +61,10 @@ export async function type_strategy(page, text) {
   await page.locator('.CodeMirror').click();
   await page.keyboard.press('Control+a');
   await page.keyboard.insertText(text);
-  await page.waitForFunction((typed) => document.querySelector('.CodeMirror').CodeMirror.getValue() === typed, text);
+  await eventually(async () => {
+    const typed = await page.locator('.CodeMirror').evaluate((editor) => editor.CodeMirror.getValue());
+    return typed === text ? '' : `it holds "${typed}"`;
+  }, 'the editor');
 }
 
 export async function write_strategy(page, product, text = trend_strategy) {
