@@ -101,8 +101,12 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
   TaskList tasks;
   add_treasury_tasks(reading.state<Treasury>(account), tasks);
   for (const auto& [number, transfer] : reading.state<Transfers>(account).open) add_transfer_task(transfer, tasks);
-  for (const PositionMismatch& mismatch : mismatches)
-    if (mismatch.status == MismatchStatus::missed) add_mismatch_task(mismatch, tasks);
+  for (const PositionMismatch& mismatch : mismatches) {
+    const std::string_view rule = mismatch.rule.text();
+    const bool has_left =
+        mismatch.position == Quantity{} && (rule == "INACTIVE" || rule == "INVESTOR_CLOSED" || rule == "LOSS_LIMIT_REACHED");
+    if (mismatch.status == MismatchStatus::missed && !has_left) add_mismatch_task(mismatch, tasks);
+  }
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);
   return rows;
