@@ -40,6 +40,7 @@ export function AddProduct({ setup: { broker_completes, products }, changed, clo
     body.product &&
     (broker_completes || (lot.value && tick.value)) &&
     [lot, tick, multiplier, margin].every(({ problem }) => !problem);
+  const similar = products.find(({ product }) => product.toLowerCase() === body.product.toLowerCase());
   const step = (noun: string, value?: string): string => (value ? `a ${noun} of ${value}` : `the broker’s ${noun}`);
   return (
     <CommandDialog
@@ -54,6 +55,11 @@ export function AddProduct({ setup: { broker_completes, products }, changed, clo
       <TextField value={name} set={set_name} hint="SPY">
         Name
       </TextField>
+      {similar && (
+        <p className="loss" role="status">
+          The account already has a product named {similar.product}.
+        </p>
+      )}
       {broker_completes && (
         <>
           <TextField value={symbol} set={set_symbol} hint={body.product}>

@@ -5,7 +5,7 @@ import { command, useRequest } from '../request';
 import { compare, signed, sum } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
-import { Currency } from '../parts/figures';
+import { Currency, Price } from '../parts/figures';
 import { NumberField, useNumber } from '../parts/number_field';
 import { read_number } from '../typed_number';
 import { useWatch } from '../watch';
@@ -34,6 +34,7 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const price = useNumber('', { sign: 'any' });
   const assign = useRequest((key, fields: object) => command({ message: 'ResolveDrift', ...fields }, key));
   const investors = useWatch(is_cash && 'investors').rows;
+  const mark = useWatch(!is_cash && 'positions').rows.find(({ product }) => product === drift.product)?.mark;
 
   const inputs = candidates.map(({ subscription, position }) => {
     const text = typed[subscription] ?? '';
@@ -62,7 +63,12 @@ export function AssignDrift({ drift, close }: { drift: DriftRow; close: () => vo
   const summary = complete && (
     <>
       Book <strong>{difference}</strong>
-      {!is_cash && ` at a price of ${price.value}`} to {bearers}? An assignment changes investors’ balances.
+      {!is_cash && ` at a price of ${price.value}`} to {bearers}? An assignment changes investors’ balances.{' '}
+      {mark && (
+        <>
+          For comparison, the mark price is <Price of={mark} />.
+        </>
+      )}
     </>
   );
   return (

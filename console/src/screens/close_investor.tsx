@@ -1,11 +1,11 @@
 // The dialog that closes an investor. It follows the closing while it is open, and the account finishes it in any case.
-import { useEffect, useState } from 'react';
+import { useContext, useEffect, useState } from 'react';
 import type { InvestorClosingResult } from '../api';
 import { below, useRequest } from '../request';
-import { sign } from '../decimal';
+import { rounded, sign } from '../decimal';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
-import { Amount, Money } from '../parts/figures';
+import { Amount, MoneyPlaces } from '../parts/figures';
 import { InvestorField } from '../parts/name_fields';
 import { Refused } from '../parts/shown';
 import { to } from '../route';
@@ -21,7 +21,7 @@ export function CloseInvestor({ close }: { close: () => void }): JSX.Element {
   const summary = chosen && (
     <>
       Close all positions of <bdi>{chosen.name || investor}</bdi> at the market price, and pay out their equity, which is now{' '}
-      <Money of={chosen.virtual_capital} />?
+      <Amount of={chosen.virtual_capital} />?
     </>
   );
   return (
@@ -46,6 +46,7 @@ export function CloseInvestor({ close }: { close: () => void }): JSX.Element {
 }
 
 function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
+  const places = useContext(MoneyPlaces);
   const again = useRequest(() => close_investor(first.key, first.investor));
   const { investor, closed, pending, paid, remaining, transfer, period } = again.answer ?? first;
   // Each query is a journal entry, so it waits for the payout instead of polling.
@@ -54,16 +55,22 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
     if (!first.closed && withdrawals !== undefined) void again.run();
   }, [first.closed, withdrawals, again.run]);
   if (again.problem) return <Refused problem={again.problem} />;
-  if (!closed) return <p>The closing has started, and continues if you leave this dialog. It is waiting: {pending}.</p>;
+  if (!closed)
+    return (
+      <>
+        <p>The closing has started, and continues if you leave this dialog. It is waiting: {pending}.</p>
+        <p>When it ends, an alert shows the payout. You must still send that money from your broker.</p>
+      </>
+    );
   return (
     <>
       <p>
         Investor {investor} is closed, with a payout of <Amount of={paid} />.{' '}
         {sign(paid) > 0 && (transfer === '0' ? 'Order the payment at your broker.' : 'The payment is listed on the overview.')}
       </p>
-      {sign(remaining) !== 0 && (
+      {sign(rounded(remaining, places)) !== 0 && (
         <p>
-          Their remaining equity is <Money of={remaining} />.
+          Their remaining equity is <Amount of={remaining} />.
         </p>
       )}
       <a className="link" href={to('statements', period)}>
