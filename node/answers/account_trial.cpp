@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "actors/host/live/time_authority.hpp"
+#include "actors/treasury/books.hpp"
 #include "node/core/failure.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/admission/admit.hpp"
@@ -56,6 +57,16 @@ std::vector<std::string> drift_bearer_lines(const CommandAnswer& answer) {
   return lines;
 }
 
+void question_drift_price(const ResolveDrift& command, const TreasuryState& books, std::vector<std::string>& notes) {
+  const auto drift = books.drifts.find(command.drift);
+  if (!command.price || drift == books.drifts.end()) return;
+  const auto market = books.markets.find(drift->second.product);
+  if (market == books.markets.end() || !market->second.price) return;
+  if (const Price mark = *market->second.price; is_price_jump(mark, *command.price, Ratio::whole(2)))
+    notes.push_back("the price of " + command.price->text() + " is far from the last mark price of " + mark.text() +
+                    ". Check it for a typing error");
+}
+
 }  // namespace
 
 AccountTrial::AccountTrial(const Where& where)
@@ -88,6 +99,8 @@ CommandAnswer AccountTrial::run(Message command) {
   }
   if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
   CommandAnswer answer{{}, {}, std::move(context.notes)};
+  if (const auto* assignment = std::get_if<ResolveDrift>(&command))
+    question_drift_price(*assignment, reading_.state<Treasury>(opened_.account), answer.notes);
   std::vector<Message> input;
   if (unrecorded_.empty()) market_.capture(command, input);  // once, because a split converts the prices that are known
   input.push_back(std::move(command));

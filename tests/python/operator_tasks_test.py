@@ -113,6 +113,8 @@ class Tasks(lifecycle_test.Fund):
         assignment = {"drift": drift, "pro_rata": True, "price": "100", "reason": "sold by the broker"}
         self.assertEqual(self.post("drifts/preview", **assignment)["lines"],
                          ["ann (ann.SPY) sells 7 SPY at 100", "bob (bob.SPY) sells 3 SPY at 100"])
+        self.assertEqual(self.post("drifts/preview", **assignment)["questions"], [])
+        self.assertIn("mark price of 100.", self.post("drifts/preview", **{**assignment, "price": "10000"})["questions"][0])
         self.post("commands", message="ResolveDrift", **assignment)
         self.assertEqual([one["subscriptions"][0]["position"] for one in self.investors().values()], ["263", "127"])
 
