@@ -20,6 +20,11 @@ std::string reason_for_missed_entry(const Subscription::State& state, Subscripti
          text_of(IntentId{subscription, intent}) + '`';
 }
 
+// A later entry that had failed would have replaced the record.
+bool has_entered_since(const Subscription::State& state, const Subscription::MissedEntry& missed) {
+  return missed.intent != 0 && state.intent && state.intent->number > missed.intent && state.intent->open != Quantity{};
+}
+
 void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   using enum MismatchStatus;
   const auto set = [&](MismatchStatus status, std::string_view rule, std::string_view reason) {
@@ -42,7 +47,8 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   if (state.stage != Subscription::Stage::none)
     return set(pending, exit_open_code, temporary_obstacle(RuleId(exit_open_code))->text);
   if (state.ended) return set(missed, "PRODUCT_ENDED", "the product has expired or was delisted");
-  if (state.missed) return set(missed, state.missed->rule.text(), reason_for_missed_entry(state, row.subscription));
+  if (state.missed && !has_entered_since(state, *state.missed))
+    return set(missed, state.missed->rule.text(), reason_for_missed_entry(state, row.subscription));
   if (!state.terms.active) return set(missed, "INACTIVE", "the subscription is inactive");
   if (!state.heard || state.heard->direction != row.source_direction)
     return set(missed, "JOINED_LATE", "it began to follow the source after the source had entered");
