@@ -93,7 +93,7 @@ void refuse_to_guess(ExDates& dates, const DividendEvidence& evidence, const std
       "pass --adjusted splits. If they are raw, pass --adjusted none");
 }
 
-bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence) {
+bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence, bool has_raw_split) {
   constexpr double likely = 2, certain = 7;
   if (evidence.score >= certain) return false;
   if (evidence.score < likely && leaves_grid_before(dates, evidence.rows.back())) return true;
@@ -104,6 +104,7 @@ bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence) {
   }
   const bool off_grid = dates.history.from_yfinance() && is_off_every_grid(dates, evidence.rows.back());
   if (off_grid && evidence.score < likely) return true;
+  if (has_raw_split && !off_grid && evidence.score > -likely) return false;  // no vendor adjusts for dividends alone
   const auto is_certain = [&](std::size_t row) { return std::abs(raw_price_score(dates, row)) >= certain; };
   const bool weak = (off_grid || std::abs(evidence.score) < likely) && !std::ranges::all_of(evidence.rows, is_certain);
   const bool disputed =
@@ -118,7 +119,11 @@ void decide_dividends(ExDates& dates, std::span<SourcedFact> facts) {
   constexpr double unmistakable = 18;  // a dividend of six standard deviations, with a move that matches it or none
   const DividendEvidence evidence = dividend_evidence(dates);
   if (evidence.rows.empty()) return;
-  const bool included = includes_most_dividends(dates, evidence);
+  const auto is_raw_split = [&](const SourcedFact& one) {
+    const std::size_t row = ex_row_of(dates.history, one.fact.effective_at);
+    return one.fact.kind == FactKind::split && !one.included && row > 0 && row < dates.history.rows().size();
+  };
+  const bool included = includes_most_dividends(dates, evidence, std::ranges::any_of(facts, is_raw_split));
   for (SourcedFact& one : facts)
     if (one.fact.kind == FactKind::dividend) one.included = included;
   if (!included && !is_usually_adjusted(dates)) return;
