@@ -4,6 +4,7 @@
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
+#include "actors/transfers/transfers.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
@@ -132,6 +133,7 @@ void World::report(Message report) {
 }
 
 void World::deliver(std::size_t outbox_index) {
+  confirm_payouts();
   // Delivering a predecessor appends to the outbox, and may remove lost trades from it, so the report is found again by a mark.
   const std::uint64_t mark = broker_.outbox()[outbox_index].delivery = ++deliveries_;
   while (const std::optional<std::size_t> earlier = broker_.predecessor_of(outbox_index)) {
@@ -171,6 +173,15 @@ void World::miss_revision(const IdempotencyKey& key) {
   balances_.miss_revision();
   solvency_.mark_books_unverified();
   broker_.mark_unknown(revision->second);
+}
+
+// A loss limit's payout is an open transfer, which the books count as still at the broker until an operator confirms it.
+// This operator confirms it at once, so a slow payment must show as a drift like any other withdrawal.
+void World::confirm_payouts() {
+  if (!node_.stopped().empty()) return;
+  const auto open = node_.state<Transfers>(node_.shard()).open;
+  for (const auto& [number, transfer] : open)
+    submit(AdvanceTransfer{next_key(), universe().operator_name, number, TransferAction::confirm});
 }
 
 void World::let_broker_catch_up() {

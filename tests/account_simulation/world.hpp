@@ -60,6 +60,7 @@ class World {
   // Reads the new journal entries, checks them, and passes their effects to the broker. `input` is null if there was none.
   void observe(const Message* input);
   void take_event(const Message& event, Time at);
+  void confirm_payouts();
   void check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events);
   void perform_effect(const Message& event);
   void miss_revision(const IdempotencyKey& key);
