@@ -14,7 +14,7 @@ class SavedConfiguration(BacktestTest):
         self.strategy("long: close > 110, short: close <= 110, stop_loss_ratio: 0.05")
         printed = self.tally("backtest", "--bars", "X=x.csv", "--strategy", "s.yaml", "--from", DAYS[20], "--until", DAYS[40],
                              "--write-config", "my.yaml", "--out", "first")
-        self.tally(*printed.splitlines()[0].split("To run it again: tally ")[1].split(), "--out", "second")
+        self.tally(*printed.splitlines()[-1].split("run: tally ")[1].split(), "--out", "second")
         self.assertEqual((self.folder / "second/trades.csv").read_text(), (self.folder / "first/trades.csv").read_text())
 
 

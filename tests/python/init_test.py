@@ -45,7 +45,7 @@ class WithoutBroker(InitTest):
         for _ in range(2):
             self.run_tally("investor", "withdraw", "me", 500)
         await_status(self, "APPROVAL_PENDING")
-        self.eventually(lambda: "(and 1 more)\n    -> Run `tally transfer approve 2`" in self.run_tally("status").stdout)
+        self.eventually(lambda: re.findall(r"transfer approve (\d)", self.run_tally("status").stdout) == ["2", "3"])
         self.eventually(lambda: self.run_tally("status").returncode == 0)
         self.eventually(lambda: "filled" in self.tally("order", "list"))
         self.tally("halt")

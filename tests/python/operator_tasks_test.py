@@ -52,13 +52,15 @@ class Tasks(lifecycle_test.Fund):
         self.await_list(("PERIOD_TO_CLOSE", "2026-04"))
         self.run_line("replay --verify")
 
-    def test_the_payout_of_a_closed_investor_is_listed_but_not_the_signal_that_they_no_longer_follow(self):
+    def test_the_payout_of_a_closed_investor_raises_a_warning_and_their_missed_signal_is_no_task(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
         self.serve("ada")
         self.close("ann")
-        self.await_list(("INVESTOR_CLOSED", "ann"))
+        self.eventually(lambda: "its investor was closed" in self.run_tally("status", "--data", "data").stdout)
+        self.await_list()
+        self.assertEqual(self.alert("INVESTOR_CLOSED")["severity"], "warning")
 
     def test_approvals_are_listed_and_a_restricted_token_is_no_second_operator(self):
         self.open()
