@@ -46,7 +46,8 @@ const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources
   if (followed.followers.empty()) return nullptr;
   const auto has_budget = [&](const auto& follower) { return budget_of(risk, follower.first.first).value_or(Money{}) > Money{}; };
   if (risk.budgets_on && std::ranges::none_of(followed.followers, has_budget)) return "no followed source has a budget";
-  return carrying_equity(risk) < Money{} ? "the equity in subscriptions is negative" : nullptr;
+  // Unallotted cash counts, because a group allots its capital only at an entry.
+  return equity(risk) < Money{} ? "the account's equity is negative" : nullptr;
 }
 
 void add_order_problems(const BrokerSessionState& session, std::vector<HealthProblem>& problems) {
