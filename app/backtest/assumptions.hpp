@@ -1,4 +1,4 @@
-// What a backtest without --config shows and saves of its default configuration.
+// Prints and saves the default configuration of a backtest without --config.
 #pragma once
 
 #include "app/backtest/config.hpp"

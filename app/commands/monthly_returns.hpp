@@ -2,10 +2,11 @@
 #pragma once
 
 #include "app/commands/command_line.hpp"
+#include "messages/ids.hpp"
 
 namespace tally {
 
-// Of the account if neither an investor nor a source is given.
+// Reports on the whole account if neither an investor nor a source is given.
 void print_monthly_returns(const CommandLine& line, std::optional<InvestorId> investor, std::optional<SignalSourceId> source);
 
 }  // namespace tally

@@ -145,11 +145,11 @@ void list_tokens(const CommandLine& line, const Users::User& person) {
 
 // The secret is all there is on standard output, so that a script can keep it.
 void make_token(const CommandLine& line, Users& people, const UserOptions& asked) {
-  Users::TokenRequest wish{asked.what, asked.days, {}, asked.of};
-  if (!asked.role.empty()) wish.role = role_of(asked.role);
+  Users::TokenRequest token_request{asked.what, asked.days, {}, asked.of};
+  if (!asked.role.empty()) token_request.role = role_of(asked.role);
   const bool follows_user = is_account_bound(person_called(people, asked.name).role);
-  wish.account = follows_user ? line.where.account.value_or("") : account_for_role(line, asked);
-  const Users::MadeToken made = people.make_token(asked.name, wish, line.by);
+  token_request.account = follows_user ? line.where.account.value_or("") : account_for_role(line, asked);
+  const Users::MadeToken made = people.make_token(asked.name, token_request, line.by);
   replicate_user_change(line);
   if (line.json) {
     json::object row = token_json(made.token);

@@ -1,4 +1,4 @@
-// What waits for an operator: the problems and tasks of `tally status`, and the screen that deals with each. Pure.
+// Maps the problems and tasks of `tally status` to the screens that handle them.
 import type { AccountStatus, StatusProblem } from './api';
 import type { Condition } from './condition';
 import { ms_of } from './time';

@@ -13,7 +13,7 @@ Money to_eight_decimals(Money amount) {
   return Money::from_units(prorated_units(amount.units(), 1, step) * step);
 }
 
-// Of the closing part of a trade, net of its commission.
+// Covers only the closing part of a trade, net of its commission.
 Money net_proceeds(const ImportedTrade& imported, Quantity closed) {
   return prorated(-imported.paid() - imported.trade.fee.value, abs(closed), imported.trade.quantity.value);
 }

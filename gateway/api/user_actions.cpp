@@ -195,19 +195,20 @@ HttpAnswer make_token(RequestContext& context) {
   refuse_others(context);
   refuse_restricted_token(context.who, "create tokens");
   const auto asked = parse_body<TokenAsked>(context);
-  Users::TokenRequest wish{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
-  if (asked.role) wish.role = role_named(*asked.role);
+  Users::TokenRequest token_request{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
+  if (asked.role) token_request.role = role_named(*asked.role);
   const Users::Directory users = context.people.directory();
   const StoredUser& owner = existing_user(*users, context.named.text("name"));
-  wish.account = wish.role && owner.role == Role::operator_ ? account_for_login(context, *wish.role, wish.of, asked.account)
-                                                            : asked.account.value_or("");
-  if (!wish.role && wish.of.empty()) {  // pinned, so that a concurrent promotion cannot pass the check below
-    wish.role = owner.role;
-    wish.of = owner.of;
+  token_request.account = token_request.role && owner.role == Role::operator_
+                              ? account_for_login(context, *token_request.role, token_request.of, asked.account)
+                              : asked.account.value_or("");
+  if (!token_request.role && token_request.of.empty()) {  // pinned, so that a concurrent promotion cannot pass the check below
+    token_request.role = owner.role;
+    token_request.of = owner.of;
   }
   if (owner.name != context.who.name)
-    refuse_second_identity(context, wish.role.value_or(owner.role), "Ask the user to create the token");
-  const Users::MadeToken made = context.people.make_token(context.named.text("name"), wish, requester_of(context));
+    refuse_second_identity(context, token_request.role.value_or(owner.role), "Ask the user to create the token");
+  const Users::MadeToken made = context.people.make_token(context.named.text("name"), token_request, requester_of(context));
   return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
 

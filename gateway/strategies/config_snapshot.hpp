@@ -23,7 +23,7 @@ struct ConfigEdit {
 
 class ConfigSnapshot {
  public:
-  // Of the account in the request's path. `version` is a number; empty: the one in force. `context` outlives it.
+  // Reads the configuration of the requested account. An empty `version` selects the current one. `context` must outlive this.
   explicit ConfigSnapshot(const RequestContext& context, const std::string& version = "");
 
   const std::string& account() const { return account_; }
