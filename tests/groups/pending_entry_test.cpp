@@ -1,84 +1,10 @@
 // Pending and late entries, in a whole account.
 #include <functional>
 
-#include "tests/groups/multi_product_account.hpp"
+#include "tests/groups/entry_account.hpp"
 
 using namespace tally;
 using namespace tally::account;
-
-namespace {
-
-const OperatorId ada("ada");
-
-// Subscription A has 10,000 and trades A. The products B and C are for a group or a roll. All cost 100.
-struct EntryAccount : MultiProductAccount {
-  EntryAccount() : MultiProductAccount(30'000) {
-    for (const char* product : {"A", "B", "C"}) {
-      submit(share(product));
-      price(product, "100");
-    }
-    submit(subscription("A", 10'000));
-  }
-
-  SendSignal timed(const char* product, std::int8_t direction, std::int64_t seconds = 86'400) {
-    return {key(), source, ProductId(product), {direction}, {}, false, EntryWindow{rig.now, rig.now + seconds * ns_per_s}};
-  }
-  void set_open(const char* product, bool open) {
-    submit(InstrumentReported{
-        ProductId(product), AccountId(rig.shard()), Quantity::whole(1), Price::parse("0.01"), {}, {}, {}, open, "", rig.now});
-  }
-  void restart() {
-    rig.restart();
-    rig.host().watch_prices();
-  }
-  void defer_long() {
-    set_open("A", false);
-    submit(timed("A", 1));
-    REQUIRE(of("A").pending);
-  }
-  void halt_and_resume(const TradingScope& scope) {
-    submit(HaltTrading{key(), ada, "test", scope});
-    submit(RequestRearm{key(), ada, "test", scope});
-    REQUIRE(submit(ConfirmRearm{key(), ada, rig.last<RearmRequested>().request}).empty());
-  }
-  void set_active(bool active) {
-    ChangeSubscription change{key(), SubscriptionId("A"), ann, terms()};
-    change.terms.active = active;
-    submit(change);
-  }
-  void add_group() {
-    submit(AddGroup{key(), GroupId("g"), ann, source, {ProductId("B"), ProductId("C")}, Money::whole(10'000), 1, terms()});
-  }
-  void add_bob(const char* of_source) {
-    const InvestorId bob("bob");
-    submit(DepositFunds{key(), bob, Money::whole(5'000)});
-    submit(AddSubscription{key(), SubscriptionId("bob"), bob, SignalSourceId(of_source), ProductId("A"), Money::whole(5'000),
-                           terms()});
-  }
-  void split_in_two(const char* product = "A") {
-    AccountFact split{FactKind::split, rig.now, ProductId(product)};
-    split.new_shares = 2;
-    split.old_shares = 1;
-    rig.submit(BookFact{key(), ada, split});
-    price(product, "50");
-  }
-  ClientOrderId take_order() {
-    const OrderCommanded order = rig.last<OrderCommanded>();
-    std::erase_if(rig.to_venue, [](const Message& effect) { return std::holds_alternative<OrderCommanded>(effect); });
-    rig.venue.take(order);
-    return order.order;
-  }
-  void reject_as_lost(const ClientOrderId& order) {
-    ExecutionReported report = rig.venue.cancel(order, rig.now);
-    rig.to_venue.clear();  // there is nothing to cancel
-    report.type = ExecutionType::rejected;
-    report.text = "NOT_AT_VENUE: the broker has no record of it";
-    rig.submit(report);
-  }
-  std::size_t orders() const { return rig.all<OrderCommanded>().size(); }
-};
-
-}  // namespace
 
 TEST_CASE("Entries denied before the first reconciliation survive a restart, and share one order at the new price") {
   EntryAccount account;
@@ -188,7 +114,7 @@ TEST_CASE("A pending entry is made when the market opens, unless something has e
   CHECK(position_after([](EntryAccount& a) { a.halt_and_resume({}); }) == "0");
   CHECK(position_after([](EntryAccount& a) { a.halt_and_resume({ScopeKind::investor, a.ann.symbol()}); }) == "0");
   CHECK(position_after([](EntryAccount& a) {
-          a.submit(FlattenPositions{a.key(), ada, "test", {}, {SubscriptionId("A")}});
+          a.submit(FlattenPositions{a.key(), a.ada, "test", {}, {SubscriptionId("A")}});
         }) == "0");
   CHECK(position_after([](EntryAccount& a) { a.withdraw("10", true); }) == "0");
   CHECK(position_after([](EntryAccount& a) { a.limit_open_positions(0); }) == "0");
@@ -225,7 +151,7 @@ TEST_CASE("A halt cancels a queued reversal's entry, but not its exit") {
   account.rig.submit(account.timed("A", 1));
   const ClientOrderId order = account.take_order();
   account.rig.submit(account.timed("A", -1));
-  account.rig.submit(HaltTrading{account.key(), ada, "test"});
+  account.rig.submit(HaltTrading{account.key(), account.ada, "test"});
   account.rig.to_venue.clear();  // the cancel comes too late
   account.fill(order, Quantity::whole(100));
   account.settle();
@@ -275,7 +201,7 @@ TEST_CASE("A halt that is lifted during the wait for a slot still cancels the en
   account.wait_seconds(2);
   CHECK(account.position("g.B") == "0");
   CHECK(account.position("g.C") == "0");
-  account.submit(EnterLate{account.key(), ada, SubscriptionId("g.C")});
+  account.submit(EnterLate{account.key(), account.ada, SubscriptionId("g.C")});
   account.wait_seconds(2);
   CHECK(account.position("g.C") == "100");
   account.check_books();
@@ -288,20 +214,20 @@ TEST_CASE("A late entry uses the source's direction and stop ratio at the curren
   joins.terms.risk_fraction = Ratio::parse("0.1");
   account.submit(joins);
   account.price("B", "80");
-  const EnterLate command{account.key(), ada, joins.subscription};
+  const EnterLate command{account.key(), account.ada, joins.subscription};
   CHECK(account.submit(command).empty());
   CHECK(account.position("B") == "-25");
-  CHECK(account.submit(EnterLate{account.key(), ada, joins.subscription}) == "ALREADY_ENTERED");
-  account.submit(FlattenPositions{account.key(), ada, "test", {}, {joins.subscription}});
+  CHECK(account.submit(EnterLate{account.key(), account.ada, joins.subscription}) == "ALREADY_ENTERED");
+  account.submit(FlattenPositions{account.key(), account.ada, "test", {}, {joins.subscription}});
   CHECK(account.submit(command).empty());
   CHECK(account.position("B") == "0");
 
-  CHECK(account.submit(EnterLate{account.key(), ada, SubscriptionId("A")}) == "SOURCE_FLAT");
-  CHECK(account.submit(EnterLate{account.key(), ada, SubscriptionId("nobody")}) == "UNKNOWN_SUBSCRIPTION");
+  CHECK(account.submit(EnterLate{account.key(), account.ada, SubscriptionId("A")}) == "SOURCE_FLAT");
+  CHECK(account.submit(EnterLate{account.key(), account.ada, SubscriptionId("nobody")}) == "UNKNOWN_SUBSCRIPTION");
   CHECK(account.submit(EnterLate{account.key(), {}, joins.subscription}) == "OPERATOR_MISSING");
-  CHECK(account.submit(EnterLate{account.key(), ada, joins.subscription, INT64_MAX}) == "WAIT_OUT_OF_RANGE");
+  CHECK(account.submit(EnterLate{account.key(), account.ada, joins.subscription, INT64_MAX}) == "WAIT_OUT_OF_RANGE");
   account.set_active(false);
-  CHECK(account.submit(EnterLate{account.key(), ada, SubscriptionId("A")}) == "INACTIVE");
+  CHECK(account.submit(EnterLate{account.key(), account.ada, SubscriptionId("A")}) == "INACTIVE");
   account.check_books();
 }
 
@@ -351,32 +277,11 @@ TEST_CASE("An entry that is queued behind an open exit expires too") {
   }
 }
 
-TEST_CASE("A split converts the size of a pending entry like that of an open order") {
-  const bool during_attempt = GENERATE(false, true);
-  EntryAccount account;
-  account.unfilled = {"A"};
-  account.price("A", "950");  // 10.5 shares, rounded down
-  if (during_attempt)
-    account.rig.submit(account.timed("A", 1));
-  else
-    account.defer_long();
-  const ClientOrderId order = during_attempt ? account.take_order() : ClientOrderId();
-  account.rig.market.erase(ProductId("A"));
-  account.wait_seconds(1);
-  AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
-  split.new_shares = 2;
-  split.old_shares = 1;
-  account.rig.submit(BookFact{account.key(), ada, split});
-  if (during_attempt) account.reject_as_lost(order);
-  account.wait_seconds(10);
-  CHECK(account.rig.last<IntentCreated>().open == Quantity::whole(20));
-}
-
 TEST_CASE("If a halt cancels an entry whose order was lost, the halt is listed as the reason") {
   EntryAccount account;
   account.rig.submit(account.timed("A", 1));
   const ClientOrderId order = account.take_order();
-  account.rig.submit(HaltTrading{account.key(), ada, "test", {}});
+  account.rig.submit(HaltTrading{account.key(), account.ada, "test", {}});
   account.reject_as_lost(order);
   CHECK(account.rig.last<IntentReleased>().rule.text() == "ORDER_REJECTED");
   CHECK(account.of("A").missed->reason.starts_with("a halt"));
@@ -401,44 +306,10 @@ TEST_CASE("The wait of a late entry begins when the market opens") {
   account.set_open("A", false);
   account.submit(MarketHoursReported{ProductId("A"), {now, now + 7'200 * ns_per_s}, now});
   account.signal("A", 1);
-  account.submit(EnterLate{account.key(), ada, SubscriptionId("A")});
+  account.submit(EnterLate{account.key(), account.ada, SubscriptionId("A")});
   account.wait_seconds(7'200);
   account.set_open("A", true);
   CHECK(account.position("A") == "100");
-}
-
-TEST_CASE("If a split is booked after the exit, the remaining shares are sold") {
-  EntryAccount account;
-  account.signal("A", 1);
-  account.wait_seconds(60);
-  BookFact split{account.key(), ada, AccountFact{FactKind::split, account.rig.now, ProductId("A")}};
-  split.fact->new_shares = 4;
-  split.fact->old_shares = 1;
-  split.holders = std::vector<FactHolder>{{account.ann, SubscriptionId("A"), Quantity::whole(100)}};
-  account.price("A", "25");
-  account.signal("A", 0);
-  REQUIRE(account.submit(split).empty());
-  CHECK(account.position("A") == "300");
-  account.wait_seconds(1);
-  CHECK(account.position("A") == "0");
-}
-
-TEST_CASE("If a split is booked while the exit is open, and the exit fills in old shares, the remaining shares are sold") {
-  EntryAccount account;
-  account.signal("A", 1);
-  account.wait_seconds(60);
-  account.rig.submit(account.timed("A", 0));
-  const ClientOrderId order = account.take_order();
-  BookFact split{account.key(), ada, AccountFact{FactKind::split, account.rig.now, ProductId("A")}};
-  split.fact->new_shares = 4;
-  split.fact->old_shares = 1;
-  account.rig.submit(split);
-  REQUIRE(account.position("A") == "400");
-  account.rig.to_venue.clear();  // the cancel comes too late
-  account.rig.market[ProductId("A")].mark = Price::whole(25);
-  account.rig.advance(ns_per_ms);
-  account.fill(order, Quantity::whole(100));
-  CHECK(account.rig.last<IntentCreated>().close == Quantity::whole(-300));
 }
 
 TEST_CASE("An immediate withdrawal takes its entry out of a queued reversal, and the others keep theirs") {
@@ -472,114 +343,4 @@ TEST_CASE("An entry that waits behind another order expires, and its exit goes o
   account.settle();
   CHECK(account.position("A") == (expires ? "0" : "-100"));
   account.check_books();
-}
-
-TEST_CASE("An entry whose order the broker cancels is renewed only if a split follows") {
-  const bool reverses = GENERATE(false, true);
-  const bool splits = GENERATE(false, true);
-  const bool halts = GENERATE(false, true);
-  CAPTURE(reverses, splits, halts);
-  EntryAccount account;
-  if (reverses) account.submit(account.timed("A", -1));
-  account.unfilled = {"A"};
-  account.submit(account.timed("A", 1));
-  account.submit(account.rig.venue.cancel(account.rig.last<OrderCommanded>().order, account.rig.now));
-  if (halts) account.halt_and_resume({});
-  if (splits) account.split_in_two();
-  account.unfilled.clear();
-  account.wait_seconds(2);
-  CHECK(account.position("A") == (splits && !halts ? "200" : "0"));
-  account.check_books();
-}
-
-TEST_CASE("A split renews an order that was queued beyond its expiry, unless the market has traded since") {
-  const bool reverses = GENERATE(false, true);
-  const std::string meanwhile = GENERATE("nothing", "a trade", "a halt", "a week");
-  CAPTURE(reverses, meanwhile);
-  EntryAccount account;
-  if (reverses) account.submit(account.timed("A", -1));
-  account.unfilled = {"A"};
-  account.submit(account.timed("A", 1, 20));
-  account.rig.market.erase(ProductId("A"));
-  account.wait_seconds(meanwhile == "a week" ? 7 * 86'400 : 30);
-  account.submit(account.rig.venue.cancel(account.rig.last<OrderCommanded>().order, account.rig.now));
-  if (meanwhile == "a halt") account.halt_and_resume({});
-  AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
-  split.new_shares = 2;
-  split.old_shares = 1;
-  split.price = Price::whole(100);
-  account.rig.submit(BookFact{account.key(), ada, split});
-  if (meanwhile == "a trade") account.price("A", "50");
-  account.settle();
-  account.wait_seconds(2);
-  CAPTURE(account.released_for());
-  CHECK((account.of("A").position + outstanding(account.of("A"))).text() == (meanwhile == "nothing" ? "200" : "0"));
-  CHECK(account.alerts("ENTRY_EXPIRED") == (meanwhile == "a trade" ? 1 : 0));
-}
-
-TEST_CASE("An entry whose order an operator resolves is listed with its remedy, and no split renews it") {
-  EntryAccount account;
-  account.rig.submit(account.timed("A", 1));
-  ExecutionReported report = account.rig.venue.cancel(account.take_order(), account.rig.now);
-  report.type = GENERATE(ExecutionType::canceled, ExecutionType::rejected);
-  report.text = "resolved by ada: confirmed by phone";
-  account.submit(report);
-  account.split_in_two();
-  account.wait_seconds(2);
-  CHECK(account.orders() == 1);
-  CHECK(account.of("A").missed->rule.text() == "ORDER_RESOLVED");
-  account.submit(EnterLate{account.key(), ada, SubscriptionId("A")});
-  CHECK(account.position("A") == "200");
-}
-
-TEST_CASE("A split's time of day does not decide which of two equal fractions is rounded up") {
-  std::set<std::string> positions;
-  for (const std::int64_t hour : {-9, -8, -2, -1, 0, 4, 5, 6}) {
-    EntryAccount account;
-    account.add_bob("source");
-    account.price("A", "1400");
-    account.signal("A", 1);  // 7 and 3 shares
-    account.rig.advance(2 * ns_per_day - account.rig.now.ns % ns_per_day + hour * 3'600 * ns_per_s);
-    AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
-    split.new_shares = 3;
-    split.old_shares = 2;
-    REQUIRE(account.book(split).empty());
-    REQUIRE(account.of("A").position + account.of("bob").position == Quantity::whole(15));
-    positions.insert(account.position("A"));
-  }
-  CHECK(positions.size() == 1);
-}
-
-TEST_CASE("A group whose only slot holds a product without prices goes on when the delisting is booked") {
-  EntryAccount account;
-  account.add_group();
-  account.signal("B", 1);
-  account.wait_seconds(2);
-  account.unfilled = {"B"};
-  account.rig.market.erase(ProductId("B"));
-  account.signal("B", 0);
-  account.signal("C", 1);
-  for (int day = 0; day < 13; ++day) account.wait_seconds(86'400);
-  CHECK(account.alerts("GROUP_EXIT_UNFILLED") == 1);
-  AccountFact delisting{FactKind::delisting, account.rig.now, ProductId("B")};
-  delisting.price = Price::whole(80);
-  account.rig.market[delisting.product].mark = *delisting.price;
-  REQUIRE(account.book(delisting).empty());
-  account.wait_seconds(2);
-  CHECK(account.position("g.C") == "80");
-}
-
-TEST_CASE("A split during a group's exit does not cost the waiting entry its slot") {
-  EntryAccount account;
-  account.add_group();
-  account.signal("B", 1);
-  account.wait_seconds(2);
-  account.unfilled = {"B"};
-  account.signal("B", 0);
-  account.signal("C", 1);
-  account.wait_seconds(2);
-  account.split_in_two("B");
-  account.unfilled.clear();
-  account.wait_seconds(2);
-  CHECK(account.position("g.C") == "100");
 }
