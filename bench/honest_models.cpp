@@ -41,7 +41,7 @@ void judge(const char* what, const training::XgBoost& xgboost, const advice::Fea
   Found found;
   while (found.series < series) {
     const auto tape = test::planted_bars(static_cast<std::uint64_t>(found.series) + 1, bars, strength);
-    found.add(training::train(xgboost, features, training::ask_barriers(features, label, tape, {}, 5), "", terms).facts);
+    found.add(training::train(xgboost, features, training::barrier_samples(features, label, tape, {}, 5), "", terms).facts);
     if (found.series % 20 == 0 || found.series == series) found.print(what, bars);
   }
 }

@@ -24,8 +24,8 @@ void play(Features& features, std::span<const AnchorBar> bars, const Columns& co
 
 namespace {
 
-Questions begun(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars) {
-  Questions out;
+Samples empty_samples(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars) {
+  Samples out;
   out.rows.columns = out.drift_samples.columns = features->names().size();
   if (!bars.empty()) out.from = bars.front().closed_at, out.until = bars.back().closed_at;
   return out;
@@ -54,19 +54,19 @@ struct Position {
 
 }  // namespace
 
-Questions ask_barriers(const advice::FeatureSetPtr& set, const advice::Label& label, std::span<const AnchorBar> bars,
-                       const Columns& columns, std::size_t every) {
-  Questions out = begun(set, bars);
+Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& label, std::span<const AnchorBar> bars,
+                        const Columns& columns, std::size_t every) {
+  Samples out = empty_samples(set, bars);
   Features features(set);
   BarrierWatch watch(label);
-  Matrix asked{out.rows.columns, {}};
+  Matrix candidates{out.rows.columns, {}};
   std::vector<std::int64_t> asked_at;
   std::vector<Answer> answers;
   std::size_t taken = 0;
   play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
     watch.take(bars[i].closed_at, bars[i].bar, answers);
     if (taken++ % every != 0 || features.row().empty() || !watch.ask()) return;
-    asked.add(features.row());
+    candidates.add(features.row());
     asked_at.push_back(bars[i].closed_at);
   });
   std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
@@ -74,16 +74,16 @@ Questions ask_barriers(const advice::FeatureSetPtr& set, const advice::Label& la
   std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
   for (std::size_t row = 0, answer = 0; row < asked_at.size() && answer < answers.size(); ++row) {
     if (asked_at[row] != answers[answer].asked_at) continue;
-    const std::span<const float> values = asked.row(row);
+    const std::span<const float> values = candidates.row(row);
     out.rows.values.insert(out.rows.values.end(), values.begin(), values.end());
     out.answers.push_back(answers[answer++]);
   }
   return out;
 }
 
-Questions ask_openings(const advice::FeatureSetPtr& set, const strategy::Program& program, double cost,
-                       std::span<const AnchorBar> bars, const Columns& columns) {
-  Questions out = begun(set, bars);
+Samples entry_samples(const advice::FeatureSetPtr& set, const strategy::Program& program, double cost,
+                      std::span<const AnchorBar> bars, const Columns& columns) {
+  Samples out = empty_samples(set, bars);
   Strategy strategy(program.definition.strategy);
   std::vector<StrategyBinding> bindings;
   for (const std::string& role : program.definition.roles) bindings.push_back({role, ProductId("product")});

@@ -1,4 +1,4 @@
-// The rows that a model is trained on: each is a question about a bar, what was known when it closed, and what came.
+// Training samples. Each has the features that were known at a bar's close, and the later outcome as its label.
 #pragma once
 
 #include <functional>
@@ -13,31 +13,31 @@
 
 namespace tally::training {
 
-struct Questions {
+struct Samples {
   Matrix rows;
-  std::vector<advice::Answer> answers;  // one a row, in order of asking
+  std::vector<advice::Answer> answers;  // one label per row, in time order
   std::int64_t from = 0, until = 0;     // closes of the first and last bar
   Matrix drift_samples;                 // the features of evenly spaced bars, whether or not they are labelled (drift_limits.hpp)
 };
 
-// Of an imported column: what it is worth, and from when on that was known.
+// A value of an imported column, and the time at which it became known.
 struct Known {
   std::int64_t known_at = 0;
-  double value = 0;  // not a number: it has none
+  double value = 0;  // NaN if missing
 };
-// One a column of the feature set, in its order; each in order of time.
+// One time series per imported column, in the feature set's order.
 using Columns = std::vector<std::vector<Known>>;
 
 // Labels every `every`-th bar. A sample whose price is unchanged at the horizon has no direction and is left out.
-Questions ask_barriers(const advice::FeatureSetPtr& features, const advice::Label& label, std::span<const AnchorBar> bars,
-                       const Columns& columns, std::size_t every);
+Samples barrier_samples(const advice::FeatureSetPtr& features, const advice::Label& label, std::span<const AnchorBar> bars,
+                        const Columns& columns, std::size_t every);
 
-// The openings of a strategy of one role: entered and left at the open of the bar after the one that decided. Yes where the price
-// moved its way by more than `cost`, a share of the price, of both trades together.
-Questions ask_openings(const advice::FeatureSetPtr& features, const strategy::Program& program, double cost,
-                       std::span<const AnchorBar> bars, const Columns& columns);
+// Labels the entries of a strategy with one role. Each trade begins and ends at the open that follows its signal. The label is
+// positive if the trade gained more than `cost`, the round-trip cost as a fraction of the price.
+Samples entry_samples(const advice::FeatureSetPtr& features, const strategy::Program& program, double cost,
+                      std::span<const AnchorBar> bars, const Columns& columns);
 
-// Calls `each` after every bar that was taken, with its place in `bars`.
+// Calls `each` after every accepted bar, with its index in `bars`.
 void play(advice::Features& features, std::span<const AnchorBar> bars, const Columns& columns,
           const std::function<void(std::size_t)>& each);
 

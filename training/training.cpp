@@ -52,37 +52,33 @@ struct Tested {
 
 class Training {
  public:
-  Training(const XgBoost* xgboost, const advice::FeatureSetPtr& features, const Questions& questions, const Terms& terms)
-      : xgboost_(xgboost),
-        features_(features),
-        asked_(questions),
-        terms_(terms),
-        weights_(advice::weights_of(questions.answers)) {}
+  Training(const XgBoost* xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const Terms& terms)
+      : xgboost_(xgboost), features_(features), samples_(samples), terms_(terms), weights_(advice::weights_of(samples.answers)) {}
 
   XgBoostModel trees_of(const std::vector<std::uint32_t>& rows) const {
-    Matrix matrix{asked_.rows.columns, {}};
+    Matrix matrix{samples_.rows.columns, {}};
     std::vector<float> yes, weights;
     matrix.values.reserve(rows.size() * matrix.columns);
     for (const std::uint32_t row : rows) {
-      const std::span<const float> values = asked_.rows.row(row);
+      const std::span<const float> values = samples_.rows.row(row);
       matrix.values.insert(matrix.values.end(), values.begin(), values.end());
-      yes.push_back(asked_.answers[row].yes ? 1.0f : 0.0f);
+      yes.push_back(samples_.answers[row].yes ? 1.0f : 0.0f);
       weights.push_back(weights_[row]);
     }
     return read_xgboost_model(xgboost_->train(matrix, yes, weights, terms_.trees), features_->names());
   }
-  Forest forest_of(const XgBoostModel& model) const { return {model.begin, model.trees, asked_.rows.columns}; }
+  Forest forest_of(const XgBoostModel& model) const { return {model.begin, model.trees, samples_.rows.columns}; }
 
   bool can_train(const std::vector<std::uint32_t>& rows) const {
-    const auto yes = std::count_if(rows.begin(), rows.end(), [&](std::uint32_t row) { return asked_.answers[row].yes; });
+    const auto yes = std::count_if(rows.begin(), rows.end(), [&](std::uint32_t row) { return samples_.answers[row].yes; });
     return rows.size() >= rows_least && yes > 0 && yes < static_cast<std::ptrdiff_t>(rows.size());
   }
 
   Test test_of(const Forest& forest, const std::vector<std::uint32_t>& rows) const {
     Test test;
     for (const std::uint32_t row : rows) {
-      test.said.push_back(forest.margin(asked_.rows.row(row)));
-      test.yes.push_back(asked_.answers[row].yes ? 1 : 0);
+      test.said.push_back(forest.margin(samples_.rows.row(row)));
+      test.yes.push_back(samples_.answers[row].yes ? 1 : 0);
     }
     return test;
   }
@@ -96,7 +92,7 @@ class Training {
 
   // What the score would be if one tested as one must not: on rows beside those that were trained on.
   double shuffled_auc() const {
-    std::vector<std::uint32_t> order(asked_.answers.size());
+    std::vector<std::uint32_t> order(samples_.answers.size());
     std::iota(order.begin(), order.end(), 0u);
     advice::Draws(terms_.seed).shuffle(order);
     double auc = 0;
@@ -133,23 +129,23 @@ class Training {
     facts.trainer = trainer;
     facts.label = terms_.label.text();
     facts.strategy = terms_.strategy;
-    facts.from = Time{asked_.from};
-    facts.until = Time{asked_.until};
-    facts.seen_until = Time{asked_.until + terms_.label.horizon_ns + terms_.embargo_ns};
+    facts.from = Time{samples_.from};
+    facts.until = Time{samples_.until};
+    facts.seen_until = Time{samples_.until + terms_.label.horizon_ns + terms_.embargo_ns};
     facts.bars_hash = bars_hash;
-    facts.rows = asked_.answers.size();
+    facts.rows = samples_.answers.size();
     facts.seed = terms_.seed;
-    facts.base_rate = ratio(share_of_yes(asked_.answers));
+    facts.base_rate = ratio(share_of_yes(samples_.answers));
     facts.attempts = terms_.attempts;
     return facts;
   }
 
   Written written(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
     const Matrix no_samples{features_->names().size(), {}};  // a model that is imported without bars still lists every feature
-    const Matrix& samples = asked_.drift_samples.rows() == 0 ? no_samples : asked_.drift_samples;
-    const auto deciles = deciles_of(samples);
+    const Matrix& drift_samples = samples_.drift_samples.rows() == 0 ? no_samples : samples_.drift_samples;
+    const auto deciles = deciles_of(drift_samples);
     std::string bytes = advice::Model::write(facts, features_->definition(), model.begin, model.trees, calibration.steps(),
-                                             deciles, drift_limits_of(samples, deciles));
+                                             deciles, drift_limits_of(drift_samples, deciles));
     return {std::move(facts), std::move(bytes)};
   }
 
@@ -159,12 +155,12 @@ class Training {
     std::vector<float> weights;
     for (const Tested& tested : std::span(tested_).first(count))
       weights.insert(weights.end(), weights_.begin() + tested.rows.test_begin, weights_.begin() + tested.rows.test_end);
-    return calibrate(tests.first(count), weights, share_of_yes(asked_.answers));
+    return calibrate(tests.first(count), weights, share_of_yes(samples_.answers));
   }
 
   advice::Fold fold_of(const Tested& tested) const {
     const std::span<const Answer> answers =
-        std::span(asked_.answers).subspan(tested.rows.test_begin, tested.rows.test_end - tested.rows.test_begin);
+        std::span(samples_.answers).subspan(tested.rows.test_begin, tested.rows.test_end - tested.rows.test_begin);
     return {Time{answers.front().asked_at},
             Time{answers.back().asked_at},
             tested.rows.train.size(),
@@ -200,7 +196,7 @@ class Training {
     std::vector<advice::FeatureImportance> out;
     double all = 0;
     for (const Tested& tested : tested_) all += static_cast<double>(tested.test.yes.size());
-    for (std::size_t column = 0; column < asked_.rows.columns; ++column) {
+    for (std::size_t column = 0; column < samples_.rows.columns; ++column) {
       double lost = 0;
       for (const Tested& tested : tested_) {
         const double share = static_cast<double>(tested.test.yes.size()) / all;
@@ -220,9 +216,9 @@ class Training {
     advice::Draws(terms_.seed + column).shuffle(others);
     std::vector<float> said, row;
     for (std::size_t i = 0; i < others.size(); ++i) {
-      const std::span<const float> own = asked_.rows.row(tested.rows.test_begin + i);
+      const std::span<const float> own = samples_.rows.row(tested.rows.test_begin + i);
       row.assign(own.begin(), own.end());
-      row[column] = asked_.rows.row(others[i])[column];
+      row[column] = samples_.rows.row(others[i])[column];
       said.push_back(tested.forest.margin(row));
     }
     return said;
@@ -243,48 +239,48 @@ class Training {
 
   const XgBoost* xgboost_;
   const advice::FeatureSetPtr& features_;
-  const Questions& asked_;
+  const Samples& samples_;
   const Terms& terms_;
-  std::vector<float> weights_;  // one a question
+  std::vector<float> weights_;  // one per sample
   std::vector<Tested> tested_;
 };
 
 }  // namespace
 
-Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Questions& questions,
-              const std::string& bars_hash, const Terms& terms) {
-  Training training(&xgboost, features, questions, terms);
+Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,
+              const Terms& terms) {
+  Training training(&xgboost, features, samples, terms);
   ModelFacts facts = training.facts("XGBoost " + xgboost.version(), bars_hash);
-  for (FoldRows& fold : advice::forward_folds(questions.answers, terms.folds, terms.embargo_ns)) {
+  for (FoldRows& fold : advice::forward_folds(samples.answers, terms.folds, terms.embargo_ns)) {
     if (!training.can_train(fold.train)) continue;
     Forest forest = training.forest_of(training.trees_of(fold.train));
     training.add_test(std::move(fold), std::move(forest));
   }
   const Calibration calibration = training.judge(facts);
-  std::vector<std::uint32_t> all(questions.answers.size());
+  std::vector<std::uint32_t> all(samples.answers.size());
   std::iota(all.begin(), all.end(), 0u);
   if (!training.can_train(all)) return training.written(std::move(facts), {}, calibration);
   facts.auc_shuffled = ratio(training.shuffled_auc());
   return training.written(std::move(facts), training.trees_of(all), calibration);
 }
 
-Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Questions& questions,
+Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
                const std::string& bars_hash, std::int64_t trained_until, const Terms& terms) {
   const XgBoostModel model = read_xgboost_model(xgboost_model, features->names());
-  Training training(nullptr, features, questions, terms);
+  Training training(nullptr, features, samples, terms);
   ModelFacts facts = training.facts("imported", bars_hash);
   facts.seen_until = std::max(facts.seen_until, Time{trained_until + terms.label.horizon_ns + terms.embargo_ns});
-  const auto later = std::find_if(questions.answers.begin(), questions.answers.end(), [&](const Answer& answer) {
+  const auto later = std::find_if(samples.answers.begin(), samples.answers.end(), [&](const Answer& answer) {
     return answer.asked_at > trained_until + terms.label.horizon_ns + terms.embargo_ns;
   });
-  const auto first = static_cast<std::size_t>(later - questions.answers.begin()), rows = questions.answers.size() - first;
+  const auto first = static_cast<std::size_t>(later - samples.answers.begin()), rows = samples.answers.size() - first;
   for (std::size_t k = 0; k < terms.folds && rows >= rows_least; ++k)
     training.add_test({{},
                        static_cast<std::uint32_t>(first + rows * k / terms.folds),
                        static_cast<std::uint32_t>(first + rows * (k + 1) / terms.folds)},
                       training.forest_of(model));
   const Calibration calibration = training.judge(facts);
-  if (!questions.answers.empty()) return training.written(std::move(facts), model, calibration);
+  if (!samples.answers.empty()) return training.written(std::move(facts), model, calibration);
   facts.why = "Not evaluated: no out-of-sample bars were provided.";
   return training.written(std::move(facts), model, {1, 0});
 }

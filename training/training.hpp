@@ -1,6 +1,6 @@
-// From questions to a model file with its verdict: forward tests, calibration, the judge, and at last trees of all rows.
+// Model training: walk-forward tests, calibration, a verdict, and a final fit on all samples.
 //
-// Law: the same questions and terms give the same bytes.
+// Invariant: the same samples and terms give the same bytes.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ namespace tally::training {
 
 struct Terms {
   std::string program;   // for the file: "tally 0.1.0"
-  std::string strategy;  // whose openings were asked about
+  std::string strategy;  // the strategy whose entries were labelled
   advice::Label label;
   std::int64_t embargo_ns = 0;
   std::uint64_t seed = 1;
@@ -27,12 +27,12 @@ struct Written {
   std::string bytes;  // of the model file
 };
 
-Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Questions& questions,
-              const std::string& bars_hash, const Terms& terms);
+Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,
+              const Terms& terms);
 
-// A model that was trained elsewhere, on bars up to `trained_until`. Judged and calibrated on the questions after that; without
-// any it was not judged, and its confidences are as they come.
-Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Questions& questions,
+// A model that was trained elsewhere, on bars up to `trained_until`. It is evaluated and calibrated on the later samples.
+// If there are none, its confidences stay uncalibrated.
+Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
                const std::string& bars_hash, std::int64_t trained_until, const Terms& terms);
 
 }  // namespace tally::training

@@ -21,9 +21,8 @@ namespace {
 namespace json = boost::json;
 using advice::Label;
 using advice::ModelError;
-using training::Questions;
 
-struct Asked {
+struct TrainingOptions {
   std::string features, label = "barrier(60m,1.25)", strategy, cost = "0.001", embargo, models = models_directory;
   std::string store = training::feature_store_directory;
   std::uint64_t every = 0, seed = 1;
@@ -47,12 +46,12 @@ std::int64_t embargo_of(const std::string& text) {
   }
 }
 
-strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& features) {
-  if (asked.strategy.empty())
+strategy::ProgramPtr strategy_of(const TrainingOptions& options, const advice::FeatureSet& features) {
+  if (options.strategy.empty())
     throw CommandFailed(exit_usage, "--label trade requires --strategy FILE, the strategy whose entry signals are labelled");
   strategy::ProgramPtr program;
   try {
-    program = load_strategy_file(asked.strategy);
+    program = load_strategy_file(options.strategy);
   } catch (const StrategyFileError& error) {
     throw CommandFailed(exit_usage, error.text(error.found.front()));
   }
@@ -64,47 +63,48 @@ strategy::ProgramPtr strategy_of(const Asked& asked, const advice::FeatureSet& f
   return program;
 }
 
-// About twelve questions in the time that a barrier may take: more tell little that is new.
-std::size_t every_of(const Asked& asked, const Label& label, std::int64_t anchor_ns) {
-  return asked.every > 0 ? asked.every : static_cast<std::size_t>(std::max<std::int64_t>(1, label.horizon_ns / anchor_ns / 12));
+// About twelve samples per barrier horizon. More would overlap and add little information.
+std::size_t every_of(const TrainingOptions& options, const Label& label, std::int64_t anchor_ns) {
+  return options.every > 0 ? options.every
+                           : static_cast<std::size_t>(std::max<std::int64_t>(1, label.horizon_ns / anchor_ns / 12));
 }
 
-// What the questions are, and all that makes this another attempt than the last.
+// The samples, and everything that distinguishes this training attempt from earlier ones.
 struct Prepared {
   advice::FeatureSetPtr features;
-  Questions questions;
+  training::Samples samples;
   std::string bars_hash;
   training::Terms terms;
 };
 
-Prepared prepared(const Asked& asked) {
+Prepared prepared(const TrainingOptions& options) {
   Prepared out;
-  out.features = training::FeatureStore(asked.store).load(asked.features);
+  out.features = training::FeatureStore(options.store).load(options.features);
   training::Terms& terms = out.terms;
   terms.program = "tally " TALLY_VERSION;
-  terms.label = label_of(asked.label);
+  terms.label = label_of(options.label);
   terms.embargo_ns =
-      asked.embargo.empty() ? std::max(terms.label.horizon_ns, out.features->anchor_ns()) : embargo_of(asked.embargo);
-  terms.seed = asked.seed;
-  if (asked.bars.bars.empty()) return out;
+      options.embargo.empty() ? std::max(terms.label.horizon_ns, out.features->anchor_ns()) : embargo_of(options.embargo);
+  terms.seed = options.seed;
+  if (options.bars.bars.empty()) return out;
   const bool trades = terms.label.kind == Label::Kind::trade;
-  const strategy::ProgramPtr program = trades ? strategy_of(asked, *out.features) : nullptr;
-  const FeatureBars given = read_feature_bars(asked.bars, out.features);
+  const strategy::ProgramPtr program = trades ? strategy_of(options, *out.features) : nullptr;
+  const FeatureBars given = read_feature_bars(options.bars, out.features);
   std::string what = std::string(out.features->hash().text()) + ' ' + terms.label.text();
   if (trades) {
-    const auto cost = parsed<Ratio>(asked.cost, "--cost");
+    const auto cost = parsed<Ratio>(options.cost, "--cost");
     terms.strategy = program->definition.strategy.text();
-    out.questions =
-        training::ask_openings(out.features, *program, static_cast<double>(cost.units()) / 1e9, given.bars, given.columns);
+    out.samples =
+        training::entry_samples(out.features, *program, static_cast<double>(cost.units()) / 1e9, given.bars, given.columns);
     what += ' ' + program->definition_hash + ' ' + cost.text();
   } else {
-    const std::size_t every = every_of(asked, terms.label, out.features->anchor_ns());
-    out.questions = training::ask_barriers(out.features, terms.label, given.bars, given.columns, every);
+    const std::size_t every = every_of(options, terms.label, out.features->anchor_ns());
+    out.samples = training::barrier_samples(out.features, terms.label, given.bars, given.columns, every);
     what += ' ' + std::to_string(every);
   }
   out.bars_hash = training::bars_hash_of(given.bars);
-  what += ' ' + std::to_string(terms.embargo_ns) + ' ' + std::to_string(terms.seed) + ' ' + asked.xgboost;
-  terms.attempts = training::count_attempt(asked.models, training::series_of(given.bars), what);
+  what += ' ' + std::to_string(terms.embargo_ns) + ' ' + std::to_string(terms.seed) + ' ' + options.xgboost;
+  terms.attempts = training::count_attempt(options.models, training::series_of(given.bars), what);
   return out;
 }
 
@@ -119,41 +119,41 @@ void tell(const CommandLine& line, const ModelHash& hash, const advice::ModelFac
   training::print_report(std::cout, facts, on_terminal());
 }
 
-void keep(CommandLine& line, const Asked& asked, const training::Written& written) {
-  const ModelHash hash = keep_model(asked.models, written.bytes);
+void keep(CommandLine& line, const TrainingOptions& options, const training::Written& written) {
+  const ModelHash hash = keep_model(options.models, written.bytes);
   tell(line, hash, written.facts);
-  if (!line.json) std::cout << '\n' << asked.models << '/' << hash.text() << ".model\n";
+  if (!line.json) std::cout << '\n' << options.models << '/' << hash.text() << ".model\n";
   if (written.facts.verdict != advice::Verdict::edge) line.exit_code = exit_differs;
 }
 
-void train(CommandLine& line, const Asked& asked) {
+void train(CommandLine& line, const TrainingOptions& options) {
   const training::XgBoost xgboost;  // first: without it nothing is read, and no attempt counted
-  const Prepared ready = prepared(asked);
-  keep(line, asked, training::train(xgboost, ready.features, ready.questions, ready.bars_hash, ready.terms));
+  const Prepared ready = prepared(options);
+  keep(line, options, training::train(xgboost, ready.features, ready.samples, ready.bars_hash, ready.terms));
 }
 
-std::int64_t trained_until_of(const Asked& asked) {
-  if (asked.bars.bars.empty()) return 0;
-  if (asked.trained_until.empty())
+std::int64_t trained_until_of(const TrainingOptions& options) {
+  if (options.bars.bars.empty()) return 0;
+  if (options.trained_until.empty())
     throw CommandFailed(
         exit_usage, "--trained-until is required with --bars, so that the model is evaluated only on bars it was not trained on");
   try {
-    return time_of_iso(asked.trained_until).ns;
+    return time_of_iso(options.trained_until).ns;
   } catch (const TimeError& error) {
     throw CommandFailed(exit_usage, std::string("--trained-until: ") + error.what());
   }
 }
 
-void import(CommandLine& line, const Asked& asked) {
-  const std::int64_t trained_until = trained_until_of(asked);
-  const auto model = read_if_there(asked.xgboost);
+void import(CommandLine& line, const TrainingOptions& options) {
+  const std::int64_t trained_until = trained_until_of(options);
+  const auto model = read_if_there(options.xgboost);
   if (!model)
-    throw CommandFailed(exit_usage, "--xgboost: cannot read " + asked.xgboost + ". Check that the file exists and is readable");
-  const Prepared ready = prepared(asked);
+    throw CommandFailed(exit_usage, "--xgboost: cannot read " + options.xgboost + ". Check that the file exists and is readable");
+  const Prepared ready = prepared(options);
   try {
-    keep(line, asked, training::import(*model, ready.features, ready.questions, ready.bars_hash, trained_until, ready.terms));
+    keep(line, options, training::import(*model, ready.features, ready.samples, ready.bars_hash, trained_until, ready.terms));
   } catch (const ModelError& error) {
-    throw CommandFailed(exit_usage, asked.xgboost + ": " + error.what());
+    throw CommandFailed(exit_usage, options.xgboost + ": " + error.what());
   }
 }
 
@@ -174,23 +174,23 @@ void show(const CommandLine& line, const std::string& models, const std::string&
   tell(line, model->hash(), model->facts());
 }
 
-void add_common_options(Command command, CommandLine& line, Asked& asked) {
+void add_common_options(Command command, CommandLine& line, TrainingOptions& options) {
   command
-      .add_option("--features", asked.features,
+      .add_option("--features", options.features,
                   "Feature file that defines the model's inputs, or a stored feature set as NAME@VERSION")
       .required();
-  command.add_option("--store", asked.store, "Directory of stored feature sets").shows_default();
-  add_feature_bar_options(command, asked.bars);
+  command.add_option("--store", options.store, "Directory of stored feature sets").shows_default();
+  add_feature_bar_options(command, options.bars);
   command
-      .add_option("--label", asked.label,
+      .add_option("--label", options.label,
                   "What the model predicts: barrier(HORIZON,WIDTH) for the direction in which the price first moves WIDTH "
                   "average true ranges within HORIZON (such as 60m or 5d), or trade for the outcome of each trade of --strategy")
       .shows_default();
-  command.add_option("--every", asked.every, "Take one sample every N bars (default: 12 samples per barrier horizon)");
-  command.add_option("--strategy", asked.strategy, "With --label trade: the strategy file whose entry signals are labelled");
-  command.add_option("--cost", asked.cost, "With --label trade: round-trip cost as a fraction of the price").shows_default();
-  command.add_option("--embargo", asked.embargo, "Gap between training and test data (default: the barrier horizon)");
-  command.add_option("--models", asked.models, "Directory of model files").shows_default();
+  command.add_option("--every", options.every, "Take one sample every N bars (default: 12 samples per barrier horizon)");
+  command.add_option("--strategy", options.strategy, "With --label trade: the strategy file whose entry signals are labelled");
+  command.add_option("--cost", options.cost, "With --label trade: round-trip cost as a fraction of the price").shows_default();
+  command.add_option("--embargo", options.embargo, "Gap between training and test data (default: the barrier horizon)");
+  command.add_option("--models", options.models, "Directory of model files").shows_default();
   command.add_flag("--json", line.json, "Print JSON instead of the report");
 }
 
@@ -202,7 +202,7 @@ Command add_model_commands(Command app, CommandLine& line) {
                             "(docs/reference/models.md)");
   group.example("tally model train --features features.yaml --bars main=bars.csv");
   group.example("tally model adopt calm=a1b2c3 --shadow");
-  const auto to_train = std::make_shared<Asked>(), to_import = std::make_shared<Asked>();
+  const auto to_train = std::make_shared<TrainingOptions>(), to_import = std::make_shared<TrainingOptions>();
 
   Command trained = group.add_subcommand(
       "train",

@@ -47,7 +47,7 @@ advice::FeatureSetPtr one_feature(const std::string& anchor) {
 TEST_CASE("An unchanged price is not labelled as a fall") {
   CoinMarket quiet{.moves_in_100 = 3};
   const auto samples =
-      training::ask_barriers(one_feature("1m"), advice::Label::parse("barrier(3m,50)"), quiet.next(30'000), {}, 3);
+      training::barrier_samples(one_feature("1m"), advice::Label::parse("barrier(3m,50)"), quiet.next(30'000), {}, 3);
   REQUIRE(samples.rows.rows() == samples.answers.size());
   CHECK(samples.answers.size() < 5'000);
   const auto rises = std::ranges::count(samples.answers, true, &advice::Answer::yes);
@@ -60,7 +60,7 @@ TEST_CASE("A label can span several days") {
   CHECK(advice::Label::parse("barrier(1d,2)").text() == "barrier(24h,2)");  // as earlier releases stored it
   CHECK_THROWS(advice::Label::parse("barrier(366d,2)"));
   CoinMarket daily{.bar_ns = ns_per_day};
-  const auto samples = training::ask_barriers(one_feature("1d"), label, daily.next(100), {}, 1);
+  const auto samples = training::barrier_samples(one_feature("1d"), label, daily.next(100), {}, 1);
   REQUIRE(samples.answers.size() > 50);
   for (const advice::Answer& answer : samples.answers) CHECK(answer.answered_at - answer.asked_at == 5 * ns_per_day);
 }
@@ -69,7 +69,7 @@ TEST_CASE("The shipped features drift if the volatility doubles, but not while t
   const advice::FeatureSetPtr set = load_feature_file(TALLY_SOURCE_DIR "/cfg/features/base.yaml");
   constexpr std::size_t day = 1'440;
   CoinMarket market;
-  const auto samples = training::ask_barriers(set, advice::Label::parse("barrier(60m,1.25)"), market.next(20 * day), {}, 5);
+  const auto samples = training::barrier_samples(set, advice::Label::parse("barrier(60m,1.25)"), market.next(20 * day), {}, 5);
   const auto deciles = training::deciles_of(samples.drift_samples);
   advice::Drift drift(deciles, training::drift_limits_of(samples.drift_samples, deciles));
   advice::Features features(set);

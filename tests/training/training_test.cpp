@@ -59,7 +59,7 @@ training::Written trained(std::uint64_t seed, std::size_t bars, double strength,
   terms.trees.trees = 50;
   const auto features = test::usual_features();
   return training::train(*library(), features,
-                         training::ask_barriers(features, terms.label, test::planted_bars(seed, bars, strength), {}, 5), "",
+                         training::barrier_samples(features, terms.label, test::planted_bars(seed, bars, strength), {}, 5), "",
                          terms);
 }
 
@@ -145,7 +145,7 @@ TEST_CASE("Confidence can be taken at its word, on bars that came later") {
   if (!library()) return;
   const auto found = trained(1, 30'000, 0.3);
   const auto model = advice::Model::read(found.bytes, {});
-  const auto later = training::ask_barriers(model->features(), model->label(), test::planted_bars(9, 30'000, 0.3), {}, 5);
+  const auto later = training::barrier_samples(model->features(), model->label(), test::planted_bars(9, 30'000, 0.3), {}, 5);
   double said = 0, came = 0, rows = 0;
   for (std::size_t i = 0; i < later.answers.size(); ++i) {
     const std::span<const float> row = later.rows.row(i);
@@ -182,16 +182,16 @@ TEST_CASE("An opening is answered by its two trades, after costs") {
   for (const double price : {9.0, 11.0, 12.0, 13.0, 9.0, 12.6, 4.0, 4.0, 8.0, 3.0, 3.0})
     bars.push_back({static_cast<std::int64_t>(bars.size() + 1) * 60 * ns_per_s, 0, {price, price, price, price, 1}});
   const auto program = strategy::compile(definition);
-  const auto asked = training::ask_openings(features, *program, 0.1, bars, {});
+  const auto samples = training::entry_samples(features, *program, 0.1, bars, {});
   // In at 12 after 11, out at 12.6 after 9: 5 % are less than the costs. Then long at 4 after 12.6, and at once short at 4
   // after 4.
-  REQUIRE(asked.answers.size() == 3);
-  CHECK(asked.rows.row(0)[0] == 11);
-  CHECK_FALSE(asked.answers[0].yes);
-  CHECK(asked.rows.row(1)[0] == 12.6f);
-  CHECK_FALSE(asked.answers[1].yes);
-  CHECK(asked.rows.row(2)[0] == 4);
-  CHECK(asked.answers[2].answered_at == bars[9].closed_at);
-  CHECK(asked.answers[2].yes);  // sold at 4, bought at 3
-  CHECK(training::ask_openings(features, *program, 0.04, bars, {}).answers[0].yes);
+  REQUIRE(samples.answers.size() == 3);
+  CHECK(samples.rows.row(0)[0] == 11);
+  CHECK_FALSE(samples.answers[0].yes);
+  CHECK(samples.rows.row(1)[0] == 12.6f);
+  CHECK_FALSE(samples.answers[1].yes);
+  CHECK(samples.rows.row(2)[0] == 4);
+  CHECK(samples.answers[2].answered_at == bars[9].closed_at);
+  CHECK(samples.answers[2].yes);  // sold at 4, bought at 3
+  CHECK(training::entry_samples(features, *program, 0.04, bars, {}).answers[0].yes);
 }
