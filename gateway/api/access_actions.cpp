@@ -72,7 +72,7 @@ HttpAnswer access_response(const RequestContext& context, const Users::ChangeRes
 
 HttpAnswer submit_access_change(const RequestContext& context, AccessChange change) {
   change.user = context.named.text("name");
-  return access_response(context, context.people.submit(change, requester_of(context), approval_policy(context)));
+  return access_response(context, context.users.submit(change, requester_of(context), approval_policy(context)));
 }
 
 template <AccessChangeKind Kind>
@@ -100,7 +100,7 @@ HttpAnswer assign_login_account(RequestContext& context) {
 
 HttpAnswer login_policy(RequestContext& context) {
   const std::string account(account_in(context).text());
-  return json_response(LoginPolicy{context.people.directory()->second_factor_accounts().contains(account)});
+  return json_response(LoginPolicy{context.users.directory()->second_factor_accounts().contains(account)});
 }
 
 HttpAnswer set_login_policy(RequestContext& context) {
@@ -111,29 +111,29 @@ HttpAnswer set_login_policy(RequestContext& context) {
 
 HttpAnswer list_user_requests(RequestContext& context) {
   UserRequests requests;
-  for (const UserRecordPtr& record : pending_user_changes(*context.people.directory()->log(), wall_time()))
+  for (const UserRecordPtr& record : pending_user_changes(*context.users.directory()->log(), wall_time()))
     requests.rows.push_back({record->id, record->by, record->user, record->text, record->extension.request->expires});
   return json_response(requests);
 }
 
 HttpAnswer approve_user_request(RequestContext& context) {
-  return access_response(context, context.people.approve(context.named.text("id"), requester_of(context)));
+  return access_response(context, context.users.approve(context.named.text("id"), requester_of(context)));
 }
 
 HttpAnswer reject_user_request(RequestContext& context) {
-  context.people.reject(context.named.text("id"), requester_of(context));
+  context.users.reject(context.named.text("id"), requester_of(context));
   return access_response(context);
 }
 
 HttpAnswer inspect_password_link(RequestContext& context) {
-  const Users::LinkTarget target = context.people.inspect_link(parse_body<LinkSecret>(context).link);
+  const Users::LinkTarget target = context.users.inspect_link(parse_body<LinkSecret>(context).link);
   return json_response(LinkDetails{target.user, target.needs_code});
 }
 
 HttpAnswer use_password_link(RequestContext& context) {
   const auto body = parse_body<LinkPassword>(context);
-  context.people.inspect_link(body.link);  // first, so that a stranger cannot make a worker wait for the node
-  context.people.use_link(body.link, body.code.value_or(""), body.password, context.request.peer, approval_policy(context));
+  context.users.inspect_link(body.link);  // first, so that a stranger cannot make a worker wait for the node
+  context.users.use_link(body.link, body.code.value_or(""), body.password, context.request.peer, approval_policy(context));
   return access_response(context);
 }
 

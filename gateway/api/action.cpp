@@ -32,8 +32,8 @@ HttpAnswer run_action(const Action& action, const RequestContext& context) {
     for (const Parameter& parameter : action.parameters) named.set(parameter.name, query.text(parameter.name));
     for (const char* name : {"limit", "cursor"}) named.set(name, query.text(name));
   }
-  RequestContext call{context.request, context.body,   named,        context.who,
-                      context.mirrors, context.people, context.data, context.runs};
+  RequestContext call{context.request, context.body,  named,        context.who,
+                      context.mirrors, context.users, context.data, context.runs};
   HttpAnswer answer = action.handler(call);
   if (!action.is_list() || action.pages_itself || answer.status != 200) return answer;
   boost::json::value body = boost::json::parse(answer.body);

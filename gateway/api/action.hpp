@@ -23,7 +23,7 @@ struct RequestContext {
   const Named& named;
   const Principal& who;  // has an empty name if the request is unauthenticated
   Mirrors& mirrors;
-  Users& people;
+  Users& users;
   const DataDirectory& data;
   Runs& runs;
 };

@@ -62,8 +62,8 @@ Problem problem_here(const std::exception& error) {
 
 }  // namespace
 
-ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& people, Watches& watches, Runs& runs, Settings settings)
-    : data_(data), mirrors_(mirrors), people_(people), watches_(watches), runs_(runs), settings_(std::move(settings)) {}
+ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& users, Watches& watches, Runs& runs, Settings settings)
+    : data_(data), mirrors_(mirrors), users_(users), watches_(watches), runs_(runs), settings_(std::move(settings)) {}
 
 ApiRouter::~ApiRouter() { stop(); }
 
@@ -147,9 +147,9 @@ void ApiRouter::refuse_foreign_origin(const HttpRequest& request) const {
 
 std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
   if (request.authorization.starts_with(bearer))
-    return people_.by_token(std::string_view(request.authorization).substr(bearer.size()));
+    return users_.by_token(std::string_view(request.authorization).substr(bearer.size()));
   const std::string secret = secret_in(request.cookie);
-  return secret.empty() ? std::nullopt : people_.by_session(secret);
+  return secret.empty() ? std::nullopt : users_.by_session(secret);
 }
 
 HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
@@ -205,7 +205,7 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   boost::json::value body = boost::json::object{};
   if (!request.body.empty()) body = parse_json_text(request.body);
   static const Principal nobody;
-  RequestContext context{request, body, named, who ? *who : nobody, mirrors_, people_, data_, runs_};
+  RequestContext context{request, body, named, who ? *who : nobody, mirrors_, users_, data_, runs_};
   if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);  // for every handler
   return run_action(action, context);
 }

@@ -20,7 +20,7 @@ class ApiRouter {
     std::string public_origin{};  // in canonical form; empty if there is no reverse proxy
   };
 
-  ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& people, Watches& watches, Runs& runs, Settings settings);
+  ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& users, Watches& watches, Runs& runs, Settings settings);
   ~ApiRouter();  // waits for the handlers that are running
 
   void answer(HttpRequest request, HttpServer::Respond respond);
@@ -45,7 +45,7 @@ class ApiRouter {
 
   const DataDirectory data_;
   Mirrors& mirrors_;
-  Users& people_;
+  Users& users_;
   Watches& watches_;
   Runs& runs_;
   const Settings settings_;

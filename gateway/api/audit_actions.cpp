@@ -10,7 +10,7 @@ HttpAnswer list_audit_events(RequestContext& context) {
   const auto limit = static_cast<int>(given.number("limit", page_rows_default, page_rows_max));
   const AuditQuery query{given.text("user"), given.text("event"),  given.text("from"),
                          given.text("to"),   given.text("cursor"), limit};
-  return json_response(audit_page(*context.people.directory(), query));
+  return json_response(audit_page(*context.users.directory(), query));
 }
 
 }  // namespace

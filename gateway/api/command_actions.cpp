@@ -115,8 +115,8 @@ HttpAnswer any_command(RequestContext& context) {
   named.set("account", std::string(body.at("account").is_string() ? std::string_view(body.at("account").get_string()) : ""));
   body.erase("account");
   const json::value command_body(std::move(body));
-  RequestContext inner{context.request, command_body,   named,        context.who,
-                       context.mirrors, context.people, context.data, context.runs};
+  RequestContext inner{context.request, command_body,  named,        context.who,
+                       context.mirrors, context.users, context.data, context.runs};
   return command(inner);
 }
 

@@ -118,24 +118,24 @@ HttpAnswer hand_over(RequestContext& context) {
 }
 
 HttpAnswer switch_strategy(RequestContext& context) {
-  const auto asked = parse_body<SwitchAsked>(context);
+  const auto body = parse_body<SwitchAsked>(context);
   const std::string account(account_in(context).text());
   return json_answer(context.mirrors.journal().ask({{"op", "strategy_switch"},
                                                     {"strategy", context.named.text("strategy")},
-                                                    {"to", asked.running ? "on" : "off"},
+                                                    {"to", body.running ? "on" : "off"},
                                                     {"key", fresh_key().text()},
                                                     {"by", context.who.name}},
                                                    account));
 }
 
 HttpAnswer switch_model(RequestContext& context) {
-  const auto asked = parse_body<ModelSwitchAsked>(context);
-  json::object request{{"op", asked.to == "back" ? "model_rollback" : "model_switch"},
+  const auto body = parse_body<ModelSwitchAsked>(context);
+  json::object request{{"op", body.to == "back" ? "model_rollback" : "model_switch"},
                        {"model", context.named.text("model")},
-                       {"to", asked.to},
+                       {"to", body.to},
                        {"key", fresh_key().text()},
                        {"by", context.who.name},
-                       {"reason", asked.reason.value_or("")}};
+                       {"reason", body.reason.value_or("")}};
   return json_answer(context.mirrors.journal().ask(request, std::string(account_in(context).text())));
 }
 

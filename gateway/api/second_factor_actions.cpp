@@ -40,13 +40,13 @@ HttpAnswer create_totp_key(RequestContext& context) {
 HttpAnswer set_up_second_factor(RequestContext& context) {
   const auto body = parse_body<NewSecondFactor>(context);
   const Users::Reauthentication proof{body.password, body.current_code.value_or(""), context.request.peer};
-  std::vector<std::string> codes = context.people.enable_second_factor(context.who, proof, body.key, body.code);
+  std::vector<std::string> codes = context.users.enable_second_factor(context.who, proof, body.key, body.code);
   return json_response(RecoveryCodes{std::move(codes), sync_user_log(context.data)});
 }
 
 HttpAnswer turn_off_second_factor(RequestContext& context) {
   const auto body = parse_body<SecondFactorRemoval>(context);
-  context.people.disable_second_factor(context.who, {body.password, body.current_code, context.request.peer});
+  context.users.disable_second_factor(context.who, {body.password, body.current_code, context.request.peer});
   return json_response(UserChange{sync_user_log(context.data)});
 }
 

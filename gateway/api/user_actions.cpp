@@ -127,16 +127,16 @@ HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
 
 HttpAnswer log_in(RequestContext& context) {
   const auto login = parse_body<Login>(context);
-  return let_in(context, context.people.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
+  return let_in(context, context.users.log_in(login.name, login.password, context.request.peer, login.code.value_or("")));
 }
 
 HttpAnswer first(RequestContext& context) {
   const auto login = parse_body<FirstLogin>(context);
-  return let_in(context, context.people.first(login.token, login.name, login.password, context.request.peer));
+  return let_in(context, context.users.first(login.token, login.name, login.password, context.request.peer));
 }
 
 HttpAnswer log_out(RequestContext& context) {
-  context.people.log_out(context.who, context.request.peer);
+  context.users.log_out(context.who, context.request.peer);
   HttpAnswer answer = json_answer(boost::json::object{});
   answer.headers.emplace_back("Set-Cookie", session_cookie("", browser_uses_tls(context.request)));
   return answer;
@@ -145,7 +145,7 @@ HttpAnswer log_out(RequestContext& context) {
 HttpAnswer change_password(RequestContext& context) {
   refuse_restricted_token(context.who, "change a password");
   const auto change = parse_body<NewPassword>(context);
-  context.people.change_password(context.who, change.old, change.fresh, context.request.peer);
+  context.users.change_password(context.who, change.old, change.fresh, context.request.peer);
   return replicated_change(context);
 }
 
@@ -153,8 +153,8 @@ HttpAnswer change_password(RequestContext& context) {
 HttpAnswer list(RequestContext& context) {
   const Principal& who = context.who;
   const bool all = sees_everything(who);
-  PeopleRow people;
-  for (const Users::User& one : context.people.list()) {
+  PeopleRow list;
+  for (const Users::User& one : context.users.list()) {
     if (!all && one.name != who.name) continue;
     PersonRow row{one.name, std::string(text_of(one.role)), one.of, one.password, one.since, one.last_login, {}, one.account};
     row.second_factor = one.second_factor;
@@ -164,9 +164,9 @@ HttpAnswer list(RequestContext& context) {
     if (token_only) row = {who.name, std::string(text_of(who.role)), who.of, false, one.since, {}, {}, who.account};
     for (const Users::Token& token : one.tokens)
       if (!token_only || token.id == who.session) row.tokens.push_back(row_of(token));
-    people.rows.push_back(std::move(row));
+    list.rows.push_back(std::move(row));
   }
-  return json_response(people);
+  return json_response(list);
 }
 
 void refuse_second_identity(const RequestContext& context, Role role, const std::string& remedy) {
@@ -180,8 +180,8 @@ HttpAnswer add(RequestContext& context) {
   const Role role = role_named(person.role);
   const std::string of = person.of.value_or("");
   refuse_second_identity(context, role, "Invite the user instead");
-  context.people.add(person.name, role, of, person.password ? std::optional<std::string_view>(*person.password) : std::nullopt,
-                     requester_of(context), account_for_login(context, role, of, person.account));
+  context.users.add(person.name, role, of, person.password ? std::optional<std::string_view>(*person.password) : std::nullopt,
+                    requester_of(context), account_for_login(context, role, of, person.account));
   return replicated_change(context, 201);
 }
 
@@ -194,28 +194,28 @@ void refuse_others(const RequestContext& context) {
 HttpAnswer make_token(RequestContext& context) {
   refuse_others(context);
   refuse_restricted_token(context.who, "create tokens");
-  const auto asked = parse_body<TokenAsked>(context);
-  Users::TokenRequest token_request{asked.what, asked.days.value_or(90), {}, asked.of.value_or("")};
-  if (asked.role) token_request.role = role_named(*asked.role);
-  const Users::Directory users = context.people.directory();
+  const auto body = parse_body<TokenAsked>(context);
+  Users::TokenRequest token_request{body.what, body.days.value_or(90), {}, body.of.value_or("")};
+  if (body.role) token_request.role = role_named(*body.role);
+  const Users::Directory users = context.users.directory();
   const StoredUser& owner = existing_user(*users, context.named.text("name"));
   token_request.account = token_request.role && owner.role == Role::operator_
-                              ? account_for_login(context, *token_request.role, token_request.of, asked.account)
-                              : asked.account.value_or("");
+                              ? account_for_login(context, *token_request.role, token_request.of, body.account)
+                              : body.account.value_or("");
   if (!token_request.role && token_request.of.empty()) {  // pinned, so that a concurrent promotion cannot pass the check below
     token_request.role = owner.role;
     token_request.of = owner.of;
   }
   if (owner.name != context.who.name)
     refuse_second_identity(context, token_request.role.value_or(owner.role), "Ask the user to create the token");
-  const Users::MadeToken made = context.people.make_token(context.named.text("name"), token_request, requester_of(context));
+  const Users::MadeToken made = context.users.make_token(context.named.text("name"), token_request, requester_of(context));
   return json_response(TokenMade{made.secret, row_of(made.token), sync_user_log(context.data)}, 201);
 }
 
 HttpAnswer revoke_token(RequestContext& context) {
   refuse_others(context);
   if (context.named.text("id") != context.who.session) refuse_restricted_token(context.who, "revoke other tokens");
-  context.people.revoke_token(context.named.text("name"), context.named.text("id"), requester_of(context));
+  context.users.revoke_token(context.named.text("name"), context.named.text("id"), requester_of(context));
   return replicated_change(context);
 }
 

@@ -76,7 +76,7 @@ ApprovalPolicy approval_policy(const RequestContext& context) {
 }
 
 void refuse_lockout(const RequestContext& context, const TransferPolicy& policy) {
-  if (policy.control() == TransferControl::second_approval && context.people.directory()->operators() < 2)
+  if (policy.control() == TransferControl::second_approval && context.users.directory()->operators() < 2)
     throw Denied(
         "you are the only operator, so nobody could give a second approval. Invite another operator, and wait until they have "
         "set a password");

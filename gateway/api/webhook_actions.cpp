@@ -63,14 +63,14 @@ SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId sour
 }
 
 HttpAnswer receive_alert(RequestContext& context) {
-  const auto who = context.people.by_token(token_in_alert(context.body));
+  const auto who = context.users.by_token(token_in_alert(context.body));
   if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one with `tally user token`");
   if (who->role != Role::provider)
     throw Forbidden(
         "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");
   const WebhookAlert alert = parse_alert(context.body);
-  const RequestContext as_provider{context.request, context.body,   context.named, *who,
-                                   context.mirrors, context.people, context.data,  context.runs};
+  const RequestContext as_provider{context.request, context.body,  context.named, *who,
+                                   context.mirrors, context.users, context.data,  context.runs};
   const Symbol account = account_in(as_provider);
   SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert);
   try {

@@ -38,13 +38,13 @@ class Console::Components {
  public:
   Components(const DataDirectory& data, const ConsoleSettings& settings)
       : mirrors_(data.socket()),
-        people_(data,
-                {.record = [this](const AlertTriggered& alert) { record(alert); },
-                 .candidate_accounts =
-                     [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
-        watches_(mirrors_, [this](const Principal& who) { return people_.still_in(who); }),
+        users_(data,
+               {.record = [this](const AlertTriggered& alert) { record(alert); },
+                .candidate_accounts =
+                    [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
+        watches_(mirrors_, [this](const Principal& who) { return users_.still_in(who); }),
         runs_(data, {{}, settings.data_files}),
-        router_(data, mirrors_, people_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),
+        router_(data, mirrors_, users_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},
@@ -62,7 +62,7 @@ class Console::Components {
 
   std::string url() const { return (tls_ ? "https://" : "http://") + server_->address() + '/'; }
   std::string first_url() {
-    const std::string token = people_.first_token();
+    const std::string token = users_.first_token();
     return token.empty() ? token : url() + "#first=" + token;
   }
 
@@ -98,7 +98,7 @@ class Console::Components {
   }
 
   Mirrors mirrors_;
-  Users people_;
+  Users users_;
   Watches watches_;
   Runs runs_;
   ApiRouter router_;

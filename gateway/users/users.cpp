@@ -14,7 +14,7 @@
 namespace tally {
 namespace {
 
-constexpr auto people_maintenance_interval = std::chrono::seconds(1);
+constexpr auto users_maintenance_interval = std::chrono::seconds(1);
 
 UsersSettings with_clock(UsersSettings settings) {
   if (!settings.now) settings.now = wall_time;
@@ -46,7 +46,7 @@ Principal session_principal(const UserDirectory& users, const StoredUser& user, 
 }
 
 // For work that is repeated later, so that a failure loses nothing of importance.
-void log_people_failure(const char* what, const std::function<void()>& work) {
+void log_users_failure(const char* what, const std::function<void()>& work) {
   try {
     work();
   } catch (const std::exception& error) {
@@ -59,12 +59,12 @@ void log_people_failure(const char* what, const std::function<void()>& work) {
 // The turn to hash a password. The number of callers that wait for it is bounded.
 class Users::Turn {
  public:
-  explicit Turn(Users& people) : waiting_(people.waiting_) {
+  explicit Turn(Users& users) : waiting_(users.waiting_) {
     if (++waiting_ > waiting_max) {
       --waiting_;
       throw TooManyLogins("too many logins are in progress. Try again in a moment", 2);
     }
-    turn_ = std::unique_lock(people.turn_);
+    turn_ = std::unique_lock(users.turn_);
   }
   ~Turn() { --waiting_; }
   Turn(const Turn&) = delete;
@@ -85,9 +85,9 @@ Users::Users(const DataDirectory& data, UsersSettings settings)
 
 Users::~Users() {
   maintenance_ = {};
-  log_people_failure("record the use of sessions", [this] { record_session_use(1); });
+  log_users_failure("record the use of sessions", [this] { record_session_use(1); });
   record_failed_logins();
-  log_people_failure("raise an alert about users", [this] { raise_alerts(); });
+  log_users_failure("raise an alert about users", [this] { raise_alerts(); });
 }
 
 Users::Directory Users::directory() { return directory_of(log_.read()); }
@@ -105,7 +105,7 @@ void Users::maintain(const std::stop_token& stopping) {
   std::condition_variable_any never_notified;
   std::unique_lock lock(mutex);
   std::size_t left_unassigned = 0;  // by the last migration, which is repeated only if more logins have no account
-  while (!never_notified.wait_for(lock, stopping, people_maintenance_interval, [&] { return stopping.stop_requested(); })) {
+  while (!never_notified.wait_for(lock, stopping, users_maintenance_interval, [&] { return stopping.stop_requested(); })) {
     try {
       record_failed_logins();
       record_session_use(settings_.idle_ns / 4);
@@ -125,7 +125,7 @@ void Users::record_failed_logins() {
   if (!due) return;
   if (due->severity != Severity::info) alerts_.insert_or_assign(std::string(due->rule.text()), *due);
   lock.unlock();
-  log_people_failure("record failed logins", [&] {
+  log_users_failure("record failed logins", [&] {
     log_.append(settings_.now(), [&](const UserLog::Contents&) {
       std::string sentence = due->text + '.';
       sentence.front() = static_cast<char>(std::toupper(sentence.front()));
