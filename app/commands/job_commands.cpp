@@ -6,7 +6,7 @@ namespace tally {
 
 void add_job_commands(Command app, CommandLine& line) {
   Command run = add_command(
-      app, "demo", "Run the demo: six investors share one simulated account, with injected failures and final checks", line);
+      app, "demo", "Run the demo: six investors share one simulated account", line);
   run.alias("run").example("tally demo").example("tally demo --verbose --bars-count 480 --data /tmp/demo");
   const auto options = std::make_shared<RunOptions>();
   run.add_option("--bars", options->bars,

@@ -40,6 +40,14 @@ TEST_CASE("Every command is listed under a heading of its own kind") {
   CHECK(help.find("\nSubcommands:") == std::string::npos);
 }
 
+TEST_CASE("The help begins with ten commands of one line each") {
+  const Shell shell;
+  const std::string help = shell.tally("--help").out;
+  const std::size_t heading = help.find("Getting started:");
+  const std::string section = help.substr(heading, help.find("\n\n", heading) - heading);
+  CHECK(std::count(section.begin(), section.end(), '\n') == 10);
+}
+
 TEST_CASE("A command that changes something says what is so afterwards, and programs get every entry as before") {
   const Shell shell;
   const auto says = [&](const std::string& arguments, const std::string& text) {
