@@ -323,12 +323,8 @@ AccountFact fact_of_options(const CommandLine& line, const FactCommand& command,
   fact.reference = options.reference;
   if (!options.date.empty()) fact.effective_at = fact_time_of(options.date, "--date", zone, fact.kind);
   if (!options.date.empty() || options.key.empty()) return fact;
-  // The retry of a fact without a date must repeat the time that it was given.
-  for_each_entry(*opened.journal, opened.account, 1, opened.journal->committed(opened.account), [&](const Entry& entry) {
-    for (const Event& event : entry.events)
-      if (const auto* known = std::get_if<FactRecorded>(&event.body); known && known->key.text() == options.key)
-        fact.effective_at = known->fact->effective_at;
-  });
+  // If a fact without a date was booked before format 7, its retry must repeat the time that it was given.
+  if (const auto time = recorded_fact_time(*opened.journal, opened.account, options.key)) fact.effective_at = *time;
   return fact;
 }
 

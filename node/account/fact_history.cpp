@@ -1,11 +1,35 @@
 #include "node/account/fact_history.hpp"
 
+#include <set>
 #include <utility>
 
 #include "market/lots/ledger_changes.hpp"
 #include "actors/entity.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
+namespace {
+
+// Cached, so that a query about one fact need not read the whole journal. It takes a few dozen bytes per fact.
+struct FactIndex {
+  std::map<std::uint64_t, std::set<Offset>> bookings{};          // by fact number
+  std::map<std::string, std::optional<Time>> effective_times{};  // by idempotency key
+};
+BOOST_DESCRIBE_STRUCT(FactIndex, (), (bookings, effective_times))
+
+FactIndex fact_index(const Journal& journal, Symbol account) {
+  return folded<FactIndex>(journal, account, "fact-index/1", [](FactIndex& index, const Entry& entry) {
+    for (const Event& event : entry.events) {
+      if (const std::uint64_t fact = fact_number_of(event.body); fact != 0) index.bookings[fact].insert(entry.offset);
+      if (const auto* command = std::get_if<BookFact>(&event.body); command && command->undated)
+        index.effective_times.try_emplace(std::string(command->key.text()), std::nullopt);
+      if (const auto* recorded = std::get_if<FactRecorded>(&event.body))
+        index.effective_times.try_emplace(std::string(recorded->key.text()), recorded->fact->effective_at);
+    }
+  });
+}
+
+}  // namespace
 
 FactShare& FactShares::row(InvestorId investor, SubscriptionId subscription, Quantity position) {
   return rows_.try_emplace({investor, subscription}, FactShare{investor, subscription, position}).first->second;
@@ -49,11 +73,19 @@ std::uint64_t fact_number_of(const Message& event) {
 
 FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact) {
   FactShares shares;
-  for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
-    for (const Event& event : entry.events)
-      if (fact_number_of(event.body) == fact) shares.take(event.body);
-  });
+  FactIndex index = fact_index(journal, account);
+  for (const Offset offset : index.bookings[fact])
+    for_each_entry(journal, account, offset, offset, [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (fact_number_of(event.body) == fact) shares.take(event.body);
+    });
   return shares;
+}
+
+std::optional<Time> recorded_fact_time(const Journal& journal, Symbol account, const std::string& key) {
+  const FactIndex index = fact_index(journal, account);
+  const auto found = index.effective_times.find(key);
+  return found == index.effective_times.end() ? std::nullopt : found->second;
 }
 
 }  // namespace tally

@@ -43,7 +43,10 @@ class FactShares {
 // The fact that a ledger event belongs to; 0 if there is none.
 std::uint64_t fact_number_of(const Message& event);
 
-// Reads the whole journal.
 FactShares fact_shares(const Journal& journal, Symbol account, std::uint64_t fact);
+
+// The effective time of the fact that was recorded under an idempotency key. None if the key is unknown, or if its command was
+// marked as undated, because the treasury recognizes such a retry only without a time.
+std::optional<Time> recorded_fact_time(const Journal& journal, Symbol account, const std::string& key);
 
 }  // namespace tally

@@ -63,6 +63,15 @@ class FactsTest(AccountTest):
         self.assertEqual(self.read("fact list")[0]["broker_cash"], "75")
         self.check_books()
 
+    def test_the_retry_of_a_fact_without_a_date_books_nothing(self):
+        self.open_account()
+        self.play(1, SPY=100)
+        self.hold("ann", "SPY", 30000)
+        for day in (2, 3):
+            self.play(day, SPY=100)
+            self.do("fact dividend SPY 0.50 --key once")
+        self.assertEqual(self.equity(), {"ann": 100150})
+
     def test_a_past_dividend_goes_to_the_holders_of_its_ex_date_on_a_stopped_node(self):
         self.open_account()
         self.play(1, SPY=100)
