@@ -59,7 +59,6 @@ void add_hosted_problems(AccountStatus& status, const AccountHealth& health, boo
     if (!shown.text.empty() && std::ranges::count(status.problems, shown.text, &StatusProblem::text) == 0)
       status.problems.push_back(std::move(shown));
   }
-  if (!health.hosted.mode.empty()) status.mode = health.hosted.mode;
   if (!detailed) return;
   if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
   status.strategies.emplace();
@@ -106,6 +105,7 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
   const AccountHealth* health = node.health->find(account.text());
   AccountStatus status{AccountId(account)};
   status.age_ms = data_age_ms(node, health, mirror);
+  if (health && !health->hosted.mode.empty()) status.mode = health->hosted.mode;
   if (!node.reachable || !mirrors.connected()) {
     status.problems.push_back({"NODE_UNREACHABLE", Severity::critical,
                                "The console cannot reach its node. The figures are the last known ones, and commands fail."});

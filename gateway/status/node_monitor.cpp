@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "gateway/status/known_modes.hpp"
 #include "node/control/control_client.hpp"
 
 namespace tally {
@@ -34,15 +35,17 @@ std::string NodeMonitor::console() const {
 
 void NodeMonitor::poll(const std::stop_token& stop) {
   std::optional<ControlClient> client;
+  KnownModes modes(socket_.parent_path() / "console" / "modes");
   while (!stop.stop_requested()) {
-    std::shared_ptr<const NodeHealth> health;
+    std::shared_ptr<NodeHealth> health;
     try {
       if (!client) client = ControlClient::connect(socket_, node_health_timeout_seconds);
-      if (client) health = std::make_shared<const NodeHealth>(health_in(client->ask({{"op", "health"}, {"console", console()}})));
+      if (client) health = std::make_shared<NodeHealth>(health_in(client->ask({{"op", "health"}, {"console", console()}})));
     } catch (const std::exception& error) {
       spdlog::debug("console: no health report from the node: {}", error.what());
       client.reset();
     }
+    if (health) modes.complete(*health);
     std::unique_lock lock(mutex_);
     if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
     if (!client) status_.reachable = false;
