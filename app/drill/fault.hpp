@@ -28,6 +28,8 @@ struct Scene {
   std::function<void(int ms)> watch;
   Means means;
   Pace pace;
+  // If the tree is recorded, waits until it shows the actors running without this node. Call it before the node returns.
+  std::function<void(const DrillNode& absent)> await_tree_without{};
   // Of a load that the fault itself made; judged with the drill's own.
   std::vector<CommandSeen> commands{};
 

@@ -7,8 +7,9 @@ namespace {
 
 constexpr int apart_ms = 5'000;
 
-void heal(Scene& scene, FaultSeen& seen) {
+void heal(Scene& scene, FaultSeen& seen, const DrillNode* isolated = nullptr) {
   scene.watch(apart_ms);
+  if (isolated) scene.await_tree_without(*isolated);
   want_struck(scene, seen);
   seen.healed = scene.now();
   scene.world.mesh()->heal();
@@ -26,7 +27,7 @@ void cut_off(Scene& scene, const DrillNode& node, FaultSeen& seen) {
   seen.at = scene.now();
   for (const std::string& other : others(scene, node)) scene.world.mesh()->set_between(node.name, other, Passage::hold);
   seen.service_from = scene.majority_without_one() ? seen.at : seen.at + apart_ms;
-  heal(scene, seen);
+  heal(scene, seen, &node);
 }
 
 void cut_off_leader(Scene& scene, FaultSeen& seen) {

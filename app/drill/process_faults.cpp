@@ -74,6 +74,7 @@ void stop_leader(Scene& scene, FaultSeen& seen) {
   freeze_node(node, seen);
   seen.at = scene.now();
   scene.watch(scene.pace.stopped_ms);
+  scene.await_tree_without(node);
   seen.healed = scene.now();
   wake_node(node);
   seen.service_from = scene.majority_without_one() ? seen.at : seen.healed;
@@ -120,6 +121,7 @@ void kill_and_restart(Scene& scene, DrillNode& node, FaultSeen& seen) {
   seen.at = scene.now();
   kill_node(node, seen);
   scene.watch(scene.pace.dead_ms);
+  scene.await_tree_without(node);
   seen.healed = scene.now();
   scene.world.start_node(node);
   seen.service_from = scene.majority_without_one() ? seen.at : seen.healed;

@@ -28,6 +28,7 @@ constexpr std::size_t bars_a_fault = 500;       // 20 s: more than one in a row 
 constexpr int quiet_ms = 1'000;                 // nothing more is recorded for so long: everything has arrived
 constexpr int quiet_patience_ms = 15'000;
 constexpr int whole_patience_ms = 60'000;       // for every node to be back
+constexpr int tree_wait_ms_max = 20'000;
 constexpr Pace quick{400, 1'500};               // in a row
 constexpr int light_pause_ms = 100;
 constexpr int between_ms = 300;  // of load, and as much again by chance, between a cluster that is whole and the next fault
@@ -93,6 +94,7 @@ class Drill {
     if (settings_.tell) settings_.tell(what);
   }
   void watch(int ms);
+  void await_tree(const std::string& absent = {});
   void strike(const Fault& fault, const Load& load);
   void recover(const Load& load, const FaultSeen& fault);
   void want_whole(FaultSeen& fault);
@@ -108,6 +110,7 @@ class Drill {
   std::vector<LeaderSeen> leaders_;
   std::vector<FaultSeen> faults_;
   std::vector<CommandSeen> commands_;   // of loads that faults made
+  std::optional<TreeRecorder> tree_;
 };
 
 // Time passes, and is watched.
@@ -123,10 +126,19 @@ void Drill::watch(int ms) {
   }
 }
 
+// On a busy machine, an election or a sample can take longer than a fault lasts. The recording would then show no failover.
+void Drill::await_tree(const std::string& absent) {
+  for (const Ms since = now(); tree_ && !tree_->shows_actors(since, absent) && now() - since < tree_wait_ms_max;) watch(20);
+}
+
 void Drill::strike(const Fault& fault, const Load& load) {
   FaultSeen seen;
   seen.drill = fault.name;
   Scene scene{world_, [this] { return now(); }, [this](int ms) { watch(ms); }, settings_.means, plan_.pace};
+  scene.await_tree_without = [&](const DrillNode& absent) {
+    if (scene.majority_without_one()) await_tree(absent.name);
+  };
+  await_tree();
   world_.record("fault", fault.name, fault.what);
   fault.inject(scene, seen);
   tell((plan_.in_a_row ? std::to_string(faults_.size() + 1) + ": " : "") + seen.what);
@@ -245,10 +257,9 @@ DrillReport Drill::hold() {
   load.prepare();
   world_.record("begun", plan_.name, plan_.what);
   load.start();
-  std::jthread tree_recorder;
   if (settings_.records_tree)
-    tree_recorder = record_tree(world_.targets(), std::string(world_.profile().account.account.text()),
-                                world_.directory() / "tree.json", [this] { return now(); });
+    tree_.emplace(world_.targets(), std::string(world_.profile().account.account.text()),
+                  world_.directory() / "tree.json", [this] { return now(); });
   std::minstd_rand random(static_cast<std::uint32_t>(settings_.seed));
   watch(settings_.lead_in_ms + static_cast<int>(random() % 1'000));
   tell(std::to_string(load.acknowledged()) + " commands acknowledged so far");
@@ -257,7 +268,7 @@ DrillReport Drill::hold() {
   watch(settings_.tail_ms);  // bars go on: what was in doubt is settled as time passes
   bars.reset();
   wait_for_quiet();
-  tree_recorder = {};
+  tree_.reset();
   world_.stop_all();
   const Evidence evidence = gather(load);
   report.faults = evidence.faults;

@@ -17,7 +17,7 @@ constexpr int tree_timeout_s = 1;
 
 std::string tree_summary(const std::vector<SupervisionRow>& rows) {
   if (rows.empty()) return "No node responds";
-  const bool has_actors = std::ranges::any_of(rows, [](const SupervisionRow& row) { return row.level == "actor"; });
+  const bool has_actors = !host_of_actors(rows).empty();
   std::string node, leader = "No leader", failures;
   for (const SupervisionRow& row : rows) {
     if (row.level == "node") node = row.name;
@@ -78,22 +78,45 @@ bool add_tree_sample(std::vector<TreePhase>& phases, Ms at, std::vector<Supervis
   return changed;
 }
 
-std::jthread record_tree(std::vector<Target> nodes, std::string account, std::filesystem::path file, std::function<Ms()> now) {
-  return std::jthread([targets = std::move(nodes), shard = std::move(account), path = std::move(file),
-                       drill_time = std::move(now)](const std::stop_token& stop) mutable {
-    std::vector<TreePhase> phases;
-    try {
-      for (Ms written_at = 0; !stop.stop_requested(); std::this_thread::sleep_for(tree_sample_interval)) {
-        std::vector<SupervisionRow> rows = sample_tree(targets, shard);
-        const Ms at = drill_time();
-        if (!add_tree_sample(phases, at, std::move(rows)) && at - written_at < tree_write_interval_ms) continue;
-        write_file_atomically(path, boost::json::serialize(api::json_of(phases)));
+std::string host_of_actors(const std::vector<SupervisionRow>& rows) {
+  std::string node;
+  for (const SupervisionRow& row : rows) {
+    if (row.level == "node") node = row.name;
+    if (row.level == "actor") return node;
+  }
+  return {};
+}
+
+TreeRecorder::TreeRecorder(std::vector<Target> nodes, std::string account, std::filesystem::path file, std::function<Ms()> now)
+    : nodes_(std::move(nodes)),
+      account_(std::move(account)),
+      file_(std::move(file)),
+      now_(std::move(now)),
+      thread_([this](const std::stop_token& stop) { record(stop); }) {}
+
+bool TreeRecorder::shows_actors(Ms since, const std::string& absent) const {
+  const std::lock_guard lock(mutex_);
+  return sampled_at_ > since && !host_.empty() && host_ != absent;
+}
+
+void TreeRecorder::record(const std::stop_token& stop) {
+  std::vector<TreePhase> phases;
+  try {
+    for (Ms written_at = 0; !stop.stop_requested(); std::this_thread::sleep_for(tree_sample_interval)) {
+      const Ms started_at = now_();
+      std::vector<SupervisionRow> rows = sample_tree(nodes_, account_);
+      const Ms at = now_();
+      if (add_tree_sample(phases, at, std::move(rows)) || at - written_at >= tree_write_interval_ms) {
+        write_file_atomically(file_, boost::json::serialize(api::json_of(phases)));
         written_at = at;
       }
-    } catch (const std::exception& error) {
-      std::cerr << "The drill continues without recording the supervision tree: " << error.what() << '\n';
+      const std::lock_guard lock(mutex_);
+      sampled_at_ = started_at;
+      host_ = host_of_actors(phases.back().rows);
     }
-  });
+  } catch (const std::exception& error) {
+    std::cerr << "The drill continues without recording the supervision tree: " << error.what() << '\n';
+  }
 }
 
 }  // namespace tally::drill

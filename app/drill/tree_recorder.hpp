@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <mutex>
 #include <thread>
 
 #include "app/drill/load.hpp"
@@ -23,7 +24,28 @@ inline constexpr std::size_t tree_phases_max = 100;
 // Updates the last phase, or starts a new one and returns true. Only the newest `tree_phases_max` phases are kept.
 bool add_tree_sample(std::vector<TreePhase>& phases, Ms at, std::vector<SupervisionRow> rows);
 
-// Samples the tree until the returned thread is destroyed, and keeps the phases in `file` in the JSON encoding of the API.
-std::jthread record_tree(std::vector<Target> nodes, std::string account, std::filesystem::path file, std::function<Ms()> now);
+// The node on which the actors run. Empty if there is no leader, or if its actors did not respond.
+std::string host_of_actors(const std::vector<SupervisionRow>& rows);
+
+// Samples the tree until it is destroyed, and keeps the phases in `file` in the JSON encoding of the API.
+class TreeRecorder {
+ public:
+  TreeRecorder(std::vector<Target> nodes, std::string account, std::filesystem::path file, std::function<Ms()> now);
+
+  // Whether the newest sample was started after `since`, and has the actors on a node other than `absent`. Thread-safe.
+  bool shows_actors(Ms since, const std::string& absent) const;
+
+ private:
+  void record(const std::stop_token& stop);
+
+  std::vector<Target> nodes_;
+  const std::string account_;
+  const std::filesystem::path file_;
+  const std::function<Ms()> now_;
+  mutable std::mutex mutex_;  // guards the next two
+  Ms sampled_at_ = 0;
+  std::string host_;
+  std::jthread thread_;
+};
 
 }  // namespace tally::drill

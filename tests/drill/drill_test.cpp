@@ -67,9 +67,11 @@ TEST_CASE(
   CHECK(report.counts.orders > 0);
   const Ended again = run_command(program + "report --json --data " + data, directory.path());
   CHECK(again.parsed() == ended.parsed());
-  const std::string phases = read_file(data + "/tree.json");
-  CHECK(boost::json::parse(phases).as_array().size() > 1);
-  CHECK(phases.find("The actors run on node-") != std::string::npos);
+  const boost::json::value phases = boost::json::parse(read_file(data + "/tree.json"));
+  std::string summaries;
+  for (const boost::json::value& phase : phases.as_array()) summaries.append(phase.at("summary").as_string()).append(";");
+  const std::string killed = report.faults.at(0).node;
+  CHECK_THAT(summaries, Catch::Matchers::Matches(".*The actors run on .*;The actors run on [^;]*" + killed + " is unreachable.*"));
 }
 
 TEST_CASE("Twenty faults in a row on one cluster: nothing is lost, nothing is sent twice, and the drill itself is on record") {

@@ -31,6 +31,8 @@ TEST_CASE("A failover or a stopped actor starts a phase, and ordinary work only 
   CHECK(phases[1].summary == "No leader, a is unreachable");
   CHECK(phases[2].summary == "The actors run on b, a is unreachable, investor/ann has stopped");
   CHECK(phases[3].summary == "No node responds");
+  CHECK(host_of_actors(phases[1].rows).empty());
+  CHECK(host_of_actors(phases[2].rows) == "b");
 }
 
 TEST_CASE("A long drill keeps only its newest phases") {
