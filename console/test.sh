@@ -6,4 +6,4 @@ command -v node > /dev/null || { echo "SKIPPED: nodejs is not installed"; exit 7
 built=$(mktemp -d)
 trap 'rm -rf "$built"' EXIT
 NODE_PATH=/usr/share/nodejs esbuild "$here"/tests/*.test.ts --bundle --platform=node --log-level=warning --outdir="$built" --out-extension:.js=.cjs
-node --test "$built"
+TALLY_SOURCE_DIR=$here/.. node --test "$built"

@@ -111,6 +111,7 @@ export const fee_kinds: FactKind[] = ['management_fee', 'performance_fee', 'prov
 
 const other_kinds: Partial<Record<FactKind, string>> = {
   conversion: 'Currency conversion',
+  opening_balance: 'Opening balance',
   management_fee: 'Management fee',
   performance_fee: 'Performance fee',
   provider_share: 'Provider’s share',

@@ -2,7 +2,7 @@
 // It is opened by ?actor=KIND/KEY in the address, on any screen.
 import { useEffect, useRef } from 'react';
 import type { ActorRow } from '../api';
-import { in_short } from '../message_text';
+import { event_text } from '../event_text';
 import { go, here, useRoute, write } from '../route';
 import { troubled } from '../tree';
 import { useWatch } from '../watch';
@@ -122,7 +122,7 @@ function Panel({ entity }: { entity: string }): JSX.Element {
                   <strong>
                     {entry.said ? 'emitted' : 'received'} <EntryLink entry={entry.offset}>{entry.message}</EntryLink>
                   </strong>{' '}
-                  {in_short(entry.body)}
+                  {event_text(entry.message, entry.body)}
                 </span>
               </li>
             ))}
