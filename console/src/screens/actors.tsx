@@ -2,8 +2,8 @@
 import { useState } from 'react';
 import { event_text } from '../event_text';
 import { sees_all, useMe } from '../me';
-import { in_short } from '../message_text';
 import { ActorPanel, beside } from '../parts/actor';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
@@ -56,10 +56,8 @@ function InvestorActors({ investor }: { investor: string }): JSX.Element {
       <header className="head">
         {sees_all(me) ? (
           <h1>
-            <a className="muted" href={to('actors')}>
-              Actors
-            </a>{' '}
-            <span className="faint">/</span> {investor}
+            <Breadcrumb href={to('actors')} title="Actors" />
+            {investor}
           </h1>
         ) : (
           <h1>My actors</h1>
@@ -100,7 +98,7 @@ function Timeline({ investor }: { investor: string }): JSX.Element {
                 ),
               },
               { head: 'Event', cell: (row) => <EntryLink entry={row.offset}>{row.message}</EntryLink>, wide: true },
-              { head: 'Details', cell: ({ message, body }) => event_text(message, body) ?? in_short(body), grow: true },
+              { head: 'Details', cell: ({ message, body }) => event_text(message, body), grow: true },
             ]}
           />
         )}

@@ -2,6 +2,7 @@
 import type { EntryStory, EventRow } from '../api';
 import { in_short } from '../message_text';
 import { beside, ActorPanel } from '../parts/actor';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { Shown } from '../parts/shown';
 import { State } from '../parts/state';
@@ -18,10 +19,8 @@ export function EntryPage({ entry }: { entry: string }): JSX.Element {
     <>
       <header className="head">
         <h1>
-          <a className="muted" href={to('journal')}>
-            Journal
-          </a>{' '}
-          <span className="faint">/</span> {entry}
+          <Breadcrumb href={to('journal')} title="Journal" />
+          {entry}
         </h1>
         {number > 1 && (
           <a className="button" href={to('journal', String(number - 1))}>

@@ -4,6 +4,7 @@ import type { FactKind, FactListRow, FactToBook } from '../api';
 import { below, useRequest } from '../request';
 import { fact_forms, fact_request, kind_title, number_rules, type FactField } from '../fact_forms';
 import { operates, useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { AccountDay, DatedText } from '../parts/calendar';
 import { ChoiceField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { InvestorField } from '../parts/name_fields';
@@ -68,10 +69,8 @@ function FactPage({ of: row }: { of: FactListRow }): JSX.Element {
     <>
       <header className="head">
         <h1>
-          <a className="muted" href={to('facts')}>
-            Account facts
-          </a>{' '}
-          <span className="faint">/</span> {title_of(row)}
+          <Breadcrumb href={to('facts')} title="Account facts" />
+          {title_of(row)}
         </h1>
         {operates(me) && !at && row.status !== 'reversed' && <button onClick={() => set_reversing(true)}>{verb}…</button>}
       </header>

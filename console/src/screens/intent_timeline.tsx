@@ -2,6 +2,7 @@
 import type { FillRow, IntentRow, IntentTrace, TraceRecord, TraceStage } from '../api';
 import { minus, sign } from '../decimal';
 import { useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { Money, Price, Quantity } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
@@ -34,10 +35,8 @@ export function IntentTimeline({ intent }: { intent: string }): JSX.Element {
     <>
       <header className="head">
         <h1>
-          <a className="muted" href={to('why')}>
-            Trade trace
-          </a>{' '}
-          <span className="faint">/</span> {intent}
+          <Breadcrumb href={to('why')} title="Trade trace" />
+          {intent}
         </h1>
         <span>
           {Number(number) > 1 && (

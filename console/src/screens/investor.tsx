@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { SubscriptionStatement } from '../api';
 import { sign } from '../decimal';
 import { operates, sees_all, useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { Money } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
 import { Shown } from '../parts/shown';
@@ -36,14 +37,7 @@ export function Investor({ name }: { name: string }): JSX.Element {
     <>
       <header className="head">
         <h1>
-          {sees_all(me) && (
-            <>
-              <a href={to('investors')} className="muted">
-                Investors
-              </a>{' '}
-              <span className="faint">/</span>{' '}
-            </>
-          )}
+          {sees_all(me) && <Breadcrumb href={to('investors')} title="Investors" />}
           {statement.row?.name ? (
             <>
               <bdi>{statement.row.name}</bdi> <span className="faint">{name}</span>

@@ -3,6 +3,7 @@ import { useState, type FormEvent } from 'react';
 import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
 import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { PasswordField, Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
@@ -23,14 +24,7 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
     <>
       <header className="head">
         <h1>
-          {sees_all(me) && (
-            <>
-              <a className="muted" href={to('people')}>
-                Users
-              </a>{' '}
-              <span className="faint">/</span>{' '}
-            </>
-          )}
+          {sees_all(me) && <Breadcrumb href={to('people')} title="Users" />}
           {name}
         </h1>
         {operates(me) && !own && <UserActions user={person} again={again} />}

@@ -1,5 +1,6 @@
 // One signal, and forward: who followed, what they wished for, what was traded and what it cost.
 import { sign } from '../decimal';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { Price } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { When } from '../parts/when';
@@ -24,10 +25,8 @@ export function SignalStory({ source, name }: { source: string; name: string }):
     <>
       <header className="head">
         <h1>
-          <a className="muted" href={to('why')}>
-            Trade trace
-          </a>{' '}
-          <span className="faint">/</span> {source}, {name}
+          <Breadcrumb href={to('why')} title="Trade trace" />
+          {source}, {name}
         </h1>
       </header>
       {signal && (

@@ -4,6 +4,7 @@ import { useRequest } from '../request';
 import { switch_strategy, useStrategies, type Strategy } from '../request_strategy';
 import { Flatten } from '../flatten';
 import { operates, useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
 import { Gain, Money, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
@@ -27,10 +28,8 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
     <>
       <header className="head wrapping">
         <h1>
-          <a className="muted" href={to('strategies')}>
-            Strategies
-          </a>{' '}
-          <span className="faint">/</span> {name}
+          <Breadcrumb href={to('strategies')} title="Strategies" />
+          {name}
         </h1>
         {row && <Switch of={row} />}
       </header>

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { ConfiguredProduct, DeployedStrategy, RoleProducts } from '../api';
 import { useDeployments, useProducts } from '../configuration';
 import { operates, useMe } from '../me';
+import { Breadcrumb } from '../parts/breadcrumb';
 import { CodeEditor } from '../parts/code_editor';
 import { CheckField, ChoiceField } from '../parts/command_dialog';
 import { Empty, Loading, Refused } from '../parts/shown';
@@ -65,10 +66,8 @@ function Editor({ running, examples, products }: EditorProps): JSX.Element {
     <>
       <header className="head wrapping">
         <h1>
-          <a className="muted" href={replaces ? to('strategies', replaces) : to('strategies')}>
-            {replaces ?? 'Strategies'}
-          </a>{' '}
-          <span className="faint">/</span> {replaces ? 'Edit' : 'New strategy'}
+          <Breadcrumb href={replaces ? to('strategies', replaces) : to('strategies')} title={replaces ?? 'Strategies'} />
+          {replaces ? 'Edit' : 'New strategy'}
         </h1>
         <span className={check.errors.length ? 'loss' : 'muted'}>{obstacle ?? 'No errors.'}</span>
         {edited && (
