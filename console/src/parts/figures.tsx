@@ -1,5 +1,5 @@
 // How amounts stand on the page: tabular, exact in `value` and on hover, gains and losses with a sign and a colour.
-import { createContext, useContext } from 'react';
+import { createContext, useContext, type ReactNode } from 'react';
 import { grouped, money, percent, price, sign, signed } from '../decimal';
 
 type Of = { of: string | undefined };
@@ -81,3 +81,15 @@ export const Share = ({ of, places }: Of & { places?: number }): JSX.Element =>
       {percent(of, places)}
     </data>
   );
+
+/** A row of headline figures, by their labels. */
+export const Figures = ({ of }: { of: Record<string, ReactNode> }): JSX.Element => (
+  <dl className="figures">
+    {Object.entries(of).map(([label, figure]) => (
+      <div key={label}>
+        <dt>{label}</dt>
+        <dd>{figure}</dd>
+      </div>
+    ))}
+  </dl>
+);

@@ -1,6 +1,7 @@
 // One drill: what happens while it is held, and then the verdict on each promise.
 import type { RunDetail } from '../api';
 import { operates, useMe } from '../me';
+import { Figures } from '../parts/figures';
 import { drill_title } from './drill_title';
 import { DrillTree, seconds } from './drill_tree';
 import { Files, Progress, RunHead, Said, Whole, over, useStart } from './run_parts';
@@ -68,28 +69,15 @@ function Judged({ of: { faults, timings, counts, nodes, verdicts } }: { of: Repo
           </li>
         ))}
       </ol>
-      <dl className="figures">
-        <div>
-          <dt>Time until commands were accepted again</dt>
-          <dd className="figure">{seconds(timings.acknowledged)}</dd>
-        </div>
-        <div>
-          <dt>Commands acknowledged</dt>
-          <dd className="figure">{counts.acknowledged}</dd>
-        </div>
-        <div>
-          <dt>Orders</dt>
-          <dd className="figure">{counts.orders}</dd>
-        </div>
-        <div>
-          <dt>Fills</dt>
-          <dd className="figure">{counts.executions}</dd>
-        </div>
-        <div>
-          <dt>Nodes</dt>
-          <dd className="figure">{nodes}</dd>
-        </div>
-      </dl>
+      <Figures
+        of={{
+          'Time until commands were accepted again': seconds(timings.acknowledged),
+          'Commands acknowledged': counts.acknowledged,
+          Orders: counts.orders,
+          Fills: counts.executions,
+          Nodes: nodes,
+        }}
+      />
       <ul className="verdicts">
         {[...verdicts]
           .sort((a, b) => order[a.finding] - order[b.finding])

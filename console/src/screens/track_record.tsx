@@ -1,7 +1,7 @@
 // A signal provider's returns, and their share of the followers' profit.
 import { percent } from '../decimal';
 import { ChangeLabel } from '../parts/calendar';
-import { Amount, Money, Share } from '../parts/figures';
+import { Amount, Figures, Money, Share } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
 import { Shown } from '../parts/shown';
 import { useWatch } from '../watch';
@@ -49,24 +49,20 @@ export function EarnedShare({ source }: { source: string }): JSX.Element {
         {({ row }) =>
           row && (
             <>
-              <dl className="figures">
-                {Object.entries({
+              <Figures
+                of={{
                   Earned: <Amount of={row.earned} />,
-                  Paid: <Money of={row.paid} />,
+                  Credited: <Money of={row.paid} />,
                   'Still due': <Money of={row.due} />,
                   'Accrued this period': <Money of={row.accrued} />,
-                }).map(([name, figure]) => (
-                  <div key={name}>
-                    <dt>{name}</dt>
-                    <dd>{figure}</dd>
-                  </div>
-                ))}
-              </dl>
+                }}
+              />
               <p className="muted">
                 {row.rate === undefined
                   ? 'The manager has set no default rate for your signals.'
                   : `Your default rate is ${percent(row.rate, 2)} of new profit.`}{' '}
-                An accrued amount can fall until it is charged at the end of the period.
+                Your share accrues at the end of each day, and can fall until it is charged at the end of the period. It is then
+                credited to your balance in this account. Ask the manager to pay it out.
               </p>
             </>
           )
