@@ -18,6 +18,8 @@ const unheard: Problem = {
   kind: 'unknown',
 };
 
+const unread: Problem = { ...unheard, detail: 'The server did not respond.' }; // a read changes nothing
+
 /** One request. What was refused is thrown as the server's Problem. */
 export async function request<Result>(
   method: 'GET' | 'POST' | 'DELETE',
@@ -30,7 +32,7 @@ export async function request<Result>(
   if (key) headers['Idempotency-Key'] = key;
   const sent = method === 'GET' ? undefined : JSON.stringify(body ?? {});
   const answer = await fetch(`/v1${path}`, { method, headers, body: sent, credentials: 'same-origin' }).catch(() => undefined);
-  if (!answer) throw unheard;
+  if (!answer) throw method === 'GET' ? unread : unheard;
   const said: unknown = await answer.json().catch(() => undefined);
   if (answer.ok) return said as Result;
   throw said && typeof said === 'object' && 'detail' in said
@@ -86,24 +88,40 @@ export function useRequest<Result, Args extends unknown[]>(
   return { run, busy: state.busy, answer: state.answer, problem: state.problem, forget };
 }
 
-/** What is asked for again and again, for whatever the stream does not tell: the accounts, the cluster, people. */
+const outage_retry_ms = 2000;
+const is_outage = (problem: Problem | undefined): boolean =>
+  problem === unread || problem?.status === 502 || problem?.status === 503;
+
+/** Polls a resource that the stream does not carry. With 'once', the request is repeated only during an outage. */
 export function useFetched<Result>(
   path: string,
-  every_ms = 5000,
+  every_ms: number | 'once' = 5000,
 ): { answer: Result | undefined; problem: Problem | undefined; again: () => void } {
   const [state, set_state] = useState<{ answer?: Result; problem?: Problem }>({});
-  const wanted = useRef(path); // a late response for an earlier path is dropped
-  wanted.current = path;
+  const requests = useRef({ path, sent: 0, shown: 0 }).current;
+  requests.path = path;
   const look = useCallback(() => {
+    const number = ++requests.sent;
+    const show: typeof set_state = (next) => {
+      if (requests.path !== path || number < requests.shown) return; // a newer request has overtaken this one
+      requests.shown = number;
+      set_state(next);
+    };
     request<Result>('GET', path).then(
-      (answer) => wanted.current === path && set_state({ answer }),
-      (problem: Problem) => wanted.current === path && set_state((before) => ({ ...before, problem })),
+      (answer) => show({ answer }),
+      (problem: Problem) => show((before) => ({ ...before, problem })),
     );
-  }, [path]);
+  }, [path, requests]);
   useEffect(() => {
     look();
+    if (every_ms === 'once') return undefined;
     const timer = setInterval(() => document.hidden || look(), every_ms);
     return () => clearInterval(timer);
   }, [look, every_ms]);
+  useEffect(() => {
+    if (every_ms !== 'once' || !is_outage(state.problem)) return undefined;
+    const timer = setTimeout(look, outage_retry_ms);
+    return () => clearTimeout(timer);
+  }, [look, every_ms, state]);
   return { answer: state.answer, problem: state.problem, again: look };
 }

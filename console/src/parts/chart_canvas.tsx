@@ -15,6 +15,7 @@ import {
 } from 'chart.js';
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
 import type { ChartData } from '../chart_data';
+import { capitalized } from '../rules';
 import { at_ms, moment, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
 import './charts.css';
@@ -179,7 +180,9 @@ export function Charted<Data extends { stale: boolean }>({
       {children(data)}
       {computing && <p className="muted">The chart is being updated.</p>}
       {(problem || data.stale) && (
-        <p className="loss">The chart is out of date: {problem?.detail ?? 'the node or the venue is unreachable.'}</p>
+        <p className="loss">
+          The chart is out of date. {capitalized(problem?.detail ?? 'The leader or the broker is unreachable.')}
+        </p>
       )}
     </>
   );

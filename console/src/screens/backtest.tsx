@@ -219,7 +219,7 @@ function CompareWith({ id, other }: { id: string; other: string | null }): JSX.E
 }
 
 function Against({ here: first, other }: { here: RunDetail; other: string }): JSX.Element {
-  const { answer: second, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(other)}`, 3_600_000);
+  const { answer: second, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(other)}`, 'once');
   if (!second) return problem ? <Refused problem={problem} /> : <Loading />;
   return <Comparison first={first} second={second} names={[`Run ${first.run.id}`, `Run ${second.run.id}`]} />;
 }

@@ -11,7 +11,7 @@ type Phase = { at: string; summary: string; rows: SupervisionRow[] };
 export const seconds = (ms: number): string => (ms < 0 ? 'never' : `${(ms / 1000).toFixed(1)} s`);
 
 export function DrillTree({ of: run }: { of: Run }): JSX.Element | null {
-  const { answer: phases = [], problem } = useFetched<Phase[]>(`/runs/${run.id}/files/tree.json`, over(run) ? 3_600_000 : 400);
+  const { answer: phases = [], problem } = useFetched<Phase[]>(`/runs/${run.id}/files/tree.json`, over(run) ? 'once' : 400);
   const [chosen, choose] = useState<string>();
   const latest = phases[phases.length - 1];
   const shown = phases.find(({ at }) => at === chosen) ?? latest;

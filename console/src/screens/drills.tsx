@@ -29,7 +29,7 @@ const group_of = ({ name }: DrillOffered): string => groups.find(({ of }) => of.
 
 function All(): JSX.Element {
   const me = useMe();
-  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 3_600_000);
+  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const { runs = [] } = useRuns('drill');
   const start = useStart('drills');
   const [nodes, set_nodes] = useState(3);

@@ -13,7 +13,7 @@ export function NewBacktest(): JSX.Element {
   const me = useMe();
   const { query } = useRoute();
   const like = query.get('like');
-  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 3_600_000);
+  const { answer: choices, problem } = useFetched<RunChoices>('/runs/choices', 'once');
   const [config, set_config] = useState<string>();
   const [refused, refuse] = useState<Problem>();
   const [earlier, set_earlier] = useState(''); // why the run that this one begins with failed

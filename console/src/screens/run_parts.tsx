@@ -146,7 +146,7 @@ export const Files = ({ of: run, files }: { of: Run; files: RunFile[] }): JSX.El
 /** One run with all of it, looked at often until it has ended: then it changes no more. */
 export function Whole({ id, children }: { id: string; children: (detail: RunDetail) => ReactNode }): JSX.Element {
   const [ended, set_ended] = useState(false);
-  const { answer, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 3_600_000 : 500);
+  const { answer, problem } = useFetched<RunDetail>(`/runs/${encodeURIComponent(id)}`, ended ? 'once' : 500);
   useEffect(() => {
     if (answer && over(answer.run)) set_ended(true);
   }, [answer]);

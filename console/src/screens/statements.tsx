@@ -1,10 +1,10 @@
 // Returns, statements and the yearly export for a period, and the closed periods. An investor sees only their own.
-import { useEffect, useState, type FormEvent } from 'react';
+import { useState, type FormEvent } from 'react';
 import type { InvestorReturns, ReturnsReport } from '../api';
-import { request, useRequest } from '../request';
+import { useFetched } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
-import { Gain, Money, Share } from '../parts/figures';
+import { Figures, Gain, Money, Share } from '../parts/figures';
 import { Loading, Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
 import { is_period, period_title, periods_covering } from '../periods';
@@ -125,8 +125,7 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
     `/accounts/${encodeURIComponent(account)}${investor ? `/investors/${encodeURIComponent(investor)}` : ''}` +
     `/${report}/${encodeURIComponent(period)}`;
   const own = sees_all(me) ? undefined : me.of;
-  const { run, answer, problem } = useRequest(() => request<ReturnsReport>('GET', path(own, 'returns')));
-  useEffect(() => void run(), [run, account]);
+  const { answer, problem } = useFetched<ReturnsReport>(path(own, 'returns'), 'once');
   if (problem) return <Refused problem={problem} />;
   if (!answer) return <Loading />;
   const total = answer.account ?? answer.investors[0]?.returns;
@@ -145,8 +144,8 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
   return (
     <section>
       {total && (
-        <dl className="figures">
-          {Object.entries({
+        <Figures
+          of={{
             'Opening equity': <Money of={total.opening} />,
             Deposits: <Money of={total.deposits} />,
             Withdrawals: <Money of={total.withdrawals} />,
@@ -154,13 +153,8 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             'Closing equity': <Money of={total.closing} />,
             'Time-weighted return': <Share of={total.time_weighted} places={2} />,
             'Money-weighted return': <Share of={total.money_weighted} places={2} />,
-          }).map(([name, figure]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{figure}</dd>
-            </div>
-          ))}
-        </dl>
+          }}
+        />
       )}
       <p className="lead links">
         <span className="muted">{sealed ? 'This period is closed.' : 'These figures are provisional.'}</span>
