@@ -50,6 +50,7 @@ test('When the leader dies, an investor sees their actors move, and can continue
 
   await cluster.crash(old_leader, ['node']);
   await banner(at_leader, 'Node down.');
+  await shows(at_leader.locator('header .mode'), /^paper$/i);
   await offer.waitFor();
   await header_shows(at_follower, new RegExp(`^Up to date Node ${follower} Leader [${cluster.others(old_leader).join('')}] `));
   await actor_runs_on(at_follower, cluster.leader(follower));
@@ -74,17 +75,21 @@ test('Without a quorum no role sees a healthy account, and an operator can still
   for (const page of pages) {
     await banner(page, 'No leader.');
     await header_shows(page, /^No leader .*Data age \d+ s$/);
+    await shows(page.locator('header .mode'), /^paper$/i);
   }
-  await header_shows(operator, /Node \w Leader none/);
   await operator.locator('.open-alerts', { hasText: 'NO_LEADER' }).waitFor();
   assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Up to date|Trading is enabled|actors are running/i);
   await visit(operator, 'actors');
+  await header_shows(operator, /Node \w Leader none/);
   assert.doesNotMatch(await operator.locator('.tree').innerText(), /running/);
   await pages[0].setViewportSize({ width: 375, height: 740 });
   await eventually(async () => (await layout_problems(pages[0])).join(), 'the banner on a phone');
   assert.deepEqual(await accessibility_problems(pages[0]), []);
+  await visit(operator, 'statements');
+  await shows(operator.locator('main'), /Temporarily unavailable/);
 
   await cluster.healthy();
+  await shows(operator.locator('main'), /has seen no price/); // the report was requested again
   for (const page of pages) await header_shows(page, /^Up to date /);
 });
 

@@ -41,6 +41,27 @@ export function role_tests(world) {
     await bar.waitFor({ state: 'detached' });
   });
 
+  test('An operator has node names and the time bar only on the technical screens, or at a past moment', limit, async () => {
+    const page = await world.page('ada', { viewport: { width: 375, height: 800 } });
+    const [header, bar] = [page.locator('header .status'), page.getByRole('group', { name: 'Time', exact: true })];
+    await visit(page, 'actors/ann');
+    await bar.waitFor();
+    await shows(header, /Node tallyd Leader tallyd/);
+    const clipped = await header.locator('dd:not(.figure)').evaluateAll((names) => {
+      for (const name of names) name.textContent = 'annas-thinkpad-x1';
+      return names.map((name) => name.scrollWidth > name.clientWidth);
+    });
+    assert.deepEqual(clipped, [false, false]);
+
+    await visit(page, 'cluster');
+    await bar.waitFor({ state: 'detached' });
+    await shows(header, /Node .* Leader/);
+    await visit(page, 'orders?at=900');
+    await press(bar, 'Back to live');
+    await bar.waitFor({ state: 'detached' });
+    assert.doesNotMatch(await header.innerText(), /Node|Leader/);
+  });
+
   test('A provider sees their track record, their share and which signals traded', limit, async () => {
     world.add_user(world.data, 'pia', 'provider', 'crossing');
     const page = await world.page('pia');
@@ -57,7 +78,11 @@ export function role_tests(world) {
     const run = { id: '77', kind: 'drill', title: 'leader-killed', state: 'running', by: 'ada', asked_at: '2024-01-02T00:00:00Z' };
     const phases = [drill_phase('100', 'node-1')];
     await page.route('**/v1/runs/77', (route) => route.fulfill({ json: { run, asked: {}, said: [], files: [] } }));
-    await page.route('**/v1/runs/77/files/tree.json', (route) => route.fulfill({ json: phases }));
+    let delayed; // the first request, whose response arrives last
+    await page.route('**/v1/runs/77/files/tree.json', async (route) => {
+      if (delayed) await route.fulfill({ json: phases });
+      else delayed = route;
+    });
     const [link, tree] = [page.locator('#menu a[href$="/drills"]'), page.locator('.tree')];
     assert.ok(await link.isHidden());
     await visit(page, 'drills/77');
@@ -65,6 +90,13 @@ export function role_tests(world) {
     await shows(tree, /node-1 up account demo leader/);
     phases.push(drill_phase('2500', 'node-2'));
     await shows(tree, /node-2 up account demo leader/);
+
+    Object.assign(run, { state: 'done', outcome: 'Passed' });
+    await page.locator('.verdict').waitFor();
+    await delayed.fulfill({ json: phases.slice(0, 1) });
+    await (await delayed.request().response()).finished();
+    await visit(page, 'drills/77');
+    assert.match(await tree.innerText(), /node-2/);
     await press(page, '0.1 s The actors run on node-1');
     await shows(tree, /node-1 up/);
   });

@@ -5,7 +5,7 @@ import { useFetched } from './request';
 import { places_of } from './decimal';
 import { Mark } from './login';
 import { Help, useKeys } from './keys';
-import { sees_all, useMe } from './me';
+import { useMe } from './me';
 import { Menu } from './menu';
 import { AccountZone } from './parts/calendar';
 import { Currency, MoneyPlaces } from './parts/figures';
@@ -29,7 +29,6 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
   const { minimum_unit: unit, currency = '', time_zone } = all.find(({ account }) => account === route.account) ?? {};
   const screens = screens_of(me.role);
   const screen = screens.find(({ name }) => name === route.screen) ?? screens[0];
-  const technical = sees_all(me) || screen?.technical === true;
   const [open, set_open] = useState<'search' | 'help' | 'menu'>();
   const main = useRef<HTMLElement>(null);
   const close = (): void => set_open(undefined);
@@ -82,7 +81,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
           Search<kbd>/</kbd>
         </button>
         <TradingMode />
-        <StatusIndicator nodes={technical} />
+        <StatusIndicator nodes={screen?.node_names} />
         <Stop />
       </header>
       <nav id="menu" className={open === 'menu' ? 'open' : ''} aria-label="Screens">
@@ -135,7 +134,7 @@ export function Frame({ leave }: { leave: () => void }): JSX.Element {
         )}
       </main>
       {/* A past moment always has the bar, which is the way back to the present. */}
-      {route.account && (technical || route.at) && <TimeBar />}
+      {route.account && (screen?.time_bar || route.at) && <TimeBar />}
       {open === 'search' && <Search close={close} />}
       {open === 'help' && <Help screens={screens} close={close} />}
     </div>

@@ -52,7 +52,7 @@ export const Help = ({ screens, close }: { screens: Screen[]; close: () => void 
         <dt>
           <kbd>[</kbd> <kbd>]</kbd>
         </dt>
-        <dd>Step back or forward through the account’s history</dd>
+        <dd>Step back or forward in time, on a screen with the time bar</dd>
       </div>
       <div>
         <dt>

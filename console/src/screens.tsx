@@ -29,13 +29,15 @@ export type Screen = {
   title: string;
   key: string; // after g
   view: () => JSX.Element;
-  technical?: boolean; // investors and providers see node names and the time bar only on these screens
+  node_names?: boolean; // in the header
+  time_bar?: boolean; // other screens have it only while they show a past moment
 };
 
 export type ScreenGroup = { title?: string; collapsed?: boolean; screens: Screen[] };
 
 const charts: Screen = { name: 'charts', title: 'Price charts', key: 'h', view: Charts };
-const trace: Screen = { name: 'why', title: 'Trade trace', key: 'w', view: Why, technical: true };
+const trace: Screen = { name: 'why', title: 'Trade trace', key: 'w', view: Why, node_names: true, time_bar: true };
+const actors: Screen = { name: 'actors', title: 'Actors', key: 'a', view: Actors, node_names: true, time_bar: true };
 const own_login: Screen = { name: 'people', title: 'My login', key: 'p', view: Users };
 
 const staff: ScreenGroup[] = [
@@ -74,14 +76,14 @@ const staff: ScreenGroup[] = [
     screens: [
       { name: 'people', title: 'Users', key: 'p', view: Users },
       { name: 'audit', title: 'Audit log', key: 'u', view: Audit },
-      { name: 'cluster', title: 'Cluster', key: 'c', view: Cluster },
+      { name: 'cluster', title: 'Cluster', key: 'c', view: Cluster, node_names: true },
     ],
   },
   {
     title: 'Diagnostics',
     collapsed: true,
     screens: [
-      { name: 'actors', title: 'Actors', key: 'a', view: Actors },
+      actors,
       { name: 'journal', title: 'Journal', key: 'l', view: Journal },
       { name: 'replay', title: 'Replay', key: 'v', view: Replay },
       { name: 'drills', title: 'Drills', key: 'd', view: Drills },
@@ -98,7 +100,7 @@ const investor: ScreenGroup[] = [
       own_login,
     ],
   },
-  { title: 'In detail', screens: [trace, { name: 'actors', title: 'My actors', key: 'a', view: Actors, technical: true }] },
+  { title: 'In detail', screens: [trace, { ...actors, title: 'My actors' }] },
 ];
 
 const provider: ScreenGroup[] = [

@@ -1,4 +1,4 @@
-// Is the record sound, and does it still lead to what was decided? Going through time is the time bar's: it is on every screen.
+// Checks that the journal is intact, and that replaying it repeats every decision.
 import type { Run, RunKind } from '../api';
 import { operates, useMe } from '../me';
 import { PlainTable } from '../parts/table';
@@ -36,9 +36,12 @@ function Checks(): JSX.Element {
     <>
       <h1>Replay</h1>
       <p className="lead">
-        Every event is recorded in the journal, the account’s permanent log. To view any screen as of an earlier time, drag the
-        time bar at the bottom of the page or press <kbd>[</kbd> and <kbd>]</kbd>. You can verify the recorded history without
-        interrupting trading.
+        Every event is recorded in the journal, the account’s permanent log. To view any screen as of an earlier time, choose that
+        time in the time bar of{' '}
+        <a className="link" href={to('why')}>
+          Trade trace
+        </a>
+        , and then open the screen. You can verify the recorded history without interrupting trading.
       </p>
       {problem}
       {start.problem && <p className="refused">{start.problem.detail}</p>}
