@@ -32,8 +32,7 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
   const bool settled = abs(remaining) < closing.minimum_unit;
-  const bool needs_operator = !settled || *closing.paid > Money{};  // the exits may fill days after the command
-  out(AlertTriggered{RuleId("INVESTOR_CLOSED"), needs_operator ? Severity::warning : Severity::info, name,
+  out(AlertTriggered{RuleId("INVESTOR_CLOSED"), settled ? Severity::info : Severity::warning, name,
                      "Investor " + name + " is closed, with a payout of " + recorded_money_text(*closing.paid) + '.' +
                          (settled ? "" : " An equity of " + recorded_money_text(remaining) + " remains (see `tally statement`)."),
                      moment.now});

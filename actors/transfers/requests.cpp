@@ -104,16 +104,19 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 // sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
-  const bool unattended = tracks_unattended_withdrawals(moment.rules) &&
-                          (requested ? is_own_withdrawal(*requested->command.withdrawal) : is_loss_limit_withdrawal(settled.key));
+  const auto closing = state.closings.find(settled.investor);
+  const bool closes_investor = closing != state.closings.end() && closing->second.first == settled.key;
+  // A closing may end days after its command.
+  const bool unattended =
+      tracks_unattended_withdrawals(moment.rules) &&
+      (requested ? is_own_withdrawal(*requested->command.withdrawal) : closes_investor || is_loss_limit_withdrawal(settled.key));
   if (!requested && (!(state.policy.enabled || unattended) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
   Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
   transfer.key = settled.key;
   transfer.amount = settled.paid;
-  const auto closing = state.closings.find(settled.investor);
-  if (closing != state.closings.end() && closing->second.first == settled.key) transfer.requested_by = closing->second.second;
+  if (closes_investor) transfer.requested_by = closing->second.second;
   transfer.status = TransferStatus::collected;
   if (!requested) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.record(transfer);

@@ -22,7 +22,7 @@ void print_investor_closed(const InvestorClosingResult& result) {
   std::cout << "Closed " << result.investor.text() << ". The payout is " << shown(result.paid) << ".\n";
   if (result.transfer != 0)
     std::cout << "It is tracked as transfer " << result.transfer
-              << ". Before you send it, check in `tally transfer list` whether a second operator must approve it.\n";
+              << ". Before you send it, check in `tally status` that it needs no approval.\n";
   if (result.remaining >= result.minimum_unit)
     std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
               << result.investor.text() << "`). Run this command again to pay it out later.\n";

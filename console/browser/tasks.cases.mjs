@@ -6,6 +6,17 @@ import { confirm, fill, visit } from './fixture.mjs';
 const limit = { timeout: 300_000 };
 const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
 
+async function send_from_list(page, hasText) {
+  await visit(page, 'now');
+  await page.locator('#menu a', { hasText: 'Transfers' }).locator('.task-count').waitFor();
+  const row = page.locator('.tasks li', { hasText });
+  for (const step of ['Mark as sent…', 'Seen at the broker…']) {
+    await press(row, step);
+    await confirm(page, {});
+  }
+  await row.waitFor({ state: 'detached' });
+}
+
 export function task_tests(world) {
   test('An operator imports an investor, sends their withdrawal from the list, and closes them', limit, async () => {
     const page = await world.page('ada');
@@ -25,20 +36,14 @@ export function task_tests(world) {
     await page.keyboard.press('Escape');
 
     world.tally('investor', 'withdraw', 'ida', '300', '--by', 'ida');
-    await visit(page, 'now');
-    await page.locator('#menu a', { hasText: 'Transfers' }).locator('.task-count').waitFor();
-    const row = page.locator('.tasks li', { hasText: '300.00 by ida' });
-    for (const step of ['Mark as sent…', 'Seen at the broker…']) {
-      await press(row, step);
-      await confirm(page, {});
-    }
-    await row.waitFor({ state: 'detached' });
+    await send_from_list(page, '300.00 by ida');
     assert.equal(equity(), '600');
 
     await visit(page, 'investors');
     await press(page, 'Close an investor…');
     await confirm(page, { Investor: 'ida' });
     assert.equal(equity(), '0');
+    await send_from_list(page, '600.00 by ida');
     await visit(page, 'reconciliation');
     await press(page, 'Reconcile now');
     await page.getByText('Reconciliation is clean').waitFor();

@@ -59,7 +59,7 @@ function Progress({ first }: { first: InvestorClosingResult }): JSX.Element {
     return (
       <>
         <p>The closing has started, and continues if you leave this dialog. It is waiting: {pending}.</p>
-        <p>When it ends, an alert shows the payout. You must still send that money from your broker.</p>
+        <p>When it ends, the overview lists the payout as money to send.</p>
       </>
     );
   return (
