@@ -5,6 +5,7 @@
 #include "actors/currency_debt.hpp"
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
+#include "actors/investor/first_deposit.hpp"
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
@@ -90,6 +91,8 @@ Investor::State Investor::shown(State state) {
 void Investor::decide(const State& state, const DepositFunds& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
+  if (credits_existing_investor(state, ask, moment.rules))
+    return deny(ask.key, {"INVESTOR_EXISTS", investor_exists_text(ask.investor)}, out);
   if (state.unallotted > amount_max - ask.amount)
     return deny(ask.key,
                 {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,

@@ -3,7 +3,7 @@
 #include <boost/algorithm/string/trim.hpp>
 #include <mutex>
 
-#include "actors/investor/investor.hpp"
+#include "actors/investor/first_deposit.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "gateway/api/command_response.hpp"
@@ -84,7 +84,8 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
   const boost::json::object fields{{"message", "DepositFunds"},
                                    {"investor", request.investor.value_or(derived_investor_id(request.name))},
                                    {"amount", request.amount}};
-  const auto deposit = std::get<DepositFunds>(command_in(fields, context.who.name, context.request.idempotency_key));
+  auto deposit = std::get<DepositFunds>(command_in(fields, context.who.name, context.request.idempotency_key));
+  deposit.key = first_deposit_key(deposit.key);
   const Symbol account = account_in(context);
   if (context.mirrors.require_loaded(account) != Freshness::current)
     throw TryAgain("the account's leader is unreachable, so the name cannot be checked. Try again in a moment");
@@ -95,9 +96,7 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
         mirror.states().state<Investor>(deposit.investor.symbol()).answered.look({{}, deposit.key}, {}) != KeyMatch::no;
     return is_retry ? std::nullopt : conflict;
   });
-  if (existing)
-    throw Denied("denied INVESTOR_EXISTS: investor " + std::string(existing->text()) +
-                 " already exists. For the same person, record a deposit instead. For another person, enter an unused id");
+  if (existing) throw Denied("denied INVESTOR_EXISTS: " + investor_exists_text(*existing));
   return {deposit, request.name};
 }
 
@@ -109,7 +108,7 @@ HttpAnswer preview_new_investor(RequestContext& context) {
 }
 
 HttpAnswer add_new_investor(RequestContext& context) {
-  static std::mutex adding;  // two requests for one name must not both pass the check
+  static std::mutex adding;  // the investor entity guards its own id, but cannot see a similar id or name
   const std::scoped_lock turn(adding);
   const auto [deposit, name] = checked_first_deposit(context);
   const Symbol account = account_in(context);

@@ -1,4 +1,5 @@
 // Investors who arrive with holdings of their own, and investors who are closed.
+#include "actors/investor/first_deposit.hpp"
 #include "node/statements/reports.hpp"
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
@@ -68,6 +69,8 @@ void import_newcomer(AccountingWorld& world, Random& random) {
     violate("an investor opens with the value of their holdings", investor, "has", world.oracle().equity(investor));
   const ReturnsReport report = returns_report({&world.journal(), universe().account.symbol()}, investor, "all");
   if (report.investors.front().returns.time_weighted != Ratio{}) violate("returns start at zero", "those of", investor, "do not");
+  if (world.command(DepositFunds{first_deposit_key(command.key), investor, cash}))
+    violate("a first deposit never credits an existing investor", investor, "was credited");
   world.reconcile();
   world.log().coverage.count("opening balances checked");
 }
