@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <csignal>
+#include <iostream>
 #include <thread>
 
 #include "app/commands/played_actions.hpp"
@@ -57,6 +58,12 @@ Time playback_end(const std::string& until) {
   }
 }
 
+// `next` is the close of the first bar after the account's time, if there is one.
+std::string empty_playback_reason(Time now, std::optional<Time> next) {
+  if (next) return "The next bar closes at " + iso_time(*next) + ", which is after the chosen end. Choose a later end.";
+  return "No bar closes after the account's time, " + iso_time(now) + ", and its clock cannot be set back. Load newer prices.";
+}
+
 void play(const CommandLine& line, const PlayAsked& asked) {
   ControlClient node = running_node(data_directory(line.where), "start tallyd");
   node.about(line.where.account);
@@ -100,7 +107,13 @@ void play(const CommandLine& line, const PlayAsked& asked) {
     table.row({"splits and dividends booked", std::to_string(actions.booked())});
     result["actions"] = actions.booked();
   }
+  std::string reason;
+  if (first == end) {
+    reason = empty_playback_reason(now, first == moments.end() ? std::nullopt : std::optional(first->front().closed_at));
+    result["reason"] = reason;
+  }
   print(line, result, table);
+  if (!reason.empty() && !line.json) std::cerr << reason << '\n';
 }
 
 }  // namespace

@@ -165,6 +165,7 @@ RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
       break;
     case RunKind::play:
       outcome.sentence = "Bars played: " + std::to_string(count_in(result, "bars"));
+      if (const std::string reason = text_in(result, "reason"); !reason.empty()) outcome.sentence += ". " + reason;
       break;
     case RunKind::journal:
       tell_journal(result, outcome);
