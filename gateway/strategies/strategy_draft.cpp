@@ -2,6 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <boost/algorithm/string/predicate.hpp>
+
 #include "files/yaml_document.hpp"
 #include "node/config/yaml_keys.hpp"
 #include "node/strategies/strategy_file.hpp"
@@ -43,8 +45,10 @@ CompiledDraft compile_draft_text(const ConfigSnapshot& config, const StrategyDra
     refuse_draft_key(draft.text, "strategy",
                      "subscriptions follow the name '" + compiled.name + "'. To use another name, create a new strategy");
   if (!draft.replaces) {
-    if (std::ranges::count(config.strategies(), name, &ConfiguredStrategy::name) > 0)
-      refuse_draft_key(draft.text, "strategy", "a strategy named '" + name + "' is already running. Choose another name");
+    for (const ConfiguredStrategy& running : config.strategies())
+      if (boost::iequals(running.name, name))
+        refuse_draft_key(draft.text, "strategy",
+                         "a strategy named '" + running.name + "' is already running. Choose another name");
     compiled.setting.file = config.unused_file_name("strategies", name, ".yaml");
   }
   check_draft_files(config, compiled, draft.text);

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 
 #include "actors/subscription/wishes.hpp"
 #include "node/account/profile_commands.hpp"
@@ -57,6 +58,26 @@ std::map<std::string, std::string> protected_settings(const Bundle& bundle) {
       for (const auto& file : {binding.files.chain, binding.files.underlying, binding.files.open_interest, binding.files.trades})
         if (binding.is_option() && !file.empty()) settings[file.string()] = "";
   return settings;
+}
+
+// A new name or symbol that differs from another only in case is most likely the same instrument, whose position would be split.
+void check_distinct_products(const Profile& before, const Profile& after) {
+  std::set<ProductId> known;
+  for (const ProductDefined& defined : before.products) known.insert(defined.product);
+  std::map<std::string, ProductId> names, symbols;
+  const auto claim = [&](std::map<std::string, ProductId>& owners, const std::string& text, ProductId product) {
+    const ProductId other = owners.try_emplace(boost::to_lower_copy(text), product).first->second;
+    if (other != product && !(known.contains(other) && known.contains(product)))
+      throw BadRequest(
+          fmt::format("the names or symbols of the products {} and {} differ only in case. Use one of them. If they are "
+                      "different instruments, run tally config apply on a node",
+                      other.text(), product.text()));
+  };
+  for (const ProductDefined& defined : after.products) {
+    const std::string name(defined.product.text());
+    claim(names, name, defined.product);
+    claim(symbols, after.symbols.contains(defined.product) ? after.symbols.at(defined.product) : name, defined.product);
+  }
 }
 
 void check_held_roles(const LoggedStrategy& running, const strategy::Program& next, const StrategySetting& setting) {
@@ -163,6 +184,8 @@ void check_api_change(const Bundle& before, const Bundle& after) {
   if (!different.empty())
     throw Denied("COMMAND_LINE_ONLY: the API cannot change " + different.begin()->first +
                  ". To change programs, commands, paths or addresses, run tally config apply on a node");
+  check_distinct_products(read_profile_text(before.profile(), bundled_profile),
+                          read_profile_text(after.profile(), bundled_profile));
 }
 
 void check_needs_no_restart(const Profile& before, const Profile& after) {

@@ -140,8 +140,11 @@ class PaperAccount(Console, ProgramTest):
         del self.headers["ada"]["Idempotency-Key"]
         self.assertEqual(self.call("config")["profile"], PROFILE.replace("\n\n", "\n  - {product: QQQ, lot: 1, tick: 0.01}\n\n"))
         for cause, fields in (("already has", {"product": "QQQ"}), ("letters", {"product": "A/B"}), ("tick", {"tick": "0"}),
+                              ("only in case", {"product": "spy"}), ("only in case", {"symbol": "Qqq"}),
                               ("lot", {"lot": "1, tick: 2"}), ("EUR", {"currency": "EUR"}), ("CONFIG_CHANGED", {"base": "1"})):
             self.refuses(cause, "products", **{"base": "2", "product": "IWM", "lot": "1", "tick": "1", **fields})
+        edited = self.call("config")["profile"].replace("QQQ", "spy")
+        self.refuses("only in case", "config", base="2", files=[{"name": "profile.yaml", "text": edited}])
 
         ambiguous = prices(12, stamp="%d/%m/%Y").replace("\n", ",0\n").replace("volume,0", "volume,Dividends")
         for cause, text, more in (("the file line 2", prices().replace(",111,", ",80,", 1), {}), ("the file", "", {}),
@@ -213,6 +216,10 @@ class PaperAccount(Console, ProgramTest):
             self.upload(product, prices())
         self.change("deployments", draft=new(TREND, "SPY", "QQQ"))
         self.assertEqual(self.play("2024-01-15"), 2 * 14)
+        empty = self.call("playback", until="2024-01-10T00:00:00Z")["id"]
+        self.result(empty)
+        self.assertIn("Bars played: 0. The next bar closes at 2024-01-16", self.call("/runs/" + empty)["run"]["outcome"])
+        self.refuses("already running", "drafts/backtest", draft=new(TREND.replace("trend", "Trend")))
         self.do("investor deposit ann 90000")
         terms = "--investor ann --source trend --capital 30000 --risk 0.02 --leverage 1"
         self.do(f"subscription add ann --product SPY {terms}")
