@@ -393,6 +393,7 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.notes.assign(record_.notes().begin(), record_.notes().end());
   standing.catch_up = catch_up_;
   standing.stuck = record_.stuck_products();
+  standing.low_margin = low_margin_;
   return standing;
 }
 
@@ -488,6 +489,8 @@ RecordCoverage BrokerNode::coverage() const {
 
 void BrokerNode::note(std::string_view rule, Severity severity, std::string subject, std::string text) {
   std::lock_guard lock(mutex_);
+  if (rule == "MARGIN_LOW") low_margin_ = text;
+  if (rule == "MARGIN_RESTORED") low_margin_.clear();
   record_note(RuleId(rule), severity, std::move(subject), std::move(text));
 }
 

@@ -138,6 +138,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::uint64_t term_ = 0;
   Time recorded_at_;
   CatchUpStep catch_up_;
+  std::string low_margin_;  // not recovered, because the adapter reports it again after a start
   bool connected_ = false;
   std::string why_ = "no connection has been made yet";
   Time since_;

@@ -33,12 +33,13 @@ struct BrokerStatus {
   std::vector<StandingOrder> orders;      // open orders
   std::vector<VenuePosition> positions;   // sum of the recorded fills
   std::vector<AlertTriggered> notes;      // the most recent alerts, oldest first
-  std::optional<CatchUpStep> catch_up{};  // these two are absent in the status of an earlier release
+  std::optional<CatchUpStep> catch_up{};  // these three are absent in the status of an earlier release
   std::optional<std::vector<StuckProduct>> stuck{};
+  std::optional<std::string> low_margin{};  // the text of the alert MARGIN_LOW while it applies, or else empty
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
-                       stuck))
+                       stuck, low_margin))
 using BrokerStanding = BrokerStatus;  // released name
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);

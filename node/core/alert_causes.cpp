@@ -17,8 +17,10 @@ struct CauseCheck {
 
 constexpr CauseCheck cause_checks[] = {
     {"ACCOUNT_CATCHING_UP"},
+    {"APPROVAL_NEEDED", CauseMatch::any_subject, {"APPROVAL_PENDING", "USER_APPROVAL_PENDING"}},
     {"BARS_STUCK", CauseMatch::any_subject, {"PRODUCT_STUCK"}},
     {"BROKER_DISCONNECTED"},
+    {"CANCEL_WITHOUT_EFFECT", CauseMatch::same_subject},
     {"CASH_MISSING"},
     {"CONFIRMATION_NEEDED"},
     {"DAILY_LOSS_EXCEEDED", CauseMatch::any_subject, {"TRADING_HALTED"}},
@@ -26,12 +28,25 @@ constexpr CauseCheck cause_checks[] = {
     {"DRY_RUN"},
     {"ENTITY_STOPPED", CauseMatch::any_subject, {"ACTOR_STOPPED"}},
     {"ENTRIES_DENIED"},
-    {"FORCED_FLAT_UNFILLED", CauseMatch::any_subject, {"PRODUCT_STUCK"}, true},
+    {"EXECUTIONS_MISSING", CauseMatch::any_subject, {"PRODUCT_STUCK"}},
+    {"EXPIRY_APPROACHING", CauseMatch::same_subject},
+    {"FEES_DEFERRED"},
+    {"FILLS_MISSING", CauseMatch::any_subject, {"PRODUCT_STUCK"}},
+    {"FORCED_FLAT_UNFILLED", CauseMatch::same_subject},
+    {"FOREIGN_CASH_MISSING", CauseMatch::any_subject, {"CASH_UNASSIGNED"}},
+    {"GROSS_NOTIONAL_EXCEEDED"},
+    {"GROUP_EXIT_UNFILLED", CauseMatch::same_subject},
+    {"INPUT_QUARANTINED", CauseMatch::any_subject, {"TRADING_HALTED"}},
+    {"KEY_REFUSED", CauseMatch::any_subject, {"BROKER_DISCONNECTED"}},
+    {"LEVERAGE_EXCEEDED"},
     {"LIMIT_MISSING"},
+    {"LIVE_REVOKED", CauseMatch::any_subject, {"DRY_RUN"}},
+    {"MARGIN_LOW"},
     {"NEGATIVE_EQUITY", CauseMatch::same_subject},
     {"NODE_LOST", CauseMatch::same_subject},
     {"NODE_NOT_READY"},
     {"NO_LEADER"},
+    {"ORDER_FORGOTTEN", CauseMatch::any_subject, {"ORDER_IN_DOUBT", "PRODUCT_STUCK"}},
     {"ORDER_IN_DOUBT", CauseMatch::same_subject},
     {"ORDER_UNANSWERED", CauseMatch::any_subject, {"ORDER_IN_DOUBT"}},
     {"ORDER_UNKNOWN", CauseMatch::any_subject, {"ORDER_IN_DOUBT", "PRODUCT_STUCK"}},
@@ -40,6 +55,10 @@ constexpr CauseCheck cause_checks[] = {
     {"PRICES_STALE"},
     {"PROCESS_DOWN"},
     {"PRODUCT_STUCK", CauseMatch::same_subject},
+    {"RATE_MISSING", CauseMatch::same_subject},
+    {"RATE_STALE", CauseMatch::same_subject},
+    {"RECONCILIATION_UNSETTLED"},
+    {"REDUCTION_UNFILLED", CauseMatch::same_subject},
     {"STATUS_UNKNOWN"},
     {"STILL_IN_DOUBT", CauseMatch::any_subject, {"ORDER_IN_DOUBT"}},
     {"STRATEGY_FAILED", CauseMatch::any_subject, {"STRATEGY_PAUSED"}},
@@ -48,7 +67,11 @@ constexpr CauseCheck cause_checks[] = {
     {"STRATEGY_STALLED", CauseMatch::same_subject},
     {"SUBSCRIPTION_IDLE", CauseMatch::same_subject},
     {"TRADING_HALTED"},
+    {"VENUE_REFUSED", CauseMatch::any_subject, {"BROKER_DISCONNECTED"}},
+    {"VENUE_UNREACHABLE"},
+    {"WARM_UP_FAILED", CauseMatch::any_subject, {"STRATEGY_WARMING_UP"}, true},
     {"WITHDRAWAL_COLLECTED", CauseMatch::any_subject, {"MONEY_TO_SEND"}},
+    {"WITHDRAWAL_WAITING", CauseMatch::same_subject},
 };
 
 const CauseCheck* cause_check_of(std::string_view rule) {
@@ -58,8 +81,11 @@ const CauseCheck* cause_check_of(std::string_view rule) {
 
 // None if any subject may be affected.
 std::optional<std::vector<std::string>> affected_subjects(const CauseCheck& check, const HostedHealth& hosted,
-                                                          const std::vector<HealthProblem>& node_problems) {
+                                                          const std::vector<HealthProblem>& node_problems,
+                                                          const std::vector<AlertCause>& causes) {
   std::vector<std::string> subjects;
+  for (const AlertCause& cause : causes)
+    if (cause.rule == check.rule) subjects.push_back(cause.subject);
   for (const auto* rows : {&hosted.problems, &hosted.tasks, &node_problems})
     for (const HealthProblem& row : *rows)
       if (!row.is_alert && (row.code == check.rule || std::ranges::count(check.codes, row.code) > 0))
@@ -81,7 +107,7 @@ std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHeal
   std::vector<EndedCause> ended;
   for (const CauseCheck& check : cause_checks) {
     if (check.needs_live_clock && hosted.clock != "live") continue;
-    if (auto subjects = affected_subjects(check, hosted, node_problems))
+    if (auto subjects = affected_subjects(check, hosted, node_problems, hosted.alert_causes))
       ended.push_back({std::string(check.rule), *std::move(subjects)});
   }
   return ended;
@@ -95,11 +121,16 @@ bool has_cause_ended(const NodeHealth& health, const AccountHealth& account, std
   return at_ns <= account.hosted.alerts_checked_through && std::ranges::any_of(ended_causes(health, account), covers);
 }
 
-bool is_cause_checked(std::string_view rule) { return cause_check_of(rule) != nullptr; }
+bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::string_view subject) {
+  const CauseCheck* check = cause_check_of(rule);
+  if (!check) return false;
+  const auto subjects = affected_subjects(*check, hosted, {}, hosted.alert_causes);
+  return subjects && std::ranges::count(*subjects, subject) == 0;
+}
 
 bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::string_view subject) {
   const CauseCheck* check = cause_check_of(rule);
-  const auto subjects = affected_subjects(check ? *check : CauseCheck{rule}, hosted, {});
+  const auto subjects = affected_subjects(check ? *check : CauseCheck{rule}, hosted, {}, {});
   return !subjects || std::ranges::count(*subjects, subject) > 0;
 }
 

@@ -34,6 +34,13 @@ struct HealthProblem {
 };
 BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert))
 
+// A condition that raises an alert and is still present, but is neither a problem nor a task.
+struct AlertCause {
+  std::string rule{};
+  std::string subject{};
+};
+BOOST_DESCRIBE_STRUCT(AlertCause, (), (rule, subject))
+
 struct CatchUpHealth {
   std::string step{};  // orders, reconciliation, bars or strategies; empty once the account has caught up
   std::uint32_t done = 0;
@@ -94,10 +101,11 @@ struct HostedHealth {
   std::vector<PriceHealth> prices{};        // of the traded products, the stale ones first
   std::vector<HealthProblem> tasks{};       // wait for an operator, but do not prevent trading
   std::int64_t alerts_checked_through = 0;  // the time of the newest alert that this check knew, on the account's clock
+  std::vector<AlertCause> alert_causes{};
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
-                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through))
+                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through, alert_causes))
 
 struct ReplicaHealth {
   std::string node;

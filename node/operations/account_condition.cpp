@@ -4,6 +4,9 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/limit_watch.hpp"
+#include "node/core/alert_causes.hpp"
+#include "node/operations/entry_probe.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -37,17 +40,28 @@ void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& proble
   }
 }
 
-// The reason why the limits leave no room for any entry, or null.
-const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources& followed) {
-  const RiskLimits& limits = risk.limits;
-  if (limits.position_max == Quantity{} || limits.order_quantity_max == Quantity{} || limits.order_notional_max == Money{} ||
-      limits.gross_notional_max == Money{} || limits.leverage_max == Ratio{} || limits.open_positions_max == 0)
-    return "a risk limit is zero";
-  if (followed.followers.empty()) return nullptr;
-  const auto has_budget = [&](const auto& follower) { return budget_of(risk, follower.first.first).value_or(Money{}) > Money{}; };
-  if (risk.budgets_on && std::ranges::none_of(followed.followers, has_budget)) return "no followed source has a budget";
-  // Unallotted cash counts, because a group allots its capital only at an entry.
-  return equity(risk) < Money{} ? "the account's equity is negative" : nullptr;
+// Lists up to rows_per_code_max subjects of a rule, which then stand for all.
+std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol account) {
+  std::vector<AlertCause> causes;
+  std::map<std::string_view, std::size_t> counts;
+  const auto add = [&](const char* rule, std::string_view subject) {
+    if (++counts[rule] <= rows_per_code_max) causes.push_back({rule, std::string(subject)});
+  };
+  RiskState risk = reading.state<RiskAuthority>(account);
+  risk.violated.clear();  // it hides the violations that were reported today
+  for (const Violation& violation : violations_of(risk))
+    if (!violation.halts) causes.push_back({std::string(violation.rule), ""});
+  for (const auto& [product, state] : risk.products)
+    if (state.contract && is_open(state)) add("EXPIRY_APPROACHING", product.text());
+  for (const auto& [id, order] : reading.state<BrokerSession>(account).open)
+    if (order.cancels > 0) add("CANCEL_WITHOUT_EFFECT", id.text());
+  if (!reading.state<Reconciliation>(account).clean) add("RECONCILIATION_UNSETTLED", "");
+  reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
+    if (unwanted(state) && abs(state.position) >= state.lot) add("FORCED_FLAT_UNFILLED", name.text());
+    if (state.withdrawal) add("REDUCTION_UNFILLED", name.text());
+    if (state.slot && state.slot->status == SlotStatus::exiting) add("GROUP_EXIT_UNFILLED", state.investor.text());
+  });
+  return causes;
 }
 
 void add_order_problems(const BrokerSessionState& session, std::vector<HealthProblem>& problems) {
@@ -80,7 +94,7 @@ void add_mismatches(const std::vector<PositionMismatch>& mismatches, const RiskS
 
 }  // namespace
 
-AccountCondition read_account_condition(const Journal& journal, Symbol account) {
+AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market) {
   ShardReading reading(journal, account);
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
   condition.followed = read_followed_sources(reading);
@@ -100,14 +114,14 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account) 
   const auto& request = reading.state<Reconciliation>(account).request;
   condition.reconciling = request && (request->cause == "start" || request->cause == "reconnect");
   add_risk_problems(reading.state<RiskAuthority>(account), condition.problems);
-  if (const char* obstacle = obstacle_to_all_entries(reading.state<RiskAuthority>(account), condition.followed))
-    condition.problems.push_back({"ENTRIES_DENIED", "warning", std::string("Every entry is denied, because ") + obstacle + '.'});
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
   if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
     condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches);
+  condition.alert_causes = present_alert_causes(reading, account);
+  add_entry_obstacle(reading, account, market, condition);
   return condition;
 }
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "node/core/health.hpp"
+#include "node/core/market_view.hpp"
 #include "node/operations/idle_subscriptions.hpp"
 #include "persistence/journal.hpp"
 
@@ -23,9 +24,10 @@ struct AccountCondition {
   std::vector<std::string> unprotected{};  // subscriptions that keep a position against their source's direction
   std::set<ProductId> failed_exits{};
   std::vector<HealthProblem> tasks{};
+  std::vector<AlertCause> alert_causes{};
 };
 
 // Replays the journal from its last snapshot.
-AccountCondition read_account_condition(const Journal& journal, Symbol account);
+AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market);
 
 }  // namespace tally

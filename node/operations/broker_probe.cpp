@@ -12,7 +12,7 @@ namespace {
 constexpr int probe_connect_seconds = 1;
 
 // An earlier release lacks some of the keys.
-BrokerCondition broker_condition_in(const boost::json::object& status) {
+BrokerCondition broker_condition_in(const boost::json::object& status, const BrokerCondition& previous) {
   const auto text = [](const boost::json::value& object, const char* key) { return std::string(object.at(key).as_string()); };
   BrokerCondition condition{"connected"};
   if (!status.at("connected").as_bool()) condition = {"disconnected", std::string(status.at("why").as_string())};
@@ -23,9 +23,15 @@ BrokerCondition broker_condition_in(const boost::json::object& status) {
   if (const auto* stuck = status.if_contains("stuck"); stuck && stuck->is_array())
     for (const boost::json::value& row : stuck->as_array())
       condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
+  const auto* margin = status.if_contains("low_margin");
+  condition.hides_margin = !margin || !margin->is_string();
+  if (!condition.hides_margin) {
+    const bool is_current = condition.connection == "connected" && condition.catch_up.step.empty();
+    condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
+  }
   if (const auto* notes = status.if_contains("notes"))
     for (const boost::json::value& note : notes->as_array())
-      if (text(note, "severity") == "critical")
+      if (text(note, "severity") == "critical" && (condition.hides_margin || text(note, "rule") != "MARGIN_LOW"))
         condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
                                     Time{note.at("at").as_int64()}});
   return condition;
@@ -38,7 +44,9 @@ const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token
   if (!has_session) {
     socket_.reset();
     is_broker_ = true;
-    return condition_ = {"disconnected", "the node has no session with the broker or venue process at " + address_};
+    return condition_ = {.connection = "disconnected",
+                         .detail = "the node has no session with the broker or venue process at " + address_,
+                         .low_margin = condition_.low_margin};
   }
   const std::optional<std::string> line = is_broker_ ? request_status(stop) : std::nullopt;
   if (!line) {
@@ -49,7 +57,7 @@ const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token
   const auto* audited = std::get_if<venue_protocol::Audited>(&response);
   const boost::json::object status = audited ? boost::json::parse(audited->json).as_object() : boost::json::object();
   is_broker_ = status.contains("connected");
-  return condition_ = is_broker_ ? broker_condition_in(status) : BrokerCondition{"connected"};
+  return condition_ = is_broker_ ? broker_condition_in(status, condition_) : BrokerCondition{"connected"};
 }
 
 std::optional<std::string> BrokerProbe::request_status(const std::stop_token& stop) {

@@ -17,6 +17,8 @@ struct BrokerCondition {
   CatchUpHealth catch_up{};
   std::vector<StuckProduct> stuck{};
   std::vector<AlertTriggered> alerts{};  // its recent critical ones
+  std::string low_margin{};              // why entries are rejected, as last known
+  bool hides_margin = false;             // an earlier release only raises an alert
 };
 
 class BrokerProbe {

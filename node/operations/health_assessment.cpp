@@ -146,7 +146,48 @@ void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
   health.prices.resize(std::min(health.prices.size(), prices_listed_max));
 }
 
+bool needs_exchange_rate(const HealthObservations& seen, const ProductDefined& product) {
+  return !product.rate_product.empty() && seen.account.traded.contains(product.product) &&
+         !seen.account.ended.contains(product.product);
+}
+
+// A rate's age is taken at the product's last price, so a closed market and the wait for a bar are no problem.
+void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
+  std::set<std::string> reported;
+  for (const ProductDefined& product : seen.products) {
+    if (!needs_exchange_rate(seen, product)) continue;
+    const auto mark = seen.market.mark(product.product);
+    const auto rate = seen.market.rate(product.product);
+    if (!mark || (rate && (mark->at - rate->at) / ns_per_ms <= seen.rate_age_ms_max)) continue;
+    if (!reported.insert(product.currency).second) continue;
+    health.problems.push_back({rate ? "RATE_STALE" : "RATE_MISSING", "warning",
+                               "Entries in " + product.currency + " products are denied, because the exchange rate " +
+                                   std::string(product.rate_product.text()) +
+                                   (rate ? " has had no price since " + iso_time(rate->at) + '.' : " has no price."),
+                               product.currency});
+  }
+}
+
+// If bars drive the clock, prices can be late only because the bars of other products have moved it on.
+bool plays_only_other_products(const HealthObservations& seen) {
+  const auto is_left_behind = [&](const auto& follower) { return has_stale_price(seen, follower.first.second); };
+  const auto is_current = [&](const MarkCaptured& mark) { return mark.at >= seen.now; };
+  const auto& followers = seen.account.followed.followers;
+  return !followers.empty() && std::ranges::all_of(followers, is_left_behind) &&
+         std::ranges::any_of(seen.market.marks(), is_current);
+}
+
 }  // namespace
+
+std::vector<ProductId> rates_to_quote(const HealthObservations& seen) {
+  std::set<ProductId> rates;
+  for (const ProductDefined& product : seen.products) {
+    if (!needs_exchange_rate(seen, product)) continue;
+    const auto rate = seen.market.rate(product.product);
+    if (!rate || (seen.now - rate->at) / ns_per_ms > seen.rate_age_ms_max / 2) rates.insert(product.rate_product);
+  }
+  return {rates.begin(), rates.end()};
+}
 
 HostedHealth assess_health(const HealthObservations& seen) {
   HostedHealth health{seen.broker.connection, seen.broker.detail};
@@ -154,6 +195,8 @@ HostedHealth assess_health(const HealthObservations& seen) {
   health.venue = seen.venue;
   if (seen.simulated) health.mode = seen.broker.dry_run ? "dry_run" : *seen.simulated ? "paper" : "real";
   health.tasks = seen.account.tasks;
+  health.alert_causes = seen.account.alert_causes;
+  if (seen.broker.hides_margin) health.alert_causes.push_back({"MARGIN_LOW"});
   health.catch_up = catch_up_of(seen);
   health.mismatches = seen.account.mismatches;
   health.mismatch_counts = seen.account.mismatch_counts;
@@ -165,6 +208,8 @@ HostedHealth assess_health(const HealthObservations& seen) {
          "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."});
   if (seen.broker.dry_run)
     health.problems.push_back({"DRY_RUN", "warning", "The broker process sends no orders, not even exits."});
+  if (!seen.broker.low_margin.empty())
+    health.problems.push_back({"MARGIN_LOW", "critical", "The margin is low: " + seen.broker.low_margin + '.'});
   for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
   health.problems.insert(health.problems.end(), seen.idle_subscriptions.begin(), seen.idle_subscriptions.end());
   for (const SignalSourceId former : seen.former_strategies)
@@ -175,6 +220,10 @@ HostedHealth assess_health(const HealthObservations& seen) {
   add_stuck_products(seen, health);
   add_price_rows(seen, health);
   if (!health.stale_products.empty()) health.problems.push_back({"PRICES_STALE", "warning", stale_prices_text(health)});
+  if (!seen.live_clock || health.catch_up.step.empty()) add_rate_problems(seen, health);
+  if (!seen.live_clock && plays_only_other_products(seen))
+    health.tasks.push_back({"PRICES_NOT_PLAYED", "info", "No followed product has a current price, so every entry is denied.", "",
+                            0, "Include their bars in `tally play`."});
   health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
   return health;
 }

@@ -4,6 +4,8 @@
 // A closed market is no problem, and neither is the wait for a bar that has not closed yet.
 #pragma once
 
+#include <span>
+
 #include "node/core/market_view.hpp"
 #include "node/operations/account_condition.hpp"
 #include "node/operations/broker_probe.hpp"
@@ -26,9 +28,15 @@ struct HealthObservations {
   std::set<SignalSourceId> former_strategies{};  // that once ran on the account, and were renamed or removed
   std::string venue{};
   std::optional<bool> simulated{};  // none: the account has never connected
+  std::span<const ProductDefined> products{};
+  std::int64_t rate_age_ms_max = default_rate_age_ms_max;
 };
 
 // Leaves out the times since which each problem has lasted.
 HostedHealth assess_health(const HealthObservations& seen);
+
+// The products whose price is an exchange rate that is missing or will soon be stale. An entry would request their quotes, so
+// the monitor does too.
+std::vector<ProductId> rates_to_quote(const HealthObservations& seen);
 
 }  // namespace tally

@@ -83,6 +83,8 @@ HealthObservations HealthMonitor::initial_observations() const {
   seen.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
   seen.venue = node_.profile().venue.venue.text();
   seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
+  seen.products = node_.profile().products;
+  seen.rate_age_ms_max = node_.profile().account.rate_age_ms_max;
   seen.started_at = started_at_;
   seen.now = node_.time().now();
   return seen;
@@ -106,9 +108,13 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   }
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
+  if (const std::vector<ProductId> rates = rates_to_quote(seen); seen.knows_hours && !rates.empty())
+    node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
   HostedHealth health = assess_health(seen);
   const StatusFacts& facts = fold_.facts();
   health.alerts_checked_through = facts.newest_alert_at.ns;
+  if (facts.venue_unreachable) health.alert_causes.push_back({"VENUE_UNREACHABLE"});
+  if (facts.fees_deferred) health.alert_causes.push_back({"FEES_DEFERRED"});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, seen.now, health);
   add_alert_tasks(fold_.open_alerts(), health);
@@ -120,7 +126,7 @@ void HealthMonitor::refresh_condition() {
   if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
   fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
   const auto began = Clock::now();
-  condition_ = read_account_condition(node_.journal(), node_.account());
+  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market());
   condition_as_of_ = committed;
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
 }

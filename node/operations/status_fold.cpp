@@ -20,7 +20,7 @@ void StatusFold::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/2", restore, take, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/3", restore, take, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -31,8 +31,14 @@ void StatusFold::fold(const Entry& entry) {
   for (const Event& event : entry.events) {
     fold_open_alerts(alerts_, event.body, entry.offset);
     if (const auto* connected = std::get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
-    if (const auto* alert = std::get_if<AlertTriggered>(&event.body))
+    if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
+      if (alert->rule.text() == "VENUE_UNREACHABLE") facts_.venue_unreachable = true;
+      if (alert->rule.text() == "FEES_DEFERRED") facts_.fees_deferred = true;
+    }
+    if (std::holds_alternative<ReconciliationCompleted>(event.body)) facts_.venue_unreachable = false;
+    if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)
+      facts_.fees_deferred = fees->deferred;
     if (const auto* applied = std::get_if<TransferPolicyApplied>(&event.body))
       facts_.second_approval = applied->policy.control() == TransferControl::second_approval;
     if (std::holds_alternative<InvestorLedgerUpdated>(event.body)) facts_.funded = true;

@@ -12,10 +12,13 @@ struct StatusFacts {
   bool second_approval = false;
   bool funded = false;
   std::string last_closed_period{};
-  Time period_open_since{};  // the end of that period, or else the first time at which the account had money
+  Time period_open_since{};        // the end of that period, or else the first time at which the account had money
+  bool venue_unreachable = false;  // since the last reconciliation
+  bool fees_deferred = false;
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
-                      (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since))
+                      (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
+                       venue_unreachable, fees_deferred))
 
 class StatusFold {
  public:

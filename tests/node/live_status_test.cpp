@@ -112,6 +112,34 @@ TEST_CASE("Whatever keeps a stop-loss from firing is a problem") {
   }
 }
 
+TEST_CASE("An exchange rate is a problem only if it would deny an entry at the product's last price") {
+  WatchedAccount a;
+  std::vector<ProductDefined> products(1);
+  products[0].product = spy;
+  products[0].currency = "USD";
+  const ProductId pair = products[0].rate_product = ProductId("USDEUR");
+  a.market.define(products[0]);
+  a.seen.products = products;
+  a.seen.rate_age_ms_max = 3'600'000;
+  a.seen.now = moment(1);
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  CHECK(a.codes() == "RATE_MISSING");
+  a.market.set(MarkCaptured{pair, Price::whole(1), "bar", moment(0, 22), {}});
+  CHECK(a.codes() == "RATE_STALE");
+  CHECK(rates_to_quote(a.seen).size() == 1);
+  a.market.set(MarkCaptured{pair, Price::whole(1), "bar", moment(1), {}});
+  CHECK(rates_to_quote(a.seen).empty());
+  a.seen.now = moment(1, 23);
+  CHECK(a.codes().empty());
+}
+
+TEST_CASE("Low margin never counts as ended if the broker process is too old to report it") {
+  WatchedAccount a;
+  CHECK(is_cause_absent(assess_health(a.seen), "MARGIN_LOW", "demo"));
+  a.seen.broker.hides_margin = true;
+  CHECK_FALSE(is_cause_absent(assess_health(a.seen), "MARGIN_LOW", "demo"));
+}
+
 TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   ProblemTracker tracker;
   const auto alerts_at = [&](int seconds, int stuck) {
@@ -129,12 +157,13 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(110, 1'000).size() == 20);
 }
 
-TEST_CASE("An unacknowledged alert is a warning unless the status checks its cause") {
+TEST_CASE("An unacknowledged alert is a warning while its cause may be present and is not listed") {
   AlertGroups open;
   for (const char* rule : {"BROKER_DISCONNECTED", "MARGIN_LOW", "PRODUCT_STUCK"})
     for (const char* subject : {"a", "b"}) open.add({RuleId(rule), Severity::critical, subject, "", moment(0)}, 1);
   HostedHealth health;
   health.problems.push_back({"PRODUCT_STUCK", "critical", "", "a"});
+  health.alert_causes.push_back({"MARGIN_LOW"});
   add_alert_tasks(open, health);
   std::string tasks;
   for (const HealthProblem& task : health.tasks) tasks.append(task.severity).append(" ").append(task.code).append(";");
@@ -165,6 +194,9 @@ TEST_CASE("The cause of an alert has ended only if a later, complete check does 
   CHECK_FALSE(ended("NODE_LOST", "b"));
   CHECK_FALSE(ended("DRAWDOWN_EXCEEDED", "demo"));
   CHECK_FALSE(ended("FILL_UNKNOWN", "demo"));
+  account.hosted.alert_causes = {{"FORCED_FLAT_UNFILLED", "ann-1"}};
+  CHECK_FALSE(ended("FORCED_FLAT_UNFILLED", "ann-1"));
+  CHECK(ended("FORCED_FLAT_UNFILLED", "bob-1"));
   SECTION("The list is cut off") { account.hosted.problems.assign(rows_per_code_max, {"DRIFT_OPEN", "warning", "", "SPY"}); }
   SECTION("The check failed") { account.hosted.problems.push_back({"STATUS_UNKNOWN", "critical"}); }
   SECTION("The account is catching up") { account.hosted.catch_up.step = "orders"; }

@@ -54,6 +54,14 @@ class External(ExternalTest):
         self.await_event("order.rejected", "MARGIN_LOW")
         self.assertEqual(len(self.broker.orders), 2)
 
+        def margin_alert():
+            return next(row for row in json.loads(self.node("alert", "list", "--all", "--json")) if row["rule"] == "MARGIN_LOW")
+        self.node("alert", "ack", "MARGIN_LOW")
+        self.assertIn("critical MARGIN_LOW", self.run_tally("status", "--data", "data").stdout)
+        self.assertEqual((margin_alert()["count"], margin_alert()["ended"]), (1, False))
+        self.broker.margin = {"equity": "1000", "available": "1000", "maintenance": "0"}
+        self.eventually(lambda: margin_alert()["ended"])
+
     def test_a_liquidation_becomes_one_reconciliation_break(self):
         self.start_account()
         self.buy()

@@ -5,6 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import console_api_test
 import lifecycle_test
+from statements_test import FOREIGN_PRODUCTS
 from support import main
 
 
@@ -52,15 +53,41 @@ class Tasks(lifecycle_test.Fund):
         self.await_list(("PERIOD_TO_CLOSE", "2026-04"))
         self.run_line("replay --verify")
 
-    def test_the_payout_of_a_closed_investor_raises_a_warning_and_their_missed_signal_is_no_task(self):
+    def test_the_payout_of_a_closed_investor_is_a_task_but_their_missed_signal_is_not(self):
         self.open()
         self.bar("2026-03-02", SPY=100)
         self.invest("ann", 10000)
         self.serve("ada")
         self.close("ann")
         self.eventually(lambda: "its investor was closed" in self.run_tally("status", "--data", "data").stdout)
+        self.await_list(("MONEY_TO_SEND", "1"))
+        self.assertEqual([self.alert(rule)["severity"] for rule in ("WITHDRAWAL_COLLECTED", "INVESTOR_CLOSED")],
+                         ["warning", "info"])
+        self.run_line("transfer confirm 1")
         self.await_list()
-        self.assertEqual(self.alert("INVESTOR_CLOSED")["severity"], "warning")
+
+    def test_a_missing_rate_and_limits_without_room_are_listed_while_they_last(self):
+        self.open(FOREIGN_PRODUCTS, lifecycle_test.IN_EUROS)
+        self.bar("2026-03-02", SPY=100)
+        self.run_line("investor deposit ann 10000")
+        self.subscribe("ann-1", "ann", 10000)
+        self.serve("ada")
+        self.await_list(("RATE_MISSING", "USD"))
+        self.bar(USDEUR=2)
+        self.run_line("risk set orderNotionalMax=199")
+        self.await_list(("ENTRIES_DENIED", ""))
+        self.run_line("risk set orderNotionalMax=10000 grossNotionalMax=10000")
+        self.trade("ann-1", "long")
+        self.await_list()  # fully invested
+        self.bar(SPY=110)
+        self.await_list(("NO_ENTRY_POSSIBLE", ""))
+        self.assertFalse(self.alert("GROSS_NOTIONAL_EXCEEDED")["ended"])
+        self.trade("ann-1", "flat")
+        self.await_list()
+        self.eventually(lambda: self.alert("GROSS_NOTIONAL_EXCEEDED")["ended"])
+        del self.prices["SPY"]
+        self.bar("2026-03-20")
+        self.await_list(("PRICES_NOT_PLAYED", ""))
 
     def test_approvals_are_listed_and_a_restricted_token_is_no_second_operator(self):
         self.open()
@@ -100,6 +127,17 @@ class Tasks(lifecycle_test.Fund):
         self.assertEqual(self.equity(), {"Bob": 50, "ann-smith": 7, "ann-2": 7, "lukasz-sorby": 7})
         self.assertIn("Ann Smith", self.ok("ada", "investors"))
         self.assertRegex(self.post("investors/preview", name="李安", amount="7")["lines"][0], r"id investor-\d+$")
+
+    def test_the_account_itself_denies_the_second_of_two_first_deposits(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.serve("ada")
+        key = self.post("investors", name="ann", amount="7")["key"]
+        # The command of a second console, whose own check came too early.
+        self.assertIn("INVESTOR_EXISTS", self.refused("investor", "deposit", "ann", 7, "--key", key + "0"))
+        self.headers["ada"]["Idempotency-Key"] = key
+        self.assertTrue(self.post("investors", name="ann", amount="7")["repeated"])
+        self.assertEqual(self.equity(), {"ann": 7})
 
     def test_a_drift_is_assigned_as_its_preview_showed(self):
         broker = self.open_at_broker()
