@@ -4,11 +4,11 @@ import type { ClusterNodeRow, StatusProblem } from './api';
 import { banners_of, condition_of, label_of, type Condition } from './condition';
 import { useLatestStatus } from './latest_status';
 import { operates, sees_all, useMe } from './me';
-import { useRoute } from './route';
+import { to, useRoute } from './route';
 import { capitalized, sentence } from './rules';
 import { Resume } from './stop';
 import { stream } from './stream';
-import { count_for, waiting_in } from './tasks';
+import { count_for, remedy_of, waiting_in } from './tasks';
 import { span } from './time';
 import { useLink } from './watch';
 import './status.css';
@@ -98,7 +98,7 @@ export function StatusBanners(): JSX.Element | null {
               ))}
             </details>
           )}
-          {problem.code === 'TRADING_HALTED' && operates(me) && <Resume />}
+          {problem.code === 'TRADING_HALTED' ? operates(me) && <Resume /> : <RemedyLink of={problem} />}
           {!reachable && <button onClick={() => stream.retry()}>Retry now</button>}
           {index === 0 && alternatives.length > 0 && <Alternatives nodes={alternatives} />}
         </div>
@@ -119,14 +119,29 @@ export function TaskCount({ screen }: { screen: string }): JSX.Element | null {
 }
 
 /** The server puts the commands of a remedy between backticks. */
-export const Explanation = ({ of: { text, remedy } }: { of: StatusProblem }): JSX.Element => (
-  <>
-    {sentence(capitalized(text))}
-    {remedy && (
-      <span className="remedy">{remedy.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part))}</span>
-    )}
-  </>
-);
+export function Explanation({ of }: { of: StatusProblem }): JSX.Element {
+  const remedy = remedy_of(of).text;
+  return (
+    <>
+      {sentence(capitalized(of.text))}
+      {remedy && (
+        <span className="remedy">
+          {remedy.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part))}
+        </span>
+      )}
+    </>
+  );
+}
+
+function RemedyLink({ of }: { of: StatusProblem }): JSX.Element | null {
+  const shown = useRoute().screen || 'now';
+  const { screen } = remedy_of(of);
+  return screen && screen !== shown ? (
+    <a className="button" href={to(screen)}>
+      Open {screen === 'now' ? 'overview' : screen}
+    </a>
+  ) : null;
+}
 
 /** Links to the same screen at the other nodes. */
 const Alternatives = ({ nodes }: { nodes: ClusterNodeRow[] }): JSX.Element => (

@@ -8,8 +8,9 @@ const codes_by_screen: Record<string, string[]> = {
   reconciliation: ['DRIFT_OPEN', 'CASH_UNASSIGNED', 'CASH_MISSING', 'NOT_RECONCILED'],
   investors: ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'POSITIONS_DIFFER', 'POSITION_UNPROTECTED', 'SUBSCRIPTION_IDLE'],
   orders: ['ORDER_IN_DOUBT', 'PRODUCT_STUCK'],
-  strategies: ['STRATEGY_PAUSED', 'STRATEGY_STALLED', 'STRATEGY_MISSING', 'STRATEGY_WARMING_UP'],
-  risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED'],
+  strategies: ['STRATEGY_PAUSED', 'STRATEGY_STALLED', 'STRATEGY_MISSING', 'STRATEGY_WARMING_UP', 'STRATEGIES_OFF'],
+  risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED', 'NO_ENTRY_POSSIBLE', 'MARGIN_LOW'],
+  products: ['RATE_MISSING', 'RATE_STALE', 'PRICES_NOT_PLAYED'],
   cluster: ['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'CONFIRMATION_NEEDED'],
   statements: ['PERIOD_TO_CLOSE'],
   people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE'],
@@ -19,6 +20,32 @@ const codes_by_screen: Record<string, string[]> = {
 
 export const screen_for = ({ code, is_alert }: StatusProblem): string =>
   (!is_alert && Object.entries(codes_by_screen).find(([, codes]) => codes.includes(code))?.[0]) || 'alerts';
+
+/** The server's remedies name commands. These replace them if the console can do the same. */
+const remedies: Record<string, string> = {
+  DRIFT_OPEN: 'Reconcile again, and assign the break if it remains.',
+  NOT_RECONCILED: 'Reconcile, and assign any breaks.',
+  CASH_UNASSIGNED: 'If it is a deposit, record it and reconcile again. Otherwise assign the break.',
+  CASH_MISSING: 'Compare the broker’s statement with the recorded deposits and withdrawals, and reconcile again.',
+  TRADING_HALTED: 'Resume trading when the cause is gone.',
+  LIMIT_MISSING: 'Set the missing limits.',
+  ENTRIES_DENIED: 'Review the limits and budgets.',
+  ACTOR_STOPPED: 'Resume the stopped actors.',
+  ORDER_IN_DOUBT: 'If this lasts, make sure at the broker that the order cannot fill, and resolve it on the overview.',
+  PRODUCT_STUCK: 'Check its orders and alerts. If you must exit now, do so at the broker.',
+  STRATEGY_PAUSED: 'Fix the cause, or close the strategy’s positions.',
+  STRATEGY_STALLED: 'Restore the strategy’s prices, or close its positions.',
+  STRATEGY_MISSING: 'Deploy it again under that name, or close its positions.',
+  POSITION_UNPROTECTED: 'Close the position on its investor’s page.',
+  DRY_RUN: 'Approve trading on the overview, or start a separate broker process with `--live`.',
+};
+
+/** Only operators and auditors get a remedy. `screen` is where to apply it. */
+export function remedy_of(problem: StatusProblem): { text: string | undefined; screen?: string } {
+  const text = problem.remedy && !problem.is_alert ? remedies[problem.code] : undefined;
+  if (!text) return { text: problem.remedy };
+  return { text, screen: ['ORDER_IN_DOUBT', 'DRY_RUN'].includes(problem.code) ? 'now' : screen_for(problem) };
+}
 
 const severities = ['critical', 'warning', 'info'];
 
@@ -53,7 +80,14 @@ export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems'
   if (present('NOT_RECONCILED')) return not_reconciled;
   if (present('DRY_RUN')) return 'No order is sent during a dry run';
   if (present('LIMIT_MISSING') || present('ENTRIES_DENIED')) return 'The risk limits deny every entry';
-  if (tasks.some(({ code }) => code === 'MARGIN_LOW')) return 'The broker reported low margin, so entries may be rejected';
+  if (present('MARGIN_LOW')) return 'Entries are rejected, because the margin is low';
+  if (present('RATE_MISSING') || present('RATE_STALE')) return 'Entries in a foreign currency are denied without a current rate';
+  const listed = (code: string): StatusProblem | undefined => tasks.find((task) => task.code === code);
+  if (listed('NO_ENTRY_POSSIBLE')) return 'The risk limits leave no room for another entry';
+  if (listed('STRATEGIES_OFF')) return 'Every followed strategy is switched off';
+  if (listed('PRICES_NOT_PLAYED')) return 'Every entry is denied until a followed product has prices';
+  // The broker process of an earlier release only raises the alert.
+  if (listed('MARGIN_LOW')?.severity === 'warning') return 'The broker reported low margin, so entries may be rejected';
   if (!problems.every(allows_trading)) return 'Some entries and stop-losses may not be executed now';
   return undefined;
 }

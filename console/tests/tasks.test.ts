@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StatusProblem } from '../src/api';
-import { count_for, has_ended, trading_obstacle, waiting_in } from '../src/tasks';
+import { count_for, has_ended, remedy_of, trading_obstacle, waiting_in } from '../src/tasks';
 
 const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => ({ code, severity: 'warning', text: '', ...rest });
 
@@ -24,4 +24,18 @@ test('An alert has not ended while its subject is affected, or before it is chec
   assert.ok(has_ended(alert, status));
   for (const change of [{ subject: 'b' }, { rule: 'MARGIN_LOW' }, { at: '2026-01-05T10:00:00.5Z' }])
     assert.ok(!has_ended({ ...alert, ...change }, status));
+});
+
+test('A task that prevents every entry is an obstacle, but a margin alert that has ended is not', () => {
+  const obstacle = (code: string) => trading_obstacle({ problems: [], tasks: [row(code, { severity: 'info' })] });
+  for (const code of ['NO_ENTRY_POSSIBLE', 'STRATEGIES_OFF', 'PRICES_NOT_PLAYED']) assert.ok(obstacle(code), code);
+  assert.equal(obstacle('MARGIN_LOW'), undefined);
+});
+
+test('A remedy leads to a screen if the console can apply it, and investors get none', () => {
+  const remedy = 'Run `tally something`.';
+  assert.equal(remedy_of(row('DRIFT_OPEN', { remedy })).screen, 'reconciliation');
+  assert.doesNotMatch(remedy_of(row('DRIFT_OPEN', { remedy })).text ?? '', /tally/);
+  assert.deepEqual(remedy_of(row('NODE_LOST', { remedy })), { text: remedy });
+  assert.deepEqual(remedy_of(row('DRIFT_OPEN')), { text: undefined });
 });

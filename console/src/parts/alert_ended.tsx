@@ -8,8 +8,10 @@ export function Ended({ of }: { of: RaisedAlert[] }): JSX.Element | null {
   const { account, at } = useRoute();
   const status = useLatestStatus()?.status.accounts.find((one) => one.account === account);
   return !at && status?.current && of.every((alert) => has_ended(alert, status)) ? (
-    <strong className="ended" title="The cause of this alert is no longer present">
-      Ended
-    </strong>
+    <>
+      <strong className="ended" title="The cause of this alert is no longer present">
+        Ended
+      </strong>{' '}
+    </>
   ) : null;
 }

@@ -1,5 +1,5 @@
 // Reconciliation with the broker, and the differences that wait to be assigned.
-import { useContext, useState } from 'react';
+import { useContext, useEffect, useRef, useState } from 'react';
 import type { DriftRow as Drift, ReconciliationReport } from '../api';
 import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
@@ -15,6 +15,14 @@ export function Reconciliation(): JSX.Element {
   const { at } = useRoute();
   const drifts = useWatch('drifts');
   const compare = useRequest((key) => below<ReconciliationReport>('/reconciliations', {}, key));
+  const open = drifts.rows.filter((drift) => drift.open);
+  // A result is out of date once a break contradicts it, whichever console or reconciliation changed that break.
+  const open_before = useRef(open.length);
+  useEffect(() => {
+    const change = open.length - open_before.current;
+    open_before.current = open.length;
+    if (compare.answer && (compare.answer.clean ? change > 0 : change < 0)) compare.forget();
+  }, [open.length, compare.answer, compare.forget]);
   return (
     <>
       <header className="head">
@@ -33,7 +41,7 @@ export function Reconciliation(): JSX.Element {
           </p>
         ))}
       </div>
-      <Shown watch={{ ...drifts, rows: drifts.rows.filter(({ open }) => open) }} empty="No reconciliation break is open.">
+      <Shown watch={{ ...drifts, rows: open }} empty="No reconciliation break is open.">
         {({ rows }) => <Drifts open={rows} />}
       </Shown>
     </>

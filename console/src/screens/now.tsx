@@ -52,7 +52,7 @@ export function Now(): JSX.Element {
               <div>
                 <dt>P&amp;L</dt>
                 <dd>
-                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} />
+                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} places={2} />
                 </dd>
               </div>
               <div>
@@ -118,6 +118,7 @@ function Health({ of: row }: { of: Overview }): JSX.Element {
       <>
         <ul className="health" aria-label="Health">
           <li className="bad">The account’s health is unknown, because the data on this page is not current</li>
+          <li className="bad">Tasks, such as money to send, cannot be listed until it is current again</li>
         </ul>
         <OpenAlerts />
       </>

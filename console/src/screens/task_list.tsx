@@ -26,7 +26,7 @@ export function TaskList(): JSX.Element {
   const row_of = (task: StatusProblem): JSX.Element => {
     const { code, subject = '', severity, is_alert } = task;
     const actions = operates(me) && !is_alert ? actions_of(task) : [];
-    // A remedy is for the command line, and a critical problem has it in its banner.
+    // An action replaces the remedy, and a critical problem has it in its banner.
     const explains = actions.length === 0 && !is_alert && severity === 'warning';
     return (
       <li key={`${code} ${subject} ${task.text}`} className={severity} data-code={code}>
@@ -93,7 +93,7 @@ function TaskLink({ of: task }: { of: StatusProblem }): JSX.Element {
   const of_subscription = screen === 'investors' && !['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING'].includes(code);
   const owner = useWatch(of_subscription && 'subscriptions').rows.find(({ subscription }) => subscription === subject)?.investor;
   const has_page = ['investors', 'strategies', 'statements'].includes(screen) && !of_subscription && code !== 'STRATEGY_MISSING';
-  const href = owner ? to(screen, owner, subject) : has_page ? to(screen, subject) : to(screen);
+  const href = owner ? to(screen, owner, subject) : has_page && subject ? to(screen, subject) : to(screen);
   const closes = code === 'PERIOD_TO_CLOSE' && operates(me);
   return (
     <a className="button" href={closes ? `${href}?close` : href}>
