@@ -5,6 +5,26 @@
 #include "app/backtest/figures.hpp"
 
 namespace tally::backtest {
+namespace {
+
+// Finds the newest point of a series for times that never decrease.
+class PointCursor {
+ public:
+  PointCursor() = default;
+  explicit PointCursor(const Thinned& series) : points_(series.points()) {}
+
+  // Null before the first point.
+  const ThinPoint* newest(std::int64_t at) {
+    while (passed_ < points_.size() && points_[passed_].at <= at) ++passed_;
+    return passed_ == 0 ? nullptr : &points_[passed_ - 1];
+  }
+
+ private:
+  std::span<const ThinPoint> points_;
+  std::size_t passed_ = 0;
+};
+
+}  // namespace
 
 Benchmark::Benchmark(const Config& config) : config_(config) {
   for (std::size_t series = 0; series < config.bars.size(); ++series) {
@@ -52,25 +72,26 @@ std::vector<const Benchmark::Holding*> Benchmark::holdings(FirstPrices first) co
   return bought;
 }
 
-// Until a product's first bar, its part of the money is cash.
-double Benchmark::growth(const Holding& holding, Time at, FirstPrices first, const PriceOf& price_of) {
-  const std::optional<double> price =
-      holding.settled && holding.settled->first < at ? holding.settled->second : price_of(holding.series);
+// Until a product's first bar, its part of the money is cash. `price` and `rate` are null if there is none.
+inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices first, const double* price, const double* rate) {
+  if (holding.settled && holding.settled->first < at) price = &holding.settled->second;
   if (!price) return 1;
   const auto later = std::ranges::lower_bound(holding.shares, at, {}, &std::pair<Time, double>::first);
   const double grown =
       *price / number_of(*first[holding.series]) * (later == holding.shares.begin() ? 1 : std::prev(later)->second);
-  const std::optional<double> rate = holding.rate_series ? price_of(*holding.rate_series) : std::nullopt;
-  if (!rate || !first[*holding.rate_series]) return grown;
+  if (!rate || !holding.rate_series || !first[*holding.rate_series]) return grown;
   const double change = *rate / number_of(*first[*holding.rate_series]);
   return holding.rate_is_inverted ? grown / change : grown * change;
 }
 
 double Benchmark::total_return(FirstPrices first, const std::function<Price(ProductId)>& mark) const {
-  const auto price_of = [&](std::size_t series) { return std::optional(number_of(mark(config_.bars[series].product))); };
+  const auto price_of = [&](std::size_t series) { return number_of(mark(config_.bars[series].product)); };
   const std::vector<const Holding*> bought = holdings(first);
   statistics::Sum grown;
-  for (const Holding* holding : bought) grown.add(growth(*holding, Time{INT64_MAX}, first, price_of));
+  for (const Holding* holding : bought) {
+    const double price = price_of(holding->series), rate = holding->rate_series ? price_of(*holding->rate_series) : 1;
+    grown.add(growth(*holding, Time{INT64_MAX}, first, &price, &rate));
+  }
   return bought.empty() ? Conduct::none : grown.value() / static_cast<double>(bought.size()) - 1;
 }
 
@@ -79,25 +100,19 @@ std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first, const
   const std::vector<const Holding*> bought = holdings(first);
   if (bought.empty()) return {};
   std::vector<ThinPoint> points = bought.size() == 1 ? closes[bought.front()->series].points() : samples.points();
-  const auto newest = [&](std::size_t series, std::int64_t at) {
-    const std::vector<ThinPoint>& prices = closes[series].points();
-    const auto after = std::ranges::upper_bound(prices, at, {}, &ThinPoint::at);
-    return after == prices.begin() ? nullptr : &*std::prev(after);
-  };
-  for (ThinPoint& point : points) {
-    const auto price_of = [&](std::size_t series) {
-      const ThinPoint* found = newest(series, point.at);
-      return found ? std::optional(found->last) : std::nullopt;
-    };
-    double value = 0;
-    for (const Holding* holding : bought) {
-      const ThinPoint* priced = newest(holding->series, point.at);  // the number of shares must be that of the price's time
+  const double part = initial / static_cast<double>(bought.size());
+  for (ThinPoint& point : points) point.last = 0;
+  for (const Holding* holding : bought) {
+    PointCursor prices(closes[holding->series]);
+    PointCursor rates = holding->rate_series ? PointCursor(closes[*holding->rate_series]) : PointCursor();
+    for (ThinPoint& point : points) {
+      const ThinPoint *price = prices.newest(point.at), *rate = rates.newest(point.at);
       const bool ended = holding->settled && holding->settled->first.ns < point.at;
-      value += initial / static_cast<double>(bought.size()) *
-               growth(*holding, {priced && !ended ? priced->at : point.at}, first, price_of);
+      const Time at{price && !ended ? price->at : point.at};  // the number of shares must be that of the price's time
+      point.last += part * growth(*holding, at, first, price ? &price->last : nullptr, rate ? &rate->last : nullptr);
     }
-    point.low = point.high = point.last = value;
   }
+  for (ThinPoint& point : points) point.low = point.high = point.last;
   return points;
 }
 

@@ -34,10 +34,9 @@ class Benchmark {
     std::vector<std::pair<Time, double>> shares{};     // per share bought, after each time
     std::optional<std::pair<Time, double>> settled{};  // the final price
   };
-  using PriceOf = std::function<std::optional<double>(std::size_t series)>;
 
   std::vector<const Holding*> holdings(FirstPrices first) const;
-  static double growth(const Holding& holding, Time at, FirstPrices first, const PriceOf& price_of);
+  static double growth(const Holding& holding, Time at, FirstPrices first, const double* price, const double* rate);
 
   const Config& config_;
   std::vector<Holding> holdings_;

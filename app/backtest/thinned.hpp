@@ -21,12 +21,13 @@ class Thinned {
 
   void add(std::int64_t at, double value) {
     if (filled_ == 0) {
+      if (points_.empty()) points_.reserve(points_max);
       if (points_.size() == points_max) halve();
       points_.push_back({at, value, value, value});
     }
     ThinPoint& point = points_.back();
     point = {at, std::min(point.low, value), std::max(point.high, value), value};
-    filled_ = (filled_ + 1) % length_;
+    if (++filled_ == length_) filled_ = 0;
   }
 
   const std::vector<ThinPoint>& points() const { return points_; }
