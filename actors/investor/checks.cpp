@@ -77,8 +77,9 @@ Denial investor_cash_short(const State& state, const Moment& moment, LegacyText 
 }
 
 Money debt_of(const State& state, const Investor::Holding& holding) {
-  const bool valued = state.insolvent || holding.stake.position == Quantity{};  // otherwise the mark may be old
-  return valued ? std::max(-equity(holding.stake, mark_of(state, holding.product)) - holding.buffer, Money{}) : Money{};
+  const bool flat = holding.stake.position == Quantity{};
+  if (!flat && !state.insolvent) return {};  // the mark may be old
+  return std::max(-equity(holding.stake, flat ? Price{} : mark_of(state, holding.product)) - holding.buffer, Money{});
 }
 
 Money unfunded_delivery(const State& state, const Investor::Holding& holding) {

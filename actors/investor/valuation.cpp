@@ -9,6 +9,11 @@ namespace {
 
 Money foreign_net(const Stake& stake) { return stake.foreign ? stake.foreign->net() : Money{}; }
 
+// Most members of a large group are flat, and need no search for their mark.
+Money holding_equity(const Investor::State& state, const Investor::Holding& holding) {
+  return equity(holding.stake, holding.stake.position == Quantity{} ? Price{} : mark_of(state, holding.product));
+}
+
 }  // namespace
 
 Price mark_of(const Investor::State& state, ProductId product) {
@@ -25,13 +30,13 @@ Money pooled_cash(const Investor::State& state) {
 Money group_equity(const Investor::State& state, GroupId group) {
   Money sum = state.groups.at(group).pool;
   for (const auto& [subscription, holding] : state.holdings)
-    if (holding.group == group) sum += equity(holding.stake, mark_of(state, holding.product));
+    if (holding.group == group) sum += holding_equity(state, holding);
   return sum;
 }
 
 Money virtual_capital(const Investor::State& state) {
   Money sum = state.unallotted + state.buffer + state.receivable - state.payable;
-  for (const auto& [subscription, holding] : state.holdings) sum += equity(holding.stake, mark_of(state, holding.product));
+  for (const auto& [subscription, holding] : state.holdings) sum += holding_equity(state, holding);
   return sum;
 }
 
