@@ -15,6 +15,10 @@ namespace {
 
 constexpr std::int64_t group_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
+constexpr std::size_t wide_group_products_max = 2'000;
+
+std::size_t group_size_max(const Moment& moment) { return moment.rules >= 7 ? wide_group_products_max : 500; }
+
 Content group_content(std::uint64_t digest) { return {Investor::Asked::group, {}, {}, {}, {}, false, {}, {}, digest}; }
 
 std::uint64_t group_digest(std::string text, GroupId group, const std::vector<ProductId>& products) {
@@ -42,12 +46,17 @@ std::uint64_t group_digest(const ChangeGroup& command) {
 
 Denial group_out_of_range(std::string reason) { return {"GROUP_OUT_OF_RANGE", std::move(reason)}; }
 
-Denial judge_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken) {
+Denial judge_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken,
+                         const Moment& moment) {
   std::set<ProductId> seen;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(group)) seen.insert(holding.product);
-  if (seen.size() + products.size() > group_products_max)
-    return group_out_of_range("a group has at most " + std::to_string(group_products_max) + " products");
+  if (const std::size_t size = seen.size() + products.size(); size > group_size_max(moment)) {
+    std::string reason = "a group has at most " + std::to_string(group_size_max(moment)) + " products";
+    if (moment.rules >= 7)
+      reason += ", but this one would have " + std::to_string(size) + ". Use fewer products, or divide them among several groups";
+    return group_out_of_range(std::move(reason));
+  }
   for (const ProductId product : products) {
     const std::string name = std::string(group.text()) + '.' + std::string(product.text());
     if (product.empty()) return {"NAME_MISSING", "a product's name is empty"};
@@ -61,9 +70,9 @@ Denial judge_new_members(const Investor::State& state, GroupId group, const std:
   return {};
 }
 
-Denial judge_slots(std::int64_t slots) {
-  if (slots >= 1 && slots <= static_cast<std::int64_t>(group_products_max)) return {};
-  return group_out_of_range("slots must be between 1 and " + std::to_string(group_products_max));
+Denial judge_slots(std::int64_t slots, const Moment& moment) {
+  if (slots >= 1 && slots <= static_cast<std::int64_t>(group_size_max(moment))) return {};
+  return group_out_of_range("slots must be between 1 and " + std::to_string(group_size_max(moment)));
 }
 
 Denial judge_pool_change(const Investor::State& state, Money change, Money pool, Money unit, const Moment& moment) {
@@ -79,8 +88,8 @@ Denial judge_new_group(const Investor::State& state, const AddGroup& command, co
   if (command.group.empty() || command.source.empty() || command.products.empty())
     return {"NAME_MISSING", "a group requires a name, a signal source and at least one product"};
   if (state.groups.contains(command.group)) return {"GROUP_EXISTS", "a group with this name already exists"};
-  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken)) return denial;
-  if (Denial denial = judge_slots(command.slots)) return denial;
+  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
+  if (Denial denial = judge_slots(command.slots, moment)) return denial;
   for (const std::int64_t ms : {command.timing.window_ms, command.timing.exit_wait_ms})
     if (ms < 0 || ms > group_wait_ms_max)
       return group_out_of_range("the window and the wait for exits must be from 0 to 30 days");
@@ -98,8 +107,8 @@ Denial judge_group_change(const Investor::State& state, const ChangeGroup& comma
   if (group == state.groups.end()) return {"UNKNOWN_GROUP", "this investor has no group of this name"};
   if (command.capital == Money{} && !command.slots && !command.active && command.products.empty() && !command.same_open)
     return group_out_of_range("specify the capital, the slots, the activity or products to add");
-  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken)) return denial;
-  if (Denial denial = judge_slots(command.slots.value_or(group->second.slots))) return denial;
+  if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
+  if (Denial denial = judge_slots(command.slots.value_or(group->second.slots), moment)) return denial;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(command.group) && command.by_investor && command.active == true && !holding.ceiling.active)
       return {"OPERATOR_REQUIRED", "an operator deactivated this group, so only an operator can activate it"};

@@ -200,6 +200,22 @@ TEST_CASE("A group's capital, slots, activity and products can be changed") {
   CHECK(account.submit(change) == "OPERATOR_REQUIRED");
 }
 
+TEST_CASE("A group has at most 500 products and slots under earlier rules") {
+  Rotation account;
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, 6});
+  ChangeGroup wider = account.change();
+  for (int i = 4; i < 501; ++i) wider.products.emplace_back("P" + std::to_string(i));
+  REQUIRE(account.submit(wider) == "GROUP_OUT_OF_RANGE");
+  CHECK(account.rig.all<CommandDenied>().back().reason == "a group has at most 500 products");
+  ChangeGroup more_slots = account.change();
+  more_slots.slots = 501;
+  CHECK(account.submit(more_slots) == "GROUP_OUT_OF_RANGE");
+
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules});
+  more_slots.key = account.key();
+  CHECK(account.submit(more_slots) == "");
+}
+
 TEST_CASE("A bad group command is denied and changes nothing") {
   Rotation account;
   const auto denial = [&](auto edit) {
@@ -223,7 +239,7 @@ TEST_CASE("A bad group command is denied and changes nothing") {
   CHECK(account.pool() == "30000");
 }
 
-TEST_CASE("One pool serves 500 products, and no more") {
+TEST_CASE("One pool serves 500 products, and more can be added") {
   MultiProductAccount account(100'000);
   AddGroup add{account.key(), GroupId("g"), account.ann, account.source, {}, Money::whole(100'000), 10, account.terms()};
   for (int i = 0; i < 500; ++i) {
@@ -235,7 +251,7 @@ TEST_CASE("One pool serves 500 products, and no more") {
   REQUIRE(account.submit(add) == "");
   ChangeGroup more{account.key(), add.group, account.ann};
   more.products = {ProductId("Q")};
-  CHECK(account.submit(more) == "GROUP_OUT_OF_RANGE");
+  CHECK(account.submit(more) == "");
   for (int i = 0; i < 500; i += 40) account.signal("P" + std::to_string(i), 1);
   account.wait_seconds(1);
   for (int i = 0; i < 500; i += 40) CHECK(account.position("g.P" + std::to_string(i)) == (i < 400 ? "100" : "0"));

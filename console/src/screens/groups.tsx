@@ -52,9 +52,10 @@ export function AddGroup({ investor, free, close }: { investor: string; free: st
   const leverage = useNumber('1');
   const add = useRequest((key, body: object) => command({ message: 'AddGroup', investor, ...body }, key));
   const products = products_in(listed);
+  const named = products.length > 30 ? `${products.length} products` : products.join(', ');
   const summary = group && source && products.length > 0 && capital.value && slots.value && leverage.value && (
     <>
-      Reserve <Amount of={capital.value} /> of the cash of {investor} to follow {source} in {products.join(', ')}, with at most{' '}
+      Reserve <Amount of={capital.value} /> of the cash of {investor} to follow {source} in {named}, with at most{' '}
       {slots.value} positions at a leverage of up to {leverage.value}×?
     </>
   );
