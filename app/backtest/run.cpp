@@ -17,6 +17,7 @@ namespace tally::backtest {
 namespace {
 
 constexpr const char* source = "backtest:bars";
+constexpr std::size_t fully_recorded_products_max = 24;  // a group in a larger universe leaves most products idle
 
 // Other facts need no history, because a backtest books them on time.
 bool covers_a_period(const AccountFact& fact) {
@@ -162,7 +163,8 @@ void Run::set_up_account() {
 }
 
 void Run::submit(Message message, const std::string& what) {
-  submit_or_throw(std::move(message), *began_, config_.file.string() + ": the account denied " + what);
+  const std::string file = config_.made_up.empty() ? config_.file.string() + ": " : "";  // a default configuration has none
+  submit_or_throw(std::move(message), *began_, file + "the account denied " + what);
 }
 
 // A run without a part of its setup would look like a strategy that does not trade, and one without a fact would be wrong.
@@ -238,6 +240,8 @@ EngineHooks Run::hooks() {
         Price::from_units(config_.product(bars.product)->tick.units() * config_.profile.venue.half_spread_ticks));
   EngineHooks hooks;
   hooks.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
+  if (!config_.groups.empty() && config_.bars.size() > fully_recorded_products_max)
+    hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
   hooks.show = [this](const BarObserved& bar) { show(bar); };
   if (!config_.facts.empty() || !config_.signals.empty())
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};

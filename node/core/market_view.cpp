@@ -164,35 +164,57 @@ bool MarketView::needs_all_marks(const Message& input) const {
       input);
 }
 
+template <class Visit>
+void MarketView::for_each_seen(Selection only, Visit visit) const {
+  if (!only) {
+    for (const auto& [product, seen] : seen_) visit(product, seen);
+    return;
+  }
+  for (const ProductId product : *only)
+    if (const auto it = seen_.find(product); it != seen_.end()) visit(product, it->second);
+}
+
 void MarketView::capture(const Message& input, std::vector<Message>& captured) const {
+  capture_selected(input, nullptr, captured);
+}
+
+void MarketView::capture_only(const Message& input, const std::vector<ProductId>& products,
+                              std::vector<Message>& captured) const {
+  capture_selected(input, &products, captured);
+}
+
+void MarketView::capture_selected(const Message& input, Selection only, std::vector<Message>& captured) const {
   std::lock_guard lock(mutex_);
   if (const auto* signal = std::get_if<SendSignal>(&input)) return capture_for_entry(signal->product, captured);
   if (is_any_of<EnterLate>(input))
-    for (const auto& [product, seen] : seen_) capture_one(product, captured);
-  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, captured);
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input)) return capture_for_investor(withdrawal->investor, captured);
-  if (const auto* closing = std::get_if<CloseInvestor>(&input)) return capture_for_investor(closing->investor, captured);
-  if (is_any_of<ImportBalances>(input)) return capture_marks({}, captured);
+    for_each_seen(only, [&](ProductId product, const Seen&) { capture_one(product, captured); });
+  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, only, captured);
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input))
+    return capture_for_investor(withdrawal->investor, only, captured);
+  if (const auto* closing = std::get_if<CloseInvestor>(&input))
+    return capture_for_investor(closing->investor, only, captured);
+  if (is_any_of<ImportBalances>(input)) return capture_marks({}, only, captured);
   if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
-    return capture_marks(change->investor, captured);
+    return capture_marks(change->investor, only, captured);
   if (const auto* step = std::get_if<AdvanceTransfer>(&input))
-    return step->prices_for.empty() ? capture_marks({}, captured) : capture_for_investor(step->prices_for, captured);
+    return step->prices_for.empty() ? capture_marks({}, only, captured) : capture_for_investor(step->prices_for, only, captured);
   if (is_any_of<ConvertCash>(input))
     for (const ProductId pair : pairs_) capture_one(pair, captured);
-  if (needs_all_marks(input)) capture_marks({}, captured);
+  if (needs_all_marks(input)) capture_marks({}, only, captured);
 }
 
-void MarketView::capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const {
+void MarketView::capture_at_deadline(const DeadlineReached& deadline, Selection only, std::vector<Message>& captured) const {
   const EntityRef& target = deadline.target;
   if (target.kind == EntityKind::signal) capture_for_entry(ProductId(target.key), captured);
   if (target.kind == EntityKind::netting_book) capture_one(ProductId(target.key), captured);
-  if (target.kind == EntityKind::risk_authority) capture_marks_of_day(deadline.at, captured);
-  if (target.kind == EntityKind::investor) capture_for_investor(InvestorId(target.key), captured);
+  if (target.kind == EntityKind::risk_authority) capture_marks_of_day(deadline.at, only, captured);
+  if (target.kind == EntityKind::investor) capture_for_investor(InvestorId(target.key), only, captured);
   if (target.kind == EntityKind::subscription)
-    for (const auto& [product, seen] : seen_) capture_one(product, captured);
+    for_each_seen(only, [&](ProductId product, const Seen&) { capture_one(product, captured); });
   if (target.kind == EntityKind::treasury)
-    for (const auto& [product, seen] : seen_)
+    for_each_seen(only, [&](ProductId product, const Seen&) {
       if (const MarkCaptured* mark = mark_as_of(product, deadline.at)) captured.emplace_back(with_rate(*mark, deadline.at));
+    });
 }
 
 void MarketView::capture_for_entry(ProductId product, std::vector<Message>& captured) const {
@@ -200,8 +222,8 @@ void MarketView::capture_for_entry(ProductId product, std::vector<Message>& capt
   capture_one(product, captured);
 }
 
-void MarketView::capture_for_investor(InvestorId investor, std::vector<Message>& captured) const {
-  capture_marks(investor, captured);
+void MarketView::capture_for_investor(InvestorId investor, Selection only, std::vector<Message>& captured) const {
+  capture_marks(investor, only, captured);
   for (const ProductId pair : pairs_)
     if (const auto it = seen_.find(pair); it != seen_.end() && it->second.top) captured.emplace_back(*it->second.top);
 }
@@ -213,21 +235,21 @@ void MarketView::capture_one(ProductId product, std::vector<Message>& captured) 
   if (it->second.top) captured.emplace_back(*it->second.top);
 }
 
-void MarketView::capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const {
-  for (const auto& [product, seen] : seen_) {
-    if (!seen.mark) continue;
+void MarketView::capture_marks(const std::optional<InvestorId>& asked_by, Selection only, std::vector<Message>& captured) const {
+  for_each_seen(only, [&](ProductId, const Seen& seen) {
+    if (!seen.mark) return;
     MarkCaptured mark = with_rate(*seen.mark, end_of_time);
     mark.asked_by = asked_by;
     captured.emplace_back(std::move(mark));
-  }
+  });
 }
 
 // On a clock of bars a deadline is heard of with the first bar after it: where a market was closed, with one of the next day.
-void MarketView::capture_marks_of_day(Time at, std::vector<Message>& captured) const {
-  for (const auto& [product, seen] : seen_) {
+void MarketView::capture_marks_of_day(Time at, Selection only, std::vector<Message>& captured) const {
+  for_each_seen(only, [&](ProductId, const Seen& seen) {
     const bool over = seen.mark && day_of(at) < day_of(seen.mark->at);
     if (const auto& mark = over ? seen.of_day_before : seen.mark) captured.emplace_back(with_rate(*mark, over ? at : end_of_time));
-  }
+  });
 }
 
 }  // namespace tally

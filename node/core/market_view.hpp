@@ -54,8 +54,11 @@ class MarketView {
   //   DeadlineReached                of the treasury: all marks, as of the deadline; of an investor: as for WithdrawFunds
   //   whatever may convert currency  also mark and top of the currency pairs
   void capture(const Message& input, std::vector<Message>& captured) const;
+  // The same, but "all" means these products, which are in ascending order.
+  void capture_only(const Message& input, const std::vector<ProductId>& products, std::vector<Message>& captured) const;
 
  private:
+  using Selection = const std::vector<ProductId>*;  // null: all products
   struct Seen {
     std::optional<MarkCaptured> mark;
     std::optional<MarkCaptured> of_day_before;  // the last one until the UTC day of `mark` began
@@ -74,13 +77,16 @@ class MarketView {
   MarkCaptured with_rate(MarkCaptured mark, Time at) const;
   std::optional<ExchangeRate> rate_as_of(ProductId product, Time at) const;
   bool needs_all_marks(const Message& input) const;
-  void capture_at_deadline(const DeadlineReached& deadline, std::vector<Message>& captured) const;
+  template <class Visit>
+  void for_each_seen(Selection only, Visit visit) const;
+  void capture_selected(const Message& input, Selection only, std::vector<Message>& captured) const;
+  void capture_at_deadline(const DeadlineReached& deadline, Selection only, std::vector<Message>& captured) const;
   void capture_for_entry(ProductId product, std::vector<Message>& captured) const;
-  void capture_for_investor(InvestorId investor, std::vector<Message>& captured) const;
+  void capture_for_investor(InvestorId investor, Selection only, std::vector<Message>& captured) const;
 
   void capture_one(ProductId product, std::vector<Message>& captured) const;
-  void capture_marks(const std::optional<InvestorId>& asked_by, std::vector<Message>& captured) const;
-  void capture_marks_of_day(Time at, std::vector<Message>& captured) const;
+  void capture_marks(const std::optional<InvestorId>& asked_by, Selection only, std::vector<Message>& captured) const;
+  void capture_marks_of_day(Time at, Selection only, std::vector<Message>& captured) const;
 
   mutable std::mutex mutex_;
   std::map<ProductId, Seen> seen_;

@@ -31,7 +31,9 @@ void AccountPair::see(std::span<const BarObserved* const> bars, Time now) {
   holds_prices_ = false;
   if (way_) return;
   marks_.clear();
-  for (const BarObserved* bar : bars) marks_.push_back(mark_of(*bar));
+  skipped_openings_.clear();
+  for (const BarObserved* bar : bars)
+    if (!is_idle(bar->product)) marks_.push_back(mark_of(*bar));
   account_.watches().see(marks_);
   if (solvency_) solvency_->watches().see(marks_);
   tell_reached(now);
@@ -140,9 +142,23 @@ void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) 
 bool AccountPair::wants_opening() { return !way_ && !holds_prices_ && tally::wants_opening(account_); }
 
 void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
-  std::vector<Message> input = venue_input({&bar, 1}, {quotes, quotes ? 1U : 0U}, BarEdge::opened);
-  venue_.submit(std::span<Message>(input), now, "");
+  const Opening opening{bar, quotes ? std::optional(*quotes) : std::nullopt};
+  if (is_idle(bar.product)) return skipped_openings_.push_back(opening);
+  open_at_venue(opening, now);
   deliver(now);
+}
+
+void AccountPair::open_at_venue(const Opening& opening, Time now) {
+  const auto quotes = opening.quotes ? std::span(&*opening.quotes, 1) : std::span<const BarQuoted>();
+  venue_.submit(venue_input({&opening.bar, 1}, quotes, BarEdge::opened), now, "");
+}
+
+// A product may become active while its bar is open.
+void AccountPair::open_if_skipped(ProductId product, Time now) {
+  const auto skipped = std::ranges::find(skipped_openings_, product, [](const Opening& one) { return one.bar.product; });
+  if (skipped == skipped_openings_.end()) return;
+  open_at_venue(*skipped, now);
+  skipped_openings_.erase(skipped);
 }
 
 const BarQuoted* AccountPair::quotes_of(const BarObserved& bar) const {
@@ -206,6 +222,7 @@ void AccountPair::take(const Deadline& deadline, Time now) {
 
 bool AccountPair::needs_bars() const {
   if (way_) return way_->account().waits_for_bars();
+  if (active_) return std::ranges::any_of(active_->all(), [this](ProductId product) { return needs_bars(product); });
   for (const auto& [product, market] : exchange_->markets)
     if (!market.working.empty() && !exchange_->book(product)) return true;
   return false;
@@ -215,7 +232,7 @@ bool AccountPair::needs_bars(std::size_t series) const {
   return way_ ? way_->account().places()[series].order.has_value() : needs_bars(hooks_.products[series]);
 }
 
-bool AccountPair::needs_bars(ProductId product) const { return tally::needs_bars(*exchange_, product); }
+bool AccountPair::needs_bars(ProductId product) const { return !is_idle(product) && tally::needs_bars(*exchange_, product); }
 
 void AccountPair::appended(bool by_venue, const Entry& entry) {
   if (!recalls_) hooks_.sink(by_venue ? venue_name_ : account_name_, entry);
@@ -223,6 +240,8 @@ void AccountPair::appended(bool by_venue, const Entry& entry) {
     if (const Port port = port_of(event); port != Port::none) hops_.emplace_back(port == Port::venue, event.body);
   if (!by_venue && solvency_)
     for (const Event& event : entry.events) solvency_->hear(event);
+  if (!by_venue && active_)
+    for (const Event& event : entry.events) active_->take(event);
 }
 
 void AccountPair::deliver(Time now) {
@@ -241,6 +260,7 @@ void AccountPair::to_venue(Message message, Time now) {
   const auto* command = std::get_if<OrderCommanded>(&message);
   std::optional<OrderSendReported> sent;
   if (command) {
+    open_if_skipped(command->batch.product, now);
     if (exchange_->settings && exchange_->settings->fills == FillModel::same_close) show_last_bar(command->batch.product);
     sent = OrderSendReported{command->order, SendOutcome::sent, ""};
   }

@@ -13,6 +13,7 @@
 #include <functional>
 #include <optional>
 
+#include "actors/host/backtest/active_products.hpp"
 #include "actors/host/backtest/solvency.hpp"
 #include "actors/host/backtest/fast_path/fast_path.hpp"
 #include "actors/host/deterministic/deterministic_host.hpp"
@@ -49,6 +50,11 @@ class AccountPair {
 
   AccountPair(Symbol account, Symbol venue, Hooks hooks);
   AccountPair(const AccountPair&) = delete;
+
+  // Call it before the first input. The fast path records every price, so it is not used while idle products are skipped.
+  void skip_idle_products(bool skips) { active_ = skips ? std::optional(ActiveProducts()) : std::nullopt; }
+  ActiveProducts* active_products() { return active_ ? &*active_ : nullptr; }  // null: none is skipped
+  bool is_idle(ProductId product) const { return active_ && !active_->contains(product); }
 
   // One input of the account and everything it leads to.
   void submit(Message message, Time now, const char* producer);
@@ -122,6 +128,13 @@ class AccountPair {
     Message message;
   };
 
+  struct Opening {
+    BarObserved bar;
+    std::optional<BarQuoted> quotes;
+  };
+
+  void open_at_venue(const Opening& opening, Time now);
+  void open_if_skipped(ProductId product, Time now);
   void to_account(std::span<Message> messages, Time now, const char* producer);
   void tell_reached(Time now);
   MarkCaptured mark_of(const BarObserved& bar) const;
@@ -149,6 +162,8 @@ class AccountPair {
   std::vector<Message> input_;
   std::vector<MarkCaptured> marks_;  // reused by see()
   std::optional<Solvency> solvency_;
+  std::optional<ActiveProducts> active_;
+  std::vector<Opening> skipped_openings_;  // of idle products, until their bars close
   const SimulatedExchangeState* exchange_ = nullptr;
 
   std::unique_ptr<fast_path::FastPath> way_;             // while it is gone

@@ -45,6 +45,7 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
              products_, hooks_.rate_of}) {
   for (std::uint32_t series = 0; series < products_.size(); ++series)
     if (auto& known = series_of_[products_[series].symbol()]; !known) known = series;
+  pair_.skip_idle_products(static_cast<bool>(hooks_.capture_only));
   entry_.producer = "bars";
   entry_.events.emplace_back();
 }
@@ -152,6 +153,7 @@ bool Engine::open_bars(const MarketChunk& chunk, Time before) {
   if (!at || *at >= before) return false;
   now_ = *at;
   opened_ = true;
+  priced_last_ = chunk.bars[at_].product;
   pair_.hold_prices();
   for (std::size_t i = at_; i < end; ++i) hooks_.show(opening_price(chunk.bars[i], now_));
   for (std::size_t i = at_; i < end; ++i) pair_.open(chunk.bars[i], chunk.quotes_of(i), now_);
@@ -199,6 +201,7 @@ void Engine::pass(const MarketChunk& chunk, Time to) {
   bars_ += static_cast<std::uint64_t>(end - begin);
   at_ = static_cast<std::size_t>(end - chunk.bars.begin());
   now_ = (end - 1)->closed_at;
+  priced_last_ = (end - 1)->product;
   to_sample_ = true;
 }
 
@@ -222,7 +225,10 @@ std::size_t Engine::first_awaited(const MarketChunk& chunk, std::size_t from, Ti
     __builtin_prefetch(&bar[read_ahead].close);
     __builtin_prefetch(&bar[read_ahead].closed_at);
     Awaited& awaited = all[*series];
-    if (awaited.as_of != changes) [[unlikely]] awaited = {pair_.quiet(*series), pair_.solvent(*series), changes};
+    if (awaited.as_of != changes) [[unlikely]] {
+      if (pair_.is_idle(products_[*series])) continue;
+      awaited = {pair_.quiet(*series), pair_.solvent(*series), changes};
+    }
     if (!awaited.quiet.holds(bar->close) || bar->low < awaited.solvent.from || bar->high > awaited.solvent.to) break;
   }
   return static_cast<std::size_t>(series - chunk.series.data());
@@ -253,13 +259,22 @@ void Engine::act_on(StrategyIntent& intent) {
 
 // A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.
 void Engine::capture(const Message& input, std::vector<Message>& captured) {
-  const auto* signal = hooks_.rate_of ? nullptr : std::get_if<SendSignal>(&input);
-  for (std::size_t series = 0; series < shown_.size(); ++series) {
-    if (shown_[series] || (signal && products_[series] != signal->product)) continue;
-    shown_[series] = true;
-    hooks_.show(newest_.bars[series]);
+  ActiveProducts* const active = pair_.active_products();
+  const bool active_suffice = active && active->prepare(input, pair_.account());
+  if (const auto* signal = std::get_if<SendSignal>(&input); signal && !hooks_.rate_of) {
+    show_newest(series_of(signal->product));
+  } else if (active_suffice) {
+    active->activate(priced_last_);  // the risk authority learns of a new day from the newest mark, whatever its product
+    for (const ProductId product : active->all()) show_newest(series_of(product));
+    return hooks_.capture_only(input, active->all(), captured);
+  } else {
+    for (std::size_t series = 0; series < shown_.size(); ++series) show_newest(series);
   }
   hooks_.capture(input, captured);
+}
+
+void Engine::show_newest(std::size_t series) {
+  if (series < shown_.size() && !std::exchange(shown_[series], true)) hooks_.show(newest_.bars[series]);
 }
 
 // What was captured then, before entities take it after all. The newest bars are shown anew with the next input.

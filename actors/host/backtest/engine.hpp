@@ -63,6 +63,8 @@ struct EngineHooks {
   AccountPair::RateOf rate_of{};  // empty if all products are in the account's currency
   std::function<std::optional<EntryWindow>(const StrategyIntent&)> entry_window{};  // of its signal; may be empty
   std::function<void(ProductId, Time)> before_signal{};                             // may be empty
+  // Like `capture`, but limited to these products. If it is set, idle products are skipped (active_products.hpp).
+  std::function<void(const Message&, const std::vector<ProductId>&, std::vector<Message>&)> capture_only{};
 };
 
 class Engine {
@@ -117,6 +119,7 @@ class Engine {
   void sample_at(Time at);
   void act_on(StrategyIntent& intent);
   void capture(const Message& input, std::vector<Message>& captured);
+  void show_newest(std::size_t series);
   void recall(std::span<const BarObserved> bars, const Message& input, std::vector<Message>& captured);
   void record(const EntityRef& stream, Message message, Time at);
   void append(const EntityRef& stream, Time at);
@@ -125,6 +128,7 @@ class Engine {
   std::int64_t sample_every_;
   EngineHooks hooks_;
   NewestBars newest_;
+  ProductId priced_last_;    // no product has a newer price
   std::vector<char> shown_;  // by series: whether its newest bar was
   std::vector<std::uint64_t> found_;  // by series: NewestBars::changes when its newest bar was
   BySymbol<std::optional<std::uint32_t>> series_of_;

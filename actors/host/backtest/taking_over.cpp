@@ -16,7 +16,7 @@ constexpr std::uint32_t patience_max = 1 << 12;
 
 void AccountPair::hear(const StrategyIntent& intent, std::size_t series) {
   const Time now = intent.anchor_closed_at;
-  if (!way_ && hooks_.fill && now > Time{}) try_straight();  // its times are positive
+  if (!way_ && hooks_.fill && !active_ && now > Time{}) try_straight();  // its times are positive
   if (way_ && series < hooks_.products.size() && fast_path::covers(intent) && way_->signal(series, intent)) {
     if (!way_->tell(now, false, series)) by_entities(now);
     return;

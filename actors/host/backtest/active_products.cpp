@@ -1,0 +1,78 @@
+#include "actors/host/backtest/active_products.hpp"
+
+#include <algorithm>
+
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/signal/signal.hpp"
+#include "actors/subscription/subscription.hpp"
+
+namespace tally::backtest {
+namespace {
+
+template <class Entity>
+const typename Entity::State& entity_state(DeterministicHost& account, Symbol key) {
+  return account.cell({Entity::kind, key}).template state_of<Entity>();
+}
+
+bool uses_its_product(const Subscription::State& state) {
+  return state.position != Quantity{} || outstanding(state) != Quantity{} || state.pending ||
+         state.stage != Subscription::Stage::none || (state.slot && state.slot->status != SlotStatus::free);
+}
+
+}  // namespace
+
+void ActiveProducts::take(const Event& event) {
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event.body)) {
+    std::vector<SubscriptionId>& known = subscriptions_[updated->product];
+    if (std::ranges::find(known, updated->subscription) == known.end()) known.push_back(updated->subscription);
+  }
+  const auto* defined = std::get_if<ProductDefined>(&event.body);
+  if (!defined || (defined->currency.empty() && defined->base_currency.empty() && !defined->contract)) return;
+  for (const ProductId product : {defined->product, defined->rate_product, defined->conversion_pair})
+    raise(product, Activity::permanent);
+  if (defined->contract) raise(defined->contract->underlying, Activity::permanent);
+}
+
+bool ActiveProducts::prepare(const Message& input, DeterministicHost& account) {
+  if (const auto* signal = std::get_if<SendSignal>(&input)) {
+    activate(signal->product);
+    return true;
+  }
+  if (const auto* deadline = std::get_if<DeadlineReached>(&input)) {
+    drop_idle(account);
+    const auto& [kind, key] = deadline->target;
+    if (kind == EntityKind::signal || kind == EntityKind::netting_book) activate(ProductId(key));
+    return true;
+  }
+  if (const auto* booking = std::get_if<BookFact>(&input)) {
+    drop_idle(account);
+    activate(booking->fact->product);
+    raise(booking->fact->into, Activity::permanent);
+    return true;
+  }
+  return false;
+}
+
+void ActiveProducts::raise(ProductId product, Activity activity) {
+  if (product.empty()) return;
+  Activity& known = activity_[product.symbol()];
+  if (known == Activity::idle) active_.insert(std::ranges::lower_bound(active_, product), product);
+  known = std::max(known, activity);
+}
+
+void ActiveProducts::drop_idle(DeterministicHost& account) {
+  for (const ProductId product : active_)
+    if (Activity& known = activity_[product.symbol()]; known == Activity::active && !is_in_use(product, account))
+      known = Activity::idle;
+  std::erase_if(active_, [this](ProductId product) { return !contains(product); });
+}
+
+bool ActiveProducts::is_in_use(ProductId product, DeterministicHost& account) {
+  for (const SubscriptionId subscription : subscriptions_[product])
+    if (uses_its_product(entity_state<Subscription>(account, subscription.symbol()))) return true;
+  const NettingBook::State& book = entity_state<NettingBook>(account, product.symbol());
+  const Signal::Retries& retries = entity_state<Signal>(account, product.symbol()).retries;
+  return !book.open.empty() || !book.shared.waiting.empty() || !retries.waiting.empty() || !retries.awaits_price_of.empty();
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,42 @@
+// The products whose prices can affect an account in a backtest. All others are idle.
+//
+// A product is active from its signal or fact until it has no position, order, slot request or pending entry. A backtest has no
+// other way into a position, and both inputs carry the product's newest price. No decision therefore reads an idle product's
+// price, and deadlines and facts need not record it. A live account has other ways, such as a late fill or a drift.
+//
+// Products that value or deliver others are always active: those in foreign currencies with their rates and pairs, contracts with
+// their underlyings, and those that a fact has named as its delivery.
+#pragma once
+
+#include <unordered_map>
+#include <vector>
+
+#include "actors/host/deterministic/deterministic_host.hpp"
+
+namespace tally::backtest {
+
+class ActiveProducts {
+ public:
+  // Takes each event of the account.
+  void take(const Event& event);
+  // Call it before the prices for `input` are captured. Returns whether those of the active products are enough for it.
+  bool prepare(const Message& input, DeterministicHost& account);
+  // The product stays active until prepare() finds it idle.
+  void activate(ProductId product) { raise(product, Activity::active); }
+
+  bool contains(ProductId product) const { return activity_.value_or_default(product.symbol()) != Activity::idle; }
+  const std::vector<ProductId>& all() const { return active_; }  // ascending
+
+ private:
+  enum class Activity : std::uint8_t { idle, active, permanent };
+
+  void raise(ProductId product, Activity activity);
+  void drop_idle(DeterministicHost& account);
+  bool is_in_use(ProductId product, DeterministicHost& account);
+
+  BySymbol<Activity> activity_;
+  std::vector<ProductId> active_;
+  std::unordered_map<ProductId, std::vector<SubscriptionId>> subscriptions_;
+};
+
+}  // namespace tally::backtest
