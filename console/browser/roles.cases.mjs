@@ -48,7 +48,7 @@ export function role_tests(world) {
     await bar.waitFor();
     await shows(header, /Node tallyd Leader tallyd/);
     const clipped = await header.locator('dd:not(.figure)').evaluateAll((names) => {
-      for (const name of names) name.textContent = 'annas-thinkpad-x1';
+      for (const name of names) name.textContent = 'annas-thinkpad-x1.office.example.com';
       return names.map((name) => name.scrollWidth > name.clientWidth);
     });
     assert.deepEqual(clipped, [false, false]);

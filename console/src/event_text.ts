@@ -80,12 +80,12 @@ function subscription_text(body: Body): string {
   return `${Number(version) === 1 ? 'Subscribed' : 'Changed the subscription'} to ${source} on ${product}: ${settings}`;
 }
 
+/** An investor's own withdrawal takes this path even if the account requires no second approval. */
 function approval_text({ command: { withdrawal, deposit, ceiling } }: Body): string {
-  const request = 'Requested a second approval';
-  if (withdrawal) return `${request} to withdraw ${figure(withdrawal.amount)}`;
+  if (withdrawal) return `Requested to withdraw ${figure(withdrawal.amount)}`;
   if (deposit?.amount)
-    return `${request} to ${sign(deposit.amount) < 0 ? 'reverse a deposit of' : 'deposit'} ${figure(size(deposit.amount))}`;
-  return ceiling ? `${request} for the ceilings: ${sizing_text(ceiling)}` : request;
+    return `Requested to ${sign(deposit.amount) < 0 ? 'reverse a deposit of' : 'deposit'} ${figure(size(deposit.amount))}`;
+  return ceiling ? `Requested new ceilings: ${sizing_text(ceiling)}` : 'Requested an approval';
 }
 
 const slot_texts: Fields = {
@@ -114,7 +114,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   InvestorLedgerUpdated: payment_text,
   CapitalAllotted: ({ amount = '0', subscription }) => `Allocated ${figure(size(amount))} to ${subscription}`,
   CapitalReleased: ({ amount = '0', subscription }) => `Released ${figure(size(amount))} from ${subscription}`,
-  WithdrawalRequested: ({ amount }) => `Started to collect ${figure(amount)} for a withdrawal`,
+  WithdrawalRequested: ({ amount }) => `Started to collect cash for a withdrawal of ${figure(amount)}`,
   PayoutRequested: ({ amount }) => `Requested a check that the account can pay out ${figure(amount)}`,
   WithdrawalSettled: ({ asked, paid }) => `The withdrawal of ${figure(asked)} ended with ${figure(paid)} debited`,
   WithdrawalCancelled: () => 'Cancelled the withdrawal',

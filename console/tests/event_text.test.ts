@@ -11,6 +11,7 @@ test('The sign of an amount becomes a verb', () => {
   assert.equal(event_text('InvestorLedgerUpdated', { reason: 'withdrawal', amount: '-5' }), 'Withdrew 5');
   assert.equal(event_text('InvestorLedgerUpdated', { reason: 'deposit', amount: '-5', reverses: 0 }), 'Reversed a deposit of 5');
   assert.match(event_text('InvestorClosed', { paid: '0', remaining: '-7' }), /the investor still owes 7$/);
+  assert.equal(event_text('ApprovalRequested', { command: { withdrawal: { amount: '5' } } }), 'Requested to withdraw 5');
 });
 
 test('A ledger change names its kind and every balance that it moves', () => {
