@@ -71,17 +71,19 @@ std::string missing_price_columns_text(const TableFile& rows) {
 
 }  // namespace
 
-BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words, Late late)
+BarRows::BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words, Late late,
+                 const std::shared_ptr<FileBytes>& bytes)
     : name_(file.string()),
       machine_(wall_time()),
-      rows_(blaming_rows(name_, [&] { return std::make_unique<TableFile>(file, bar_table, words); })),
+      rows_(blaming_rows(name_, [&] { return std::make_unique<TableFile>(file, bar_table, words, bytes); })),
       bad_bars_(words.bad_bars),
       traded_(!words.product.empty()) {
   find_prices(side);
   if (!rows_->time_column())
     throw TextFileError(name_ + ": cannot find a time column such as ts_utc or date. Use --columns time=NAME to select one");
   find_keys();
-  blaming_rows(name_, [&] { rows_->expect_order(false, late == Late::given); });
+  if (late == Late::unexpected) rows_->assume_increasing();
+  else blaming_rows(name_, [&] { rows_->expect_order(false, late == Late::given); });
   find_calendar();
   if (closes_only_ && calendar_.timeframe().empty()) throw TextFileError(name_ + ": " + missing_price_columns_text(*rows_));
   if (closes_only_) rows_->also_say("the file has only closes, so each one is also used as the open, high and low");
@@ -132,12 +134,14 @@ void BarRows::find_calendar() {
 }
 
 void BarRows::inspect_first_prices() {
-  rows_->look_ahead([&](const RowCells& cells) {
+  const auto inspect = [&](const RowCells& cells) {
     const auto is_nonzero = [](std::string_view cell) { return cell.find_first_of("123456789") != std::string_view::npos; };
     const std::string_view open = cells[sides_.front()[0]], low = cells[sides_.front()[2]];
     zeros_are_none_ = zeros_are_none_ || is_nonzero(open);
     negative_prices_ = negative_prices_ || (low.starts_with('-') && is_nonzero(low));
-  });
+  };
+  rows_->look_ahead(inspect, 1);
+  if (!zeros_are_none_ || !rows_->begins_with_digits(sides_.front()[2])) rows_->look_ahead(inspect);
   // A bid, an option or a spread can really be at zero.
   zero_is_missing_ = trades_ && !negative_prices_ && contract_header_.find("expir") == std::string::npos;
 }
@@ -147,7 +151,7 @@ BarRows::BarRows(BarRows&&) noexcept = default;
 
 void BarRows::prefer_plain() {
   omit_keys();
-  tries_plain_ = trades_ && !quotes_ && calendar_.timeframe().empty();
+  tries_plain_ = trades_ && !quotes_;
 }
 
 bool BarRows::daily() const { return rows_->dated(); }
@@ -224,31 +228,34 @@ bool BarRows::next(BarRow& row) {
 }
 
 // Returns false if the row is skipped.
-bool BarRows::read_row(BarRow& row) {
+[[gnu::always_inline]] inline bool BarRows::read_row(BarRow& row) {
   row.at = rows_->time();
-  read_key(row);
+  row.contract.clear();
+  row.key.clear();
+  if (!omits_keys_ || keys_.size() > 1) read_key(row);
   if (traded_) align_late_stamp(row);
   row.period.reset();
   row.quoted = false;
   row.priced = tries_plain_ && !boundary::is_future(row.at, machine_) && read_plain(row.plain.emplace());
-  if (row.priced) return true;
-  row.plain.reset();
-  row.priced = read_prices(row);
+  if (!row.priced) {
+    row.plain.reset();
+    row.priced = read_prices(row);
+  }
   if (!row.priced) {
     count_missing_prices();
     return true;
   }
   if (!calendar_.timeframe().empty() && !accept_period(row)) return false;
-  validate(row);
+  if (!row.plain) validate(row);
   if (row.period) {
     previous_period_ = row.period->start;
-    previous_contract_ = row.contract;
+    if (keys_.size() > 1) previous_contract_ = row.contract;
   }
   return true;
 }
 
 // Some brokers stamp the first bar of a session with its first trade, such as 22:05 among hourly bars. It would overlap the next.
-void BarRows::align_late_stamp(BarRow& row) {
+[[gnu::always_inline]] inline void BarRows::align_late_stamp(BarRow& row) {
   if (const std::int64_t late = calendar_.lateness_ns(rows_->local_time_ns()); late > 0 && row.at + -late > previous_at_) {
     row.at = row.at + -late;
     rows_->count_row("moved to the start of the interval");
@@ -256,7 +263,7 @@ void BarRows::align_late_stamp(BarRow& row) {
   previous_at_ = row.at;
 }
 
-bool BarRows::accept_period(BarRow& row) {
+[[gnu::always_inline]] inline bool BarRows::accept_period(BarRow& row) {
   const bars::Bucket period = calendar_.period_of(rows_->local_time_ns());
   row.period = period;
   if (traded_ && boundary::is_future({period.end}, machine_) &&
@@ -276,9 +283,6 @@ std::string BarRows::stamp_of_row() const {
 }
 
 void BarRows::read_key(BarRow& row) const {
-  row.contract.clear();
-  row.key.clear();
-  if (omits_keys_ && keys_.size() == 1) return;
   if (!omits_keys_) row.stamp = stamp_of_row();
   for (const std::size_t i : keys_) {
     const bool is_time = i == *rows_->time_column();
@@ -288,15 +292,10 @@ void BarRows::read_key(BarRow& row) const {
 }
 
 // Accepts only rows that read_prices() and validate() would leave unchanged, without a note.
-bool BarRows::read_plain(PlainBar& bar) const {
-  Written<Price> number;
-  for (std::size_t i = 0; i < bar.prices.size(); ++i) {
-    if (!rows_->read_plain(sides_.front()[i], number)) return false;
-    bar.prices[i] = number.value;
-  }
-  Written<Quantity> volume;
-  if (volume_ && !rows_->read_plain(*volume_, volume)) return false;
-  bar.volume = volume.value;
+[[gnu::always_inline]] inline bool BarRows::read_plain(PlainBar& bar) const {
+  for (std::size_t i = 0; i < bar.prices.size(); ++i)
+    if (!rows_->read_plain_value(sides_.front()[i], bar.prices[i])) return false;
+  if (volume_ && !rows_->read_plain_value(*volume_, bar.volume)) return false;
   const auto& [open, high, low, close] = bar.prices;
   return Price{} < low && low <= std::min(open, close) && std::max(open, close) <= high && bar.volume >= Quantity{} &&
          bar.volume <= boundary::quantity_max && !rounding_.has_started();

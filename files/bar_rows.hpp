@@ -47,24 +47,28 @@ struct BarRow {
 };
 
 // When a bar of `length` opens and closes. `at_end`: the user specified that its time is its end.
-inline bars::Bucket span_of(const BarRow& row, bool at_end, std::int64_t length) {
-  if (row.period) {
-    const std::int64_t days = (row.period->end - row.period->start) / ns_per_day;
+inline bars::Bucket span_of(Time at, const std::optional<bars::Bucket>& period, bool at_end, std::int64_t length) {
+  if (period) {
+    const std::int64_t days = (period->end - period->start) / ns_per_day;
     const bool fits = std::min<std::int64_t>(days, 28) * ns_per_day == length;
-    if (fits && !(at_end && (days == 1 || row.at.ns == row.period->start))) return *row.period;
+    if (fits && !(at_end && (days == 1 || at.ns == period->start))) return *period;
   }
-  return at_end ? bars::Bucket{row.at.ns - length, row.at.ns} : bars::Bucket{row.at.ns, row.at.ns + length};
+  return at_end ? bars::Bucket{at.ns - length, at.ns} : bars::Bucket{at.ns, at.ns + length};
+}
+inline bars::Bucket span_of(const BarRow& row, bool at_end, std::int64_t length) {
+  return span_of(row.at, row.period, at_end, length);
 }
 
 class BarRows {
  public:
   // Of a file that is one series: whether a bar with the same time as the one before it is refused or given.
-  enum class Late { refused, given };
+  // `unexpected` saves a scan of the file: see TableFile::assume_increasing().
+  enum class Late { refused, given, unexpected };
 
   // `side`: of quotes, the middle where nothing is said. Throws TextFileError where the file cannot be opened, its header is
-  // none of bars, or a side is asked of trades.
+  // none of bars, or a side is asked of trades. If `bytes` is given, they are read instead of opening the file.
   BarRows(const std::filesystem::path& file, std::optional<QuoteSide> side, const TableOptions& words = {},
-          Late late = Late::refused);
+          Late late = Late::refused, const std::shared_ptr<FileBytes>& bytes = nullptr);
   ~BarRows();
   BarRows(BarRows&&) noexcept;
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/utf8_text.hpp"
 
 namespace tally {
@@ -9,8 +10,8 @@ namespace {
 
 // Carriage returns at the end of the piece may have their newline in the next one.
 bool has_lone_return(std::string_view piece) {
-  for (std::size_t at = 1; at < piece.size(); ++at)
-    if (piece[at - 1] == '\r' && piece[at] != '\r' && piece[at] != '\n') return true;
+  for (std::size_t at = piece.find('\r'); at != std::string_view::npos && at + 1 < piece.size(); at = piece.find('\r', at + 1))
+    if (piece[at + 1] != '\r' && piece[at + 1] != '\n') return true;
   return false;
 }
 
@@ -22,7 +23,9 @@ std::size_t line_size(std::string_view text, char line_end) {
 
 }  // namespace
 
-TextLines::TextLines(const std::filesystem::path& file) : name_(file.filename()), text_(std::make_unique<Utf8Text>(file)) {}
+TextLines::TextLines(const std::filesystem::path& file) : TextLines(std::make_shared<FileBytes>(file)) {}
+TextLines::TextLines(const std::shared_ptr<FileBytes>& file)
+    : name_(file->path().filename()), text_(std::make_unique<Utf8Text>(file)) {}
 TextLines::~TextLines() = default;
 TextLines::TextLines(TextLines&&) noexcept = default;
 
@@ -35,6 +38,7 @@ bool TextLines::more() {
   zeros_ = rest_.find('\0') != std::string_view::npos;
   // On old Macs a carriage return alone ends a line. Such a file may have newlines too.
   if (line_end_ == '\0') line_end_ = has_lone_return(rest_) ? '\r' : '\n';
+  plain_ = !rest_.empty() && !zeros_ && line_end_ == '\n' && rest_.find('"') == std::string_view::npos;
   return !rest_.empty();
 }
 

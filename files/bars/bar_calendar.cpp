@@ -23,22 +23,35 @@ std::int64_t weekday_since_monday(std::int64_t day) { return floor_modulo(day + 
 
 template <class Key>
 std::int64_t most_frequent_key(const std::vector<std::int64_t>& times, Key key) {
+  const std::int64_t first = key(times.front());
+  std::size_t matches = 0;
+  for (const std::int64_t time : times)
+    if (key(time) == first && ++matches > times.size() / 2) return first;
   std::map<std::int64_t, std::size_t> counts;
   for (const std::int64_t time : times) ++counts[key(time)];
   return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })->first;
 }
 
+// The lower median. It is usually the shortest step, which needs no sorting.
+std::int64_t median_of_steps(std::vector<std::int64_t>& steps) {
+  const std::ptrdiff_t middle = (std::ssize(steps) - 1) / 2;
+  if (const std::int64_t shortest = std::ranges::min(steps); std::ranges::count(steps, shortest) > middle) return shortest;
+  std::ranges::nth_element(steps, steps.begin() + middle);
+  return *(steps.begin() + middle);
+}
+
 }  // namespace
 
 BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
-  std::ranges::sort(times);
-  times.erase(std::unique(times.begin(), times.end()), times.end());
+  if (std::ranges::adjacent_find(times, std::greater_equal()) != times.end()) {
+    std::ranges::sort(times);
+    times.erase(std::unique(times.begin(), times.end()), times.end());
+  }
   if (times.size() < 2) return;
-  std::vector<std::int64_t> steps;
+  std::vector<std::int64_t> steps(times.size() - 1);
   for (std::size_t i = 1; i < times.size(); ++i)  // times can be further apart than 64 bits hold
-    steps.push_back(static_cast<std::int64_t>(std::min<Int128>(Int128{times[i]} - times[i - 1], INT64_MAX / 2)));
-  std::ranges::sort(steps);
-  median_step_ns_ = steps[(steps.size() - 1) / 2];
+    steps[i - 1] = static_cast<std::int64_t>(std::min<Int128>(Int128{times[i]} - times[i - 1], INT64_MAX / 2));
+  median_step_ns_ = median_of_steps(steps);
   const std::int64_t days = (median_step_ns_ + calendar_hour_ns) / ns_per_day;  // daylight saving takes an hour from some
   const bool regular = steps.size() >= 4;
   if (days >= 1 && days <= 4 && days_allowed) timeframe_ = "1d";
@@ -50,8 +63,9 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   align_days(times);
   if (timeframe_ == "1w") align_weeks(times);
   // Yahoo appends the latest quote as a row of its own. More rows that share a period show that the bars are something else.
-  std::size_t shared = 0;
-  for (std::size_t i = 1; i < times.size(); ++i) shared += period_of(times[i]).start == period_of(times[i - 1]).start ? 1U : 0U;
+  if (timeframe_ == "1d" && std::ranges::min(steps) >= ns_per_day) return;
+  for (std::int64_t& time : times) time = period_of(time).start;
+  const std::size_t shared = std::ranges::unique(times).size();
   if (shared > 1 + times.size() / 50) timeframe_ = {};
 }
 
@@ -89,16 +103,16 @@ void BarCalendar::align_weeks(const std::vector<std::int64_t>& times) {
 
 std::int64_t BarCalendar::trading_day(std::int64_t local_ns) const {
   const std::int64_t shifted = local_ns + shift_ns_;
-  return (shifted - floor_modulo(shifted, ns_per_day)) / ns_per_day;
+  return shifted / ns_per_day - (shifted % ns_per_day < 0 ? 1 : 0);
 }
 
 bars::Bucket BarCalendar::period_of(std::int64_t local_ns) const {
   namespace chrono = std::chrono;
   std::int64_t first = trading_day(local_ns), days = 1;
-  if (timeframe_ == "1w") {
+  if (timeframe_.ends_with('w')) {
     first -= floor_modulo(weekday_since_monday(first) - first_weekday_, 7);
     days = 7;
-  } else if (timeframe_ == "1mo") {
+  } else if (timeframe_.ends_with("mo")) {
     const chrono::year_month_day date{chrono::sys_days(chrono::days(first))};
     first -= static_cast<unsigned>(date.day()) - 1;
     days = static_cast<unsigned>((date.year() / date.month() / chrono::last).day());

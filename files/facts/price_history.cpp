@@ -77,45 +77,66 @@ bool PriceHistory::has_action_columns(const TableFile& table) {
   return action_column(table, adjusted_close_names) || action_column(table, dividend_names) || action_column(table, split_names);
 }
 
-PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns) : bar_ns_(length_ns) {
-  const TableFile& table = rows.table();
+PriceHistory::PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns) {
+  Reader reader(rows.table(), with_columns);
+  std::vector<Row> all;
+  for (BarRow bar; next_valid_row(rows, bar);)
+    if (const auto row = reader.read(rows.table(), bar))
+      all.emplace_back(*row).opened_at = {span_of(bar, at_end, length_ns).start};
+  *this = reader.history_of(std::move(all), length_ns);
+}
+
+PriceHistory::Reader::Reader(const TableFile& table, bool with_columns) {
   const auto find = [&](std::string_view key, std::string_view names) {
     return with_columns && !is_mapped_to(table, key, "none") ? action_column(table, names) : std::nullopt;
   };
-  const auto adjusted = find("adj_close", adjusted_close_names), dividends = find("dividends", dividend_names);
-  const auto splits = find("splits", split_names), gains = dividends ? find("dividends", "capitalgains") : std::nullopt;
-  const bool pence = is_mapped_to(table, "prices", "pence");
-  const int dividend_divisor =
-      is_mapped_to(table, "dividends", "pence") || (pence && !is_mapped_to(table, "dividends", "pounds")) ? 100 : 1;
-  const auto cash_in = [&](std::optional<std::size_t> column) {
-    const Money cash = column ? dividend_in(table, *column) : Money{};
-    return dividend_divisor == 1 ? cash : Money::from_units(cash.units() / dividend_divisor);
-  };
-  has_dividends_ = dividends.has_value();
-  has_splits_ = splits.has_value();
-  from_yfinance_ =
-      dividends && name_key(table.written()[*dividends]) == "dividends" && adjusted == action_column(table, adjusted_close_names);
-  for (const auto& column : {dividends && splits ? std::nullopt : adjusted, dividends, splits})
-    if (column) columns_ += (columns_.empty() ? "" : ", ") + table.written()[*column];
+  adjusted_ = find("adj_close", adjusted_close_names);
+  dividends_ = find("dividends", dividend_names);
+  splits_ = find("splits", split_names);
+  if (dividends_) gains_ = find("dividends", "capitalgains");
+  prices_in_pence_ = is_mapped_to(table, "prices", "pence");
+  dividends_in_pence_ =
+      is_mapped_to(table, "dividends", "pence") || (prices_in_pence_ && !is_mapped_to(table, "dividends", "pounds"));
+  empty_.has_dividends_ = dividends_.has_value();
+  empty_.has_splits_ = splits_.has_value();
+  empty_.from_yfinance_ = dividends_ && name_key(table.written()[*dividends_]) == "dividends" &&
+                          adjusted_ == action_column(table, adjusted_close_names);
+  for (const auto& column : {dividends_ && splits_ ? std::nullopt : adjusted_, dividends_, splits_})
+    if (column) empty_.columns_ += (empty_.columns_.empty() ? "" : ", ") + table.written()[*column];
+}
 
-  Row pending;  // the actions of rows without a price belong to the next bar
-  for (BarRow bar; next_valid_row(rows, bar);) {
-    pending.dividend += cash_in(dividends);
-    if (const auto split = splits ? split_in(table, *splits) : std::nullopt) pending.split = split;
-    if (!bar.priced) continue;
-    Row row = std::exchange(pending, {});
-    row.opened_at = {span_of(bar, at_end, length_ns).start};
-    row.open = approximate_value(bar.prices[0].value);
-    row.close = approximate_value(bar.prices[3].value);
-    row.line = table.line();
-    if (adjusted && !table.blank(*adjusted)) read_adjusted_close(row, table.measurement(*adjusted), pence ? 0.01 : 1);
-    if (const Money gain = cash_in(gains); gain != Money{} && !rows_.empty()) add_capital_gain(row, gain, rows_.back().close);
-    if (!rows_.empty() && row.split && row.split == rows_.back().split)
-      table.fail(InputProblem::doubt, table.written()[*splits] + " repeats the previous row's ratio, so it looks cumulative. " +
-                                          "Rename the column, or pass --columns splits=none to ignore it");
-    if (!rows_.empty()) infer_from_adjusted_close(rows_.back(), row);
-    rows_.push_back(row);
-  }
+Money PriceHistory::Reader::cash_in(const TableFile& table, std::optional<std::size_t> column) const {
+  const Money cash = column ? dividend_in(table, *column) : Money{};
+  return dividends_in_pence_ ? Money::from_units(cash.units() / 100) : cash;
+}
+
+double PriceHistory::Reader::approximate(Price price) {
+  return approximate_value(Money::from_units(Int128{price.units()} * 1'000'000'000));
+}
+
+std::optional<PriceHistory::Row> PriceHistory::Reader::read(const TableFile& table, const BarRow& bar) {
+  pending_.dividend += cash_in(table, dividends_);
+  if (const auto split = splits_ ? split_in(table, *splits_) : std::nullopt) pending_.split = split;
+  if (!bar.priced) return std::nullopt;
+  Row row = std::exchange(pending_, {});
+  row.open = bar.plain ? approximate(bar.plain->prices[0]) : approximate_value(bar.prices[0].value);
+  row.close = bar.plain ? approximate(bar.plain->prices[3]) : approximate_value(bar.prices[3].value);
+  row.line = table.line();
+  if (adjusted_ && !table.blank(*adjusted_)) read_adjusted_close(row, table.measurement(*adjusted_), prices_in_pence_ ? 0.01 : 1);
+  if (const Money gain = cash_in(table, gains_); gain != Money{} && previous_) add_capital_gain(row, gain, previous_->close);
+  if (previous_ && row.split && row.split == previous_->split)
+    table.fail(InputProblem::doubt, table.written()[*splits_] + " repeats the previous row's ratio, so it looks cumulative. " +
+                                        "Rename the column, or pass --columns splits=none to ignore it");
+  if (previous_) empty_.infer_from_adjusted_close(*previous_, row);
+  previous_ = row;
+  return row;
+}
+
+PriceHistory PriceHistory::Reader::history_of(std::vector<Row> rows, std::int64_t length_ns) const {
+  PriceHistory history = empty_;
+  history.rows_ = std::move(rows);
+  history.bar_ns_ = length_ns;
+  return history;
 }
 
 // On an ex-date the factor grows by the split's ratio, and by close / (close - dividend) of the day before.

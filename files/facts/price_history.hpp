@@ -36,6 +36,11 @@ class PriceHistory {
   // Reads the remaining rows, or those up to the first invalid one. `at_end` and `length_ns` are as in span_of().
   PriceHistory(BarRows& rows, bool at_end, std::int64_t length_ns, bool with_columns = true);
 
+  // Rows of a file whose action columns are not used.
+  PriceHistory(std::vector<Row> rows, std::int64_t length_ns) : rows_(std::move(rows)), bar_ns_(length_ns) {}
+
+  class Reader;
+
   // When the daily bar of the date that begins at `midnight` (UTC) opens; `midnight` itself if there is no such bar.
   Time session_open(Time midnight) const;
 
@@ -62,6 +67,27 @@ class PriceHistory {
   bool has_dividends_ = false, has_splits_ = false;
   bool from_yfinance_ = false;
   std::int64_t bar_ns_ = 0;
+};
+
+// Reads the action columns for a caller that iterates over the bars itself.
+class PriceHistory::Reader {
+ public:
+  Reader(const TableFile& table, bool with_columns);
+
+  // The table's current row, except for `opened_at`; none if it has no price. Throws InputError.
+  std::optional<Row> read(const TableFile& table, const BarRow& bar);
+  PriceHistory history_of(std::vector<Row> rows, std::int64_t length_ns) const;
+
+  static double approximate(Price price);  // as in Row::open and Row::close
+
+ private:
+  Money cash_in(const TableFile& table, std::optional<std::size_t> column) const;
+
+  PriceHistory empty_{{}, 0};
+  std::optional<std::size_t> adjusted_, dividends_, splits_, gains_;
+  bool prices_in_pence_ = false, dividends_in_pence_ = false;
+  Row pending_;  // the actions of rows without a price belong to the next bar
+  std::optional<Row> previous_;
 };
 
 }  // namespace tally

@@ -5,6 +5,7 @@
 #include "files/tables/column_mapping.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/tables/number_text.hpp"
+#include "files/tables/quick_decimal.hpp"
 
 namespace tally {
 namespace {
@@ -44,6 +45,10 @@ DateOrder DateOrderEvidence::order(const TableOptions& options, const std::strin
 }
 
 void DecimalEvidence::add(std::string_view cell, std::string_view date) {
+  if (Written<Money> plain; quick_decimal(cell, plain) && plain.decimals != 3) {  // three may be a group of thousands
+    if (plain.decimals > 0) ++points_;
+    return;
+  }
   if (cell.find_first_of("/:") != std::string_view::npos) return;  // a ratio or a time
   if (const auto sign = decimal_sign_in(cell))
     ++(*sign == ',' ? commas_ : points_);

@@ -27,9 +27,17 @@ bool find_monthly_date_order(LayoutSearch& search, std::size_t column) {
   return false;
 }
 
+// Such a date shows no order of day and month.
+bool begins_with_year(std::string_view text) {
+  const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
+  return text.size() >= 4 && digit(0) && digit(1) && digit(2) && digit(3);
+}
+
 DateOrderEvidence evidence_of_held_rows(LayoutSearch& search, const std::vector<std::size_t>& columns) {
   DateOrderEvidence evidence;
+  const bool only_first = columns.size() == 1 && columns.front() == 0;
   for (std::size_t row = search.found.rows_before; row < search.rows.held(); ++row) {
+    if (only_first && begins_with_year(search.rows.held(row))) continue;
     if (!search.cells.split(search.rows.held(row))) continue;
     for (const std::size_t column : columns)
       if (column < search.cells.size()) evidence.add(search.cells[column], search.rows.held_line(row));

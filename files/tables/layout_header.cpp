@@ -32,12 +32,11 @@ std::optional<std::size_t> place_of(LayoutSearch& search, const KnownColumn& col
   std::size_t best_place = std::string_view::npos;
   for (std::size_t i = 0; i < keys.size(); ++i) {
     if (!search.found.names[i].empty() || keys[i].empty()) continue;
-    if (!told && is_named_itself(search, keys[i], column)) continue;
     const std::size_t place = told              ? (keys[i] == said ? 0 : std::string_view::npos)
                               : keys[i] == ours ? 0
                                                 : place_among(column.also, keys[i]);
     const std::size_t rank = !told && keys[i] != ours && place != std::string_view::npos ? place + 1 : place;
-    if (rank >= best_place) continue;
+    if (rank >= best_place || (!told && is_named_itself(search, keys[i], column))) continue;
     best = i;
     best_place = rank;
   }
@@ -106,15 +105,15 @@ void find_section(LayoutSearch& search) {
 }
 
 void note_columns(LayoutSearch& search) {
+  std::vector<std::string> keys;
+  for (const std::string& written : search.found.written) keys.push_back(name_key(written));
   for (const KnownColumn& column : search.kind.columns) {
-    const auto same = [&](const std::string& written) { return name_key(written) == name_key(column.name); };
-    if (!search.mapping.of(column.name) && std::count_if(search.found.written.begin(), search.found.written.end(), same) > 1)
+    if (!search.mapping.of(column.name) && std::ranges::count(keys, name_key(column.name)) > 1)
       search.fail(InputProblem::repeated_column, search.found.header_line,
                   "column '" + std::string(column.name) + "' appears twice in the header");
     const auto at = search.found.column(column.name);
     if (!at || search.found.written[*at] == column.name) continue;
-    const std::string key = name_key(search.found.written[*at]);
-    if (key != name_key(column.name)) {
+    if (keys[*at] != name_key(column.name)) {
       search.found.documented = false;
       search.found.taken.push_back(std::string(column.name) + " read from column " + search.found.written[*at]);
     }

@@ -14,11 +14,13 @@ bool holds_numbers(const LayoutSearch& search, std::size_t column) {
 void find_decimal(LayoutSearch& search) {
   Layout& found = search.found;
   const std::optional<std::size_t> date = found.time ? found.time : found.column("date");
+  std::vector<std::size_t> columns;
+  for (std::size_t i = 0; i < found.names.size(); ++i)
+    if (holds_numbers(search, i)) columns.push_back(i);
   DecimalEvidence evidence;
   if (!search.kind.columns.empty() || found.separator != ',')
     search.sample(LayoutSearch::sample_rows, [&] {
-      for (std::size_t i = 0; i < found.names.size(); ++i)
-        if (holds_numbers(search, i)) evidence.add(search.cells[i], date ? search.cells[*date] : std::string_view());
+      for (const std::size_t i : columns) evidence.add(search.cells[i], date ? search.cells[*date] : std::string_view());
       return true;
     });
   found.decimal = evidence.decimal(found.separator, search.options, search.file);

@@ -72,4 +72,46 @@ template <class D>
   return true;
 }
 
+// Reads the cells of one column as quick_decimal() does. It is faster for a short cell with as many decimals as the previous one.
+class DecimalColumn {
+ public:
+  template <class D>
+  [[gnu::always_inline]] bool read(std::string_view text, D& number, char decimal) {
+    static_assert(D::scale == 9);
+    if (text.size() >= size_min_ && text.size() <= 8) {
+      const std::uint64_t digits = digit_values(text.data(), text.size()) ^ point_;
+      if ((((digits + limits_) | digits) & each_byte * 0x80) == 0) {
+        number = D::from_units(number_of_digits(digits + (digits & before_point_) * 0xFF) * unit_);  // moves them over the point
+        return true;
+      }
+    }
+    return read_any(text, number, decimal);
+  }
+
+ private:
+  template <class D>
+  [[gnu::noinline]] bool read_any(std::string_view text, D& number, char decimal) {
+    Written<D> written;
+    if (!quick_decimal(text, written, decimal)) return false;
+    number = written.value;
+    if (text.size() <= 8) expect(static_cast<std::size_t>(written.decimals), decimal);
+    return true;
+  }
+
+  void expect(std::size_t decimals, char decimal) {
+    const std::uint64_t point_byte = decimals == 0 ? 0 : std::uint64_t{1} << 8 * (7 - decimals);
+    size_min_ = decimals == 0 ? 1 : decimals + 2;
+    point_ = point_byte * static_cast<unsigned char>(decimal ^ '0');
+    limits_ = each_byte * 0x76 + point_byte * 9;
+    before_point_ = decimals == 0 ? 0 : point_byte - 1;
+    unit_ = powers_of_ten[9 - decimals];
+  }
+
+  std::size_t size_min_ = SIZE_MAX;
+  std::uint64_t point_ = 0;         // turns the expected decimal point into a zero
+  std::uint64_t limits_ = 0;        // sets the top bit of a byte above nine, or above zero at the point
+  std::uint64_t before_point_ = 0;  // a mask of the whole digits
+  std::int64_t unit_ = 0;           // of the last digit
+};
+
 }  // namespace tally

@@ -91,8 +91,8 @@ void RowOrderScan::for_each_row(Visit visit) const {
   }
   try {
     const std::size_t first_line = rows_.held_line(first_);
-    TextLines lines(file_);
-    for (std::string_view line; lines.next(line);)
+    TextLines lines(rows_.bytes());
+    for (std::string_view line; lines.next_plain(line) || lines.next(line);)
       if (lines.number() >= first_line && !line.empty() && !visit(line)) return;
   } catch (const TextFileError&) {
     return;  // the reader reports it when it gets there

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/tables/json_rows.hpp"
 
@@ -25,26 +26,19 @@ bool open_after(std::string_view line, bool open) {
 
 }  // namespace
 
-RowTexts::RowTexts(const std::filesystem::path& file) : file_(file.string()), lines_(file) {
+RowTexts::RowTexts(const std::filesystem::path& file) : RowTexts(std::make_shared<FileBytes>(file)) {}
+
+RowTexts::RowTexts(const std::shared_ptr<FileBytes>& file) : file_(file), lines_(file) {
   if (!starts_like_json(lines_.peek())) return;
-  convert_json_table(lines_.read_all(), file.filename().string(), [&](std::string_view row) {
+  convert_json_table(lines_.read_all(), file->path().filename().string(), [&](std::string_view row) {
     held_.push_back({kept_.size(), row.size(), held_.size() + 1});
     kept_ += row;
   });
   holds_all_ = true;
 }
 
-bool RowTexts::next() {
-  if (next_held_ < held_.size()) {
-    text_ = held(next_held_);
-    line_ = held_[next_held_++].line;
-    return true;
-  }
+bool RowTexts::read_any() {
   if (after_held_) std::rethrow_exception(std::exchange(after_held_, nullptr));
-  return read();
-}
-
-bool RowTexts::read() {
   do {
     if (!lines_.next(text_)) return false;
     line_ = lines_.number();
@@ -58,7 +52,8 @@ void RowTexts::join() {
   for (bool open = true; open;) {
     std::string_view more;
     if (joined_.size() > TextLines::line_max || !lines_.next(more))
-      throw InputError(InputProblem::broken_quotes, file_, line_, "a quoted field has no closing quote. Add the closing quote");
+      throw InputError(InputProblem::broken_quotes, file_->path().string(), line_,
+                       "a quoted field has no closing quote. Add the closing quote");
     open = open_after(more, true);
     joined_ += '\n';
     joined_ += more;
@@ -69,6 +64,10 @@ void RowTexts::join() {
 bool RowTexts::hold(std::size_t bytes) {
   if (after_held_) return false;
   const std::size_t before = held_.size();
+  constexpr std::size_t reserved_bytes_max = std::size_t{1} << 17, usual_row_bytes = 40;
+  const std::size_t expected = std::min<std::uint64_t>(file_->size().value_or(0), reserved_bytes_max);
+  kept_.reserve(expected);
+  held_.reserve(expected / usual_row_bytes);
   try {
     while (kept_.size() < bytes) {
       holds_all_ = holds_all_ || !read();

@@ -9,13 +9,16 @@
 namespace tally {
 namespace {
 
+// 99 if they are not two digits.
+[[gnu::always_inline]] inline unsigned two_digit_value(const char* text) {
+  const unsigned tens = static_cast<unsigned char>(text[0] - '0'), ones = static_cast<unsigned char>(text[1] - '0');
+  return tens > 9 || ones > 9 ? 99 : tens * 10 + ones;
+}
+
 // The nanoseconds since midnight of HH:MM or HH:MM:SS; negative if the text is neither.
-std::int64_t clock_ns(const char* text, std::size_t size) {
-  const auto two = [&](std::size_t at) {
-    const unsigned tens = static_cast<unsigned char>(text[at] - '0'), ones = static_cast<unsigned char>(text[at + 1] - '0');
-    return tens > 9 || ones > 9 ? 99 : tens * 10 + ones;
-  };
-  const std::int64_t hour = two(0), minute = two(3), second = size == 5 ? 0 : text[5] == ':' ? two(6) : 99;
+[[gnu::always_inline]] inline std::int64_t clock_ns(const char* text, std::size_t size) {
+  const std::int64_t hour = two_digit_value(text), minute = two_digit_value(text + 3);
+  const std::int64_t second = size == 5 ? 0 : text[5] == ':' ? two_digit_value(text + 6) : 99;
   return text[2] != ':' || hour > 23 || minute > 59 || second > 59 ? -1 : ((hour * 60 + minute) * 60 + second) * ns_per_s;
 }
 
@@ -56,7 +59,21 @@ bool RowTime::read_documented(std::string_view cell) {
   return true;
 }
 
-bool RowTime::read_like_model(std::string_view cell) {
+// Most dates are in the month of the previous one, and every month has 28 days.
+[[gnu::always_inline]] inline bool RowTime::read_iso_date(std::string_view cell) {
+  if (cell.size() != 10 || habit_.instants_only || habit_.serial_dates || habit_.serial_times) return false;
+  const std::int64_t of_month = two_digit_value(&cell[8]);
+  if (!day_before_month_ || of_month < 1 || of_month > 28 || std::memcmp(cell.data(), month_.data(), month_.size()) != 0) {
+    const auto day = iso_day_of(cell);
+    if (!day) return false;
+    std::memcpy(month_.data(), cell.data(), month_.size());
+    day_before_month_ = *day - of_month;
+  }
+  local_ns_ = last_ns_ = (*day_before_month_ + of_month) * ns_per_day;
+  return true;
+}
+
+[[gnu::always_inline]] inline bool RowTime::read_like_model(std::string_view cell) {
   const std::string_view model = model_.cell;
   const std::size_t at = model_.clock_at, end = at + model_.clock_size;
   if (model.empty() || cell.size() != model.size() || std::memcmp(cell.data(), model.data(), at) != 0) return false;
@@ -79,7 +96,11 @@ void RowTime::remember_as_model(std::string_view cell, std::int64_t of_day_ns) {
 }
 
 Time RowTime::at(std::string_view cell, std::string_view of_day) {
-  if (of_day.empty() && (read_like_model(cell) || read_documented(cell))) return {last_ns_};
+  if (of_day.empty() && ((dated_ ? read_iso_date(cell) : read_like_model(cell)) || read_documented(cell))) return {last_ns_};
+  return read_any(cell, of_day);
+}
+
+Time RowTime::read_any(std::string_view cell, std::string_view of_day) {
   model_.cell.clear();
   auto time = habit_.serial_dates ? serial_date(cell) : written_time(cell, habit_.dates);
   if (!time || !time->day || (zoned_ && !time->east_ns && time->zone.empty())) refuse(cell);

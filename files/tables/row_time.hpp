@@ -1,6 +1,7 @@
 // When a row was, by its cells of time.
 #pragma once
 
+#include <array>
 #include <optional>
 #include <string>
 
@@ -35,6 +36,8 @@ class RowTime {
   bool mixed_date_orders() const { return day_first_ && month_first_; }
 
  private:
+  Time read_any(std::string_view cell, std::string_view of_day);
+  bool read_iso_date(std::string_view cell);
   bool read_documented(std::string_view cell);
   bool read_like_model(std::string_view cell);
   void remember_as_model(std::string_view cell, std::int64_t of_day_ns);
@@ -48,6 +51,8 @@ class RowTime {
   bool zoned_ = false, dated_ = true, assumed_ = false;
   std::int64_t local_ns_ = 0;
   bool day_first_ = false, month_first_ = false;
+  std::array<char, 8> month_{};  // of the last date without a time, "2024-01-"
+  std::optional<std::int64_t> day_before_month_;
   // The last time that was parsed in full. The next ones mostly differ only in the clock, HH:MM or HH:MM:SS.
   struct Model {
     std::string cell;  // empty: none

@@ -14,9 +14,9 @@
 namespace tally {
 namespace {
 
-RowTexts opened(const std::filesystem::path& file) {
+RowTexts opened(const std::filesystem::path& file, const std::shared_ptr<FileBytes>& bytes) {
   try {
-    return RowTexts(file);
+    return bytes ? RowTexts(bytes) : RowTexts(file);
   } catch (const TextFileError& error) {
     const std::string why = error.what();
     throw InputError(InputProblem::unreadable, file.string(), 0,
@@ -50,8 +50,9 @@ std::string missing_column_text(std::string_view name, const std::vector<std::st
 
 }  // namespace
 
-TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& words)
-    : name_(file.string()), words_(words), kind_(kind), rows_(opened(file)) {
+TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, const TableOptions& words,
+                     const std::shared_ptr<FileBytes>& bytes)
+    : name_(file.string()), words_(words), kind_(kind), rows_(opened(file, bytes)) {
   try {
     layout_ = layout_of(rows_, kind, words, name_);
     times_ = RowTime(habit_of(layout_, kind, words));
@@ -66,6 +67,8 @@ TableFile::TableFile(const std::filesystem::path& file, const TableKind& kind, c
   taken_ = layout_.taken;
   first_held_ = layout_.rows_before;
   rows_.skip(first_held_);
+  regular_ = {times_, first_held_};
+  decimals_.resize(layout_.names.size());
   symbol_ = column("symbol");
   if (!words.symbol.empty() && !symbol_ && !layout_.symbol_in_header)
     throw InputError(InputProblem::missing_column, name_, layout_.header_line,
@@ -108,9 +111,10 @@ void TableFile::fail(InputProblem problem, const std::string& text) const { thro
 
 // Of the held rows; of what is no row that of the one before it.
 std::vector<Time> TableFile::held_times() {
-  std::vector<Time> times;
-  RowTime reading = times_;
-  for (std::size_t i = first_held_; i < rows_.held(); ++i) {
+  regular_.extend(rows_, layout_);
+  std::vector<Time> times = regular_.times;
+  RowTime reading = regular_.reader;
+  for (std::size_t i = regular_.end; i < rows_.held(); ++i) {
     times.push_back(times.empty() ? Time{INT64_MIN} : times.back());
     if (!cells_.split(rows_.held(i)) || cells_.size() < std::min(width_min_, layout_.names.size()) || !in_section(cells_))
       continue;
@@ -140,6 +144,12 @@ void TableFile::find_order() {
     measure_step(times);
 }
 
+void TableFile::arrange(const std::vector<std::uint32_t>& order) {
+  rows_.arrange(order);
+  first_held_ = 0;
+  regular_ = {times_};
+}
+
 void TableFile::turn_round() {
   rows_.hold(RowTexts::held_bytes_max);
   if (rows_.hold(SIZE_MAX))
@@ -147,8 +157,7 @@ void TableFile::turn_round() {
                      "the file is sorted newest first and is too large to reverse. Sort it oldest first");
   std::vector<std::uint32_t> order(rows_.held() - first_held_);
   std::iota(order.rbegin(), order.rend(), static_cast<std::uint32_t>(first_held_));
-  rows_.arrange(order);
-  first_held_ = 0;
+  arrange(order);
   taken_.emplace_back("rows reversed (the file is sorted newest first)");
   measure_step(held_times());
 }
@@ -162,8 +171,7 @@ void TableFile::sort_by_time() {
   std::iota(order.begin(), order.end(), 0U);
   std::stable_sort(order.begin(), order.end(), [&](std::uint32_t a, std::uint32_t b) { return times[a] < times[b]; });
   for (std::uint32_t& i : order) i += static_cast<std::uint32_t>(first_held_);
-  rows_.arrange(order);
-  first_held_ = 0;
+  arrange(order);
 }
 
 void TableFile::sort_if_needed() {
@@ -195,10 +203,12 @@ std::vector<std::int64_t> TableFile::first_local_times(std::size_t column, std::
   std::vector<std::int64_t> times;
   if (!layout_.time) return times;
   rows_.hold(bytes);
-  RowTime reading = times_;
+  regular_.extend(rows_, layout_);
+  if (regular_.numeric[column]) times = regular_.local_times;
+  RowTime reading = times.empty() ? times_ : regular_.reader;
   RowCells cells(layout_.separator);
   const std::size_t width = std::min(width_min_, layout_.names.size());
-  for (std::size_t i = first_held_; i < rows_.held(); ++i) {
+  for (std::size_t i = first_held_ + times.size(); i < rows_.held(); ++i) {
     if (!cells.split(rows_.held(i)) || cells.size() < width || says_nothing(cells[column])) continue;
     try {
       reading.at(cells[*layout_.time], layout_.time_of_day ? cells[*layout_.time_of_day] : std::string_view());
@@ -253,18 +263,7 @@ bool TableFile::in_order() {
 
 // ---- rows
 
-bool TableFile::next() {
-  while (read_row()) {
-    if (!in_section(cells_) || !has_width() || !has_time() || !is_wanted_symbol()) continue;
-    if (!ordered_ || in_order()) return true;
-  }
-  if (symbol_ && !words_.symbol.empty() && !symbol_found_)
-    throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + words_.symbol + ". Check --symbol");
-  say_taken();
-  return false;
-}
-
-bool TableFile::read_row() {
+[[gnu::always_inline]] inline bool TableFile::read_row() {
   started_ = true;
   try {
     if (!rows_.next()) return false;
@@ -289,26 +288,50 @@ bool TableFile::has_width() {
     count_row("without the last columns");
     return true;
   }
+  if (assumes_increasing_) throw OrderNotIncreasing();  // the time of this row is not checked
   fail(InputProblem::wrong_width, std::to_string(cells_.size()) + (cells_.size() == 1 ? " column" : " columns") +
                                       " found, but the header has " + std::to_string(width));
 }
 
-bool TableFile::has_time() {
+[[gnu::always_inline]] inline bool TableFile::has_time() {
   if (!layout_.time) return true;
   try {
     at_ = times_.at(cells_[*layout_.time], layout_.time_of_day ? cells_[*layout_.time_of_day] : std::string_view());
     return true;
   } catch (const TimeError& error) {
-    if (is_no_row()) return false;
-    // Nasdaq.com adds the running session to its daily bars.
-    const std::string_view cell = cells_[*layout_.time];
-    if (const auto time = written_time(cell);
-        &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':') {
-      leave_out("with a time but no date");
-      return false;
-    }
-    fail(InputProblem::no_time, error.what());
+    skip_row_without_time(error.what());
+    return false;
   }
+}
+
+// Throws `problem` if the row must not be skipped.
+void TableFile::skip_row_without_time(const char* problem) {
+  if (is_no_row()) return;
+  // Nasdaq.com adds the running session to its daily bars.
+  const std::string_view cell = cells_[*layout_.time];
+  const auto time = written_time(cell);
+  const bool running = &kind_ == &bar_table && dated_ && time && !time->day && cell.size() > 2 && cell[2] == ':';
+  if (!running) fail(InputProblem::no_time, problem);
+  leave_out("with a time but no date");
+}
+
+[[gnu::always_inline]] inline void TableFile::check_increasing() {
+  if (at_.ns <= last_.ns || times_.local_ns() <= last_local_ns_ || layout_.section) throw OrderNotIncreasing();
+  last_ = at_;
+  last_local_ns_ = times_.local_ns();
+}
+
+bool TableFile::next() {
+  while (read_row()) {
+    const bool usual = layout_.time && !layout_.section && cells_.size() == layout_.names.size();
+    if (!(usual || (in_section(cells_) && has_width())) || !has_time()) continue;
+    if (assumes_increasing_) check_increasing();
+    if ((!symbol_ || is_wanted_symbol()) && (!ordered_ || in_order())) return true;
+  }
+  if (symbol_ && !words_.symbol.empty() && !symbol_found_)
+    throw InputError(InputProblem::no_value, name_, 0, "the file has no rows of symbol " + words_.symbol + ". Check --symbol");
+  say_taken();
+  return false;
 }
 
 // What people's files have between their rows and behind them. Counted, but for blank ones.
@@ -337,7 +360,6 @@ bool TableFile::is_no_row() {
 }
 
 bool TableFile::is_wanted_symbol() {
-  if (!symbol_) return true;
   const std::string_view symbol = cells_[*symbol_];
   if (!words_.symbol.empty()) {
     symbol_found_ |= symbol == words_.symbol;
@@ -364,6 +386,7 @@ std::string TableFile::number_text_of(std::size_t column) const {
 }
 
 Written<Money> TableFile::measurement(std::size_t column) const {
+  if (Written<Money> plain; read_plain(column, plain)) return plain;
   std::string text = number_text_of(column);
   if (const std::size_t point = text.find('.'); point != std::string::npos && number_text(text, '.'))
     text.resize(std::min(text.size(), point + 1 + Money::scale));
@@ -408,16 +431,25 @@ std::int64_t TableFile::day_of(std::size_t column) const {
 void TableFile::say_taken() {
   if (said_) return;
   said_ = true;
-  if (times_.assumed()) taken_.emplace_back("times read as UTC (use --file-zone for another time zone)");
-  if (repeats_ > 0) taken_.push_back(counted(repeats_, "duplicate row", "duplicate rows") + " skipped");
-  if (headers_ > 0) taken_.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");
-  if (totals_ > 0) taken_.push_back(counted(totals_, "row", "rows") + " with totals skipped");
-  if (remarks_ > 0) taken_.push_back(counted(remarks_, "comment line", "comment lines") + " skipped");
-  for (const auto& [what, count] : counted_rows_) taken_.push_back(counted(count, "row ", "rows ") + what);
-  if (taken_.empty() || !words_.say) return;
-  std::string sentence = name_ + ": ";
-  for (const std::string& part : taken_) sentence += (&part == &taken_.front() ? "" : "; ") + part;
-  words_.say(sentence);
+  if (const std::string text = note(); !text.empty() && words_.say) words_.say(name_ + ": " + text);
+}
+
+void TableFile::count_row(const std::string& what) {
+  ++counted_rows_[what];
+  ++rows_counted_;
+}
+
+std::string TableFile::note() const {
+  std::vector<std::string> parts = taken_;
+  if (times_.assumed()) parts.emplace_back("times read as UTC (use --file-zone for another time zone)");
+  if (repeats_ > 0) parts.push_back(counted(repeats_, "duplicate row", "duplicate rows") + " skipped");
+  if (headers_ > 0) parts.push_back(counted(headers_, "repeated header", "repeated headers") + " skipped");
+  if (totals_ > 0) parts.push_back(counted(totals_, "row", "rows") + " with totals skipped");
+  if (remarks_ > 0) parts.push_back(counted(remarks_, "comment line", "comment lines") + " skipped");
+  for (const auto& [what, count] : counted_rows_) parts.push_back(counted(count, "row ", "rows ") + what);
+  std::string text;
+  for (const std::string& part : parts) text += (text.empty() ? "" : "; ") + part;
+  return text;
 }
 
 }  // namespace tally

@@ -16,15 +16,21 @@
 #include "files/tables/layout.hpp"
 #include "files/tables/number_text.hpp"
 #include "files/tables/quick_decimal.hpp"
+#include "files/tables/regular_rows.hpp"
 #include "files/tables/row_cells.hpp"
 #include "files/tables/row_memory.hpp"
 #include "files/tables/row_time.hpp"
 
 namespace tally {
 
+// See TableFile::assume_increasing().
+struct OrderNotIncreasing : std::exception {};
+
 class TableFile {
  public:
-  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table, const TableOptions& words = {});
+  // If `bytes` is given, they are read instead of opening the file.
+  explicit TableFile(const std::filesystem::path& file, const TableKind& kind = plain_table, const TableOptions& words = {},
+                     const std::shared_ptr<FileBytes>& bytes = nullptr);
   TableFile(const TableFile&) = delete;
 
   const std::vector<std::string>& header() const { return layout_.names; }     // by our names where they are known
@@ -45,6 +51,9 @@ class TableFile {
   // The same, and a repeated row is skipped. Two different rows of one series and time are refused, unless the caller accepts
   // `late` rows or a time `twice`.
   void expect_order(bool twice = false, bool late = false);
+  // Instead of expect_order(), which scans the file first: next() throws OrderNotIncreasing as soon as that scan could have made
+  // a difference. The caller then starts again.
+  void assume_increasing() { assumes_increasing_ = true; }
   // Rows may end after this column. Their other cells are empty.
   void allow_short_rows(std::size_t last_required) { width_min_ = last_required + 1; }
   void expect_one_symbol();  // else --symbol must say which
@@ -73,6 +82,11 @@ class TableFile {
   [[gnu::always_inline]] bool read_plain(std::size_t column, Written<D>& value) const {
     return layout_.scaled_columns.empty() && quick_decimal(cells_[column], value, layout_.decimal);
   }
+  // The same for a price or a quantity, if its written decimals do not matter.
+  template <class D>
+  [[gnu::always_inline]] bool read_plain_value(std::size_t column, D& value) {
+    return layout_.scaled_columns.empty() && decimals_[column].read(cells_[column], value, layout_.decimal);
+  }
   // A number that may be a printed binary float: decimals beyond the eighteenth are dropped.
   Written<Money> measurement(std::size_t column) const;
   template <class D>
@@ -100,10 +114,14 @@ class TableFile {
 
   // `see` gets the first rows, which come again by next().
   template <class See>
-  void look_ahead(See see) {
+  void look_ahead(See see, std::size_t rows_max = SIZE_MAX) {
     RowCells cells(layout_.separator);
-    for (std::size_t i = first_held_; i < rows_.held(); ++i)
+    for (std::size_t i = first_held_; i < rows_.held() && i - first_held_ < rows_max; ++i)
       if (cells.split(rows_.held(i)) && cells.size() >= layout_.names.size() && in_section(cells)) see(cells);
+  }
+  // True if it is already known that each of those rows has a cell in `column` that begins with a digit.
+  bool begins_with_digits(std::size_t column) const {
+    return layout_.time && regular_.end == rows_.held() && regular_.numeric[column];
   }
   // The times of the first rows that have a value in `column`, as the file shows them. Reads ahead by at least `bytes`.
   std::vector<std::int64_t> first_local_times(std::size_t column, std::size_t bytes = 0);
@@ -112,8 +130,13 @@ class TableFile {
   // For a reader that takes something for something, or makes nothing of the row: "without a price".
   void also_say(const std::string& what) { taken_.push_back(what); }
   void leave_out(const std::string& which) { count_row(which + " skipped"); }
-  void count_row(const std::string& what) { ++counted_rows_[what]; }  // "repaired"
-  void say_taken();                                                   // once; next() does so after the last row
+  void count_row(const std::string& what);  // "repaired"
+  void say_taken();                         // once; next() does so after the last row
+  // The note so far, without the file's name, and a number that grows whenever it changes.
+  std::string note() const;
+  std::size_t note_version() const {
+    return taken_.size() + (times_.assumed() ? 1 : 0) + repeats_ + headers_ + totals_ + remarks_ + rows_counted_;
+  }
 
  private:
   bool in_section(const RowCells& cells) const {
@@ -134,6 +157,9 @@ class TableFile {
   void turn_round();
   void measure_step(const std::vector<Time>& times);
   bool read_row();
+  void arrange(const std::vector<std::uint32_t>& order);
+  void check_increasing();
+  void skip_row_without_time(const char* problem);
   bool has_width();
   bool has_time();
   bool is_wanted_symbol();
@@ -163,6 +189,11 @@ class TableFile {
   std::size_t width_min_ = SIZE_MAX;
   bool increasing_ = false;  // no time repeats, so no row has to be remembered
   bool mixed_date_orders_ = false, symbol_found_ = false;
+  bool assumes_increasing_ = false;
+  std::int64_t last_local_ns_ = INT64_MIN;
+  std::size_t rows_counted_ = 0;
+  RegularRows regular_;
+  std::vector<DecimalColumn> decimals_;
 };
 
 }  // namespace tally

@@ -5,12 +5,12 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <new>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "files/tables/file_bytes.hpp"
 #include "files/text_lines.hpp"
 
 namespace tally {
@@ -18,11 +18,7 @@ namespace tally {
 // The file's own bytes, a piece at a time. By itself: the way of packing that is none.
 class UnpackedBytes::Unpacker {
  public:
-  explicit Unpacker(const std::filesystem::path& file)
-      : name_(file.filename()), in_(file, std::ios::binary), raw_(std::size_t{1} << 16, '\0') {
-    if (!in_ || std::filesystem::is_directory(file)) throw TextFileError("cannot open " + file.string());
-    read();
-  }
+  explicit Unpacker(std::shared_ptr<FileBytes> file) : file_(std::move(file)), raw_(std::size_t{1} << 16, '\0') { read(); }
   Unpacker(Unpacker&&) = default;  // what was read stays where it is
   virtual ~Unpacker() = default;
 
@@ -31,40 +27,35 @@ class UnpackedBytes::Unpacker {
     return std::exchange(left_, {});
   }
   bool begins_with(std::string_view magic) const { return left_.starts_with(magic); }
-  [[noreturn]] void refuse(const std::string& why) const { throw TextFileError(name_ + " " + why); }
+  [[noreturn]] void refuse(const std::string& why) const { throw TextFileError(file_->path().filename().string() + " " + why); }
 
  protected:
   void read() {
-    in_.read(raw_.data(), static_cast<std::streamsize>(raw_.size()));
-    if (in_.bad()) refuse("cannot be read");
-    left_ = std::string_view(raw_).substr(0, static_cast<std::size_t>(in_.gcount()));
+    left_ = {raw_.data(), at_end_ ? 0 : file_->read(offset_, raw_)};
+    offset_ += left_.size();
+    at_end_ = left_.size() < raw_.size();
   }
   [[noreturn]] void damaged(const std::string& why) const { refuse("is corrupt: " + why); }
 
   // `size` bytes from `at` on, fewer where the file ends.
   std::string bytes_at(std::uint64_t at, std::size_t size) {
     std::string bytes(size, '\0');
-    in_.clear();
-    in_.seekg(static_cast<std::streamoff>(at));
-    in_.read(bytes.data(), static_cast<std::streamsize>(size));
-    bytes.resize(static_cast<std::size_t>(std::max<std::streamsize>(in_.gcount(), 0)));
+    bytes.resize(file_->read(at, bytes));
     return bytes;
   }
-  std::uint64_t file_size() {
-    in_.clear();
-    in_.seekg(0, std::ios::end);
-    const auto size = in_.tellg();
-    if (size < 0) refuse("is a zip archive and cannot be read from a pipe. Extract it first");
-    return static_cast<std::uint64_t>(size);
+  std::uint64_t file_size() const {
+    if (!file_->size()) refuse("is a zip archive and cannot be read from a pipe. Extract it first");
+    return *file_->size();
   }
   void go_to(std::uint64_t at) {
-    in_.clear();
-    in_.seekg(static_cast<std::streamoff>(at));
+    offset_ = at;
+    at_end_ = false;
     left_ = {};
   }
 
-  std::string name_;
-  std::ifstream in_;
+  std::shared_ptr<FileBytes> file_;
+  std::uint64_t offset_ = 0;
+  bool at_end_ = false;
   std::string raw_;
   std::string_view left_;  // of raw_
 };
@@ -262,7 +253,9 @@ class Zip final : public Unpacker {
 
 }  // namespace
 
-UnpackedBytes::UnpackedBytes(const std::filesystem::path& file) : unpacker_(std::make_unique<Unpacker>(file)) {
+UnpackedBytes::UnpackedBytes(const std::filesystem::path& file) : UnpackedBytes(std::make_shared<FileBytes>(file)) {}
+
+UnpackedBytes::UnpackedBytes(const std::shared_ptr<FileBytes>& file) : unpacker_(std::make_unique<Unpacker>(file)) {
   if (unpacker_->begins_with("\x1F\x8B"))
     unpacker_ = std::make_unique<Gzip>(std::move(*unpacker_));
   else if (unpacker_->begins_with("\x28\xB5\x2F\xFD"))

@@ -7,10 +7,13 @@
 
 namespace tally {
 
+class FileBytes;
+
 class UnpackedBytes {
  public:
   // Throws TextFileError where the file cannot be opened, is a zip of several files, or one that only other programs read.
   explicit UnpackedBytes(const std::filesystem::path& file);
+  explicit UnpackedBytes(const std::shared_ptr<FileBytes>& file);
   ~UnpackedBytes();
   UnpackedBytes(UnpackedBytes&&) noexcept;
 

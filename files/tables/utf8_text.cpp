@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "files/tables/file_bytes.hpp"
 #include "files/tables/foreign_formats.hpp"
 #include "files/text_lines.hpp"
 
@@ -17,7 +18,15 @@ constexpr std::array<char16_t, 32> between = {
     0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021, 0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0, 0x017D, 0,
     0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014, 0x02DC, 0x2122, 0x0161, 0x203A, 0x0153, 0, 0x017E, 0x0178};
 
+// Without an early exit, so that the compiler vectorizes it.
+bool is_all_ascii(std::string_view text) {
+  unsigned char bits = 0;
+  for (const char c : text) bits |= static_cast<unsigned char>(c);
+  return bits < 0x80;
+}
+
 bool is_utf8(std::string_view text) {
+  if (is_all_ascii(text)) return true;
   for (std::size_t at = 0; at < text.size();) {
     const auto lead = static_cast<unsigned char>(text[at++]);
     if (lead < 0x80) continue;
@@ -49,8 +58,10 @@ Utf8Text::Encoding encoding_of(std::string_view beginning) {
   return is_utf8(beginning) ? utf8 : windows_1252;
 }
 
-Utf8Text::Utf8Text(const std::filesystem::path& file) : bytes_(file), first_(bytes_.more()) {
-  if (const auto problem = foreign_format_problem(first_)) throw TextFileError(file.filename().string() + ' ' + *problem);
+Utf8Text::Utf8Text(const std::filesystem::path& file) : Utf8Text(std::make_shared<FileBytes>(file)) {}
+
+Utf8Text::Utf8Text(const std::shared_ptr<FileBytes>& file) : bytes_(file), first_(bytes_.more()) {
+  if (const auto problem = foreign_format_problem(first_)) throw TextFileError(file->path().filename().string() + ' ' + *problem);
   encoding_ = encoding_of(first_);
   for (const std::string_view mark : {utf8_mark, little_mark, big_mark})
     if (first_.starts_with(mark)) {

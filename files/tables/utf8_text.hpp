@@ -13,6 +13,7 @@ class Utf8Text {
   enum class Encoding { utf8, utf16_little, utf16_big, windows_1252 };
 
   explicit Utf8Text(const std::filesystem::path& file);
+  explicit Utf8Text(const std::shared_ptr<FileBytes>& file);
 
   std::string_view more();  // as UnpackedBytes gives it
   Encoding encoding() const { return encoding_; }

@@ -41,7 +41,7 @@ class Reading {
     rest_.remove_prefix(1);
     return true;
   }
-  bool take_one_of(std::string_view chars) { return !done() && chars.find(next()) != std::string_view::npos && take(next()); }
+  bool take_one_of(std::string_view chars) { return !done() && std::ranges::find(chars, next()) != chars.end() && take(next()); }
   void skip(std::string_view chars) {
     while (take_one_of(chars)) {
     }
@@ -295,6 +295,16 @@ std::optional<std::int64_t> read_day_fraction(Reading& text) {
 
 }  // namespace
 
+std::optional<std::int64_t> iso_day_of(std::string_view text) {
+  if (text.size() != 10 || text[4] != '-' || text[7] != '-') return std::nullopt;
+  std::int64_t digits = 0;
+  for (const std::size_t at : {0U, 1U, 2U, 3U, 5U, 6U, 8U, 9U}) {
+    if (text[at] < '0' || text[at] > '9') return std::nullopt;
+    digits = digits * 10 + (text[at] - '0');
+  }
+  return day_number(digits / 10'000, digits / 100 % 100, digits % 100);
+}
+
 std::optional<WrittenTime> serial_date(std::string_view whole) {
   constexpr std::int64_t first = 10'000, last = 73'050, of_1970 = 25'569;
   Reading text(whole);
@@ -317,7 +327,7 @@ std::optional<WrittenTime> serial_time_of_day(std::string_view whole) {
 
 std::optional<WrittenTime> written_time(std::string_view whole, DateOrder order) {
   constexpr std::string_view as_of = " as of ";
-  if (whole.size() < 64 && whole.find_first_of("fF") != std::string_view::npos)
+  if (whole.size() < 64 && std::ranges::any_of(whole, [](char c) { return c == 'f' || c == 'F'; }))
     if (const std::size_t at = lower(whole).find(as_of); at != std::string::npos)
       return as_of_time(whole.substr(0, at), whole.substr(at + as_of.size()), order);
   Reading text(whole);

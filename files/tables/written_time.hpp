@@ -28,6 +28,9 @@ struct WrittenTime {
 // Nothing where `text` is none of them. `order` is used where the date does not tell.
 std::optional<WrittenTime> written_time(std::string_view text, DateOrder order = DateOrder::unknown);
 
+// The day since 1970 of a valid date in the form 2024-01-31. It is much faster than written_time().
+std::optional<std::int64_t> iso_day_of(std::string_view text);
+
 // A spreadsheet's serial date from 1927 to 2099, such as 45293 or 45293.604167. A fraction that is not zero is the time of day.
 // It is rounded to the second, or to the minute if it has fewer than six decimals.
 std::optional<WrittenTime> serial_date(std::string_view text);

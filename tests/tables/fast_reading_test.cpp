@@ -30,13 +30,14 @@ std::optional<std::pair<Time, std::int64_t>> times_in(RowTime& reader, const std
   return std::nullopt;
 }
 
-// Minute bars in which some cells are odd or wrong.
+// Minute or daily bars in which some cells are odd or wrong.
 std::string random_bars_text(std::mt19937_64& random) {
   const std::vector<std::string> odd{"",  "0",   "-1", "null", "1e2", "99", "103", "100.123456789", "100.0299987792969",
                                      "x", "1e30"};
   std::string text = "time,open,high,low,close,volume\n";
-  for (std::time_t minute = 0; minute < 40; ++minute) {
-    text += printed_time(1'709'100'000 + 60 * minute + (random() % 50 == 0 ? 5 : 0), "%Y-%m-%d %H:%M:%S");
+  const std::time_t step = random() % 2 == 0 ? 60 : 86'400;
+  for (std::time_t row = 0; row < 40; ++row) {
+    text += printed_time(1'709'100'000 + step * row + (random() % 50 == 0 ? 5 : 0), "%Y-%m-%d %H:%M:%S");
     for (const char* whole : {"100", "102", "99", "101", "5"})
       text += ',' + (random() % 60 == 0 ? odd[random() % odd.size()] : whole + ('.' + std::to_string(random() % 10'000'000)));
     text += '\n';
@@ -105,6 +106,57 @@ TEST_CASE("Reading eight digits at a time accepts exactly the plain decimals, wi
     ++accepted;
   }
   CHECK(accepted > 20'000);
+}
+
+TEST_CASE("A number is read the same whichever cells precede it in its column") {
+  std::mt19937_64 random(49);
+  for (const char decimal : {'.', ','}) {
+    DecimalColumn column;
+    for (int round = 0; round < 30'000; ++round) {
+      std::string text;
+      for (std::size_t size = 1 + random() % 9; size > 0; --size) text += static_cast<char>('0' + random() % 10);
+      if (const std::size_t at = random() % 12; at < text.size()) text[at] = decimal;
+      if (const std::size_t at = random() % 30; at < text.size()) text[at] = "-.,/: +*\xFF"[random() % 9];
+      Written<Price> expected;
+      Price price;
+      CAPTURE(text);
+      REQUIRE(column.read(text, price, decimal) == quick_decimal(text, expected, decimal));
+      REQUIRE(price == expected.value);
+    }
+  }
+}
+
+TEST_CASE("A date in the month of the previous one is read as the general parser reads it") {
+  RowTime reader;
+  for (const char* month : {"2023-02-", "2024-02-", "2024-04-", "1969-12-", "2024-13-", "2262-01-", "20x4-01-"})
+    for (int day = 0; day < 70; ++day) {
+      const std::string cell = month + std::to_string(100 + day % 35).substr(1);
+      const auto general = written_time(cell);
+      const auto fast = times_in(reader, cell);
+      CAPTURE(cell);
+      REQUIRE(fast.has_value() == general.has_value());
+      if (fast) REQUIRE(fast->first.ns == *general->day * ns_per_day);
+    }
+}
+
+TEST_CASE("The shortcut for plain lines finds the lines of the general reader") {
+  std::mt19937_64 random(49);
+  const TemporaryDirectory directory;
+  const std::filesystem::path file = directory.path() / "lines";
+  std::string text;
+  while (text.size() < 150'000) text += std::array{"1", "2,3", "4.5,6.7", "\n", "\r\n", "\r\r\n"}[random() % 6];
+  std::ofstream(file) << text;
+  TextLines fast(file), general(file);
+  std::size_t plain = 0;
+  for (std::string_view line, expected; general.next(expected);) {
+    if (fast.next_plain(line))
+      ++plain;
+    else
+      REQUIRE(fast.next(line));
+    REQUIRE(line == expected);
+  }
+  CHECK(fast.number() == general.number());
+  CHECK(plain > 5'000);
 }
 
 TEST_CASE("A time that resembles the previous one is read as it is on its own") {

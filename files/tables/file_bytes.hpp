@@ -1,0 +1,37 @@
+// The raw bytes of an input file, which several readers can share.
+//
+// Any number of regular files can be in use at once. Only the first descriptors_max stay open. The others are opened for each
+// read.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <span>
+#include <utility>
+
+namespace tally {
+
+class FileBytes {
+ public:
+  static constexpr int descriptors_max = 128;
+
+  explicit FileBytes(std::filesystem::path file);  // throws TextFileError
+  virtual ~FileBytes();
+  FileBytes(const FileBytes&) = delete;
+  FileBytes& operator=(const FileBytes&) = delete;
+
+  const std::filesystem::path& path() const { return path_; }
+  std::optional<std::uint64_t> size() const { return size_; }  // when it was opened; none for a pipe
+
+  // Fills `out` unless the file ends, and returns the number of bytes. A pipe ignores `offset`. Throws TextFileError.
+  virtual std::size_t read(std::uint64_t offset, std::span<char> out);
+
+ private:
+  std::filesystem::path path_;
+  int descriptor_ = -1;
+  std::optional<std::uint64_t> size_;
+  std::pair<std::uint64_t, std::uint64_t> identity_;  // device and inode
+};
+
+}  // namespace tally
