@@ -194,9 +194,18 @@ class Reader {
   }
 
   void read_bindings(YamlSection& bind, const YAML::Node& node, StrategyChoice& choice) {
-    for (const std::string& role : keys_of(node)) {
-      if (node[role].IsMap()) {
+    std::map<std::string, ProductId> unbound;  // a YAML mapping is searched key by key, which is slow in a large universe
+    if (node.size() > 1)
+      for (const BarSource& bars : config_.bars) unbound.emplace(bars.product.text(), bars.product);
+    for (const auto& entry : node) {
+      const std::string role = entry.first.Scalar();
+      if (entry.second.IsMap()) {
         read_contract_role(bind.section(role), role, choice, config_);
+        unbound.clear();  // it binds a product, too
+        continue;
+      }
+      if (const auto found = unbound.extract(entry.second.Scalar())) {
+        choice.bind.push_back({role, found.mapped()});
         continue;
       }
       const auto product = bind.value<ProductId>(role);
