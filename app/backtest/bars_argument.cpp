@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <cmath>
+#include <set>
 
+#include "app/backtest/price_files.hpp"
 #include "app/exit_code.hpp"
-#include "files/bar_rows.hpp"
 #include "files/tables/product_name.hpp"
-#include "market/bars/timeframe.hpp"
-#include "messages/fixed_divisor.hpp"
 #include "node/feeds/tape_bars.hpp"
 
 namespace tally::backtest {
@@ -38,74 +37,22 @@ BarsArgument parse_bars_argument(const std::string& text) {
   return bars;
 }
 
-// Finds the tick that fits every price, and a lot that is small enough at the highest price.
-class ProductMeter {
- public:
-  void price(Price price) {
-    highest_ = std::max(highest_, abs(price));
-    if (std::uint64_t ticks = 0; tick_.of(price.units(), ticks)) return;
-    for (; price.units() % tick_units_ != 0; tick_units_ /= 10) ++price_decimals_;
-    tick_ = ExactDivisor(tick_units_);
-  }
-  void volume(Quantity volume) {
-    if (std::uint64_t lots = 0; lot_.of(volume.units(), lots)) return;
-    for (; volume.units() % lot_units_ != 0; lot_units_ /= 10) ++volume_decimals_;
-    lot_ = ExactDivisor(lot_units_);
-  }
-
-  void write_to(BarsArgument& bars) const {
-    bars.price_decimals = price_decimals_;
-    bars.volume_decimals = volume_decimals_ > volume_decimals_max ? 0 : volume_decimals_;
-    const double highest = static_cast<double>(highest_.units()) / 1e9,
-                 lot_value_max = static_cast<double>(default_deposit) / 100;
-    while (bars.volume_decimals < 9 && highest > lot_value_max * std::pow(10, bars.volume_decimals)) ++bars.volume_decimals;
-  }
-
- private:
-  int price_decimals_ = 2;  // whole prices are no reason for a spread of two currency units
-  std::int64_t tick_units_ = 10'000'000;
-  int volume_decimals_ = 0;
-  std::int64_t lot_units_ = 1'000'000'000;
-  ExactDivisor tick_{10'000'000}, lot_{1'000'000'000};  // the same units, tested without a division
-  Price highest_;
-};
-
-void note_day(BarsArgument& bars, Time opened_at) {
-  const std::int64_t day = opened_at.ns / ns_per_day - (opened_at.ns % ns_per_day < 0 ? 1 : 0);
-  if (bars.days.empty() || *bars.days.rbegin() != day) bars.days.insert(bars.days.end(), day);
+// The tick fits every price, and the lot is small enough at the highest price.
+void apply_measurements(BarsArgument& bars, const BarMeter& meter) {
+  bars.days = meter.days;
+  bars.price_decimals = meter.prices.decimals();
+  bars.volume_decimals = meter.volumes.decimals() > volume_decimals_max ? 0 : meter.volumes.decimals();
+  const double highest = static_cast<double>(meter.highest.units()) / 1e9,
+               lot_value_max = static_cast<double>(default_deposit) / 100;
+  while (bars.volume_decimals < 9 && highest > lot_value_max * std::pow(10, bars.volume_decimals)) ++bars.volume_decimals;
 }
 
-// Reads the whole file once. The tick of quotes follows from the bids and asks, because their mid has one more decimal.
-void measure_file(BarsArgument& bars, TableOptions words) {
-  words.say = {};  // the run prints the notes
+void measure_file(BarsArgument& bars, TableOptions words, PriceFiles& files) {
   words.product = bars.product;
-  BarRows rows(bars.file, std::nullopt, words);
-  rows.prefer_plain();
-  const std::string calendar(rows.calendar_timeframe());
-  const std::int64_t calendar_ns = calendar.empty() ? 0 : bars::bar_length_of(calendar);
-  ProductMeter meter;
-  std::optional<Time> last;
-  std::int64_t shortest = INT64_MAX;
-  for (BarRow row; rows.next(row);) {
-    if (!row.priced) continue;
-    const std::int64_t distance = last ? std::abs(row.at.ns - last->ns) : 0;
-    if (distance > 0) shortest = std::min(shortest, distance);
-    last = row.at;
-    try {
-      for (std::size_t i = 0; i < row.prices.size(); ++i) {
-        if (!rows.middles()) meter.price(row.plain ? row.plain->prices[i] : price_of(row.prices[i], true));
-        if (row.quoted) meter.price(price_of(row.bid[i], true));
-        if (row.quoted) meter.price(price_of(row.ask[i], true));
-      }
-    } catch (const DecimalError& error) {
-      throw TextFileError(rows.where() + ": " + error.what());
-    }
-    meter.volume(row.plain ? row.plain->volume : volume_of(row.volume));
-    note_day(bars, calendar.empty() ? row.at : Time{span_of(row, false, calendar_ns).start});
-  }
-  if (shortest == INT64_MAX) refuse_bars(bars.file + " has fewer than two bars with a price");
-  bars.distance_ns = calendar.empty() ? std::min(shortest, ns_per_day) : calendar_ns;
-  meter.write_to(bars);
+  const PriceFile& file = files.measure(bars.file, words);
+  if (file.distance_ns == 0) refuse_bars(bars.file + " has fewer than two bars with a price");
+  bars.distance_ns = file.distance_ns;
+  apply_measurements(bars, file.meter);
 }
 
 // A tape's bars get the strategy's timeframe, unless the tape has only longer ones.
@@ -113,17 +60,16 @@ void measure_tape(BarsArgument& bars, const std::string& symbol, std::int64_t an
   bars.distance_ns = std::max(anchor_ns, tape_resolution_ns(bars.file, symbol, bars.product));
   const TapeBars read = read_tape_bars(bars.file, symbol, bars.product, bars.distance_ns);
   const bool has_trades = std::ranges::any_of(read.bars, [](const BarObserved& bar) { return bar.volume != Quantity{}; });
-  ProductMeter meter;
+  BarMeter meter;
   for (const BarObserved& bar : read.bars) {
     if (has_trades || read.quotes.empty())
-      for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.price(price);
-    meter.volume(bar.volume);
-    note_day(bars, bar.opened_at);
+      for (const Price price : {bar.open, bar.high, bar.low, bar.close}) meter.see_price(price);
+    meter.see_bar(bar.opened_at, bar.volume);
   }
   for (const BarQuoted& quotes : read.quotes)
     for (const QuoteBar& side : {quotes.bid, quotes.ask})
-      for (const Price price : {side.open, side.high, side.low, side.close}) meter.price(price);
-  meter.write_to(bars);
+      for (const Price price : {side.open, side.high, side.low, side.close}) meter.see_price(price);
+  apply_measurements(bars, meter);
 }
 
 }  // namespace
@@ -146,12 +92,13 @@ std::vector<std::string> with_directories_listed(const std::vector<std::string>&
   return all;
 }
 
-BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns) {
+BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns, PriceFiles* files) {
   BarsArgument bars = parse_bars_argument(text);
+  PriceFiles without_memory(0);
   if (bars.tape)
     measure_tape(bars, words.symbol, anchor_ns);
   else if (!bars.file.empty())
-    measure_file(bars, words);
+    measure_file(bars, words, files ? *files : without_memory);
   return bars;
 }
 

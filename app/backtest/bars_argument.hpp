@@ -1,13 +1,15 @@
 // A --bars argument, with the timeframe, tick and lot that its prices imply.
 #pragma once
 
-#include <set>
+#include <cstdint>
 #include <string>
 #include <vector>
 
 #include "files/tables/table_options.hpp"
 
 namespace tally::backtest {
+
+class PriceFiles;
 
 inline constexpr std::int64_t default_deposit = 100'000;
 
@@ -18,13 +20,15 @@ struct BarsArgument {
   std::int64_t distance_ns = 0;  // the shortest between two bars
   int price_decimals = 0, volume_decimals = 0;
   bool tape = false;
-  std::set<std::int64_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins
+  std::vector<std::int32_t> days;  // UTC days since 1970-01-01 on which a recorded bar begins
 };
 
 // Replaces each directory that is not a tape by PRODUCT=FILE for each of its CSV files. Throws CommandFailed.
 std::vector<std::string> with_directories_listed(const std::vector<std::string>& arguments);
 
 // Parses the argument and reads its prices once. A tape is read in bars of `anchor_ns`. Throws CommandFailed and TextFileError.
-BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns);
+// If `files` is given, it keeps the bars for the run.
+BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns,
+                           PriceFiles* files = nullptr);
 
 }  // namespace tally::backtest

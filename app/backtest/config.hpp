@@ -25,7 +25,7 @@
 
 namespace tally::backtest {
 
-// full writes matches, trades, equity, statistics, journal and report. matches_only writes the first two, in constant memory.
+// full writes matches, trades, equity, statistics, journal and report. matches_only writes the first two, in bounded memory.
 enum class Mode : std::uint8_t { full, matches_only };
 BOOST_DESCRIBE_ENUM(Mode, full, matches_only)
 
@@ -35,6 +35,8 @@ enum class BarsOf : std::uint8_t {
   contract,  // a contract that a role may trade
   role,      // the series that such a role reads: each bar is that of the contract selected at the time
 };
+
+class HeldBars;
 
 // The bars of one product: from a file or a tape, synthetic, or from a chain of contracts.
 struct BarSource {
@@ -50,6 +52,14 @@ struct BarSource {
   job::MarketTraits traits;
   std::optional<std::uint64_t> seed;  // none: the run's seed
   std::optional<PriceAdjustment> adjusted{};  // none: inferred from the file
+  std::shared_ptr<const HeldBars> held{};     // the file's bars, if they are in memory: see price_files.hpp
+  std::string sha256{};                       // of the file; empty if it has not been read
+
+  TableOptions table_options() const {
+    TableOptions options = words;
+    options.product = product.text();
+    return options;
+  }
 };
 
 // The order book in which a product trades instead of in its bars: recorded in files, or generated from the bars.

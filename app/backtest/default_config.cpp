@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cmath>
 #include <map>
-#include <set>
 
 #include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
@@ -296,15 +295,20 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   const std::int64_t length_ns = bars.front().distance_ns;
   if (length_ns > ns_per_day)
     return std::string("days: observed, periodsPerYear: ") + (length_text(length_ns) == "1w" ? "52" : "12");
-  std::set<std::int64_t> days;
-  for (const BarsArgument& one : bars) days.insert(one.days.begin(), one.days.end());
+  std::vector<std::int32_t> days;
+  for (const BarsArgument& one : bars) {
+    if (one.days == days) continue;
+    std::vector<std::int32_t> both;
+    std::ranges::set_union(days, one.days, std::back_inserter(both));
+    days = std::move(both);
+  }
   const auto has_weekday = [&](std::int64_t weekday) {  // 0 is Sunday
     return std::ranges::any_of(days, [&](std::int64_t day) { return (day % 7 + 11) % 7 == weekday; });
   };
   const bool generated = std::ranges::any_of(bars, [](const BarsArgument& one) { return one.days.empty(); });
   if (generated || has_weekday(6)) return "days: calendar, periodsPerYear: 365";
   const double observed =
-      statistics::observed_periods_per_year(days.size(), *days.rbegin() - *days.begin()).value_or(has_weekday(0) ? 312 : 252);
+      statistics::observed_periods_per_year(days.size(), days.back() - days.front()).value_or(has_weekday(0) ? 312 : 252);
   const long periods = std::abs(observed / 252 - 1) <= 0.03 ? 252 : std::max(1L, std::lround(observed));
   return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
@@ -333,7 +337,8 @@ const char* DefaultSettings::first_option_of_defaults() const {
 }
 
 std::string made_up_config(const std::vector<std::string>& asked, const std::string& strategy, const TableOptions& words,
-                           const std::optional<EntryTerms>& entry, const fs::path& folder, const DefaultSettings& settings) {
+                           const std::optional<EntryTerms>& entry, const fs::path& folder, const DefaultSettings& settings,
+                           PriceFiles* files) {
   const fs::path file = settings.signals.empty() ? strategy_file(strategy) : fs::path();
   if (!settings.lookback.empty() && !is_python_file(file))
     refuse("--lookback applies to --strategy FILE.py. A strategy file has the key program.lookback.");
@@ -341,7 +346,7 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
   strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
   std::vector<BarsArgument> bars;
   for (const std::string& text : with_directories_listed(asked)) {
-    bars.push_back(measured_bars(text, words, program ? program->anchor_ns : ns_per_minute));
+    bars.push_back(measured_bars(text, words, program ? program->anchor_ns : ns_per_minute, files));
     if (bars.back().distance_ns != bars.front().distance_ns)
       refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
              " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +

@@ -16,6 +16,8 @@
 
 namespace tally::backtest {
 
+class PriceFiles;
+
 // The options that go into the default configuration, as the user wrote them. An empty one is not set.
 struct DefaultSettings {
   std::vector<std::string> facts;
@@ -40,8 +42,9 @@ struct DefaultSettings {
 // A directory that is not a tape stands for the CSV files in it.
 // `strategy` is a file or the name of a bundled example. `words` holds the options for reading the files. Paths in the result are
 // relative to `folder`. Throws CommandFailed for invalid arguments and TextFileError for an unreadable file.
+// If `files` is given, it keeps the bars for the run.
 std::string made_up_config(const std::vector<std::string>& bars, const std::string& strategy, const TableOptions& words,
                            const std::optional<EntryTerms>& entry, const std::filesystem::path& folder,
-                           const DefaultSettings& settings = {});
+                           const DefaultSettings& settings = {}, PriceFiles* files = nullptr);
 
 }  // namespace tally::backtest

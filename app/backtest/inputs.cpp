@@ -77,7 +77,8 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
       continue;
     }
     if (!bars.file.empty()) {
-      inputs.push_back(file("bars", bars.file));
+      inputs.push_back({"bars", std::filesystem::path(bars.file).filename().string(),
+                        bars.sha256.empty() ? hash_of_file(bars.file) : bars.sha256});
       continue;
     }
     const std::string how = std::string(bars.traits.trending ? "trending:" : "generate:") + std::string(bars.product.text()) + ':' +

@@ -6,6 +6,8 @@
 
 #include "actors/epoch.hpp"
 #include "market/boundary/possible.hpp"
+#include "app/backtest/batched_bars.hpp"
+#include "app/backtest/held_bars.hpp"
 #include "app/backtest/split_detector.hpp"
 #include "app/exit_code.hpp"
 #include "files/bars/bar_stream.hpp"
@@ -33,51 +35,100 @@ struct BarsInMemory {
   }
 };
 
-TableOptions table_options_of(const BarSource& source) {
-  TableOptions words = source.words;
-  words.product = source.product.text();
-  return words;
-}
+// The rows of a file that is read during the run.
+class StreamedRows {
+ public:
+  explicit StreamedRows(const BarSource& source)
+      : rows_(std::make_shared<BarRows>(source.file, source.side, source.table_options())), at_end_(source.stamped_at_end) {
+    rows_->prefer_plain();
+  }
 
-// One file's bars.
+  bool next(std::int64_t length, BarObserved& bar, std::optional<BarQuoted>& quotes, std::uint64_t& left_out) {
+    do {
+      if (!rows_->next(row_)) return false;
+      if (!contract_) contract_ = row_.contract;
+      if (*contract_ != row_.contract)
+        throw TextFileError(where() + ": " + row_.contract + " follows " + *contract_ +
+                            ". A product's file must hold only one contract. Select one with --symbol.");
+      if (!row_.priced) ++left_out;
+    } while (!row_.priced);
+    try {
+      set_bar(bar, row_, rows_->middles(), at_end_, length);
+      quotes = quotes_of(row_, bar);
+    } catch (const std::exception& error) {
+      throw TextFileError(where() + ": " + error.what());
+    }
+    return true;
+  }
+  std::optional<std::int64_t> usual_length_ns() const { return rows_->usual_length_ns(); }
+  std::string where() const { return rows_->where(); }
+  void print_note() { rows_->say_taken(); }
+
+ private:
+  std::shared_ptr<BarRows> rows_;
+  bool at_end_;
+  BarRow row_;
+  std::optional<std::string> contract_;
+};
+
+// The same rows from memory.
+class HeldRows {
+ public:
+  explicit HeldRows(const BarSource& source)
+      : file_(source.file), say_(source.words.say), bars_(source.held), at_end_(source.stamped_at_end) {}
+
+  [[gnu::always_inline]] bool next(std::int64_t length, BarObserved& bar, std::optional<BarQuoted>& quotes,
+                                   std::uint64_t& left_out) {
+    const std::size_t index = next_++;
+    if (const std::uint64_t unpriced = bars_->unpriced_rows_before(index)) left_out += unpriced;
+    if (index == bars_->size()) return false;
+    bars_->read(index, at_end_, length, bar, quotes);
+    return true;
+  }
+  std::optional<std::int64_t> usual_length_ns() const { return bars_->usual_length_ns(); }
+  std::string where() const {
+    return std::filesystem::path(file_).filename().string() + " line " + std::to_string(bars_->line(next_ - 1));
+  }
+  void print_note() const {
+    if (const std::string note = bars_->note_at(next_ - 1); !note.empty() && say_) say_(file_ + ": " + note);
+  }
+
+ private:
+  std::string file_;
+  std::function<void(const std::string&)> say_;
+  std::shared_ptr<const HeldBars> bars_;
+  std::size_t next_ = 0;
+  bool at_end_;
+};
+
+// One file's bars, validated.
+template <class Rows>
 class FileBars {
  public:
   FileBars(const BarSource& source, const ProductDefined& product, std::int64_t length, Time until,
            std::shared_ptr<std::uint64_t> left_out, SplitDetector splits)
-      : rows_(std::make_shared<BarRows>(source.file, source.side, table_options_of(source))),
-        product_(product),
-        machine_(wall_time()),
-        at_end_(source.stamped_at_end),
+      : rows_(source),
         length_(length),
         until_(until),
         left_out_(std::move(left_out)),
         splits_(std::move(splits)),
+        product_(std::make_shared<ProductDefined>(product)),
+        context_{{product_.get(), 1}, wall_time()},
         overridden_(source.adjusted.has_value()),
         say_once_(source.words.say) {
-    rows_->prefer_plain();
-    if (const auto usual = rows_->usual_length_ns(); usual && *usual > length_)
+    if (const auto usual = rows_.usual_length_ns(); usual && *usual > length_)
       throw TextFileError(source.file + ": its bars are " + std::to_string(*usual / ns_per_s) + " s long, but the timeframe is " +
                           std::to_string(length_ / ns_per_s) + " s. Use shorter bars or raise 'timeframe'.");
   }
 
   bool operator()(BarObserved& bar, std::optional<BarQuoted>& quotes) {
-    do {
-      if (!rows_->next(row_)) return false;
-      if (!contract_) contract_ = row_.contract;
-      if (*contract_ != row_.contract)
-        fail(row_.contract + " follows " + *contract_ +
-             ". A product's file must hold only one contract. Select one with --symbol.");
-      if (!row_.priced) ++*left_out_;
-    } while (!row_.priced);
     const Time before = bar.closed_at;
     const Price previous_close = bar.close;
-    try {
-      set_bar(bar, row_, rows_->middles(), at_end_, length_);
-      quotes = quotes_of(row_, bar);
-    } catch (const std::exception& error) {
-      fail(error.what());
+    if (!rows_.next(length_, bar, quotes, *left_out_)) {
+      rows_.print_note();
+      return false;
     }
-    if (const auto why = boundary::refusal(bar, {{&product_, 1}, machine_})) fail(why->text());
+    if (const auto why = boundary::refusal(bar, context_)) fail(why->text());
     if (seen_ && bar.closed_at - before < length_)
       fail(bar.closed_at <= before ? "bars are not in time order"
                                    : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
@@ -85,36 +136,33 @@ class FileBars {
     if (seen_ && bar.closed_at <= until_) check_jump(previous_close, before, bar);
     seen_ = true;
     if (bar.closed_at <= until_) return true;
-    rows_->say_taken();
+    rows_.print_note();
     return false;
   }
 
  private:
-  [[noreturn]] void fail(const std::string& why) const { throw TextFileError(rows_->where() + ": " + why); }
+  [[noreturn]] void fail(const std::string& why) const { throw TextFileError(rows_.where() + ": " + why); }
 
   void check_jump(Price previous_close, Time previous_at, const BarObserved& bar) try {
     splits_.see(previous_close, previous_at, bar);
   } catch (const ActionMismatch& mismatch) {
-    const std::string problem = rows_->where() + ": " + mismatch.what();
+    const std::string problem = rows_.where() + ": " + mismatch.what();
     if (!overridden_)
       throw CommandFailed(exit_usage, problem + ". Convert the rows to one unit. If it is a split, list it in a file for --facts. "
                                                 "If the move is real, pass --adjusted none, splits or all");
     if (const auto say = std::exchange(say_once_, nullptr)) say(problem + ". --adjusted overrides this check");
   }
 
-  std::shared_ptr<BarRows> rows_;
-  ProductDefined product_;
-  Time machine_;
-  bool at_end_;
+  Rows rows_;
+  bool seen_ = false;
   std::int64_t length_;
   Time until_;
   std::shared_ptr<std::uint64_t> left_out_;
   SplitDetector splits_;
+  std::shared_ptr<const ProductDefined> product_;  // context_ points to it
+  boundary::Context context_;
   bool overridden_;
   std::function<void(const std::string&)> say_once_;
-  BarRow row_;
-  std::optional<std::string> contract_;
-  bool seen_ = false;
 };
 
 }  // namespace
@@ -156,12 +204,32 @@ std::function<bool(BarObserved&)> generated_stream(const Config& config, const B
   return job::bar_stream(*product, source.seed.value_or(config.seed), source.count, job::default_start, source.traits);
 }
 
-MarketFeed::MarketFeed(const Config& config, const Hear& generated) {
+std::size_t estimated_bars_of(const Config& config) {
+  std::size_t count = 0;
+  for (const BarSource& bars : config.bars) {
+    if (bars.made || bars.held || bars.file.empty()) {
+      count += bars.made ? bars.made->size() : bars.held ? bars.held->size() : bars.count;
+      continue;
+    }
+    TextLines lines(bars.file);
+    for (std::string_view line; lines.next(line);) ++count;
+    --count;  // the header
+  }
+  return count;
+}
+
+[[gnu::always_inline]] inline void MarketFeed::advance(std::size_t source) {
+  auto& [read, bar, quotes] = sources_[source];
+  closes_[source] = read(bar, quotes) ? bar.closed_at.ns : INT64_MAX;
+}
+
+MarketFeed::MarketFeed(const Config& config, const Hear& generated) : closes_(config.bars.size()) {
+  auto explained = explained_jumps_of(config);
   for (std::size_t place = 0; place < config.bars.size(); ++place) {
-    Source source{reader_of(config, place, generated), {}, {}, false};
-    source.bar.product = config.bars[place].product;
-    source.open = source.read(source.bar, source.quotes);
-    sources_.push_back(std::move(source));
+    const ProductId product = config.bars[place].product;
+    sources_.push_back({reader_of(config, place, generated, explained[product]), {}, {}});
+    sources_.back().bar.product = product;
+    advance(place);
   }
   std::vector<MarketChunk> history;
   for (MarketChunk chunk; config.from && next(chunk, history_chunk_bars, *config.from); chunk = {}) {
@@ -172,13 +240,21 @@ MarketFeed::MarketFeed(const Config& config, const Hear& generated) {
   history_ = std::make_shared<const std::vector<MarketChunk>>(std::move(history));
 }
 
-MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, const Hear& generated) const {
+MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, const Hear& generated,
+                                       const std::vector<Time>& explained) const {
   const BarSource& source = config.bars[place];
   const Time until = config.until.value_or(Time{INT64_MAX});
   if (source.made) return BarsInMemory{source.made, source.made_quotes, until};
+  const auto open_file = [&](const BatchedBars::Say& say) -> Read {
+    BarSource file = source;
+    file.words.say = say;
+    const ProductDefined& product = *config.product(file.product);
+    const SplitDetector splits(config, file, explained);
+    if (file.held) return FileBars<HeldRows>(file, product, config.timeframe_ns, until, left_out_, splits);
+    return FileBars<StreamedRows>(file, product, config.timeframe_ns, until, left_out_, splits);
+  };
   if (!source.file.empty())
-    return FileBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_,
-                    SplitDetector(config, source));
+    return config.bars.size() == 1 ? open_file(source.words.say) : Read(BatchedBars(source.words.say, open_file));
   return [next = generated_stream(config, source), generated, place, until](BarObserved& bar, std::optional<BarQuoted>&) {
     if (!next(bar)) return false;
     if (generated) generated(place, bar);
@@ -188,24 +264,23 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
 
 bool MarketFeed::next(MarketChunk& chunk, std::size_t most) { return next(chunk, most, Time{INT64_MAX}); }
 
-bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) {
+[[gnu::flatten]] bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) {
   chunk.clear();
+  chunk.bars.reserve(std::min(most, history_chunk_bars) + sources_.size());
   for (;;) {
-    std::size_t first = sources_.size();
-    for (std::size_t i = 0; i < sources_.size(); ++i)
-      if (sources_[i].open && (first == sources_.size() || sources_[i].bar.closed_at < sources_[first].bar.closed_at))
-        first = i;
-    if (first == sources_.size() || sources_[first].bar.opened_at >= opened_before) return !chunk.bars.empty();
+    const auto first = static_cast<std::size_t>(std::min_element(closes_.begin(), closes_.end()) - closes_.begin());
+    if (closes_.empty() || closes_[first] == INT64_MAX || sources_[first].bar.opened_at >= opened_before)
+      return !chunk.bars.empty();
     if (chunk.bars.size() >= most && sources_[first].bar.closed_at > chunk.bars.back().closed_at) return true;
     // The rest of the time step follows without another search, which matters in a large universe.
     const Time closed_at = sources_[first].bar.closed_at;
-    for (std::size_t i = first; i < sources_.size(); ++i) {
-      Source& source = sources_[i];
-      if (!source.open || source.bar.closed_at != closed_at) continue;
+    for (std::size_t i = first; i < closes_.size(); ++i) {
+      if (closes_[i] != closed_at.ns) continue;
+      const Source& source = sources_[i];
       if (source.bar.opened_at >= opened_before) break;
       chunk.append(source.bar, static_cast<std::uint32_t>(i), source.quotes ? &*source.quotes : nullptr);
       chunk.bars.back().closed_at = distinct_from_none(closed_at);
-      source.open = source.read(source.bar, source.quotes);
+      advance(i);
     }
   }
 }

@@ -24,6 +24,9 @@ void hold_in_memory(BarSource& source, std::vector<BarObserved> bars, std::vecto
 // The bars of a source without a file: one at each call, false after the last.
 std::function<bool(BarObserved&)> generated_stream(const Config& config, const BarSource& source);
 
+// About how many bars the sources have. It reads the files that are not held in memory.
+std::size_t estimated_bars_of(const Config& config);
+
 class MarketFeed {
  public:
   // All of `config.bars`, within its range. `generated` hears every bar that is generated, with the place of its source in the
@@ -46,12 +49,13 @@ class MarketFeed {
     Read read;
     BarObserved bar;
     std::optional<BarQuoted> quotes;
-    bool open = false;
   };
-  Read reader_of(const Config& config, std::size_t place, const Hear& generated) const;
+  Read reader_of(const Config& config, std::size_t place, const Hear& generated, const std::vector<Time>& explained) const;
+  void advance(std::size_t source);
   bool next(MarketChunk& chunk, std::size_t most, Time opened_before);
 
   std::vector<Source> sources_;
+  std::vector<std::int64_t> closes_;  // when each source's next bar closes; INT64_MAX after its last
   std::shared_ptr<const std::vector<MarketChunk>> history_;
   std::shared_ptr<std::uint64_t> left_out_ = std::make_shared<std::uint64_t>(0);
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "app/backtest/held_bars.hpp"
 #include "app/exit_code.hpp"
 #include "files/facts/ex_dates.hpp"
 #include "files/facts/fact_file.hpp"
@@ -80,16 +81,18 @@ bool lists_actions(const std::string& file, const TableOptions& options) try {
   return true;  // the reader of bars reports the error in its own terms
 }
 
-// Reads the price file once more only if it has columns of actions, or if its bars are `needed`.
+// None unless the price file has columns of actions, or its bars are `needed`.
 std::optional<PriceHistory> price_history_of(const Config& config, const BarSource& bars, bool needed) {
   if (bars.made || bars.file.empty()) return std::nullopt;
-  TableOptions options = bars.words;
+  TableOptions options = bars.table_options();
   options.say = {};  // the run prints the notes
-  options.product = bars.product.text();
-  const bool columns = bars.adjusted != PriceAdjustment::all && lists_actions(bars.file, options);
+  const bool columns =
+      bars.adjusted != PriceAdjustment::all && (bars.held ? bars.held->has_action_columns() : lists_actions(bars.file, options));
   if (!columns && !needed) return std::nullopt;
+  if (bars.held)
+    if (auto history = bars.held->history(bars.stamped_at_end, config.timeframe_ns, columns)) return history;
   BarRows rows(bars.file, bars.side, options);
-  rows.omit_keys();
+  rows.prefer_plain();
   return PriceHistory(rows, bars.stamped_at_end, config.timeframe_ns, columns);
 }
 

@@ -12,6 +12,7 @@
 #include "app/backtest/assumptions.hpp"
 #include "app/backtest/interrupt.hpp"
 #include "app/backtest/default_config.hpp"
+#include "app/backtest/price_files.hpp"
 #include "app/backtest/python_strategy.hpp"
 #include "app/backtest/read_ahead.hpp"
 #include "app/backtest/run_files.hpp"
@@ -125,15 +126,16 @@ Config read_default_config(const std::string& text, const fs::path& file) try {
   throw ProfileError("the options give an invalid configuration:" + message.substr(message.find(' ', name.size())));
 }
 
-bool runs_program_with_stops(Config config, const Asked& asked) {
+bool runs_program_with_stops(Config config, const Asked& asked, PriceFiles& prices) {
   if (config.strategies.empty() || !config.strategies.front().program->extensions.program) return false;
   for (const std::string& text : asked.params) set_parameter(config, text);
   if (!asked.until.empty()) config.until = option("--until", [&] { return time_of(asked.until); });
+  prices.attach_to(config);
   return entries_have_stops(config);
 }
 
 // The default configuration for --bars with --strategy or --signals.
-Config config_of_strategy(const Asked& asked) {
+Config config_of_strategy(const Asked& asked, PriceFiles& prices) {
   if (asked.config)
     throw CommandFailed(exit_usage, "--config cannot be combined with --bars or --strategy. Set both in the file.");
   if (asked.bars.empty())
@@ -147,11 +149,12 @@ Config config_of_strategy(const Asked& asked) {
   DefaultSettings settings = asked.settings;
   settings.parameters = named_parameters(asked);
   const auto read = [&] {
-    const std::string text = made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), settings);
+    const std::string text =
+        made_up_config(asked.bars, asked.strategy, asked.words, asked.entry, file.parent_path(), settings, &prices);
     return read_default_config(text, file);
   };
   Config config = read();
-  if (settings.risk.empty() && settings.slots.empty() && runs_program_with_stops(config, asked)) {
+  if (settings.risk.empty() && settings.slots.empty() && runs_program_with_stops(config, asked, prices)) {
     settings.program_has_stops = true;
     config = read();
   }
@@ -180,10 +183,11 @@ void amend(Config& config, const DefaultSettings& settings) {
 Config config_of(const Asked& asked) {
   if (asked.config && asked.entry)
     throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
+  PriceFiles prices(asked.mode == "matches-only" ? PriceFiles::matches_only_budget : PriceFiles::full_budget);
   Config config;
   try {
     if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty()))
-      config = config_of_strategy(asked);
+      config = config_of_strategy(asked, prices);
     else if (asked.config && asked.write_config)
       throw CommandFailed(exit_usage, "--write-config cannot be combined with --config. Use it with --bars and --strategy.");
     else if (asked.config) config = read_config(*asked.config, asked.files_below);
@@ -224,6 +228,7 @@ Config config_of(const Asked& asked) {
     throw CommandFailed(exit_usage, "--batch and --merge apply to a sweep without --walk-forward");
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
+  prices.attach_to(config);
   return config;
 }
 

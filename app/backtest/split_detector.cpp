@@ -14,7 +14,15 @@ bool is_small_payment(FactKind kind) { return kind == FactKind::dividend || kind
 
 }  // namespace
 
-SplitDetector::SplitDetector(const Config& config, const BarSource& source) : say_(source.words.say) {
+std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config) {
+  std::map<ProductId, std::vector<Time>> times;
+  for (const ScheduledFact& scheduled : config.facts)
+    if (!is_small_payment(scheduled.fact.kind)) times[scheduled.fact.product].push_back(scheduled.fact.effective_at);
+  return times;
+}
+
+SplitDetector::SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained)
+    : say_(source.words.say), explained_(std::move(explained)) {
   constexpr double allowance = 0.97;  // the price also moves on the day of a split
   factor_ = allowance * static_cast<double>(config.profile.account.price_jump_factor.units()) / 1e9;
   const ProductDefined& product = *config.product(source.product);
@@ -22,9 +30,6 @@ SplitDetector::SplitDetector(const Config& config, const BarSource& source) : sa
   if (product.contract || product.negative_prices) factor_ = std::numeric_limits<double>::infinity();
   if (!say_ || adjusted) warnings_left_ = 0;
   from_ = config.from.value_or(Time{INT64_MIN});
-  for (const ScheduledFact& scheduled : config.facts)
-    if (scheduled.fact.product == source.product && !is_small_payment(scheduled.fact.kind))
-      explained_.push_back(scheduled.fact.effective_at);
 }
 
 // Throws ActionMismatch at a hundredfold jump, which is a change of units or an unlisted split.

@@ -5,10 +5,13 @@
 
 namespace tally::backtest {
 
+// The times of the facts that can explain a jump, by product.
+std::map<ProductId, std::vector<Time>> explained_jumps_of(const Config& config);
+
 class SplitDetector {
  public:
   // Warnings go to the source's TableOptions::say.
-  SplitDetector(const Config& config, const BarSource& source);
+  SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained);
 
   // `previous_at` is when the bar before `bar` closed.
   void see(Price previous_close, Time previous_at, const BarObserved& bar) {

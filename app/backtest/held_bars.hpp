@@ -1,0 +1,76 @@
+// The bars of a price file in memory, with everything else that a backtest needs from its rows.
+//
+// They do not depend on the timeframe, which the default configuration knows only after it has read the file.
+#pragma once
+
+#include <map>
+
+#include "app/backtest/packed_rows.hpp"
+#include "files/facts/price_history.hpp"
+#include "messages/market.hpp"
+
+namespace tally::backtest {
+
+class HeldBars {
+ public:
+  explicit HeldBars(const BarRows& rows);  // before the first row
+
+  // Adds the row that was just read. Returns false if a run would refuse it, and this object is then of no use.
+  bool add(const BarRows& rows, const BarRow& row);
+  void finish(const BarRows& rows);  // after the last row
+
+  std::size_t size() const { return bars_.size(); }
+  std::size_t bytes() const { return bars_.bytes() + quotes_.bytes() + factors_.bytes() + other_bytes_; }
+  std::optional<std::int64_t> usual_length_ns() const { return usual_length_ns_; }
+
+  // The results of set_bar() and quotes_of(). `bar` already has its product.
+  void read(std::size_t index, bool at_end, std::int64_t length_ns, BarObserved& bar, std::optional<BarQuoted>& quotes) const;
+  std::size_t line(std::size_t index) const { return static_cast<std::size_t>(bars_.at(index, line_offset)) + index; }
+
+  // For these two, an index of size() means the end of the file.
+  std::uint64_t unpriced_rows_before(std::size_t index) const {  // since the previous bar
+    return static_cast<std::uint64_t>(index < size() ? bars_.at(index, unpriced_rows) : unpriced_);
+  }
+  std::string note_at(std::size_t index) const;  // TableFile::note() when that bar had been read
+
+  bool has_action_columns() const { return has_action_columns_; }
+  // None if only the file can provide it: an action is invalid, or a mid price has more than nine decimals.
+  std::optional<PriceHistory> history(bool at_end, std::int64_t length_ns, bool with_columns) const;
+
+ private:
+  // The offsets are relative to the time and the index, which makes them constant in most files.
+  enum Column {
+    time,
+    period_offset,
+    period_length,
+    open,
+    high,
+    low,
+    close,
+    volume_low,
+    volume_high,
+    unpriced_rows,
+    line_offset,
+    columns
+  };
+
+  PlainBar add_written_prices(const BarRow& row, bool middles);
+  void add_actions(const TableFile& table, const BarRow& row);
+  void add_note(const TableFile& table);
+  bars::Bucket span_at(std::size_t index, bool at_end, std::int64_t length_ns) const;
+
+  PackedRows<columns> bars_;
+  PackedRows<9> quotes_;  // up to the last quoted bar: 1 if it is quoted, four bids and four asks
+  std::int64_t unpriced_ = 0;
+  std::optional<std::int64_t> usual_length_ns_;
+  std::optional<std::string> contract_;
+  std::map<std::size_t, std::string> notes_;  // by the first index to which each one applies
+  std::size_t note_version_ = 0, other_bytes_ = 0;
+
+  bool has_action_columns_ = false, rounded_ = false;
+  std::optional<PriceHistory::Reader> action_reader_;
+  PackedRows<2> factors_;                             // the bits of PriceHistory::Row::factor and error
+  std::map<std::size_t, PriceHistory::Row> actions_;  // the rows with a dividend or a split, by index
+};
+
+}  // namespace tally::backtest

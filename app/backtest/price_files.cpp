@@ -1,0 +1,118 @@
+#include "app/backtest/price_files.hpp"
+
+#include "app/backtest/config.hpp"
+#include "app/backtest/hashed_bytes.hpp"
+#include "app/backtest/held_bars.hpp"
+
+namespace tally::backtest {
+namespace {
+
+constexpr std::size_t text_bytes_per_held_byte = 4;  // an estimate
+
+class PriceRowMeter {
+ public:
+  explicit PriceRowMeter(const BarRows& rows)
+      : rows_(rows), calendar_ns_(rows.calendar_timeframe().empty() ? 0 : bars::bar_length_of(rows.calendar_timeframe())) {}
+
+  [[gnu::flatten]] void see(const BarRow& row) {
+    if (!meter_.days.empty() && row.at != last_) shortest_ns_ = std::min(shortest_ns_, std::abs(row.at.ns - last_.ns));
+    last_ = row.at;
+    if (row.plain)
+      for (const Price price : row.plain->prices) meter_.see_price(price);
+    else
+      see_written_prices(row);
+    meter_.see_bar({span_of(row, false, calendar_ns_).start}, row.plain ? row.plain->volume : volume_of(row.volume));
+  }
+
+  PriceFile result() const {
+    return {meter_, shortest_ns_ == INT64_MAX ? 0 : calendar_ns_ != 0 ? calendar_ns_ : std::min(shortest_ns_, ns_per_day)};
+  }
+
+ private:
+  // The tick of quotes follows from the bids and asks, because their mid has one more decimal.
+  [[gnu::noinline]] void see_written_prices(const BarRow& row) try {
+    for (std::size_t i = 0; i < row.prices.size(); ++i) {
+      if (!rows_.middles()) meter_.see_price(price_of(row.prices[i], true));
+      if (row.quoted) meter_.see_price(price_of(row.bid[i], true));
+      if (row.quoted) meter_.see_price(price_of(row.ask[i], true));
+    }
+  } catch (const DecimalError& error) {
+    throw TextFileError(rows_.where() + ": " + error.what());
+  }
+
+  const BarRows& rows_;
+  std::int64_t calendar_ns_, shortest_ns_ = INT64_MAX;
+  Time last_;
+  BarMeter meter_;
+};
+
+PriceFile read_price_rows(BarRows rows, std::size_t room, bool measures) {
+  rows.prefer_plain();
+  PriceRowMeter meter(rows);
+  auto held = room > 0 ? std::make_shared<HeldBars>(rows) : nullptr;
+  for (BarRow row; (held || measures) && rows.next(row);) {
+    if (measures && row.priced) meter.see(row);
+    if (held && (!held->add(rows, row) || held->bytes() > room)) held.reset();
+  }
+  PriceFile file = meter.result();
+  if (held) held->finish(rows);
+  if (held && held->bytes() <= room) file.bars = std::move(held);
+  return file;
+}
+
+// Null for a pipe, and for a file that cannot be read. BarRows then opens it, or reports the error.
+std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
+  return std::filesystem::is_regular_file(file) ? std::make_shared<HashedBytes>(file) : nullptr;
+} catch (const std::runtime_error&) {
+  return nullptr;
+}
+
+PriceFile read_price_file(const std::string& file, std::optional<QuoteSide> side, const TableOptions& options, std::size_t room,
+                          bool measures) {
+  if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > room) room = 0;
+  if (room == 0 && !measures) return {};
+  const auto bytes = hashed_bytes_of(file);
+  if (!bytes) return read_price_rows(BarRows(file, side, options), 0, measures);
+  PriceFile read;
+  try {
+    read = read_price_rows(BarRows(file, side, options, BarRows::Late::unexpected, bytes), room, measures);
+  } catch (const std::exception&) {  // OrderNotIncreasing, or an error that may be another one after sorting
+    read = read_price_rows(BarRows(file, side, options, BarRows::Late::refused, bytes), room, measures);
+  }
+  read.sha256 = bytes->finish();
+  return read;
+}
+
+}  // namespace
+
+const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions& options) {
+  return load(file, std::nullopt, options, true);
+}
+
+const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures) {
+  const Key key{{std::filesystem::absolute(file).lexically_normal().string(), options.product, options.columns, options.time,
+                 options.file_zone, options.symbol, options.bad_bars},
+                side};
+  if (const auto known = files_.find(key); known != files_.end() && (!measures || known->second.distance_ns != 0))
+    return known->second;
+  options.say = {};  // the run prints the notes
+  PriceFile read = read_price_file(file, side, options, room_, measures);
+  if (read.bars) room_ -= read.bars->bytes();
+  return files_[key] = std::move(read);
+}
+
+void PriceFiles::attach_to(Config& config) {
+  if (config.mode == Mode::matches_only) room_ = std::min(room_, matches_only_budget);
+  for (BarSource& source : config.bars) {
+    if (source.made || source.file.empty()) continue;
+    try {
+      const PriceFile& file = load(source.file, source.side, source.table_options(), false);
+      source.held = file.bars;
+      source.sha256 = file.sha256;
+    } catch (const std::exception&) {
+      source.held = nullptr;  // the run may end before the invalid row
+    }
+  }
+}
+
+}  // namespace tally::backtest
