@@ -83,6 +83,13 @@ PriceFile read_price_file(const std::string& file, std::optional<QuoteSide> side
   return read;
 }
 
+// Nothing needs these bars before the run, so a second thread can parse them during it. That takes less time than parsing first.
+bool is_one_run_on_one_large_file(const Config& config) {
+  if (config.bars.size() != 1 || !config.sweep.empty() || config.walk_forward || !config.fact_files.empty()) return false;
+  std::error_code unreadable;
+  return std::filesystem::file_size(config.bars.front().file, unreadable) > HashedBytes::whole_bytes_max;
+}
+
 }  // namespace
 
 const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions& options) {
@@ -102,6 +109,7 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
 }
 
 void PriceFiles::attach_to(Config& config) {
+  if (files_.empty() && is_one_run_on_one_large_file(config)) return;
   if (config.mode == Mode::matches_only) room_ = std::min(room_, matches_only_budget);
   for (BarSource& source : config.bars) {
     if (source.made || source.file.empty()) continue;

@@ -30,10 +30,11 @@ class PriceReadingTest(ProgramTest):
         default = ["--bars", "X=x.csv", "--strategy", "crossing"]
         self.write("x.csv", prices(200))
         other_files = self.bytes_read_by([*default, "--write-config", "run.yaml"])
-        for padding in 10_000, 25_000:
+        sweep = ["--sweep", "fast=2:3:1"]
+        for padding, with_config in (10_000, []), (25_000, sweep):
             text = prices(200, padding)
             self.write("x.csv", text)
-            for options in [*default, "--sweep", "fast=2:3:1"], ["--config", "run.yaml"], default:
+            for options in [*default, *sweep], ["--config", "run.yaml", *with_config], default:
                 self.assertAlmostEqual((self.bytes_read_by(options) - other_files) / len(text), 1, delta=0.3, msg=options)
             self.assertIn(hashlib.sha256(text.encode()).hexdigest(), (self.folder / "out/run.json").read_text())
 
