@@ -104,8 +104,12 @@ bool jumped_by_ratio(const HeldMarket& market, const AccountFact& split) {
 }
 
 // A split that is dated after its price jump would convert prices that are already new, so it is moved before the jump.
-std::optional<FactRefusal> complete_split(const HeldMarket& market, AccountFact& fact) {
+std::optional<FactRefusal> complete_split(const HeldMarket& market, std::optional<Price> last_close, AccountFact& fact) {
   if (!jumped_by_ratio(market, fact)) return std::nullopt;
+  // A jump across an outage starts at an older price.
+  const PriceJump& jump = *market.last_jump;
+  if (!fact.price && last_close && jump.at > fact.effective_at && abs(*last_close - jump.from) < abs(*last_close - jump.to))
+    fact.price = last_close;
   if (!fact.price) fact.price = market.last_jump->from;
   if (market.last_jump->at > fact.effective_at) return std::nullopt;
   const auto traded_since = [&](const auto& holder) { return holder.second.traded_at >= market.last_jump->at; };
@@ -122,7 +126,7 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
   AccountFact& fact = record.fact;
   const HeldMarket& market = state.markets.at(fact.product);
   if (fact.kind == FactKind::split)
-    if (auto refused = complete_split(market, fact)) return refused;
+    if (auto refused = complete_split(market, state.rules >= 7 ? past_mark(state, record) : std::nullopt, fact)) return refused;
   if (!fact.price) fact.price = past_mark(state, record);
   if (fact.price) return std::nullopt;
   const std::optional<Price> delivered = known_price(state, fact.into);

@@ -23,6 +23,8 @@ void AccountNode::attach_live_marks(ShardOptions& options) {
   };
   live_marks_ = std::make_unique<LiveMarks>(std::move(ports));
   options.capture = [this, capture = std::move(options.capture)](const Message& input, std::vector<Message>& captured) {
+    // Only an overdue split makes the shard wait here. No other input may overtake it.
+    if (std::holds_alternative<DeadlineReached>(input)) live_marks_->prepare(input);
     capture(input, captured);
     live_marks_->capture(input, captured);
   };

@@ -28,9 +28,9 @@ QuoteReply last_close_in(const std::function<HistoryReply(const BarQuery&)>& his
 }  // namespace
 
 QuoteReply quote_from_history(const std::function<HistoryReply(const BarQuery&)>& history, ProductId product, Time known,
-                              Time now) {
+                              Time now, std::initializer_list<const char*> intervals) {
   QuoteReply quote;
-  for (const char* interval : {"1m", "5m", "15m", "1h", "", "1d"}) {  // empty: that of the live bars
+  for (const char* interval : intervals) {
     for (const std::int64_t window : {30 * one_minute_ns, ns_per_day, 6 * ns_per_day}) {
       const Time from = now + -window;
       quote = last_close_in(history, {product, interval, from, now});

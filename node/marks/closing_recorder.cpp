@@ -8,6 +8,7 @@
 #include "actors/host/live/shifted_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/storage/closing_marks.hpp"
+#include "node/venue/tape_search.hpp"
 
 namespace tally {
 namespace {
@@ -126,7 +127,7 @@ bool ClosingRecorder::read_bars() {
   const std::optional<Offset> end = tape.end();
   if (!end || !ports_.connected()) return false;
   try {
-    if (next_ == 0) next_ = tape_offset_at(closes_->recorded_through() + -ns_per_day, *end);
+    if (next_ == 0) next_ = tape_offset_at(tape, closes_->recorded_through() + -ns_per_day, *end);
     while (next_ <= *end && !stopping_) {
       const BarTape::Piece piece = tape.read(next_);
       if (tape.generation() != generation_ || piece.through < next_) return false;
@@ -143,18 +144,6 @@ bool ClosingRecorder::read_bars() {
     return false;  // the status reports an unreachable venue
   }
   return tape.is_caught_up(next_ - 1);
-}
-
-// Every entry before the returned one was recorded before `time`.
-Offset ClosingRecorder::tape_offset_at(Time time, Offset end) const {
-  constexpr Offset precision = 1'024;
-  Offset low = 1;
-  for (Offset high = end; low + precision < high;) {
-    const Offset middle = low + (high - low) / 2;
-    const BarTape::Piece piece = ports_.tape->read(middle);
-    (!piece.entries.empty() && piece.entries.front()->recorded_at < time ? low : high) = middle;
-  }
-  return low;
 }
 
 // Returns false until the download has ended.

@@ -35,7 +35,6 @@ class ClosingRecorder {
   void record_due_days();
   Time next_day_end();
   bool read_bars();
-  Offset tape_offset_at(Time time, Offset end) const;
   bool download_missing_days();
   bool has_all_bars(Time day_end) const;
   bool record(Time day_end);

@@ -5,6 +5,7 @@
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "messages/never_refused.hpp"
+#include "node/marks/fact_prices.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -166,9 +167,8 @@ void LiveMarks::prepare(const Message& input) {
     prepare_fill(trade->trade.product);
   } else if (const auto* report = std::get_if<ExecutionReported>(&input); report && report->last_quantity != Quantity{}) {
     prepare_fill(report->product);
-  } else if (const auto* reported = std::get_if<FactReported>(&input); reported && has_share_ratio(reported->fact->kind)) {
-    // Fractions of a share are settled at the last price before the fact, and a catch-up books facts before it fetches bars.
-    quotes_.refresh_until(reported->fact->product, reported->fact->effective_at, entry_price_timeout);
+  } else if (holds_one_of<FactReported, DeadlineReached>(input)) {
+    fetch_fact_prices(ports_, input);
   } else if (holds_one_of<WithdrawFunds, AdvanceTransfer, ReleaseCapital, ConvertCash, ChargeFees, SetFeeTerms, ConfirmRearm,
                           CloseInvestor>(input)) {
     prepare_valuation(true);

@@ -20,7 +20,7 @@ class LiveMarks {
   void capture(const Message& input, std::vector<Message>& captured);
   void take_committed(const Entry& entry);
 
-  // Fetches the prices that a command, a signal or a broker's report will need. Waits for a few seconds at most.
+  // Fetches the prices that a command, a signal, a deadline or a broker's report will need. Waits for a few seconds at most.
   void prepare(const Message& input);
   // The same for a statement. Without `wait`, it is cheap enough to call on every poll.
   void prepare_valuation(bool wait);

@@ -17,7 +17,6 @@ constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
 constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
 constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
 constexpr std::int64_t rate_limit_pause_ms_max = 600'000;
-constexpr int split_price_attempts = 3;
 constexpr int hours_backoff_steps = 6;
 constexpr Ratio split_factor_min = Ratio::from_units(1'200'000'000);
 
@@ -111,25 +110,6 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
   });
 }
 
-void QuoteFetcher::refresh_until(ProductId product, Time until, std::chrono::milliseconds timeout) {
-  const auto mark = ports_.market.mark(product);
-  if (!supported_ || !products_.contains(product) || until > ports_.now() || (mark && mark->at >= until)) return;
-  const LastBar last = ports_.market.last_bar(product);
-  if (last.length_ns > 0 && until - last.closed_at < last.length_ns) return;
-  for (int attempt = 0; attempt < split_price_attempts; ++attempt) {
-    std::unique_lock lock(mutex_);
-    if (paused_until_ - ports_.now() > timeout.count() * ns_per_ms) return;
-    const std::chrono::milliseconds pause(std::max<std::int64_t>(paused_until_ - ports_.now(), 0) / ns_per_ms + 1);
-    wait_on_clock(wake_, lock, pause, [this] { return stopping_ || ports_.now() >= paused_until_; });
-    std::erase_if(queue_, [product](const Request& queued) { return queued.product == product && queued.until; });
-    queue_.push_front({product, PriceNeed::valuation, until});
-    lock.unlock();
-    refresh({}, PriceNeed::valuation, timeout);
-    lock.lock();
-    if (stopping_ || ports_.now() >= paused_until_) return;  // it met no rate limit
-  }
-}
-
 void QuoteFetcher::run() {
   std::unique_lock lock(mutex_);
   const auto has_work = [this] {
@@ -154,7 +134,7 @@ void QuoteFetcher::run() {
     try {
       if (!request)
         fetch_hours();
-      else if (request->until || is_stale(request->product, request->need))
+      else if (is_stale(request->product, request->need))
         fetch_price(*request);
     } catch (const std::exception& error) {
       if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
@@ -242,7 +222,6 @@ void QuoteFetcher::take_reconciliation() {
 
 // A group's sale is booked during the catch-up too, and its purchase cannot wait for the end of it.
 bool QuoteFetcher::may_precede_split(const Request& request, const MarkCaptured& known, Price quoted) {
-  if (request.until) return false;
   if (request.need != PriceNeed::now && ports_.tape->progress().phase == BarPhase::awaiting_facts) return true;
   if (!is_price_jump(known.price, quoted, split_factor_min)) return false;
   {
@@ -274,17 +253,15 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const auto known = ports_.market.mark(product);
   const Time known_at = known ? known->at : Time{};
   const auto history = [this](const BarQuery& query) { return fetch_history(query); };
-  QuoteReply quote = request.until ? QuoteReply{} : queries_.quote(product);
-  if (quote.status == QueryStatus::unsupported)
-    quote = quote_from_history(history, product, known_at, request.until.value_or(ports_.now()));
+  QuoteReply quote = queries_.quote(product);
+  if (quote.status == QueryStatus::unsupported) quote = quote_from_history(history, product, known_at, ports_.now());
   const Time now = ports_.now();
   const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;
   const bool withheld = is_newer && known && may_precede_split(request, *known, quote.price);
   if (quote.status == QueryStatus::ok && quote.at != Time{} && !withheld) {
     const MarketClosure closure = last_closure(product);
     if (is_closed(closure, now)) quote.bid.reset();  // the book of a closed market is thin or empty
-    const Time at =
-        request.until ? quote.at : quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
+    const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
     const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
     const Price half_spread = Price::from_units(products_.at(product)->tick.units() * ports_.profile.venue.half_spread_ticks);
     if (at > known_at) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
@@ -292,7 +269,7 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
   const std::lock_guard lock(mutex_);
-  if (!request.until) attempts_[product] = {now, withheld || quote.status == QueryStatus::try_again};
+  attempts_[product] = {now, withheld || quote.status == QueryStatus::try_again};
   paused_until_ = now + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
   if (quote.status == QueryStatus::try_again) return std::nullopt;
   return quote.status == QueryStatus::ok ? std::max(known_at, std::min(quote.at, now)) : Time{};

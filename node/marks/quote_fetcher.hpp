@@ -39,8 +39,6 @@ class QuoteFetcher {
 
   // Requests the stale ones among these prices and their exchange rates, in order. Waits for them and for due market hours.
   void refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout = {});
-  // Requests the last price up to a past time, if the bars lack it, and waits for it.
-  void refresh_until(ProductId product, Time until, std::chrono::milliseconds timeout);
   bool is_stale(ProductId product, PriceNeed need) const;
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
@@ -56,7 +54,6 @@ class QuoteFetcher {
   struct Request {
     ProductId product{};
     PriceNeed need = PriceNeed::entry;
-    std::optional<Time> until{};  // none: the current price
     bool operator==(const Request&) const = default;
   };
   struct Jump {

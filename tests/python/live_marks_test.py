@@ -141,14 +141,60 @@ class LiveMarks(ProgramTest):
         self.command("period", "close", "2024-01", "--out", "statements")
         self.assertRegex(self.command("statement", "ann", "--period", "2024-01"), r"Closing equity +100,?400\.00")
 
-    def test_a_split_during_an_outage_is_priced_at_the_close_before_it(self):
+    def hold(self):
         self.signal("ann", "long")
         self.until(lambda: self.broker.fills)
+
+    def miss_days(self, *days):
+        """The broker process runs on without the node."""
+        self.stack.node.kill()
+        for day in days:
+            self.go_to(day, 1)
+            self.until(lambda then=self.broker.clock.now() + 5 * SECOND: self.broker.clock.now() > then)
+
+    def split_price(self):
+        return self.until(lambda: [event["fact"]["price"] for event in self.events("pnl.fact", "node")
+                                   if event["message"] == "FactRecorded" and event["status"] == "booked"])[0]
+
+    def test_a_split_during_an_outage_is_priced_at_the_close_before_it(self):
+        self.hold()
         self.stack.kill()
         self.go_to(10, 6)
         self.stack.start()
-        recorded = self.until(lambda: [event for event in self.events("pnl.fact", "node") if event["message"] == "FactRecorded"])
-        self.assertEqual(recorded[0]["fact"]["price"], "119")
+        self.assertEqual(self.split_price(), "119")
+
+    def test_a_split_that_only_the_node_missed_is_priced_without_the_brokers_history(self):
+        self.hold()
+        self.miss_days(10, 11)
+        with mock.patch.object(Connection, "on_history", side_effect=BrokerError("unsupported", "no history")):
+            self.stack.start()
+            self.assertEqual(self.split_price(), "119")
+
+    def test_a_scheduled_split_during_an_outage_is_priced_at_the_close_before_it(self):
+        self.hold()
+        self.command("fact", "split", "SPY", "11:10", "--date", "2024-02-08")
+        self.miss_days(10)
+        self.stack.start()
+        self.assertEqual(self.split_price(), "119")
+
+    def test_a_split_that_is_booked_after_an_outage_and_its_jump_is_priced_at_the_close_before_it(self):
+        self.hold()
+        self.stack.kill()
+        self.go_to(3, 16)
+        with mock.patch.object(Connection, "on_quote", return_value={"price": "53", "time": "2024-02-01T16:00:01Z"}):
+            self.stack.start()
+            self.until(lambda: len(self.closes()) == 3 and self.equity() < 96000)
+            self.command("fact", "split", "SPY", "2:1", "--date", "2024-01-31")
+        self.assertEqual(self.split_price(), "103")
+
+    def test_a_split_whose_price_cannot_be_fetched_is_booked_with_an_alert(self):
+        self.hold()
+        self.stack.kill()
+        self.go_to(10, 6)
+        with mock.patch.object(Connection, "on_history", side_effect=BrokerError("outage", "503")):
+            self.stack.start()
+            self.assertEqual(self.split_price(), "100")
+        self.assertIn("FACT_PRICE_UNKNOWN", self.command("alert", "list", "--all"))
 
     def test_a_plain_adapter_has_no_problems_on_a_monday_after_an_outage_or_on_a_weekend(self):
         self.stack.kill()

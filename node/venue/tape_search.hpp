@@ -1,0 +1,20 @@
+// The search for a time on a venue's tape.
+#pragma once
+
+#include "node/venue/bar_tape.hpp"
+
+namespace tally {
+
+// Every entry before the returned one was recorded before `time`. Throws TapeUnavailable.
+inline Offset tape_offset_at(BarTape& tape, Time time, Offset end) {
+  constexpr Offset precision = 1'024;
+  Offset low = 1;
+  for (Offset high = end; low + precision < high;) {
+    const Offset middle = low + (high - low) / 2;
+    const BarTape::Piece piece = tape.read(middle);
+    (!piece.entries.empty() && piece.entries.front()->recorded_at < time ? low : high) = middle;
+  }
+  return low;
+}
+
+}  // namespace tally
