@@ -122,6 +122,8 @@ void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
 // A scheduled fact that can no longer be booked is cancelled.
 bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
   FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
+  // If the fact is on time, any trade of its instant was made at the close before it, and counts.
+  if (state.rules >= 7 && change.after.fact.effective_at == draft.now()) change.after.holders.reset();
   const std::optional<FactRefusal> refused = book_due_fact(state, change, draft);
   if (!refused) return true;
   change.after.status = FactStatus::reversed;

@@ -38,6 +38,8 @@ void PlayedActions::book(const job::PlayedAction& action) {
   if (last == prices.end()) return;  // nobody can hold a product that has had no price
   AccountFact fact = action.fact;
   if (fact.kind == FactKind::split && !fact.price) fact.price = last->price;  // of the fractions that are paid in cash
+  // A dated fact would leave out the fills at the close that has just been played. An undated one takes the present holders.
+  if (fact.effective_at.ns == node_.ask({{"op", "ping"}}).at("now").to_number<std::int64_t>()) fact.effective_at = {};
   const Message command = BookFact{fresh_key(), OperatorId("play"), std::move(fact)};
   try {
     require_booked(open_account(line_.where)->submit(command, line_.producer()), command);

@@ -13,6 +13,7 @@
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
+#include "market/bars/timeframe.hpp"
 #include "messages/json.hpp"
 #include "persistence/atomic_file.hpp"
 
@@ -84,6 +85,19 @@ backtest::BrokerModel model_of_broker(RehearsedBroker broker, const std::vector<
   return model;
 }
 
+// The times at which each weekly or monthly strategy is evaluated.
+boost::json::object rehearsed_period_ends(const backtest::Config& config, const std::vector<BarObserved>& observed) {
+  boost::json::object all;
+  for (const backtest::StrategyChoice& choice : config.strategies) {
+    if (choice.program->anchor_ns <= config.timeframe_ns) continue;
+    const auto anchor = bars::Timeframe::of_strategy(choice.program->definition.anchor, choice.program->definition.zone);
+    std::set<std::int64_t> ends;
+    for (const BarObserved& bar : observed) ends.insert(anchor.bucket_of(bar.opened_at.ns + config.timeframe_ns / 2).end);
+    all[choice.source().text()] = boost::json::array(ends.begin(), ends.end());
+  }
+  return all;
+}
+
 boost::json::object rehearsal_plan(const backtest::Config& config, const std::vector<BarObserved>& bars) {
   boost::json::array rows, facts, strategies, commands;
   for (const BarObserved& bar : bars)
@@ -127,6 +141,7 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
     options.from = exact_iso_time(*config.from);
   }
   boost::json::object plan = rehearsal_plan(config, bars);
+  plan["period_ends"] = rehearsed_period_ends(config, bars);
   plan["profile"] = json_of_yaml_file(profile);
   options.broker = std::make_shared<backtest::BrokerModel>(model_of_broker(broker, bars));
   options.words.say = [](const std::string&) {};  // the readers' notes have been printed

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/host/backtest/same_close_guard.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
 #include "messages/catalog.hpp"
@@ -44,6 +45,18 @@ std::optional<Time> creation_time_of(const Journal& journal, Symbol account) {
   } catch (const JournalError&) {
     return Time{};
   }
+}
+
+void attach_same_close_guard(ShardOptions& options) {
+  const auto guard = std::make_shared<backtest::SameCloseGuard>();
+  options.told = [guard, told = std::move(options.told)](const Entry& entry) {
+    for (const Event& event : entry.events) guard->take(event.body);
+    told(entry);
+  };
+  options.effect = [guard, effect = std::move(options.effect)](const Entry& entry, Event event, Port port) {
+    guard->delay(event.body);
+    effect(entry, event, port);
+  };
 }
 
 }  // namespace
@@ -130,6 +143,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   if (profile_.clock != ClockChoice::live) options.postpones = [this](const Deadline& due) { return steps_->postpones(due); };
   options.external_venue = venue_is_remote();
   attach_live_marks(options);
+  if (profile_.venue.fills == FillModel::same_close) attach_same_close_guard(options);
   node_->start_shard(options);
   if (remote) remote->start();
   else record_connection(embedded_venue_traits);
@@ -228,6 +242,7 @@ void AccountNode::start_strategies(bool files_at_start) {
   };
   if (live_marks_) ports.closures = [this](ProductId product) { return live_marks_->closures(product); };
   ports.mark = [this](ProductId product) { return market_.mark(product); };
+  ports.last_bar = [this](ProductId product) { return market_.last_bar(product); };
   ports.bundled_models = profile_.bundled_models;
   ports.live = profile_.clock == ClockChoice::live;
   ports.has_history = ports.live && venue_is_remote();

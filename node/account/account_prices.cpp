@@ -58,6 +58,16 @@ void AccountNode::make_time_steps() {
     if (strategies_) strategies_->settle();
   };
   ports.set_price = [this](const BarObserved& bar) { market_.show(bar, half_spread_of(bar.product), "venue:bar-open"); };
+  ports.next_period_end = [this] {
+    return strategies_ && can_say(MarketHoursReported{}) ? strategies_->next_period_end() : std::nullopt;
+  };
+  ports.close_periods = [this](Time end) {
+    std::vector<Message> closures;  // they keep the last closes valid as marks
+    for (const MarkCaptured& mark : market_.marks())
+      if (mark.at < end) closures.emplace_back(MarketHoursReported{mark.product, {mark.at, end}, end});
+    if (!closures.empty()) node_->submit(account(), std::move(closures), name_);
+    strategies_->close_periods(end);
+  };
   steps_ = std::make_unique<TimeSteps>(*node_, account(), std::move(ports));
   step_follower_ = std::make_unique<StepFollower>(*steps_);
 }

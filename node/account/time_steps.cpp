@@ -4,6 +4,7 @@
 
 #include "actors/host/backtest/time_step.hpp"
 #include "actors/investor/groups.hpp"
+#include "actors/treasury/fact_booking.hpp"
 #include "messages/json_codec.hpp"
 
 namespace tally {
@@ -72,19 +73,51 @@ std::optional<Time> TimeSteps::take_deadlines(Time close_time, std::span<const B
     const auto next = std::ranges::find_if(deadlines, [&](const Deadline& deadline) {
       return deadline.at > now && stops_clock(deadline, stops) && !postpones(deadline);
     });
-    const Time stop = next == deadlines.end() ? close_time : next->at;
+    const std::optional<Time> period_end = period_end_before(to_open);
+    const Time stop = std::min(next == deadlines.end() ? close_time : next->at, period_end.value_or(close_time));
     const std::optional<Time> opening = backtest::opening_time(to_open, now);
     if (opening && *opening < stop && wants_opening(deadlines, state_of)) return opening;
     if (stop >= close_time) break;
-    time.set(stop);
+    if (stop == period_end)
+      close_periods(stop);
+    else
+      time.set(stop);
   }
   return std::nullopt;
+}
+
+// The middle of a bar decides to which period it belongs.
+std::optional<Time> TimeSteps::period_end_before(std::span<const BarObserved> bars) const {
+  const std::optional<Time> end = bars.empty() ? std::nullopt : ports_.next_period_end();
+  const auto is_later = [&](const BarObserved& bar) { return end <= bar.opened_at + (bar.closed_at - bar.opened_at) / 2; };
+  return end >= node_.time().now() && std::ranges::all_of(bars, is_later) ? end : std::nullopt;
+}
+
+void TimeSteps::close_periods(Time end) {
+  facts_held_at_ = end.ns;
+  node_.time().set(end);
+  take_due_deadlines();
+  ports_.close_periods(end);
+  release_facts();
+}
+
+// The signals of an instant are in the shares of the bar that has closed, so they precede its splits.
+void TimeSteps::release_facts() {
+  const bool is_due = holds_fact_;
+  if (is_due) {
+    ports_.settle_strategies();
+    settle();
+  }
+  facts_held_at_ = INT64_MIN;
+  holds_fact_ = false;
+  if (is_due) take_due_deadlines();
 }
 
 void TimeSteps::hold(std::span<const BarObserved> bars) {
   node_.hold_prices(account_);
   settle();
   enter(Phase::matching);
+  if (!bars.empty()) facts_held_at_ = bars.front().closed_at.ns;
   const std::lock_guard lock(mutex_);
   for (const BarObserved& bar : bars) matched_through_[bar.product] = std::max(matched_through_[bar.product], bar.closed_at);
 }
@@ -101,6 +134,7 @@ void TimeSteps::close() {
   }
   settle();
   enter(Phase::idle);
+  release_facts();
 }
 
 void TimeSteps::publish(std::vector<MarkCaptured> marks) {
@@ -111,6 +145,9 @@ void TimeSteps::publish(std::vector<MarkCaptured> marks) {
 
 bool TimeSteps::postpones(const Deadline& deadline) const {
   if (phase_ == Phase::opening || phase_ == Phase::matching) return true;
+  if (deadline.at.ns == facts_held_at_ && deadline.target.kind == EntityKind::treasury &&
+      deadline.name.starts_with(treasury_deadline::fact))
+    return holds_fact_ = true;
   if (!moves_clock_ || !backtest::is_entry_timeout(deadline)) return false;
   const std::lock_guard lock(mutex_);
   const auto matched = matched_through_.find(ProductId(deadline.target.key));

@@ -1,8 +1,10 @@
 // The time steps of an account on a simulated venue, in a backtest's order (actors/host/backtest/engine.hpp).
 //
-//   approach()   a clock of bars stops at each deadline before the close, and at the open if a group wants that
+//   approach()   a clock of bars stops at each deadline and each end of a strategy's week or month before the close, and at
+//                the open if a group wants that
 //   hold()       the venue matches the bars, and the fills are booked. Prices, timers and strategies wait
-//   close()      the timers of the close are taken, then the closing prices, and then strategies may signal
+//   close()      the timers of the close are taken, then the closing prices, and then strategies may signal. Splits and other
+//                facts of this instant come last
 //
 // An embedded venue and a venue process (step_follower.hpp) use the same calls. One thread at a time makes them.
 #pragma once
@@ -24,6 +26,8 @@ class TimeSteps {
   struct Ports {
     std::function<void()> settle_strategies;
     std::function<void(const BarObserved&)> set_price;  // for later inputs, without notifying an entity
+    std::function<std::optional<Time>()> next_period_end;
+    std::function<void(Time)> close_periods;
   };
 
   TimeSteps(Node& node, Symbol account, Ports ports) : node_(node), account_(account), ports_(std::move(ports)) {}
@@ -47,6 +51,9 @@ class TimeSteps {
   enum class Phase : std::uint8_t { idle, opening, open, matching, closing };
 
   std::optional<Time> take_deadlines(Time close_time, std::span<const BarObserved> to_open);
+  std::optional<Time> period_end_before(std::span<const BarObserved> bars) const;
+  void close_periods(Time end);
+  void release_facts();
   void enter(Phase phase);
   void take_due_deadlines();
   void settle();
@@ -57,6 +64,8 @@ class TimeSteps {
   std::atomic<bool> stopping_{false};
   std::atomic<Phase> phase_{Phase::idle};
   std::atomic<bool> moves_clock_{false};  // approach() has done so
+  std::atomic<std::int64_t> facts_held_at_{INT64_MIN};
+  mutable std::atomic<bool> holds_fact_{false};
   mutable std::mutex mutex_;
   std::condition_variable closed_;
   std::map<ProductId, MarkCaptured> held_marks_;

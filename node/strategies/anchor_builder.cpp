@@ -105,6 +105,15 @@ void AnchorBuilder::pass(Time time, std::vector<AnchorBar>& complete) {
     }
 }
 
+std::optional<Time> AnchorBuilder::period_end() const {
+  std::optional<Time> end;
+  if (anchor_ns_ <= ns_per_day) return end;
+  for (const auto& [product, source] : sources_)
+    if (const auto& open = source.combiner.open(); open && !source.has_anchor_bars)
+      end = std::min(end.value_or(Time{INT64_MAX}), Time{open->bucket.end});
+  return end;
+}
+
 std::string AnchorBuilder::checkpoint() const {
   indicators::StateWriter state;
   state(passed_.ns);

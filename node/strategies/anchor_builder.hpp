@@ -26,6 +26,8 @@ class AnchorBuilder {
   bool combines(const BarObserved& bar) const;  // whether take() would make it part of a longer bar
   // Appends the combined bars that end no later than `time`.
   void pass(Time time, std::vector<AnchorBar>& complete);
+  // The end of the week or month that is being combined. Its last days may have no bars.
+  std::optional<Time> period_end() const;
   // No combined bar will close at or before this time. It is INT64_MIN if no bars were combined.
   Time passed() const { return passed_; }
 

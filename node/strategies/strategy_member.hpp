@@ -62,6 +62,7 @@ class StrategyMember {
   std::vector<StrategyIntent> take(const BarObserved& bar, const Learn& learn, const Record& record);
   // No further bar will close at or before `time`. Returns the intents of the time steps that this completes.
   std::vector<StrategyIntent> close_steps(Time time);
+  std::optional<Time> period_end() const { return builder_.period_end(); }
   // When the anchor bar of a new intent was known to be complete. That is after its close if it was built from shorter bars.
   Time completed_at(const StrategyIntent& intent) const { return std::max(intent.anchor_closed_at, builder_.passed()); }
   // Announces or withdraws an action. Returns false if that is too late for bars that were evaluated.

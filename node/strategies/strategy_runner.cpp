@@ -277,10 +277,40 @@ bool StrategyRunner::finish_backlog() {
 void StrategyRunner::close_steps(Slot& slot) {
   Time closed{INT64_MAX};
   for (const auto& one : slot.member.products()) closed = std::min(closed, ports_.bars->closed_through(one.product, slot.next - 1));
+  if (const auto end = slot.member.period_end(); end && closed < *end && has_all_bars(slot, *end)) closed = *end;
   for (StrategyIntent& intent : slot.member.close_steps(closed)) {
     if (slot.last) intent.tape = place_of(*slot.last);
     slot.intents.push_back({intent, intent.anchor_closed_at});
   }
+}
+
+// A week or month that ends in a closed market does not wait for the next bar, which would delay its orders by a day.
+bool StrategyRunner::has_all_bars(const Slot& slot, Time period_end) const {
+  constexpr std::int64_t quiet_ns = ns_per_day / 24;  // a closed market may still trade after hours
+  if (!ports_.live) return period_end <= periods_closed_;
+  const Time now = ports_.now();
+  if (now < period_end || !ports_.closures || !ports_.last_bar) return false;
+  return std::ranges::all_of(slot.member.products(), [&](const StrategyProgress::Product& one) {
+    const LastBar last = ports_.last_bar(one.product);
+    return last.length_ns > 0 && last.closed_at <= slot.member.last_bar() && now - last.closed_at >= quiet_ns &&
+           !is_bar_due(last, period_end + last.length_ns / 2, ports_.closures(one.product));
+  });
+}
+
+std::optional<Time> StrategyRunner::next_period_end() const {
+  std::lock_guard lock(mutex_);
+  std::optional<Time> next;
+  for (const auto& slot : slots_)
+    if (const auto end = slot->member.period_end(); end && *end > periods_closed_) next = std::min(next.value_or(*end), *end);
+  return next;
+}
+
+void StrategyRunner::close_periods(Time end) {
+  {
+    std::lock_guard lock(mutex_);
+    periods_closed_ = end;
+  }
+  settle();
 }
 
 TapePlace StrategyRunner::place_of(const Entry& entry) const {

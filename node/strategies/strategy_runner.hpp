@@ -30,6 +30,7 @@
 #include <thread>
 
 #include "actors/host/live/node.hpp"
+#include "market/market_data/market_hours.hpp"
 #include "node/models/model_files.hpp"
 #include "node/strategies/contract_roller.hpp"
 #include "node/strategies/model_registry.hpp"
@@ -74,6 +75,7 @@ class StrategyRunner {
     bool has_history = false;   // whether to request history from `bars`
     std::function<std::vector<MarketClosure>(ProductId)> closures{};
     std::filesystem::path bundled_models{};
+    std::function<LastBar(ProductId)> last_bar{};   // that the account has received
   };
   static constexpr Offset keep_every = 4'096;   // entries of the tape between two kept places
 
@@ -84,6 +86,10 @@ class StrategyRunner {
 
   // Returns when every bar that was on the tape before the call is judged and what was said of it recorded; or cannot be now.
   void settle();
+
+  // For a clock of bars: the next end of a strategy's week or month, and its evaluation if no further bar belongs to it.
+  std::optional<Time> next_period_end() const;
+  void close_periods(Time end);
 
   // The tape's entries up to here are judged, and what was said of them is recorded.
   Offset judged() const;
@@ -114,6 +120,7 @@ class StrategyRunner {
   void take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
   bool finish_backlog();
   void close_steps(Slot& slot);
+  bool has_all_bars(const Slot& slot, Time period_end) const;
   std::optional<BarObserved> as_read_by(const Slot& slot, BarObserved bar) const;
   TapePlace place_of(const Entry& entry) const;
   bool follow_actions();
@@ -195,6 +202,7 @@ class StrategyRunner {
   Offset tape_end_ = 0;
   bool awaits_backlog_ = false;   // the venue has announced bars that are not on the tape yet
   Offset kept_at_ = 0;
+  Time periods_closed_{INT64_MIN};
   ActionLog actions_;
   std::optional<ContractRoller> desk_;         // where a role trades contracts
   std::unique_ptr<ShardReading> account_;    // as its log says, for the desk

@@ -11,6 +11,7 @@ OHLC = "open,high,low,close,volume"
 ROTATION = "{'*': {long: rank(roc(1)) <= 1, exit: rank(roc(1)) > 1}}"
 FOLLOW = "{a: {long: roc(1) > 0, exit: roc(1) < 0}}"
 TERMS = "riskFraction: 1, leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: false, active: true"
+SAME_CLOSE = [("fills: next_open", "fills: same_close")]
 DAYS = [day for day in (datetime.date(2024, 1, 2) + datetime.timedelta(i) for i in range(30)) if day.weekday() < 5]
 
 
@@ -20,14 +21,15 @@ def bar(first, last=None, volume=1000000):
 
 
 class PaperParityTest(ProgramTest):
-    def prepare(self, rules, prices, columns=OHLC, settings=(), investors=("ann",), group=None, facts=""):
+    def prepare(self, rules, prices, columns=OHLC, settings=(), investors=("ann",), group=None, facts="", anchor="1d", limit=0):
         """`group` is none for a subscription to A, and otherwise its same-open option. A bar that is none is missing."""
         self.products, self.investors, self.group, self.facts = list(prices), investors, group, facts
+        self.limit = limit  # of the entry orders, in ticks
         for name, rows in prices.items():
             self.write(f"{name}.csv", f"date,{columns}\n" + "".join(f"{day},{row}\n" for day, row in zip(DAYS, rows) if row))
         self.write("facts.csv", "date,product,kind,to,new,old\n" + facts)
         roles = ", ".join(prices).lower()
-        self.write("s.yaml", f"strategy: s\nuniverse: [{roles}]\ntimeframes: {{anchor: 1d}}\nrules: {rules}\n")
+        self.write("s.yaml", f"strategy: s\nuniverse: [{roles}]\ntimeframes: {{anchor: {anchor}}}\nrules: {rules}\n")
         self.strategies = f"strategies: [{{file: s.yaml, bind: {json.dumps({name.lower(): name for name in prices})}}}]\n"
         text = (ROOT / "cfg/backtests/account.yaml").read_text()
         products = "".join(f"  - {{product: {name}, lot: 1, tick: 0.01, multiplier: 1}}\n" for name in prices)
@@ -45,6 +47,8 @@ class PaperParityTest(ProgramTest):
         text += "subscriptions:\n" if self.group is None else "groups:\n"
         for name in self.investors:
             own = "product: A, subscription" if self.group is None else f"slots: 1, sameOpen: {self.group}, group"
+            if self.limit:
+                own = f"entry: {{type: limit, ticks: {self.limit}, patienceMs: 86400000, giveUp: true}}, {own}"
             text += f"  - {{{own}: {name}, investor: {name}, source: s, capital: 10000, {TERMS}}}\n"
         facts = ["--facts", "facts.csv"] if self.facts else []
         self.tally("backtest", "--config", self.write("b.yaml", text), "--out", "out", "--overwrite", *facts)
@@ -67,6 +71,8 @@ class PaperParityTest(ProgramTest):
             self.tally("investor", "deposit", name, 10000, "--data", data)
             terms = ["--investor", name, "--source", "s", "--capital", 10000, "--risk", 1, "--leverage", 1,
                      "--stop-required", "false", "--data", data]
+            if self.limit:
+                terms += ["--enter", "limit", f"--enter-ticks={self.limit}", "--timeout", 86400, "--give-up", "true"]
             if self.group is None:
                 self.tally("subscription", "add", name, "--product", "A", *terms)
             else:
@@ -103,6 +109,23 @@ class PaperParityTest(ProgramTest):
         bars = [bar(99), bar(100), bar(101), bar(100), bar(49), bar(48)]
         self.prepare(FOLLOW, {"A": bars}, settings=[("windowMs: 0 ", "windowMs: 500 ")], facts="2024-01-08,A,split,,2,1\n")
         self.check("04 buy 100 A 101.01", "08 sell 200 A 48.99")
+
+    def test_a_week_is_evaluated_before_mondays_split_and_open(self):
+        self.prepare(FOLLOW, {"A": [bar(99)] * 4 + [bar(100)] * 5 + [bar(51, 52), bar(53)]}, anchor="1w",
+                     settings=[("markAgeMsMax: ", "markAgeMsMax: 120000 # ")], facts="2024-01-15,A,split,,2,1\n")
+        self.check("15 buy 200 A 51.01")
+
+    def test_a_fill_at_the_close_precedes_the_split_of_that_instant(self):
+        bars, expected = [bar(99), bar(100), bar(49)], ["04 buy 100 A 100.01", "05 sell 200 A 48.99"]
+        self.prepare(FOLLOW, {"A": bars}, settings=SAME_CLOSE, facts="2024-01-04,A,split,,2,1\n", limit=5)
+        self.check(*expected)
+        self.prepare(FOLLOW, {"A": [f"{row},{ratio}" for row, ratio in zip(bars, (1, 1, 2))]}, OHLC + ",split", SAME_CLOSE)
+        self.assertEqual(self.paper("column"), expected)
+
+    def test_an_order_that_a_split_renews_does_not_trade_at_the_old_close(self):
+        self.prepare("{a: {short: roc(1) > 0}}", {"A": [bar(99), bar(100), bar(50)]}, settings=SAME_CLOSE,
+                     facts="2024-01-04,A,split,,2,1\n", limit=-20)
+        self.check("04 sell 200 A 50.2")
 
     def rotation(self, **options):
         self.prepare(ROTATION, {"A": [bar(99), bar(100), bar(99, 98), bar(110, 120), bar(125, 130), bar(131)],

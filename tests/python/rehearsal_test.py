@@ -73,6 +73,13 @@ class DrillTest(ProgramTest):
             self.assertIn(f"passed (bars 4, signals 1, fills {fills}, faults 0, differences 0", finished.stdout, finished.stderr)
             self.assertEqual("expires before the next open" in finished.stderr, fills == 0)
 
+    def test_a_weekly_strategy_trades_at_mondays_open(self):
+        self.write("prices.csv", "date,open,high,low,close,volume\n" + "".join(
+            f"2024-01-{day:02},{100 + day}.25,120,90,{100 + day},1000\n" for day in range(1, 17) if day % 7 not in (6, 0)))
+        self.write("s.yaml", "{strategy: s, universe: [a], timeframes: {anchor: 1w}, rules: {a: {long: roc(1) > 0}}}")
+        output = self.tally("drill", "rehearse", "--bars", "ABC=prices.csv", "--strategy", "s.yaml", "--from", "2024-01-11")
+        self.assertIn("passed (bars 4, signals 1, fills 1, faults 0, differences 0, violations 0)", output)
+
     def test_a_reversal_during_a_long_outage_exits_although_its_entry_has_expired(self):
         closes = [100, 99, 98, 97, 96, 95, 104, 105, *range(90, 81, -1)]
         self.write("prices.csv", "date,open,high,low,close,volume\n" + "".join(

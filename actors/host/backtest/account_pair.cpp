@@ -236,6 +236,7 @@ bool AccountPair::needs_bars(ProductId product) const { return !is_idle(product)
 
 void AccountPair::appended(bool by_venue, const Entry& entry) {
   if (!recalls_) hooks_.sink(by_venue ? venue_name_ : account_name_, entry);
+  for (const Event& event : entry.events) same_close_.take(event.body);
   for (const Event& event : entry.events)
     if (const Port port = port_of(event); port != Port::none) hops_.emplace_back(port == Port::venue, event.body);
   if (!by_venue && solvency_)
@@ -264,6 +265,7 @@ void AccountPair::to_venue(Message message, Time now) {
     if (exchange_->settings && exchange_->settings->fills == FillModel::same_close) show_last_bar(command->batch.product);
     sent = OrderSendReported{command->order, SendOutcome::sent, ""};
   }
+  if (exchange_->settings && exchange_->settings->fills == FillModel::same_close) same_close_.delay(message);
   venue_.submit(std::move(message), now);
   if (sent) hops_.emplace_back(false, std::move(*sent));
 }

@@ -14,6 +14,7 @@
 #include <optional>
 
 #include "actors/host/backtest/active_products.hpp"
+#include "actors/host/backtest/same_close_guard.hpp"
 #include "actors/host/backtest/solvency.hpp"
 #include "actors/host/backtest/fast_path/fast_path.hpp"
 #include "actors/host/deterministic/deterministic_host.hpp"
@@ -173,6 +174,7 @@ class AccountPair {
   std::uint64_t ways_ = 0;
   std::uint32_t patience_ = 1, wait_ = 0;          // signals until it is tried again
   bool holds_prices_ = false;
+  SameCloseGuard same_close_;
 };
 
 BOOST_DESCRIBE_STRUCT(AccountPair::Known, (), (account, venue))

@@ -72,6 +72,8 @@ def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRec
     for strategy in seen.strategies:
         name = strategy["strategy"]
         due = min(broker.published_until[role["product"]] for role in strategy["roles"])
+        if name in broker.plan.period_ends:
+            due = max((end for end in broker.plan.period_ends[name] if end <= seen.time), default=0)
         awaits_product = due in broker.plan.incomplete_closes and seen.time < due + broker.plan.late_bar_wait
         if not awaits_product and due > max(broker.plan.start, strategy.get("moment", 0)):
             yield Violation("recovery" if seen.problems else "green status",

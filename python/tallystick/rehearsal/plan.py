@@ -53,6 +53,7 @@ class Plan:
         self.timeframe: str = self.backtest["timeframe"]
         self.currency: str = self.backtest["account"]["currency"]
         self.facts: list[Json] = plan["facts"]
+        self.period_ends: dict[str, list[int]] = plan["period_ends"]  # of the weekly and monthly strategies
         self.commands: list[Json] = plan["commands"]
         self.strategies: list[Json] = [{**used, **file} for used, file in zip(self.backtest["strategies"], plan["strategies"])]
         self.deposits = {row["investor"]: Decimal(row["deposit"]) for row in self.backtest["investors"]}

@@ -103,6 +103,9 @@ class Run:
                 self._schedule(moment + BAR_DELAYS[0])
         for close in self.plan.incomplete_closes:
             self._schedule(close + self.plan.late_bar_wait)
+        for end in sorted({end for ends in self.plan.period_ends.values() for end in ends}):
+            if self.plan.start < end < self.plan.end:
+                self._schedule(end + BAR_DELAYS[0])
         for fact in self.plan.facts:
             if self.plan.steps[0] < fact["effective_at"] < self.plan.end:
                 self._schedule(self.broker.posting_time(fact))

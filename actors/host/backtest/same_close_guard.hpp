@@ -1,0 +1,32 @@
+// The guard between an account and a simulated venue with the fill model same_close.
+//
+// A split takes effect at the instant at which a bar closes. An order that follows it at this instant is in new shares, and must
+// not trade at that close. The venue knows no splits, so the order reaches it one nanosecond later.
+#pragma once
+
+#include <map>
+
+#include "messages/message.hpp"
+
+namespace tally::backtest {
+
+class SameCloseGuard {
+ public:
+  void take(const Message& event) {
+    const auto* converted = std::get_if<PositionsConverted>(&event);
+    if (converted && (converted->kind == FactKind::split || converted->kind == FactKind::spin_off))
+      converted_at_[converted->product] = converted->effective_at;
+  }
+
+  void delay(Message& request) const {
+    auto* order = std::get_if<OrderCommanded>(&request);
+    const auto converted = order ? converted_at_.find(order->batch.product) : converted_at_.end();
+    if (order && converted != converted_at_.end() && converted->second == order->commanded_at)
+      order->commanded_at = order->commanded_at + 1;
+  }
+
+ private:
+  std::map<ProductId, Time> converted_at_;
+};
+
+}  // namespace tally::backtest
