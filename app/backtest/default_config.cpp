@@ -16,6 +16,7 @@
 #include "files/time_text.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/strategies/strategy_file.hpp"
+#include "strategy/engine/default_sizing.hpp"
 #include "strategy/statistics/periods_per_year.hpp"
 
 namespace tally::backtest {
@@ -160,12 +161,12 @@ std::string strategies_text(const std::vector<Assignment>& runs, const std::stri
   return text;
 }
 
-// A stop ratio sizes the position only if every entry is known to have one. A group's slot is used in full.
-std::string terms_text(bool stops, const std::string& risk, const std::optional<EntryTerms>& entry) {
-  return std::string("    riskFraction: ") +
-         (!risk.empty() ? risk_option(risk) + "          # notional = capital x riskFraction / stop ratio, which defaults to 1\n"
-          : stops       ? "0.01          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
-                  : "1             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
+std::string terms_text(const SubscriptionTerms& usual, const std::string& risk, const std::optional<EntryTerms>& entry) {
+  const bool stops = usual.stop_required;
+  return "    riskFraction: " + (risk.empty() ? usual.risk_fraction.text() : risk_option(risk)) +
+         (!risk.empty() ? "          # notional = capital x riskFraction / stop ratio, which defaults to 1\n"
+          : stops       ? "          # notional = capital x riskFraction / stop ratio; no stop order is placed\n"
+                  : "             # each position uses all of its capital; 0.01 would size it by the signal's stop ratio\n") +
          "    leverageMax: 1\n    lossMax: none\n    notionalMax: none\n    stopRequired: " + (stops ? "true" : "false") +
          "\n    active: true\n" + (entry ? "    entry: " + entry_terms_text(*entry) + '\n' : "");
 }
@@ -253,11 +254,10 @@ DefaultSource strategy_source(const fs::path& file, const strategy::Program& pro
   std::vector<std::string> products;
   for (const BarsArgument& one : bars) products.push_back(one.product);
   const std::vector<Assignment> runs = assignments_of(definition, products, !settings.slots.empty(), "--bars");
-  const auto lacks_stop = [](const StrategyRules& rules) { return rules.stop_loss_ratio.empty(); };
   return {std::string(definition.strategy.text()),
           strategies_text(runs, seen_from(folder, file), program.anchor_ns < bars.front().distance_ns ? timeframe : "") +
               (is_python_file(file) ? python_keys_text(settings) : ""),
-          runs, definition.rules.empty() ? settings.program_has_stops : std::ranges::none_of(definition.rules, lacks_stop)};
+          runs, strategy::rules_have_stops(definition).value_or(settings.program_has_stops)};
 }
 
 std::string missing_bars_text(const std::string& file, std::size_t line, const std::string& product) {
@@ -356,13 +356,14 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
   if (is_python_file(file)) program = program_of(file, bars);
   const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
                                        : file_source(settings.signals, bars, folder, words, settings.signal_stamp);
+  const SubscriptionTerms sizing = strategy::default_sizing(source.stops, !settings.slots.empty());
   return "# Default configuration from `tally backtest`. Check the costs and the position size. See docs/backtesting.md.\n"
          "backtest: " +
          quoted(source.name) + "\ntimeframe: " + timeframe +
          "                 # the shortest interval between two bars in the data\n" + products_text(bars, settings) +
          bars_text(bars, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) + source.text +
-         subscriptions_text(source.runs, terms_text(source.stops && settings.slots.empty(), settings.risk, entry), settings) +
-         costs_text(settings) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
+         subscriptions_text(source.runs, terms_text(sizing, settings.risk, entry), settings) + costs_text(settings) +
+         fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();
 }

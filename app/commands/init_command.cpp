@@ -25,12 +25,16 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   std::cout << "Created the account " << plan.account.text() << " in " << data.path.string() << ": "
             << (real ? "REAL MONEY" : "paper trading") << (plan.broker ? " at " + plan.broker->venue() : " on synthetic prices")
             << ".\n";
-  for (const AddSubscription& one : created.subscriptions)
+  for (const AddSubscription& one : created.subscriptions) {
+    const ChosenStrategy& chosen = *std::ranges::find(plan.strategies, one.source.text(), &ChosenStrategy::name);
     std::cout << "  " << one.investor.text() << " follows " << one.source.text() << " on " << one.product.text() << " with "
-              << one.capital.text() << ' ' << plan.currency() << ".\n";
+              << one.capital.text() << ' ' << plan.currency() << ", on " << chosen.anchor << " bars.\n    "
+              << entry_size_text(one, chosen.stops, plan.currency()) << '\n';
+  }
   const std::string where = line.where.data ? " --data " + data.path.string() : "";
-  std::cout << "  Entries halt after a daily loss of " << plan.daily_loss_max().text() << ". All limits are in "
-            << data.profile().string() << ".\n"
+  std::cout << "  Entries halt after a daily loss of " << plan.daily_loss_max().text()
+            << " or a drawdown of 20 %, and are denied above an exposure of " << plan.exposure_max().text()
+            << ".\n  A default backtest has no such limits. You can change them in " << data.profile().string() << ".\n"
             << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
 }
@@ -60,6 +64,9 @@ void add_init_command(Command app, CommandLine& line) {
       "--opening-balances", answers->opening_balances,
       "CSV file with the owners of the broker's cash and positions, or `all` if the first investor owns everything");
   command.add_option("--capital", answers->capital, "The part of the investor's cash that the strategies trade (default: half)");
+  command.add_option("--risk", answers->risk,
+                     "Fraction of the capital that an entry risks at its stop. 1 invests all of it (default: as in a backtest, "
+                     "0.01 if every entry has a stop ratio, or else 1)");
   command.add_option("--account", answers->account, "Name of the account").shows_default();
   command.add_option("--data", line.where.data, "Data directory to create (default: data)");
   command.add_flag("--no-console", answers->no_console, "Do not let tallyd serve the web console");

@@ -7,6 +7,7 @@
 #include "files/wall_time.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
+#include "strategy/engine/default_sizing.hpp"
 
 namespace tally {
 namespace {
@@ -85,20 +86,22 @@ std::string first_profile_text(const AccountPlan& plan) {
       << "  orderNotionalMax: " << plan.exposure_max().text() << '\n'
       << "  dailyLossMax: " << plan.daily_loss_max().text() << '\n'
       << "  drawdownMax: 0.2\n"
-      << "  leverageMax: 1\n"
+      << "  leverageMax: 2  # each subscription enters at 1 or less, but fees and losses raise the leverage of its position\n"
       << "  positionMax: 1000000000  # in units of any product, so the notional limits apply first\n"
       << "  orderQuantityMax: 1000000000\n";
   return out.str();
 }
 
 std::vector<AddSubscription> first_subscriptions(const AccountPlan& plan, Money capital) {
-  const SubscriptionTerms terms{Ratio::parse("0.01"), Ratio::whole(1), {}, {}, false};
   std::vector<AddSubscription> subscriptions;
   std::map<ProductId, int> counts;
   for (const ChosenStrategy& strategy : plan.strategies)
     for (const StrategyBinding& bound : strategy.bind) {
       std::string name = std::string(plan.investor.text()).append("-").append(bound.product.text());
       if (const int count = ++counts[bound.product]; count > 1) name += '-' + std::to_string(count);
+      // If a program's stops are unknown, its entries without one are denied unless the user has chosen a size.
+      SubscriptionTerms terms = strategy::default_sizing(strategy.stops.always.value_or(!plan.risk));
+      terms.risk_fraction = plan.risk.value_or(terms.risk_fraction);
       subscriptions.push_back(
           {fresh_key(), SubscriptionId(name), plan.investor, SignalSourceId(strategy.name), bound.product, {}, terms});
     }

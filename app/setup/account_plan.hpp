@@ -15,7 +15,8 @@ struct AccountPlan {
   std::vector<BrokerProduct> products{};
   std::vector<ChosenStrategy> strategies{};
   InvestorId investor{};
-  Money cash{};  // of the whole account
+  Money cash{};                 // of the whole account
+  std::optional<Ratio> risk{};  // none: the default sizing of each strategy
   bool console = true;
 
   std::string currency() const { return broker ? broker->currency() : "USD"; }

@@ -49,6 +49,10 @@ class AccountSetup {
     line_.json = false;
     plan_.account = parsed<AccountId>(answers.account, "--account");
     plan_.console = !answers.no_console;
+    if (answers.risk.empty()) return;
+    plan_.risk = parsed<Ratio>(answers.risk, "--risk");
+    if (plan_.risk <= Ratio{} || plan_.risk > Ratio::whole(1))
+      throw BadRequest("--risk: " + answers.risk + " must be above 0 and at most 1. Write 2 % as 0.02");
   }
 
   CreatedAccount run() {
@@ -111,10 +115,10 @@ class AccountSetup {
           });
   }
 
-  void copy_strategies() const {
-    for (const ChosenStrategy& strategy : plan_.strategies) {
+  void copy_strategies() {
+    for (ChosenStrategy& strategy : plan_.strategies) {
       for (const auto& [name, content] : strategy.files) draft_.write(name, content);
-      require_program_starts(draft_.path() / strategy.file);
+      strategy.stops = try_strategy(draft_.path() / strategy.file);
     }
   }
 

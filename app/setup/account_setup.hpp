@@ -9,7 +9,7 @@ namespace tally {
 // An empty answer is asked for, or gets its default.
 struct SetupAnswers {
   std::string account = "main";
-  std::string broker{}, money{}, investor{}, deposit{}, capital{}, opening_balances{};
+  std::string broker{}, money{}, investor{}, deposit{}, capital{}, risk{}, opening_balances{};
   std::vector<std::string> products{}, strategies{}, settings{};
   std::optional<std::filesystem::path> keys{};
   bool yes = false;

@@ -50,6 +50,7 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
   const std::filesystem::path folder = "strategies";
   ChosenStrategy chosen{
       std::string(program->definition.strategy.text()), (folder / file.filename()).string(), {}, {}, program->anchor_ns};
+  chosen.anchor = program->definition.anchor;
   chosen.files[chosen.file] = text;
   for (const std::string& input : inputs) {
     const auto relative = std::filesystem::path(input).lexically_relative(program->directory).lexically_normal();
@@ -63,13 +64,14 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
   return chosen;
 }
 
-void require_program_starts(const std::filesystem::path& file) {
+EntryStops try_strategy(const std::filesystem::path& file) {
   const strategy::ProgramPtr program = load_strategy_file(file.string());
-  if (!program->extensions.program) return;
+  if (!program->extensions.program) return entry_stops_of(*program);
   const auto evaluator = make_checking_evaluator(*program, false);
   if (const auto failure = evaluator ? evaluator->start({}) : "its files changed while they were being loaded")
     throw BadRequest("--strategy: the program of " + file.filename().string() +
                      " does not start. Correct it, and list every file that it needs under `files`. Cause: " + *failure);
+  return entry_stops_of(*program);
 }
 
 }  // namespace tally

@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "app/setup/entry_size.hpp"
 #include "messages/strategies.hpp"
 #include "node/broker/broker_config.hpp"
 
@@ -14,12 +15,14 @@ struct ChosenStrategy {
   std::map<std::string, std::string> files{};  // the contents of that file and of those that it names
   std::vector<StrategyBinding> bind{};         // a single role can have several products
   std::int64_t bar_ns = 0;
+  std::string anchor{};
+  EntryStops stops{};
 };
 
 // `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.
 ChosenStrategy choose_strategy(const std::string& choice, const std::vector<BrokerProduct>& products);
 
-// Starts the strategy's program once, if it has one. Throws BadRequest.
-void require_program_starts(const std::filesystem::path& file);
+// Runs the strategy on synthetic bars. Throws BadRequest if it has a program that does not start.
+EntryStops try_strategy(const std::filesystem::path& file);
 
 }  // namespace tally

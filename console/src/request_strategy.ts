@@ -16,6 +16,7 @@ export type Strategy = {
   late_bars: number;
   other_bars: number;
   bars_without_price: number;
+  default_sizing?: { risk_fraction: string; stop_required: boolean }; // absent for a program
   mistakes: string[]; // why the file as it is now was not taken
   moment?: string; // nanoseconds: the last bar that it judged
 };

@@ -4,6 +4,7 @@
 #include "gateway/strategies/live_comparison.hpp"
 #include "gateway/strategies/strategy_backtest.hpp"
 #include "persistence/atomic_file.hpp"
+#include "strategy/engine/default_sizing.hpp"
 
 namespace tally {
 namespace {
@@ -103,12 +104,12 @@ Number positive_draft_number(const std::string& field, const std::string& text) 
   throw BadRequest("$." + field + ": must be greater than zero");
 }
 
-BacktestStake requested_stake(const DraftBacktestRequest& body) {
+BacktestStake requested_stake(const DraftBacktestRequest& body, const StrategyDefinition& definition) {
   BacktestStake stake{{}, positive_draft_number<Money>("capital", body.capital.value_or("100000"))};
-  stake.terms.risk_fraction = positive_draft_number<Ratio>("risk_fraction", body.risk_fraction.value_or("0.01"));
-  stake.terms.leverage_max = positive_draft_number<Ratio>("leverage_max", body.leverage_max.value_or("1"));
-  stake.terms.stop_required = false;
   stake.slots = body.slots.value_or(0);
+  stake.terms = strategy::default_sizing(strategy::rules_have_stops(definition).value_or(false), stake.slots > 0);
+  if (body.risk_fraction) stake.terms.risk_fraction = positive_draft_number<Ratio>("risk_fraction", *body.risk_fraction);
+  if (body.leverage_max) stake.terms.leverage_max = positive_draft_number<Ratio>("leverage_max", *body.leverage_max);
   return stake;
 }
 
@@ -132,7 +133,7 @@ HttpAnswer backtest_draft(RequestContext& context) {
   BacktestScope scope = requested_scope(context, body);
   const auto start = [&](const CompiledDraft& version, const std::string& label) {
     scope.title = version.name + ", " + label;
-    scope.stakes = stakes_for(version, requested_stake(body));
+    scope.stakes = stakes_for(version, requested_stake(body, version.program->definition));
     return context.runs
         .start_prepared(prepare_backtest(config, version, scope), context.who.name, prepared_run_key(context, label))
         .id;

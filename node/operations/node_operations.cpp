@@ -21,6 +21,7 @@
 #include "node/views/position_mismatches.hpp"
 #include "node/views/present_prices.hpp"
 #include "persistence/atomic_file.hpp"
+#include "strategy/engine/default_sizing.hpp"
 
 namespace tally {
 namespace {
@@ -115,6 +116,11 @@ json::object strategies(AccountNode& node) {
                      {"state", status.progress.state_name()},
                      {"detail", status.progress.text},
                      {"mistakes", std::move(mistakes)}};
+    if (const auto& program = status.progress.program)
+      if (const std::optional<bool> stops = strategy::rules_have_stops(program->definition)) {
+        const SubscriptionTerms terms = strategy::default_sizing(*stops);
+        row["default_sizing"] = json::object{{"risk_fraction", terms.risk_fraction.text()}, {"stop_required", terms.stop_required}};
+      }
     if (status.moment.ns != INT64_MIN) row["moment"] = status.moment.ns;
     rows.push_back(std::move(row));
   }

@@ -4,6 +4,7 @@ import json
 import os
 import pwd
 import re
+import shutil
 import subprocess
 import time
 from decimal import Decimal
@@ -68,11 +69,54 @@ class WithoutBroker(InitTest):
         self.assertEqual(self.investors()["ann"]["virtual_capital"], "3000")
         self.assertRegex(self.tally("risk", "show"), r"dailyLossMax +90\b")
 
+    def sizing(self, body, *options):
+        """Returns the output of `tally init`, and the terms of its subscription."""
+        shutil.rmtree(self.folder / "data", ignore_errors=True)
+        self.write("s.yaml", f"{{strategy: s, universe: [main], timeframes: {{anchor: 1m}}, {body}}}")
+        output = self.init("--strategy", "s.yaml", *options)
+        return output, json.loads(self.tally("subscription", "list", "--json"))[0]["terms"]
+
+    def program(self, signal):
+        self.write("s.py", f"from tallystick import long\ndef decide(bars, parameters, state):\n    return {signal}\n")
+        return "program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}"
+
+    def test_an_entry_is_sized_as_in_a_backtest_and_its_amount_is_shown(self):
+        for entry, options, text in (("long: close > 0", [], "invests all of it"), ("long()", [], "invests all of it"),
+                                     ("long: close > 0, stop_loss_ratio: 0.1", [], "a stop of 10 % invests 5000 USD"),
+                                     ("long(stop=0.04)", [], "a stop of 4 % invests 12500 USD"),
+                                     ("long: close > 0", ["--risk", "0.3"], "without a stop invests 15000 USD")):
+            output, terms = self.sizing(f"rules: {{main: {{{entry}}}}}" if ":" in entry else self.program(entry), *options)
+            self.assertIn(text, output)
+            self.tally("backtest", "--bars=SPY=generate:9", "--strategy", "s.yaml", "--out", "out", "--overwrite", *options)
+            tested = re.findall(r"(?:riskFraction|stopRequired): (\S+)", (self.folder / "out/config.yaml").read_text())
+            self.assertEqual([terms["risk_fraction"], json.dumps(terms["stop_required"])], tested)
+
+    def test_a_program_whose_stops_are_unknown_must_give_one(self):
+        output, terms = self.sizing(self.program("None"))
+        self.assertIn("without a stop is denied", output)
+        self.assertEqual((terms["risk_fraction"], terms["stop_required"]), ("0.01", True))
+
+    def test_the_limits_allow_every_subscription_to_be_fully_invested(self):
+        self.sizing("rules: {main: {long: close > 100}}", "--product", "A,B")
+        written = (self.folder / "data/profile.yaml").read_text()
+        self.write("limits.yaml", "\n".join([
+            "backtest: b", "timeframe: 1m", "strategies: [{file: s.yaml, bind: {main: A}}, {file: s.yaml, bind: {main: B}}]",
+            "products: [{product: A, lot: 0.001, tick: 0.01}, {product: B, lot: 0.001, tick: 0.01}]",
+            "bars: [{product: A, file: A.csv}, {product: B, file: B.csv}]", "investors: [{investor: me, deposit: 100000}]",
+            written[written.index("tradepicker:"):], "subscriptions:",
+            *(f"  - {{subscription: {name}, investor: me, source: s, product: {name}, capital: 25000, riskFraction: 1, "
+              "leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: false, active: true}" for name in "AB")]))
+        for name, closes in (("A", (101, 101, 101, 101)), ("B", (99, 99, 101, 101))):
+            self.write(f"{name}.csv", "time,open,high,low,close,volume\n" + "".join(
+                f"2024-01-02T10:0{minute}:00Z,{close},102,98,{close},1000\n" for minute, close in enumerate(closes)))
+        self.tally("backtest", "--config", "limits.yaml", "--out", "out")
+        self.assertEqual((self.folder / "out/trades.csv").read_text().count("buy"), 2)
+
     def test_invalid_options_leave_nothing_behind(self):
         for arguments, text in {"--money real": "need a broker", "--product A,A": "twice", "--strategy pairs": "2 products",
                                 "--strategy crossing=X": "not one of", "--deposit 0": "greater than zero",
                                 "--capital 100001": "has only 100000", "--strategy nothing": "Bundled examples",
-                                "--broker fix": "init.md#fix"}.items():
+                                "--risk 2": "at most 1", "--broker fix": "init.md#fix"}.items():
             self.assert_refused(arguments, 2, text)
             self.assertEqual(list((self.folder / "data").iterdir()), [])
 

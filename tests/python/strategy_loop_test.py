@@ -210,6 +210,14 @@ class PaperAccount(Console, ProgramTest):
         for kept in ("777", "QQQ", "first comment", "second comment"):
             self.assertIn(kept, self.call("config")["profile"])
 
+    def test_a_strategy_without_a_stop_invests_all_of_its_capital_by_default(self):
+        self.upload("SPY", prices())
+        draft = new(TREND.replace("    stop_loss_ratio: 0.05\n", ""))
+        self.assertEqual(self.backtest(draft)["final_equity"], self.backtest(draft, risk_fraction="1")["final_equity"])
+        self.change("deployments", draft=draft)
+        sizing = self.eventually(lambda: self.call("strategies")["rows"][0].get("default_sizing"))
+        self.assertEqual(sizing, {"risk_fraction": "1", "stop_required": False})
+
     def test_the_live_result_equals_its_backtest_until_a_halt_costs_a_trade(self):
         self.change("products", product="QQQ", lot="1", tick="0.01")
         for product in ("SPY", "QQQ"):

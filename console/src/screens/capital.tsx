@@ -1,10 +1,10 @@
 // Dialogs that move an investor's cash into a subscription and back, and that add a subscription.
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { CommandTold } from '../api';
 import { command, useRequest } from '../request';
 import { useStrategies } from '../request_strategy';
 import { useProducts } from '../configuration';
-import { percent } from '../decimal';
+import { percent, times } from '../decimal';
 import { fresh_name } from '../fresh_name';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
@@ -90,13 +90,22 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const [source, set_source] = useState('');
   const [chosen, choose] = useState('');
   const all = [...new Set([...priced, ...configured].map((row) => row.product))];
-  const roles = useStrategies().rows.find(({ strategy }) => strategy === source)?.roles ?? [];
+  const followed = useStrategies().rows.find(({ strategy }) => strategy === source);
+  const roles = followed?.roles ?? [];
   // A role that rolls contracts is no product itself.
   const traded = roles.length > 0 && roles.every((role) => all.includes(role.product));
   const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
   const product = products.includes(chosen) ? chosen : (products[0] ?? '');
   const capital = useAmount();
-  const risk = usePercentage('0.01');
+  const usual_risk = followed?.default_sizing?.risk_fraction ?? '0.01';
+  const risk = usePercentage(usual_risk);
+  const [suggested, suggest] = useState(usual_risk);
+  useEffect(() => {
+    if (risk.value === suggested) risk.set(times(usual_risk, '100')); // a value that the user typed is kept
+    suggest(usual_risk);
+  }, [usual_risk]);
+  // A program needs no stop if it invests the whole capital.
+  const stop_required = !followed || (followed.default_sizing?.stop_required ?? risk.value !== '1');
   const leverage = useNumber('1');
   const follow = useRequest<CommandTold, [object]>((key, body) => command({ message: 'AddSubscription', ...body }, key));
   // The name is fixed at the first attempt, so that a retry cannot add a second subscription.
@@ -105,7 +114,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
     const names = known.map(({ subscription }) => subscription);
     const subscription = attempt?.product === product ? attempt.name : fresh_name(investor, product, names);
     set_attempt({ product, name: subscription });
-    const terms = { risk_fraction: risk.value, leverage_max: leverage.value, stop_required: true, active: true };
+    const terms = { risk_fraction: risk.value, leverage_max: leverage.value, stop_required, active: true };
     if (await follow.run({ subscription, investor, source, product, capital: capital.value, terms })) close();
   };
   const summary = source && product && capital.value && risk.value && leverage.value && (

@@ -25,7 +25,7 @@ export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; 
   const [from, set_from] = useState('');
   const [until, set_until] = useState('');
   const capital = useAmount('100000');
-  const risk = usePercentage('0.01');
+  const risk = usePercentage();
   const leverage = useNumber('1');
   const slots = useNumber('', { places: 0 });
   const start = useRequest(start_backtests);
@@ -33,7 +33,7 @@ export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; 
   const source = chosen ?? (without_file ? 'recorded' : 'files');
   const body = draft &&
     capital.value &&
-    risk.value &&
+    !risk.problem &&
     leverage.value &&
     !slots.problem && {
       draft,
@@ -70,6 +70,10 @@ export function DraftBacktestForm({ draft, products }: { draft?: StrategyDraft; 
         <NumberField of={leverage}>Maximum leverage</NumberField>
         {products.length > 1 && <NumberField of={slots}>Shared slots (optional)</NumberField>}
       </div>
+      <p className="muted">
+        If the risk is empty, a trade risks 1 % of the capital at its stop. Without a stop, or in a shared slot, it invests
+        everything.
+      </p>
       {without_file && (
         <p className="muted">
           {without_file.product} has no price file. To test more than the bars that the account has recorded,{' '}

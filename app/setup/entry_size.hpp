@@ -1,0 +1,20 @@
+// The stop ratios of a strategy's entries as far as they are known without prices, and the position size that follows.
+#pragma once
+
+#include "messages/ledger.hpp"
+#include "strategy/engine/program.hpp"
+
+namespace tally {
+
+struct EntryStops {
+  std::optional<bool> always{};  // whether every entry has a stop ratio; none if that is unknown
+  std::optional<Ratio> example{};
+};
+
+// Runs the strategy on synthetic bars until it enters.
+EntryStops entry_stops_of(const strategy::Program& program);
+
+// One or two sentences on the amount that an entry of this subscription invests.
+std::string entry_size_text(const AddSubscription& subscription, const EntryStops& stops, const std::string& currency);
+
+}  // namespace tally
