@@ -51,11 +51,15 @@ void AccountNode::fit_to_format(Message& message) const {
   if (!can_say(message)) tally::fit_to_format(message, admission());
 }
 
-// Every price is validated, so the context is built only if a check needs it.
+// Every price is validated, so the context is built only if a check needs it. A product's first price needs the positions,
+// which are rebuilt from the journal. Use one context for all prices of a moment.
 boundary::Context AccountNode::ground() const {
   return {profile_.products, wall_clock(), profile_.account.account,
           [this](ProductId product) { return admission().boundary_context().last(product); },
-          [this](ProductId product) { return admission().boundary_context().held(product); }};
+          [this, built = std::shared_ptr<AdmissionContext>()](ProductId product) mutable {
+            if (!built) built = std::make_shared<AdmissionContext>(admission());
+            return built->boundary_context().held(product);
+          }};
 }
 
 // If a report is impossible, a reconciliation finds what the venue really holds.

@@ -137,7 +137,7 @@ class AccountNode {
   void tell_marks(std::vector<MarkCaptured> marks);
   boundary::Context ground() const;
   template <class Said>
-  bool admits(const Said& said);
+  bool admits(const Said& said, const boundary::Context& context);
   bool admit(Message& said);
   std::optional<Money> worth_of(const OrderCommanded& order) const;
   Price half_spread_of(ProductId product) const;

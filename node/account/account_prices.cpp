@@ -8,15 +8,16 @@
 namespace tally {
 
 template <class Said>
-bool AccountNode::admits(const Said& said) {
-  const auto why = boundary::refusal(said, ground());
+bool AccountNode::admits(const Said& said, const boundary::Context& context) {
+  const auto why = boundary::refusal(said, context);
   if (why) refuse(*why);
   return !why;
 }
 
 void AccountNode::see_venue_bars(std::span<const BarObserved> told) {
   std::vector<BarObserved> bars(told.begin(), told.end());
-  std::erase_if(bars, [this](const BarObserved& bar) { return !admits(bar); });
+  const boundary::Context context = ground();
+  std::erase_if(bars, [&](const BarObserved& bar) { return !admits(bar, context); });
   node_->port_work_begun();  // so that settle() also waits for the deadlines that the new time makes due
   see(bars, "venue:bar-close");
   node_->clock_moved();
@@ -36,14 +37,15 @@ void AccountNode::see(std::span<const BarObserved> bars, const std::string& sour
 }
 
 void AccountNode::see(std::span<const MarkCaptured> marks, std::span<const MidPriceCaptured> tops) {
+  const boundary::Context context = ground();
   std::vector<MarkCaptured> possible;
   for (const MarkCaptured& mark : marks) {
-    if (!admits(mark)) continue;
+    if (!admits(mark, context)) continue;
     market_.set(mark);
     possible.push_back(mark);
   }
   for (const MidPriceCaptured& top : tops)
-    if (admits(top)) market_.set(top);
+    if (admits(top, context)) market_.set(top);
   tell_marks(std::move(possible));
 }
 
@@ -93,9 +95,10 @@ void AccountNode::show(std::span<const BarObserved> bars, const std::string& sou
 
 std::vector<BarObserved> AccountNode::valid_bars(std::span<const BarObserved> bars, const Node::Done& done) {
   if (venue_is_remote()) throw std::logic_error("the venue runs as a separate process. Send it the bars with tally venue bars");
+  const boundary::Context context = ground();
   std::vector<BarObserved> valid;
   for (const BarObserved& bar : bars) {
-    const auto why = boundary::refusal(bar, ground());
+    const auto why = boundary::refusal(bar, context);
     if (why) refuse(*why);
     if (why && done) done(refused_with(why->rule.text(), why->text()));
     if (!why) valid.push_back(bar);
