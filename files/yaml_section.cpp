@@ -46,9 +46,17 @@ bool YamlSection::has(std::string_view key) const {
   return static_cast<bool>(node_[std::string(key)]);
 }
 
-bool YamlSection::is_section(std::string_view key) const { return has(key) && node_[std::string(key)].IsMap(); }
+bool YamlSection::is_section(std::string_view key) const {
+  if (recorded_) recorded_->insert(path_of(key));
+  const YAML::Node node = node_[std::string(key)];  // a linear search, so it is made once
+  return node && node.IsMap();
+}
 
-bool YamlSection::is_list(std::string_view key) const { return has(key) && node_[std::string(key)].IsSequence(); }
+bool YamlSection::is_list(std::string_view key) const {
+  if (recorded_) recorded_->insert(path_of(key));
+  const YAML::Node node = node_[std::string(key)];
+  return node && node.IsSequence();
+}
 
 std::vector<std::string> YamlSection::keys() const {
   std::vector<std::string> names;

@@ -6,6 +6,7 @@
 
 #include "app/notify/settings.hpp"
 #include "app/service/service_operations.hpp"
+#include "files/yaml_document.hpp"
 #include "gateway/console/console.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/feed_config.hpp"
@@ -118,11 +119,22 @@ std::shared_ptr<void> Service::attach(AccountNode& node, ControlServer::Operatio
   return {nullptr, [&broker](void*) { broker.attach(nullptr); }};
 }
 
+// It is needed every second, and parsing one with thousands of products takes about as long.
+Profile Service::current_profile(Symbol account) {
+  const std::filesystem::path file = unpacked_file(ConfigDirectory(data_, account).current(), bundled_profile);
+  if (std::error_code missing; !std::filesystem::exists(file, missing)) return profile_in_force(data_, account);
+  std::string text = yaml_text_of(file);
+  auto known = profiles_.find(account);
+  if (known == profiles_.end() || known->second.text != text)
+    known = profiles_.insert_or_assign(account, ParsedProfile{std::move(text), profile_in_force(data_, account)}).first;
+  return known->second.profile;
+}
+
 void Service::configure(const Host& host) {
   ConsoleHabits console = host.console.value_or(ConsoleHabits{});
   bool has_console = false;
   for_each_account(host, [&](Symbol account) {
-    const Profile profile = profile_in_force(data_, account);
+    const Profile profile = current_profile(account);
     if (console.listen.empty() && console.public_origin.empty() && (!host.console || profile.service.console))
       console = profile.console;
     has_console = has_console || profile.service.console;

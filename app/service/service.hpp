@@ -37,8 +37,13 @@ class Service final : public ServiceHooks {
     std::chrono::steady_clock::time_point since = std::chrono::steady_clock::now();
     bool alerted = false;
   };
+  struct ParsedProfile {
+    std::string text;
+    Profile profile;
+  };
 
   AccountService& service_of(Symbol account);
+  Profile current_profile(Symbol account);
   void configure(const Host& host);
   void plan_console(ConsoleHabits settings, bool wanted);
   void update(const Host& host);
@@ -49,6 +54,7 @@ class Service final : public ServiceHooks {
   mutable std::mutex mutex_;  // of the next two
   std::map<Symbol, AccountService> accounts_;
   std::map<Symbol, ServiceReport> reports_;  // the console's has an empty name
+  std::map<Symbol, ParsedProfile> profiles_;
   std::map<Symbol, BarArchiver> archivers_;
   std::map<std::string, Problem> problems_;
   std::optional<PortReservation> console_port_;

@@ -329,7 +329,8 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
   YamlSection bind = section.section("bind");
   for (const std::string& role : bind.keys()) {
     std::vector<ProductId> bound;
-    if (bind.is_list(role)) {
+    const bool is_list = bind.is_list(role);
+    if (is_list) {
       bound = bind.value<std::vector<ProductId>>(role);
       if (bound.empty()) bind.refuse(role, "must name at least one product");
     } else if (bind.is_section(role)) {
@@ -345,7 +346,7 @@ StrategySetting read_strategy_setting(YamlSection section, const std::vector<Pro
       const std::string name(product.text());
       if (std::ranges::count(products, product, &ProductDefined::product) == 0) bind.refuse(role, "unknown product '" + name + "'");
       if (std::ranges::count(bound, product) > 1) bind.refuse(role, "lists '" + name + "' twice");
-      setting.bind.push_back({bind.is_list(role) ? role + ':' + name : role, product});  // see strategy/engine/role_copies.hpp
+      setting.bind.push_back({is_list ? role + ':' + name : role, product});  // see strategy/engine/role_copies.hpp
     }
   }
   if (section.has("parameters")) {
