@@ -66,7 +66,7 @@ void EquityRecord::add(Time at, const Written<Money>& equity) { add(at, equity, 
 
 void EquityRecord::add(Time at, const Written<Money>& equity, std::optional<std::int64_t> day) {
   ++observations_;
-  meter_.add(equity.value, at.ns);
+  meter_.observe(equity.value, at.ns);
   const std::int64_t instant = terms_.midnight_ends_day ? at.ns - 1 : at.ns;
   if (!day && (instant < day_begins_ || instant >= day_ends_)) {
     day_ = terms_.zone.day_number(instant);
@@ -82,7 +82,7 @@ EquityReport EquityRecord::report() const {
   report.observations = observations_;
   report.initial_equity = initial_;
   report.intraday = meter_.deepest();
-  report.closes = daily_.closes(terms_.days, initial_);
+  report.closes = daily_.closes(terms_.days, initial_, terms_.daily_drawdowns);
   report.performance = statistics::performance_of(report.closes, {initial_, terms_.periods_per_year, terms_.risk_free});
   return report;
 }

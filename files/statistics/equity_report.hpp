@@ -20,6 +20,7 @@ struct EquityTerms {
   double risk_free = 0;                        // a year; above -1
   std::optional<Money> initial_equity;         // none: the first observation's
   bool midnight_ends_day = false;              // times are the ends of periods, so a row at midnight closes the day before
+  bool daily_drawdowns = true;                 // false: DayClose::drawdown stays zero. No figure depends on it
 };
 
 struct EquityReport {

@@ -8,23 +8,32 @@ namespace tally::statistics {
 
 void DailyEquity::add(std::int64_t day, const Written<Money>& equity) {
   TALLY_ASSERT(observed_.empty() || observed_.back().day <= day);
-  if (observed_.empty() || observed_.back().day != day) observed_.push_back({day, equity});
-  else observed_.back().equity = equity;
+  if (observed_.empty() || observed_.back().day != day) observed_.emplace_back();
+  Observation& last = observed_.back();
+  last.equity = equity.value;
+  last.day = day;
+  last.decimals = equity.decimals;
 }
 
-std::vector<DayClose> DailyEquity::closes(Days days, Money starting_equity) const {
+std::vector<DayClose> DailyEquity::closes(Days days, Money starting_equity, bool with_drawdowns) const {
   std::vector<DayClose> all;
-  for (const DayClose& close : observed_) {
-    while (days == Days::calendar && !all.empty() && all.back().day + 1 < close.day)
-      all.push_back({all.back().day + 1, all.back().equity, false});
-    all.push_back(close);
-  }
+  if (observed_.empty()) return all;
+  all.reserve(days == Days::observed ? observed_.size() : static_cast<std::size_t>(observed_.back().day - observed_[0].day + 1));
   Money before = starting_equity;
   DrawdownMeter meter(starting_equity);
-  for (DayClose& close : all) {
-    close.daily_return = ratio_of(close.equity.value - before, before);
-    close.drawdown = meter.add(close.equity.value, close.day);
-    before = close.equity.value;
+  for (std::size_t i = 0; i < observed_.size(); ++i) {
+    const Observation& seen = observed_[i];
+    const std::int64_t until = days == Days::calendar && i + 1 < observed_.size() ? observed_[i + 1].day : seen.day + 1;
+    for (std::int64_t day = seen.day; day < until; ++day) {
+      DayClose& close = all.emplace_back();
+      close.day = day;
+      close.equity.value = seen.equity;
+      close.equity.decimals = seen.decimals;
+      close.observed = day == seen.day;
+      close.daily_return = ratio_of(seen.equity - before, before);
+      if (with_drawdowns) close.drawdown = meter.add(seen.equity, day);
+      before = seen.equity;
+    }
   }
   return all;
 }

@@ -27,10 +27,16 @@ class DailyEquity {
   void add(std::int64_t day, const Written<Money>& equity);
 
   // Empty where nothing was added. `starting_equity` and every equity must be above zero.
-  std::vector<DayClose> closes(Days days, Money starting_equity) const;
+  std::vector<DayClose> closes(Days days, Money starting_equity, bool with_drawdowns = true) const;
 
  private:
-  std::vector<DayClose> observed_;
+  struct Observation {
+    Money equity;
+    std::int64_t day = 0;
+    int decimals = 0;
+  };
+
+  std::vector<Observation> observed_;
 };
 
 }  // namespace tally::statistics

@@ -19,14 +19,17 @@ struct Drawdown {
 
 class DrawdownMeter {
  public:
-  explicit DrawdownMeter(Money starting_equity) : peak_(starting_equity) {}
+  explicit DrawdownMeter(Money starting_equity) : peak_(starting_equity), low_(starting_equity) {}
 
   // The drawdown at this observation.
   double add(Money equity, std::int64_t label);
+  // The same if only deepest() is needed. It divides only at a new low.
+  void observe(Money equity, std::int64_t label);
   const Drawdown& deepest() const { return deepest_; }
 
  private:
   Money peak_;
+  Money low_;  // since the peak
   std::optional<std::int64_t> peak_label_;
   std::uint64_t below_ = 0;
   Drawdown deepest_;

@@ -1,5 +1,6 @@
 #include "strategy/statistics/performance.hpp"
 
+#include <bit>
 #include <cmath>
 #include <limits>
 
@@ -19,19 +20,26 @@ double ratio(double above, double below) {
   return above > 0 ? infinite : above < 0 ? -infinite : nothing;
 }
 
+// The value, or zero. A branch on the sign of a return would be mispredicted every other day.
+double value_if(bool condition, double value) {
+  return std::bit_cast<double>(std::bit_cast<std::uint64_t>(value) & -std::uint64_t{condition});
+}
+
 double downside_of(const std::vector<double>& returns) {
   Sum squares;
-  for (const double r : returns)
-    if (r < 0) squares.add(r * r);
+  for (const double r : returns) squares.add(value_if(r < 0, r * r));
   return std::sqrt(squares.value() / static_cast<double>(returns.size()));
 }
 
 void count_days(Performance& all, const std::vector<double>& returns) {
   Sum gains, losses;
   for (const double r : returns) {
-    ++(r > 0 ? all.positive_days : r < 0 ? all.negative_days : all.zero_days);
-    (r > 0 ? gains : losses).add(std::abs(r));
+    all.positive_days += r > 0;
+    all.negative_days += r < 0;
+    gains.add(value_if(r > 0, r));
+    losses.add(value_if(!(r > 0), std::abs(r)));
   }
+  all.zero_days = returns.size() - all.positive_days - all.negative_days;
   all.win_rate = ratio(static_cast<double>(all.positive_days), static_cast<double>(all.positive_days + all.negative_days));
   all.profit_factor = ratio(gains.value(), losses.value());
 }
@@ -46,12 +54,12 @@ Performance performance_of(const std::vector<DayClose>& closes, const Performanc
   const Money last = closes.back().equity.value;
 
   Performance all;
-  std::vector<double> returns, excess;
+  std::vector<double> returns;
+  returns.reserve(closes.size());
   DrawdownMeter meter(terms.starting_equity);
   for (const DayClose& close : closes) {
     returns.push_back(close.daily_return);
-    excess.push_back(close.daily_return - risk_free_day);
-    meter.add(close.equity.value, close.day);
+    meter.observe(close.equity.value, close.day);
   }
   all.days = closes.size();
   all.total_return = ratio_of(last - terms.starting_equity, terms.starting_equity);
@@ -60,9 +68,15 @@ Performance performance_of(const std::vector<DayClose>& closes, const Performanc
   all.mean = mean_of(returns);
   all.deviation = deviation_of(returns);
   all.downside = downside_of(returns);
+  double excess_mean = all.mean, excess_downside = all.downside;
+  if (risk_free_day != 0) {
+    for (double& r : returns) r -= risk_free_day;
+    excess_mean = mean_of(returns);
+    excess_downside = downside_of(returns);
+  }
   // A record that never moves has no Sharpe ratio, whatever the risk-free rate.
-  all.sharpe = all.deviation > 0 ? mean_of(excess) / all.deviation * std::sqrt(periods) : nothing;
-  all.sortino = ratio(mean_of(excess), downside_of(excess)) * std::sqrt(periods);
+  all.sharpe = all.deviation > 0 ? excess_mean / all.deviation * std::sqrt(periods) : nothing;
+  all.sortino = ratio(excess_mean, excess_downside) * std::sqrt(periods);
   all.annual_return = std::pow(ratio_of(last, terms.starting_equity), periods / days) - 1;
   all.annual_volatility = all.deviation * std::sqrt(periods);
   all.calmar = all.drawdown.depth < 0 ? all.annual_return / -all.drawdown.depth : nothing;

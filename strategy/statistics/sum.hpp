@@ -10,8 +10,8 @@ namespace tally::statistics {
 class Sum {
  public:
   void add(double value) {
-    const double next = sum_ + value;
-    lost_ += std::abs(sum_) >= std::abs(value) ? (sum_ - next) + value : (value - next) + sum_;
+    const double next = sum_ + value, added = next - sum_;
+    lost_ += (sum_ - (next - added)) + (value - added);  // the exact rounding error, without a branch (Knuth's TwoSum)
     sum_ = next;
   }
   double value() const { return sum_ + lost_; }

@@ -9,7 +9,7 @@
 namespace tally::statistics {
 
 Tails tails_of(std::span<const double> returns) {
-  Tails tails;
+  Tails tails = moments_of(returns);
   if (returns.empty()) return tails;
   std::vector<double> sorted(returns.begin(), returns.end());
   const std::size_t twentieth = (sorted.size() + 19) / 20;
@@ -20,8 +20,12 @@ Tails tails_of(std::span<const double> returns) {
   tails.best = std::ranges::max(returns);
   tails.value_at_risk = sorted[twentieth - 1];
   tails.expected_shortfall = mean_of(std::span(sorted).first(twentieth));
-  if (tails.worst == tails.best) return tails;
+  return tails;
+}
 
+Tails moments_of(std::span<const double> returns) {
+  Tails tails;
+  if (std::ranges::all_of(returns, [&](double r) { return r == returns.front(); })) return tails;
   const double mean = mean_of(returns), days = static_cast<double>(returns.size());
   Sum second, third, fourth;
   for (const double r : returns) {

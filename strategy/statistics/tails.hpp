@@ -18,5 +18,7 @@ struct Tails {
 };
 
 Tails tails_of(std::span<const double> returns);
+// Only the skewness and the kurtosis, which need no sorting.
+Tails moments_of(std::span<const double> returns);
 
 }  // namespace tally::statistics
