@@ -206,9 +206,11 @@ Money daily_loss(const RiskState& state) { return state.day_start - equity(state
 Money share_of(Money whole, Ratio ratio) {
   if (ratio == Ratio{}) return {};
   if (ratio == Ratio::whole(1)) return whole;
+  Int128 units{};
+  if (constexpr std::int64_t unit = ratio_one; ratio.units() % unit == 0)  // as most leverage limits are; no wide division
+    return __builtin_mul_overflow(whole.units(), Int128{ratio.units() / unit}, &units) ? largest : Money::from_units(units);
   const Int128 wholes = whole.units() / ratio_one;
   const Int128 rest = whole.units() % ratio_one * ratio.units() / ratio_one;
-  Int128 units{};
   if (__builtin_mul_overflow(wholes, static_cast<Int128>(ratio.units()), &units) || __builtin_add_overflow(units, rest, &units))
     return largest;
   return Money::from_units(units);

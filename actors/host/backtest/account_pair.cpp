@@ -174,10 +174,11 @@ void AccountPair::show(Message said, Time now) {
   deliver(now);
 }
 
-bool AccountPair::has_deadline_by(Time time) const {
-  if (way_) return way_->account().next_deadline() != Time{} && way_->account().next_deadline() <= time;
+Time AccountPair::next_deadline_at() const {
+  constexpr Time never{INT64_MAX};
+  if (way_) return way_->account().next_deadline() == Time{} ? never : way_->account().next_deadline();
   const Deadline* next = first_deadline();
-  return next && next->at <= time;
+  return next ? next->at : never;
 }
 
 std::optional<Deadline> AccountPair::next_deadline() const {
@@ -209,11 +210,18 @@ bool AccountPair::waits_for_bar(const Deadline& deadline) const {
   return !bar || bar->closed_at < deadline.at;
 }
 
+bool AccountPair::take_deadline_in_fast_path(Time now) {
+  if (!way_ || !way_->deadline(holds_prices_)) return false;
+  if (!holds_prices_ && !way_->tell(now, false)) by_entities(now);
+  return true;
+}
+
+void AccountPair::take_next_deadline(Time now) {
+  if (!take_deadline_in_fast_path(now)) take(*next_deadline(), now);
+}
+
 void AccountPair::take(const Deadline& deadline, Time now) {
-  if (way_ && way_->deadline(holds_prices_)) {
-    if (!holds_prices_ && !way_->tell(now, false)) by_entities(now);
-    return;
-  }
+  if (take_deadline_in_fast_path(now)) return;
   by_entities(now);
   Message reached(DeadlineReached{deadline.target, deadline.name, deadline.at});
   if (deadline.target.kind == EntityKind::simulated_exchange) return show(std::move(reached), now);

@@ -97,7 +97,9 @@ class AccountPair {
   // The next deadline of the account, or of an order that is under way to a recorded book, and taking it at its own time.
   // The timeout of an entry order waits until the order has met the bar in which the timeout falls. It is then taken at `now`.
   std::optional<Deadline> next_deadline() const;
-  bool has_deadline_by(Time time) const;
+  Time next_deadline_at() const;  // the largest time if there is none
+  bool has_deadline_by(Time time) const { return next_deadline_at() <= time; }
+  void take_next_deadline(Time now);
   void take(const Deadline& deadline) { take(deadline, deadline.at); }
   void take(const Deadline& deadline, Time now);
 
@@ -116,7 +118,7 @@ class AccountPair {
   DeterministicHost& venue() { return by_entities(), venue_; }
   // What went the usual way since this was asked last, and no entry said.
   fast_path::SkippedCounts untold();
-  std::uint64_t went_straight() const { return went_straight_ + (way_ ? way_->taken().size() : 0); }  // inputs so far
+  std::uint64_t went_straight() const { return went_straight_ + (way_ ? way_->inputs() : 0); }  // inputs so far
   // Every entity; of its state nothing is promised.
   template <class Visit>
   void for_each_entity(Visit visit) {
@@ -149,6 +151,7 @@ class AccountPair {
   bool waits_for_bar(const Deadline& deadline) const;
   void liquidate(Time at, Time now);
 
+  bool take_deadline_in_fast_path(Time now);
   void try_straight();
   void by_entities();
   void by_entities(Time now);

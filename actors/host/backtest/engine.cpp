@@ -44,7 +44,7 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
              },
              products_, hooks_.rate_of}) {
   for (std::uint32_t series = 0; series < products_.size(); ++series)
-    if (auto& known = series_of_[products_[series].symbol()]; !known) known = series;
+    if (auto& known = series_of_[products_[series].symbol()]; known == 0) known = series + 1;
   pair_.skip_idle_products(static_cast<bool>(hooks_.capture_only));
   entry_.producer = "bars";
   entry_.events.emplace_back();
@@ -99,10 +99,12 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     if (to_sample_ || bars_left())
       if (sample_every_ != 0 && next_sample_ < stop) stop = next_sample_;
     if (hooks_.contracts.waits && bars_left() && hooks_.contracts.waits()) stop = std::min(stop, chunk.bars[at_].closed_at);
-    const std::optional<Time> reached = next_reached(chunk, stop);
+    Timed timed = next_timed(stop);
+    const bool may_skip_bars = !trades && bars_left() && (!timed || chunk.bars[at_].closed_at < timed.at);
+    const std::optional<Time> reached = may_skip_bars ? next_reached(chunk, timed.at) : std::nullopt;
     if (reached) stop = *reached;
-    const std::optional<Timed> timed = next_timed(stop);
-    const Time at = timed ? timed->at : stop;
+    if (stop < timed.at) timed = {Timed::Kind::none, stop};
+    const Time at = timed.at;
     if (pair_.wants_opening() && open_bars(chunk, at)) continue;
     const std::size_t before = at_;
     pass(chunk, at);
@@ -110,7 +112,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
       if (trades || timed || reached) close_bars(chunk, trades);
       if (at < stop) continue;
     } else if (timed) {
-      take(*timed);
+      take(timed);
       continue;
     }
     if (sample_every_ != 0 && stop == next_sample_) {
@@ -123,13 +125,12 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
 }
 
 // If events have the same time, deadlines come first and roll checks last.
-std::optional<Engine::Timed> Engine::next_timed(Time to) const {
-  std::optional<Timed> first;
-  if (auto deadline = pair_.has_deadline_by(to) ? pair_.next_deadline() : std::nullopt)
-    first = Timed{Timed::Kind::deadline, deadline->at, std::move(*deadline)};
+Engine::Timed Engine::next_timed(Time to) const {
+  const Time deadline = pair_.next_deadline_at();
+  Timed first = deadline <= to ? Timed{Timed::Kind::deadline, deadline} : Timed{Timed::Kind::none, to};
   const auto consider = [&](Timed::Kind kind, const std::function<std::optional<Time>()>& next) {
     const std::optional<Time> at = next ? next() : std::nullopt;
-    if (at && *at <= to && (!first || *at < first->at)) first = Timed{kind, *at};
+    if (at && *at <= to && (!first || *at < first.at)) first = Timed{kind, *at};
   };
   consider(Timed::Kind::market, hooks_.market.next);
   consider(Timed::Kind::roll_check, hooks_.contracts.next_look);
@@ -139,7 +140,8 @@ std::optional<Engine::Timed> Engine::next_timed(Time to) const {
 void Engine::take(const Timed& timed) {
   now_ = std::max(now_, timed.at);
   switch (timed.kind) {
-    case Timed::Kind::deadline: return pair_.take(timed.deadline, now_);
+    case Timed::Kind::none: return;
+    case Timed::Kind::deadline: return pair_.take_next_deadline(now_);
     case Timed::Kind::market: return pair_.show(hooks_.market.take(), now_);
     case Timed::Kind::roll_check: return hooks_.contracts.look(now_);
   }
@@ -173,7 +175,7 @@ void Engine::close_bars(const MarketChunk& chunk, bool trades) {
     if (trades && pair_.needs_bars(chunk.series[i])) pair_.show(chunk.bars[i], chunk.series[i]);
   }
   pair_.call_in_within_bars(now_);
-  while (const std::optional<Timed> timed = next_timed(now_)) take(*timed);
+  while (const Timed timed = next_timed(now_)) take(timed);
   pair_.see(closing_, now_);
   pair_.call_in(now_);
 }

@@ -94,22 +94,23 @@ class Engine {
   const BarObserved* last_bar(std::size_t series) const { return newest_.of(series); }  // null before the first
   // The number of series if it has none.
   std::size_t series_of(ProductId product) const {
-    const auto series = series_of_.value_or_default(product.symbol());
-    return series ? *series : products_.size();
+    const std::uint32_t number = series_of_.value_or_default(product.symbol());
+    return number != 0 ? number - 1 : products_.size();
   }
   const BarQuoted* last_quotes(ProductId product) const { return newest_.quotes_of(series_of(product)); }  // of its last bar
 
  private:
   // An event that has a time of its own.
   struct Timed {
-    enum class Kind : std::uint8_t { deadline, market, roll_check };
+    enum class Kind : std::uint8_t { none, deadline, market, roll_check };
     Kind kind;
     Time at;
-    Deadline deadline{};
+
+    explicit operator bool() const { return kind != Kind::none; }
   };
 
   bool run_to(const MarketChunk& chunk, Time to);
-  std::optional<Timed> next_timed(Time to) const;
+  Timed next_timed(Time to) const;  // Kind::none at `to` if there is no event by then
   void take(const Timed& timed);
   bool open_bars(const MarketChunk& chunk, Time before);
   void close_bars(const MarketChunk& chunk, bool trades);
@@ -131,7 +132,7 @@ class Engine {
   ProductId priced_last_;    // no product has a newer price
   std::vector<char> shown_;  // by series: whether its newest bar was
   std::vector<std::uint64_t> found_;  // by series: NewestBars::changes when its newest bar was
-  BySymbol<std::optional<std::uint32_t>> series_of_;
+  BySymbol<std::uint32_t> series_of_;  // the series plus one; 0: none
   struct Awaited {
     PriceWatches::Quiet quiet;               // prices between which nobody waits
     PriceWatches::Quiet solvent;             // for highs and lows

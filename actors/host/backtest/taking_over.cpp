@@ -49,10 +49,11 @@ void AccountPair::by_entities() {
   const fast_path::FastPath& way = *gone;
   ++ways_;
   untold_ += way.untold();
-  went_straight_ += way.taken().size();
+  went_straight_ += way.inputs();
   recalls_ = true;
   std::size_t found = 0, quoted = 0;
-  for (const fast_path::BufferedInput& taken : way.taken()) redo(way, taken, found, quoted);
+  for (fast_path::BufferedInput taken : way.taken())
+    for (; taken.days > 0; --taken.days, taken.now = taken.now + ns_per_day) redo(way, taken, found, quoted);
   recalls_ = false;
   if (!way.account().waits_for_bars()) {
     const auto now = fast_path::read(account_, venue_, hooks_.products, hooks_.liquidation);
@@ -62,7 +63,7 @@ void AccountPair::by_entities() {
           "and use --no-fast-path meanwhile");
   }
   if (!holds_prices_) account_.watches_were_asked();  // the fast path has not checked closes that are still held back
-  patience_ = way.taken().size() < worth_it ? std::min(2 * patience_, patience_max) : 1;
+  patience_ = way.inputs() < worth_it ? std::min(2 * patience_, patience_max) : 1;
   wait_ = patience_;
 }
 

@@ -72,10 +72,14 @@ const Worth& Account::priced() const {
 }
 
 void Account::renew_bounds() {
-  const Money allowed = share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
-  risk_.least = std::max(risk_.peak - allowed, risk_.day_start - *rules_.limits.daily_loss_max);
-  if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.peak - allowed;
+  risk_.drawdown_floor = risk_.peak - share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
   risk_.most = risk_.peak + Money::from_units(risk_.peak.units() / peak_parts);
+  renew_least();
+}
+
+void Account::renew_least() {
+  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - *rules_.limits.daily_loss_max);
+  if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.drawdown_floor;
 }
 
 void Account::raise_peak() {
@@ -88,7 +92,7 @@ void Account::raise_peak() {
 void Account::begin_day(Time at) {
   risk_.day = day_of(at);
   if (!mutated(Mutation::forgets_the_day)) risk_.day_start = equity();
-  renew_bounds();
+  renew_least();
 }
 
 // It is told the newest price.
@@ -104,7 +108,8 @@ bool Account::carries(Money gross, Money equity) const {
   const Money carrying = equity - risk_.idle;
   if (carrying <= Money{}) return false;
   const Ratio most = *rules_.limits.leverage_max;
-  return (gross <= carrying && most >= one) || gross <= share_of(carrying, most);
+  const bool is_clearly_within = most >= one + one ? gross - carrying <= carrying : most >= one && gross <= carrying;
+  return is_clearly_within || gross <= share_of(carrying, most);
 }
 
 // Whether it has nothing to say of losses and sizes, by the marks that it knows.
@@ -282,7 +287,7 @@ std::optional<bool> Account::deadline(bool prices_held) {
       raise_peak();
       if (next) risk_.day_at = Time{(day_of(at) + 1) * ns_per_day};
     }
-    if (ends_within_limits && within_limits() && (prices_held || goes_on(Reached::nobody))) {
+    if (ends_within_limits && equity() >= risk_.least && (prices_held || goes_on(Reached::nobody))) {
       if (day) renew_quiet();
       return next;
     }
@@ -339,18 +344,18 @@ bool Account::tell(const Reached& whom) {
 }
 
 // Each place may move by its part of what all may. Where that cannot be computed every price is looked at.
-void Account::renew_quiet() {
-  ++changes_;
+void Account::compute_quiet() const {
+  quiet_as_of_ = changes_;
   if (risk_.held == 0) return;
   try {
     share_room();
   } catch (const DecimalError&) {
-    for (TradedProduct& place : places_)
+    for (const TradedProduct& place : places_)
       place.quiet = place.solvent = {Price::from_units(INT64_MAX), Price::from_units(INT64_MIN)};
   }
 }
 
-void Account::share_room() {
+void Account::share_room() const {
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
   const Ratio leverage = *rules_.limits.leverage_max;
   const Int128 carried = share_of(std::max(equity - risk_.idle, Money{}), leverage).units();
@@ -363,7 +368,7 @@ void Account::share_room() {
   const double falls = part(std::min({(equity - risk_.least).units(), equity.units() - 1, either}));
   const double rises = part(std::min((risk_.most - equity).units(), either));
   const double swings = part(above_margin);
-  for (TradedProduct& place : places_) {
+  for (const TradedProduct& place : places_) {
     if (!place.holds()) continue;
     const bool bought = place.position > Quantity{};
     const auto price = static_cast<double>(place.price.units());

@@ -37,16 +37,16 @@ struct Standing {
   std::uint64_t batches = 0;
   std::optional<Order> order;  // that works
 
-  Price mark;                 // the newest that the risk authority knows
-  Price price;                // the newest of all
-  Time price_at;              // ns 0: no bar so far
-  Price heard;                // the newest that the subscription knows
-  PriceWatches::Quiet quiet;  // within these nobody does
+  Price mark;                         // the newest that the risk authority knows
+  Price price;                        // the newest of all
+  Time price_at;                      // ns 0: no bar so far
+  Price heard;                        // the newest that the subscription knows
+  mutable PriceWatches::Quiet quiet;  // within these nobody does
 
   double reach = 0;        // by how much its price moves for a unit of its worth, while it holds something
   double guard_price = 0;  // where there is a guard; both follow from the rest, and serve `quiet` alone
 
-  PriceWatches::Quiet solvent{};  // highs and lows within these cause no liquidation
+  mutable PriceWatches::Quiet solvent{};  // highs and lows within these cause no liquidation
 
   bool holds() const { return position != Quantity{}; }
 };
@@ -90,6 +90,7 @@ struct Risk {
   Worth marked;
   std::int64_t held = 0;    // places with a position
   std::int64_t orders = 0;  // that work
+  Money drawdown_floor{};   // the equity at which the drawdown limit is reached
 };
 
 struct Rules {
@@ -155,16 +156,20 @@ class Account {
   bool knows_price(const Reached& whom) const;  // as it is now
   bool tell(const Reached& whom);
 
-  // While prices stay within these bounds nobody is to be told.
+  // While prices stay within these bounds nobody is to be told. The bounds are computed on demand, because a run
+  // on daily bars looks at almost every price anyway. Read them only after the newest prices have been checked.
   bool awaits_prices() const { return risk_.held > 0; }
   PriceWatches::Quiet quiet(std::size_t place) const {
+    if (!has_quiet()) compute_quiet();
     return places_[place].holds() ? places_[place].quiet : PriceWatches::Quiet{};
   }
   PriceWatches::Quiet solvent(std::size_t place) const {
+    if (!has_quiet()) compute_quiet();
     return places_[place].holds() ? places_[place].solvent : PriceWatches::Quiet{};
   }
   std::uint64_t changes() const { return changes_; }
-  void renew_quiet();
+  bool has_quiet() const { return quiet_as_of_ == changes_; }
+  void renew_quiet() { ++changes_; }
 
   // Whether another one says the same of the account. Only where no order works.
   bool same_as(const Account& other) const;
@@ -183,7 +188,9 @@ class Account {
   void begin_day(Time at);
   void raise_peak();
   void renew_bounds();
-  void share_room();
+  void renew_least();
+  void compute_quiet() const;
+  void share_room() const;
   Money equity() const { return risk_.cash + risk_.marked.net; }
   const Worth& priced() const;
 
@@ -195,6 +202,7 @@ class Account {
   mutable std::optional<Worth> priced_;  // at the newest prices; none: not added up since they or a position changed
   Reached by_input_;
   std::uint64_t changes_ = 0;
+  mutable std::uint64_t quiet_as_of_ = 0;
 };
 
 }  // namespace tally::backtest::fast_path

@@ -53,7 +53,18 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
   taken.what = what;
   taken.place = static_cast<std::uint32_t>(place);
   taken.now = now;
+  ++inputs_;
   return taken;
+}
+
+void FastPath::note_deadline(bool is_day, Time at) {
+  BufferedInput* last = taken_.empty() ? nullptr : &taken_.back();
+  if (is_day && last && last->is_day && last->now + last->days * ns_per_day == at) {
+    ++last->days;
+    ++inputs_;
+  } else {
+    note(BufferedInput::What::deadline, 0, at).is_day = is_day;
+  }
 }
 
 bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
@@ -61,7 +72,7 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   std::optional<StrategyIntent>& speaker = speakers_[which];
   if (place.source != intent.strategy) return false;
   const std::size_t kept_bytes =
-      taken_.size() * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
+      inputs_ * sizeof(BufferedInput) + found_.size() * sizeof(PriceAtDeadline) + quotes_.size() * sizeof(BarQuoted);
   if (kept_bytes >= kept_bytes_max) return false;
   if (speaker && (speaker->version != intent.version || speaker->params_hash != intent.params_hash)) return false;
   look();
@@ -122,7 +133,8 @@ bool FastPath::stays_solvent(Time now) const try {
   const auto is_within_bounds = [this](std::size_t i) {
     return account_.solvent(i).holds(newest_.bars[i].low) && account_.solvent(i).holds(newest_.bars[i].high);
   };
-  if (std::ranges::all_of(std::views::iota(std::size_t{0}, names_.size()), is_within_bounds)) return true;
+  if (account_.has_quiet() && std::ranges::all_of(std::views::iota(std::size_t{0}, names_.size()), is_within_bounds)) return true;
+  const Ratio margin = account_.rules().liquidation.value_or(Ratio{});
   Money equity = account_.risk().cash, gross;
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const TradedProduct& place = account_.places()[i];
@@ -131,9 +143,8 @@ bool FastPath::stays_solvent(Time now) const try {
     const bool closes_now = bar.closed_at == now;
     const Money at_low = place.worth(closes_now ? bar.low : bar.close), at_high = place.worth(closes_now ? bar.high : bar.close);
     equity += std::min(at_low, at_high);
-    gross += std::max(abs(at_low), abs(at_high));
+    if (margin != Ratio{}) gross += std::max(abs(at_low), abs(at_high));
   }
-  const Ratio margin = account_.rules().liquidation.value_or(Ratio{});
   return equity > (margin == Ratio{} ? Money{} : share_of(gross, margin));
 } catch (const DecimalError&) {  // the market value overflows
   return false;
@@ -145,12 +156,15 @@ bool FastPath::deadline(bool prices_held) {
   const bool is_day = account_.next_is_day();
   const auto next = account_.deadline(prices_held);
   if (!next) return false;
-  note(BufferedInput::What::deadline, 0, at).is_day = is_day;
+  note_deadline(is_day, at);
   if (pen_) write_deadline(is_day, at, *next);
   for (std::size_t i = 0; i < names_.size(); ++i) {
     const BarObserved* bar = newest_.of(i);
-    found_.push_back(bar ? PriceAtDeadline{bar->close, bar->closed_at} : PriceAtDeadline{});
-    untold_.events += bar != nullptr;
+    PriceAtDeadline& found = found_.emplace_back();
+    if (!bar) continue;
+    found.price = bar->close;
+    found.at = bar->closed_at;
+    ++untold_.events;
   }
   untold_.events += 1 + *next;
   return true;

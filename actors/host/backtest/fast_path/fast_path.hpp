@@ -23,9 +23,10 @@ struct BufferedInput {
   std::uint32_t place = 0;
   Time now;
   std::optional<Ratio> stop;
-  Reached whom;         // prices: the recipients
-  BarObserved bar;      // the product's latest bar, or the bar to trade in
-  bool quoted = false;  // bar: it came with bids and asks, which are in FastPath::quotes()
+  Reached whom;            // prices: the recipients
+  BarObserved bar;         // the product's latest bar, or the bar to trade in
+  bool quoted = false;     // bar: it came with bids and asks, which are in FastPath::quotes()
+  std::uint32_t days = 1;  // deadline: the number of consecutive day starts, from `now` on
 };
 
 // A product's latest price when a deadline was reached.
@@ -81,6 +82,7 @@ class FastPath {
   const Kept<BufferedInput>& taken() const { return taken_; }
   const Kept<PriceAtDeadline>& found() const { return found_; }
   const Kept<BarQuoted>& quotes() const { return quotes_; }
+  std::size_t inputs() const { return inputs_; }  // counts each day of a BufferedInput
   // The strategy intent of a buffered signal, without its evidence.
   StrategyIntent word_of(const BufferedInput& signal) const;
 
@@ -89,6 +91,7 @@ class FastPath {
 
  private:
   void look();
+  void note_deadline(bool is_day, Time at);
   void write_deadline(bool is_day, Time at, bool next);
   void write_prices(const BufferedInput& taken);
   MarkCaptured mark_of(std::size_t place) const;
@@ -110,6 +113,7 @@ class FastPath {
   SkippedCounts untold_;
   Entry fill_;
   Kept<BarQuoted> quotes_;
+  std::size_t inputs_ = 0;
 };
 
 }  // namespace tally::backtest::fast_path
