@@ -57,7 +57,8 @@ std::vector<Figure> figures_of(const TradeMeter& meter) {
           {"average_worst_moment", ratio(meter.worst_moments, count(meter.trades))}};
 }
 
-std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades) {
+std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades,
+                               Detail detail) {
   std::vector<Figure> all;
   const auto append = [&](const std::vector<Figure>& more) { all.insert(all.end(), more.begin(), more.end()); };
   if (equity) append(figures_of(*equity));
@@ -75,8 +76,9 @@ std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const 
   append(figures_of(trades));
   if (!equity) return all;
   std::vector<double> returns;
+  returns.reserve(equity->closes.size());
   for (const statistics::DayClose& close : equity->closes) returns.push_back(close.daily_return);
-  const statistics::Tails tails = statistics::tails_of(returns);
+  const statistics::Tails tails = detail == Detail::sweep_row ? statistics::moments_of(returns) : statistics::tails_of(returns);
   append({{"best_day", tails.best},
           {"worst_day", tails.worst},
           {"value_at_risk_95", tails.value_at_risk},

@@ -11,12 +11,13 @@
 
 #include "app/backtest/round_trips.hpp"
 #include "files/statistics/figure_text.hpp"
+#include "strategy/statistics/ratio.hpp"
 #include "strategy/statistics/sum.hpp"
 
 namespace tally::backtest {
 
 // Converts to the nearest double.
-inline double number_of(Money value) { return static_cast<double>(static_cast<long double>(value.units()) / 1e18L); }
+inline double number_of(Money value) { return static_cast<double>(statistics::as_long_double(value.units()) / 1e18L); }
 inline double number_of(Price value) { return static_cast<double>(value.units()) / 1e9; }
 
 // Running totals of round trips, net of fees.
@@ -67,8 +68,16 @@ struct Conduct {
   std::optional<EquityReport> ruin{};  // the equity curve, if it reached zero; only its drawdowns and total return are defined
 };
 
+// How much a run measures. Each level includes the one before.
+enum class Detail : std::uint8_t {
+  sweep_row,   // no exposure and no quantiles of the daily returns
+  statistics,  // all statistics
+  report,      // also the curves, markers and largest trades of a report
+};
+
 // All statistics of a run. Those of the equity curve are omitted if there is no equity report. A ratio of 0/0 is NaN.
-std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades);
+std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const Conduct& conduct, const TradeMeter& trades,
+                               Detail detail = Detail::statistics);
 
 // The trade statistics only.
 std::vector<Figure> figures_of(const TradeMeter& meter);

@@ -326,7 +326,7 @@ void Recorder::book(Book& book) {
   if (!book.trips) return;
   const auto stop = stop_ratios_.find(book.names);
   trips_.add(*book.trips, trade, stop == stop_ratios_.end() ? 0 : stop->second, rate_of(book.product->currency));
-  mark_trade(book, before);
+  if (listeners_.detail == Detail::report) mark_trade(book, before);
 }
 
 void Recorder::mark_trade(Book& book, Quantity before) {
@@ -375,14 +375,14 @@ void Recorder::look_for_gaps(const MarketChunk& chunk, const strategy::Closes& c
 }
 
 void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
-  if (std::ranges::any_of(first_, [](const auto& first) { return !first; }))
-    for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= until; ++i)
-      if (auto& first = first_[chunk.series[i]]; !first) first = chunk.bars[i].open;
+  for (std::uint32_t series = 0; series < first_.size(); ++series)
+    if (const strategy::Closes::Series* its = first_[series] ? nullptr : closes.of(series); its && its->closed_at[0] <= until.ns)
+      first_[series] = chunk.bars[its->place(0)].open;
   trips_.pass(chunk.bars, closes, until, [this](const RoundTrip& trip) {
     books_with_trips_[trip.book]->meter.add(trip);
     trades_.add(trip);
     stop_breaches_.add(trip, false);
-    weigh(trip);
+    if (listeners_.detail == Detail::report) weigh(trip);
     if (listeners_.trip) listeners_.trip(trip);
   });
 }
@@ -435,6 +435,17 @@ Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
 }
 
 Money Recorder::equity(const Mark& mark) const {
+  if (!other_.cash.empty() || !other_.owed.empty()) return equity_in_currencies(mark);
+  Money equity = cash_;
+  for (const auto& [id, held] : held_) {
+    if (held.position == Quantity{}) continue;
+    if (!held.product->currency.empty()) return equity_in_currencies(mark);
+    equity += notional(mark(id), held.position, multiplier_of(*held.product));
+  }
+  return equity;
+}
+
+Money Recorder::equity_in_currencies(const Mark& mark) const {
   Money equity = cash_;
   std::map<std::string, Money> foreign;
   for (const auto& [id, held] : held_) {
@@ -442,40 +453,55 @@ Money Recorder::equity(const Mark& mark) const {
     const ProductDefined& product = *held.product;
     (product.currency.empty() ? equity : foreign[product.currency]) += notional(mark(id), held.position, multiplier_of(product));
   }
-  return other_.cash.empty() && other_.owed.empty() && foreign.empty() ? equity : value_of(equity, other_, std::move(foreign));
+  return value_of(equity, other_, std::move(foreign));
 }
 
 // Samples that are a day or more apart are taken at UTC boundaries, which may lie on a later day than the bars that they follow.
-std::optional<std::int64_t> Recorder::day_of_sample() {
-  if (config_.equity_every_ns < ns_per_day || !bar_of_) return std::nullopt;
-  for (const BarSource& source : config_.bars)
-    if (const BarObserved* bar = source.of == BarsOf::contract ? nullptr : bar_of_(source.product))
-      sample_day_ = std::max(sample_day_.value_or(INT64_MIN), trading_day_of(config_, source, bar->closed_at));
-  return sample_day_;
+void Recorder::advance_sample_day() {
+  if (config_.equity_every_ns < ns_per_day || !bar_of_) return;
+  const BarSource* previous = nullptr;
+  Time previous_close;
+  for (const BarSource& source : config_.bars) {
+    const BarObserved* bar = source.of == BarsOf::contract ? nullptr : bar_of_(source.product);
+    if (!bar || (previous && bar->closed_at == previous_close && have_same_trading_days(source, *previous))) continue;
+    sample_day_ = std::max(sample_day_.value_or(INT64_MIN), trading_day_of(config_, source, bar->closed_at));
+    previous = &source;
+    previous_close = bar->closed_at;
+  }
 }
 
-void Recorder::sample(Time at, const Mark& mark) {
-  const Money now = equity(mark);
-  const double number = number_of(now);
+Money Recorder::gross_exposure(const Mark& mark) const {
+  Money gross;
+  for (const auto& [id, held] : held_)
+    if (held.position != Quantity{})
+      gross += in_account(abs(notional(mark(id), held.position, multiplier_of(*held.product))), held.product->currency);
+  return gross;
+}
+
+void Recorder::add_to_curves(Time at, Money equity) {
+  const double number = number_of(equity);
   curve_.add(at.ns, number);
   peak_equity_ = std::max({peak_equity_, number_of(initial_), number});
   if (peak_equity_ > 0) drawdowns_.add(at.ns, number / peak_equity_ - 1);
-  Money worth;
-  for (const auto& [id, held] : held_)
-    if (held.position != Quantity{})
-      worth += in_account(abs(notional(mark(id), held.position, multiplier_of(*held.product))), held.product->currency);
-  exposure_.add(worth, now);
-  const std::optional<std::int64_t> day = day_of_sample();
-  if (listeners_.equity) listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), day);
+}
+
+void Recorder::sample(Time at, const Mark& mark) {
+  advance_sample_day();
+  const Money now = equity(mark);
+  if (listeners_.detail >= Detail::statistics) exposure_.add(gross_exposure(mark), now);
+  if (listeners_.detail == Detail::report) add_to_curves(at, now);
+  if (listeners_.equity)
+    listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);
   if (!equity_) {
     EquityTerms terms = config_.statistics;
     terms.midnight_ends_day = true;
+    terms.daily_drawdowns = listeners_.detail == Detail::report;
     equity_.emplace(terms, initial_);
     no_statistics_.clear();
   }
   if (now <= Money{} && no_statistics_.empty())
     no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
-  equity_->add(at, {now, 0}, day);
+  equity_->add(at, {now, 0}, sample_day_);
 }
 
 std::optional<EquityReport> Recorder::drawdown_report() const {

@@ -96,6 +96,7 @@ class Recorder {
     OnSegment segment;
     OnTrip trip;
     OnEquity equity;
+    Detail detail = Detail::report;
   };
 
   // The bar that a product's last fill traded in; null where there is none.
@@ -210,7 +211,10 @@ class Recorder {
   Book& traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order = {});
   void book(Book& book);
   void mark_trade(Book& book, Quantity before);
-  std::optional<std::int64_t> day_of_sample();
+  void advance_sample_day();
+  Money gross_exposure(const Mark& mark) const;
+  Money equity_in_currencies(const Mark& mark) const;
+  void add_to_curves(Time at, Money equity);
   void add_costs(const FillSplit& split);
   // Of that part of a fill; none where they cannot be told.
   std::optional<PriceCosts> costs_of(const FillSplit& split, Quantity quantity) const;

@@ -125,7 +125,8 @@ void Run::show(const BarObserved& bar) {
 
 std::vector<Figure> Run::figures(const std::optional<EquityReport>& equity) const {
   const auto marked = [this](ProductId product) { return mark(product); };
-  return figures_of(equity, record_.conduct(began_.value_or(Time{}), engine_.now(), marked), record_.trades());
+  return figures_of(equity, record_.conduct(began_.value_or(Time{}), engine_.now(), marked), record_.trades(),
+                    listeners_.record.detail);
 }
 
 // Sets everything up at the first bar's open, in the same order as a node.
@@ -185,6 +186,7 @@ void Run::add_strategy(std::size_t index) {
   const std::vector<std::uint32_t> series = series_of_roles(config_, config_.strategies[index]);
   Strategy strategy(program.definition.strategy, run_id_);
   strategy.heed(config_.advice);
+  if (listeners_.indicators) strategy.use_indicators(listeners_.indicators(index));
   if (program.extensions.program) strategy.evaluate_with(make_child_evaluator, program.directory);
   for (const ScheduledFact& scheduled : config_.facts)
     if (const auto action = strategy::corporate_action_of(scheduled.fact)) strategy.schedule(*action);
@@ -258,7 +260,9 @@ EngineHooks Run::hooks() {
     if (said) listeners_.rows(shard, said->form, said->row);
     else listeners_.journal(shard, entry);
   };
-  hooks.sample = [this](Time at) { record_.sample(at, [this](ProductId product) { return mark(product); }); };
+  hooks.sample = [this, marked = Recorder::Mark([this](ProductId product) { return mark(product); })](Time at) {
+    record_.sample(at, marked);
+  };
   if (config_.broker) hooks.entry_window = [this](const StrategyIntent& intent) { return expired_window(config_, intent); };
   if (std::ranges::any_of(programs_, [this](const auto& program) { return program->anchor_ns > config_.timeframe_ns; }))
     hooks.before_signal = [this](ProductId product, Time now) { renew_mark(product, now); };

@@ -28,6 +28,7 @@ class Run {
     bool curves = false;         // keep what a report draws
     bool gaps = true;            // look for bars that are missing
     bool warm_up = false;        // check whether the strategies had enough bars; see warnings()
+    std::function<strategy::IndicatorSource(std::size_t)> indicators{};  // by index in config.strategies; may be empty
   };
 
   // `programs`: of config.strategies, in their order.

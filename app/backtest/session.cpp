@@ -16,12 +16,12 @@
 #include "app/backtest/python_strategy.hpp"
 #include "app/backtest/read_ahead.hpp"
 #include "app/backtest/run_files.hpp"
+#include "app/backtest/run_progress.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
 #include "app/backtest/summary_text.hpp"
 #include "app/backtest/sweep_batches.hpp"
 #include "app/backtest/trial_files.hpp"
-#include "app/job/progress.hpp"
 #include "files/staged_file.hpp"
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
@@ -232,8 +232,9 @@ Config config_of(const Asked& asked) {
   return config;
 }
 
-bool terminal() { return isatty(STDERR_FILENO) != 0; }
-bool shown(const Asked& asked) { return asked.progress || terminal(); }
+RunProgress::Options progress_options(const Asked& asked) {
+  return {stderr, isatty(STDERR_FILENO) != 0, asked.progress, asked.json};
+}
 
 // Rows of all files, generated bars included. Only asked for where somebody looks on: it reads every file once more.
 std::size_t rows_of(const Config& config) {
@@ -294,14 +295,14 @@ int run_one(const Asked& asked, Config config) {
   for (const StrategyChoice& choice : config.strategies) programs.push_back(choice.program);
   Run run(config, std::move(programs), run_id, std::move(listeners));
   run.warm_up(*feed.history());
-  job::Progress progress(stderr, terminal(), shown(asked) ? rows_of(config) : 0, "bars", 100);
+  RunProgress progress(progress_options(asked), [&] { return rows_of(config); }, "bars");
   bool complete = true;
   for (MarketChunk chunk; complete && feed.next(chunk);) {
     complete = run.take(chunk);
-    if (shown(asked)) progress.reached(run.engine().bars());
+    progress.reached(run.engine().bars());
   }
   const std::uint64_t left_out = feed.finish();
-  if (shown(asked)) progress.finish();
+  progress.finish();
   if (run.engine().bars() == 0 && complete)
     throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
   run.count_left_out(left_out);
@@ -325,20 +326,24 @@ int run_one(const Asked& asked, Config config) {
   return complete ? exit_done : exit_interrupted;
 }
 
-Crew crew_of(const Asked& asked, job::Progress& progress) {
+std::string statistic_key(const Asked& asked) { return asked.statistic.empty() ? "" : check_statistic(asked.statistic); }
+
+Crew crew_of(const Asked& asked, RunProgress& progress) {
   Crew crew;
+  crew.statistic = statistic_key(asked);
   crew.threads = asked.jobs != 0 ? asked.jobs : std::max(1u, std::thread::hardware_concurrency());
   crew.stop = Interrupt::asked;
-  if (shown(asked)) crew.done = [&progress](std::size_t done) { progress.reached(done); };
+  crew.done = [&progress](std::size_t done) { progress.reached(done); };
   return crew;
 }
 
 int run_batch(const Asked& asked, const Config& config, const Market& market, const std::string& fingerprint) {
-  job::Progress progress(stderr, false, 0, "runs", 100);
+  const SweepBatch batch = option("--batch", [&] { return sweep_batch_of(asked.batch); });
+  const auto count = [&] { return (combinations_of(config.sweep).size() + batch.count - 1 - batch.index) / batch.count; };
+  RunProgress progress({.requested = asked.progress, .json = true}, count, "runs");
   Crew crew = crew_of(asked, progress);
-  crew.done = {};
-  crew.batch = option("--batch", [&] { return sweep_batch_of(asked.batch); });
-  std::cout << batch_result(sweep(config, config.sweep, market, crew), *crew.batch, fingerprint) << '\n';
+  crew.batch = batch;
+  std::cout << batch_result(sweep(config, config.sweep, market, crew), batch, fingerprint) << '\n';
   return exit_done;
 }
 
@@ -347,7 +352,7 @@ int run_trials(const Asked& asked, Config config) {
   check_axes(config, config.sweep);
   std::optional<Market> generated;
   const std::vector<Input> inputs = inputs_of(config, asked.chunk, generated);
-  const std::string run_id = run_id_of(config, inputs), fingerprint = sweep_fingerprint(config, inputs);
+  const std::string run_id = run_id_of(config, inputs), fingerprint = sweep_fingerprint(config, inputs, statistic_key(asked));
   if (!asked.batch.empty())
     return run_batch(asked, config, generated ? std::move(*generated) : market_of(config, asked.chunk), fingerprint);
   const char* kind = config.walk_forward ? "-walk-forward-" : "-sweep-";
@@ -358,7 +363,7 @@ int run_trials(const Asked& asked, Config config) {
   const Market market = generated ? std::move(*generated) : market_of(config, asked.chunk);
   std::size_t count = combinations_of(config.sweep).size();
   if (config.walk_forward) count *= steps_of(*config.walk_forward, market);
-  job::Progress progress(stderr, terminal(), count, "runs", 100);
+  RunProgress progress(progress_options(asked), [count] { return count; }, "runs");
   const Crew crew = crew_of(asked, progress);
   TrialFiles files(config, run_id, inputs, directory);
   std::vector<Trial> trials;
@@ -366,7 +371,7 @@ int run_trials(const Asked& asked, Config config) {
   else if (!config.walk_forward) trials = sweep(config, config.sweep, market, crew);
   if (config.walk_forward) files.write(walk_forward(config, config.sweep, *config.walk_forward, market, crew));
   else files.write(trials, asked.statistic);
-  if (shown(asked)) progress.finish();
+  progress.finish();
   const bool complete = !Interrupt::asked() && std::ranges::all_of(trials, &Trial::complete);
   files.finish(complete);
   if (!config.made_up.empty()) save_default_config(config, directory);

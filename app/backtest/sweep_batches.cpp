@@ -40,9 +40,10 @@ SweepBatch sweep_batch_of(const std::string& text) {
   return {number - 1, count};
 }
 
-std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs) {
+std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, const std::string& statistic) {
   std::erase_if(inputs, [](const Input& input) { return input.what == "configuration"; });  // it has this machine's paths
-  return std::string(TALLY_VERSION) + ' ' + run_id_of(config, inputs);
+  const std::string extra = statistic.empty() || is_in_every_trial(statistic) ? "" : ' ' + statistic;
+  return std::string(TALLY_VERSION) + ' ' + run_id_of(config, inputs) + extra;
 }
 
 std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint) {
@@ -69,7 +70,8 @@ std::vector<Trial> merge_batches(const std::filesystem::path& file, const std::v
     const boost::json::value batch = boost::json::parse(line);
     if (std::string(batch.at("fingerprint").as_string()) != fingerprint)
       throw std::invalid_argument(
-          "a batch was run on other inputs or by another version of tally. Install the same version on every worker");
+          "a batch was run on other inputs, with another --statistic or by another version of tally. Use the same options and "
+          "version on every worker");
     for (const boost::json::value& run : batch.at("runs").as_array())
       read_batch_run(run, trials.at(run.at("run").to_number<std::size_t>() - 1));
   }

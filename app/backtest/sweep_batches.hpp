@@ -13,8 +13,8 @@ namespace tally::backtest {
 // "2/5" is the second of five batches. Throws std::invalid_argument.
 SweepBatch sweep_batch_of(const std::string& text);
 
-// Differs between two machines if their versions, data, strategies or profiles do.
-std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs);
+// Differs between two machines if their versions, data, strategies or profiles do, or if their runs lack each other's statistic.
+std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, const std::string& statistic);
 
 std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint);
 

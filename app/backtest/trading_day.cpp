@@ -12,11 +12,16 @@ std::int64_t trading_day_of(const Config& config, const BarSource& source, Time 
   const Zone& statistics_zone = config.statistics.zone;
   const std::int64_t last_instant = closed_at.ns - 1;
   if (config.timeframe_ns < ns_per_day) return statistics_zone.day_number(last_instant);
-  const Zone utc("UTC");
+  if (closed_at.ns % ns_per_day == 0) return closed_at.ns / ns_per_day - 1;  // midnight UTC
+  static const Zone utc("UTC");
   const Zone file_zone = source.words.file_zone.empty() ? utc : Zone(source.words.file_zone);
-  for (const Zone& zone : {utc, file_zone, statistics_zone})
+  for (const Zone& zone : {file_zone, statistics_zone})
     if (zone.day_start(closed_at.ns) == closed_at.ns) return zone.day_number(last_instant);
   return file_zone.day_number(source.stamped_at_end ? last_instant : closed_at.ns - evening_session_ns);
+}
+
+bool have_same_trading_days(const BarSource& a, const BarSource& b) {
+  return a.stamped_at_end == b.stamped_at_end && a.words.file_zone == b.words.file_zone;
 }
 
 }  // namespace tally::backtest

@@ -9,4 +9,7 @@ namespace tally::backtest {
 // keeps the date that it has in its file, whatever that zone is. A longer bar belongs to its last day.
 std::int64_t trading_day_of(const Config& config, const BarSource& source, Time closed_at);
 
+// Whether bars of the two sources that close together always have the same trading day.
+bool have_same_trading_days(const BarSource& a, const BarSource& b);
+
 }  // namespace tally::backtest

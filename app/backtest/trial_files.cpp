@@ -18,10 +18,6 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr const char* shown_figures[] = {"total_return", "sharpe", "sortino",        "max_drawdown_daily_close",
-                                         "calmar",       "trades", "trade_win_rate", "trade_profit_factor",
-                                         "expectancy"};
-
 std::string head_of(const SweepAxis& axis) { return (axis.strategy.empty() ? "" : axis.strategy + '.') + axis.parameter; }
 
 std::string figure_text(const std::vector<Figure>& figures, const std::string& name) {

@@ -62,6 +62,27 @@ Market Market::between(Time from, Time until) const {
   return part;
 }
 
+std::size_t Market::time_steps() const {
+  std::size_t steps = 0;
+  Time newest{INT64_MIN};
+  const auto count = [&](const std::vector<MarketChunk>& some) {
+    for (const MarketChunk& chunk : some)
+      for (const BarObserved& bar : chunk.bars) {
+        if (bar.closed_at > last) return;
+        steps += std::exchange(newest, bar.closed_at) != bar.closed_at;
+      }
+  };
+  const Market& all = whole ? *whole : *this;
+  if (all.history) count(*all.history);
+  count(all.chunks);
+  return steps;
+}
+
+bool is_in_every_trial(std::string_view statistic) {
+  static constexpr std::string_view needed[] = {"days", "skewness", "excess_kurtosis", "max_drawdown_all_observations"};
+  return std::ranges::count(shown_figures, statistic) + std::ranges::count(needed, statistic) > 0;
+}
+
 Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear& generated) {
   MarketFeed feed(config, generated);
   Market market;
@@ -145,11 +166,14 @@ std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes) {
 }
 
 Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const std::vector<ParameterValue>& values,
-              const Market& market, const std::function<bool()>& stop) {
+              const Market& market, const Crew& crew, IndicatorCache& indicators) {
   Trial trial;
   trial.values = values;
+  IndicatorCache::Lease lease(indicators);
   Run::Listeners listeners;
-  listeners.stop = stop;
+  listeners.indicators = [&](std::size_t index) { return std::bind_front(&IndicatorCache::Lease::indicator, &lease, index); };
+  listeners.record.detail = crew.statistic.empty() || is_in_every_trial(crew.statistic) ? Detail::sweep_row : Detail::statistics;
+  listeners.stop = crew.stop;
   listeners.gaps = false;
   std::vector<strategy::ProgramPtr> programs;
   try {
@@ -165,7 +189,9 @@ Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const st
     if (trial.complete) trial.complete = run.take(chunk);
   if (!trial.complete) return trial;
   run.finish();
-  trial.figures = run.figures(run.record().equity_report());
+  lease.publish();
+  for (Figure& figure : run.figures(run.record().equity_report()))
+    if (is_in_every_trial(figure.name) || figure.name == crew.statistic) trial.figures.push_back(std::move(figure));
   trial.fills = run.record().happened().fills;
   trial.fees = run.record().fees().text();
   trial.final_equity = run.record().equity([&](ProductId product) { return run.mark(product); }).text();
@@ -181,10 +207,13 @@ std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axe
   std::exception_ptr failure;
   std::atomic<bool> failed = false;
   const auto stop = [&] { return failed || (crew.stop && crew.stop()); };
+  Crew until_failure = crew;
+  until_failure.stop = stop;
+  IndicatorCache indicators(market.time_steps());
   const auto work = [&] {
     for (std::size_t i = next.fetch_add(batch.count); i < trials.size() && !stop(); i = next.fetch_add(batch.count)) {
       try {
-        trials[i] = try_out(config, axes, trials[i].values, market, stop);
+        trials[i] = try_out(config, axes, trials[i].values, market, until_failure, indicators);
       } catch (const std::exception& error) {
         trials[i].error = error.what();
         std::lock_guard lock(mutex);
@@ -224,6 +253,7 @@ std::vector<WalkStep> walk_forward(const Config& config, const std::vector<Sweep
     const Market train = market.between(step.train_from, step.test_from),
                  test = market.between(step.test_from, step.test_until);
     Crew counted = crew;
+    counted.statistic = walk.statistic;
     if (crew.done) counted.done = [&](std::size_t done) { crew.done(before + done); };
     const std::vector<Trial> trials = sweep(config, axes, train, counted);
     before += trials.size();
@@ -238,7 +268,8 @@ std::vector<WalkStep> walk_forward(const Config& config, const std::vector<Sweep
     if (!best) step.train = step.test;
     if (best && test.bars > 0) {
       step.values = best->values;
-      step.tested = try_out(config, axes, best->values, test, crew.stop);
+      IndicatorCache no_cache(0, 0);
+      step.tested = try_out(config, axes, best->values, test, counted, no_cache);
       step.test = figure_named(step.tested.figures, walk.statistic);
     } else {
       step.tested.complete = false;

@@ -1,9 +1,10 @@
 // Many runs over the same bars, each with other parameters: a sweep, and a walk forward made of sweeps.
 //
 // Laws: the result does not depend on how many threads there are; trials stand in the order of their parameters, the first axis
-// slowest. Memory: the bars once, at most bars_max; a running account a thread; a line of figures a trial.
+// slowest. Memory: the bars once, at most bars_max; a running account a thread; a line of figures a trial; one IndicatorCache.
 #pragma once
 
+#include "app/backtest/indicator_cache.hpp"
 #include "app/backtest/inputs.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/run.hpp"
@@ -24,6 +25,8 @@ struct Market {
 
   // Bars that open no earlier than `from` and close no later than `until`.
   Market between(Time from, Time until) const;
+  // The number of distinct closing times, including those of the warm-up.
+  std::size_t time_steps() const;
 };
 // Throws CommandFailed where there are none or more than bars_max.
 Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear& generated = {});
@@ -31,12 +34,19 @@ Market market_of(const Config& config, std::size_t chunk, const MarketFeed::Hear
 // What the runs are made of. Bars that are all generated for their hash are kept in `market`, so that nobody has to do it again.
 std::vector<Input> inputs_of(const Config& config, std::size_t chunk, std::optional<Market>& market);
 
+// The statistics in sweep.csv.
+inline constexpr const char* shown_figures[] = {"total_return", "sharpe", "sortino",        "max_drawdown_daily_close",
+                                                "calmar",       "trades", "trade_win_rate", "trade_profit_factor",
+                                                "expectancy"};
+// Whether every trial has this statistic: it is shown, or the ranking or the deflated Sharpe ratio needs it.
+bool is_in_every_trial(std::string_view statistic);
+
 struct Trial {
   std::vector<ParameterValue> values;  // one an axis
   bool complete = true;
   std::string final_equity, fees;
   std::uint64_t fills = 0;
-  std::vector<Figure> figures;
+  std::vector<Figure> figures;  // those of is_in_every_trial(), and Crew::statistic
   std::string error{};  // of a failed run in a batch
 };
 
@@ -51,6 +61,7 @@ struct Crew {
   std::function<bool()> stop;                  // asked by every thread
   std::function<void(std::size_t done)> done;  // called by one thread at a time
   std::optional<SweepBatch> batch{};           // only these runs. A failure is then recorded, and does not end the sweep
+  std::string statistic{};                     // the key of a further statistic to compute; may be empty
 };
 
 // Of each combination of the axes; one trial where there are none. Throws CommandFailed where no strategy has a parameter, a
@@ -65,7 +76,7 @@ void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const 
 std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axes, const Market& market, const Crew& crew);
 // Runs one combination over `market`. The strategies warm up on all earlier bars.
 Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const std::vector<ParameterValue>& values,
-              const Market& market, const std::function<bool()>& stop);
+              const Market& market, const Crew& crew, IndicatorCache& indicators);
 
 struct WalkStep {
   Time train_from{}, test_from{}, test_until{};

@@ -15,6 +15,7 @@ class Progress {
   Progress(std::FILE* out, bool terminal, std::size_t of, const char* unit, std::size_t lines = 10)
       : out_(out), terminal_(terminal), of_(of), unit_(unit), lines_(lines) {}
 
+  void measure_from(std::chrono::steady_clock::time_point began) { began_ = began; }  // if the work began earlier
   void reached(std::size_t done);
   void note(const std::string& text);   // a line above the bar
   void finish();

@@ -8,7 +8,7 @@
 
 namespace tally::strategy {
 
-Memory::Memory(ProgramPtr program)
+Memory::Memory(ProgramPtr program, const IndicatorSource& source)
     : program_(std::move(program)),
       streams_(program_->streams.size()),
       streams_of_role_(program_->roles.size()),
@@ -33,6 +33,7 @@ Memory::Memory(ProgramPtr program)
                                         : nullptr;
     IndicatorWork work{nullptr, mean.get(), computed.input, {}, i};
     if (mean) indicators_.push_back(std::move(mean));
+    else if (auto supplied = source ? source(*program_, computed) : nullptr) indicators_.push_back(std::move(supplied));
     else indicators_.push_back(computed.spec.make());
     work.indicator = indicators_.back().get();
     for (std::uint32_t s = 0; s < program_->slots.size(); ++s)

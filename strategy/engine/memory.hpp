@@ -5,6 +5,7 @@
 // that closes with or after its bucket, never before.
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "market/bars/resampler.hpp"
@@ -16,9 +17,12 @@ namespace tally::strategy {
 class ExactMean;
 struct Position;
 
+// Supplies an indicator with the same values as the computed one, such as a cached one. It returns null if it has none.
+using IndicatorSource = std::function<std::unique_ptr<indicators::Indicator>(const Program&, const Computed&)>;
+
 class Memory {
  public:
-  explicit Memory(ProgramPtr program);
+  explicit Memory(ProgramPtr program, const IndicatorSource& source = {});
 
   // An anchor bar of `role`, which closed at closed_at.
   void take(std::uint32_t role, std::int64_t closed_at, const indicators::Bar& bar);

@@ -85,7 +85,7 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
   version_ = version.version;
   program_ = std::move(program);
   roles_ = std::move(roles);
-  memory_.emplace(program_);
+  memory_.emplace(program_, indicator_source_);
   columns_.reset();
   rate_.limit_to(program_->definition.rate_limit);
   run_.reset();

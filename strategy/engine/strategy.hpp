@@ -86,6 +86,7 @@ class Strategy {
   void heed(std::shared_ptr<const strategy::AdviceBook> advice, bool awaited = false);
   strategy::Damping* damping() { return damping_ ? &*damping_ : nullptr; }  // null: it never had a damper
   const strategy::Damping* damping() const { return damping_ ? &*damping_ : nullptr; }
+  void use_indicators(strategy::IndicatorSource source) { indicator_source_ = std::move(source); }  // before adopt()
   // Whether intents say what their rule read. They do, unless nobody will look.
   void explain(bool wanted) { explains_ = wanted; }
 
@@ -271,6 +272,7 @@ class Strategy {
   std::int64_t diverged_at_ = INT64_MIN;
   Counts counts_;
   std::shared_ptr<const strategy::AdviceBook> advice_;
+  strategy::IndicatorSource indicator_source_;
   std::optional<strategy::Damping> damping_;  // from the first version with a damper on
   std::vector<StrategyIntent> intents_;
   std::size_t said_ = 0;                  // of the intents; what stands behind them is memory for the next ones
