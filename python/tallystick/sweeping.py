@@ -4,10 +4,12 @@ import io
 import json
 import math
 import os
+import re
 import subprocess
 import sys
 import tarfile
 import tempfile
+import time
 import warnings
 from concurrent.futures import Executor, Future
 from functools import partial
@@ -21,6 +23,7 @@ Outcome = Union["subprocess.CompletedProcess[bytes]", BaseException]
 
 BATCHES_DEFAULT = 32
 EXIT_INCOMPLETE = 8
+PROGRESS_INTERVAL_S = 10
 
 # A worker runs this with subprocess.run, so it needs neither this package nor a shared disk. The archive on standard input has
 # each file under its absolute path. The arguments are the caller's directory, the caller's tally, and the command.
@@ -63,7 +66,7 @@ def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optiona
         command = ["backtest", "--json", *map(inputs.portable, _arguments_of(named)),
                    *(f"--sweep={name}={':'.join(map(_decimal, values))}" for name, values in bounds.items())]
         if executor is None:
-            outcomes: list[Outcome] = [subprocess.run([program, *command, "--batch=1/1"], capture_output=True)]
+            outcomes: list[Outcome] = [_run_locally([program, *command])]
         else:
             runs = math.prod(int((high - low) / step) + 1 for low, high, step in bounds.values())
             outcomes = _distribute(executor, program, command, inputs.archive(), min(batches, runs))
@@ -100,6 +103,35 @@ class _Inputs:
         return packed.getvalue()
 
 
+class _Progress:
+    """Prints at most one line per interval, so a short sweep prints nothing."""
+
+    def __init__(self) -> None:
+        self.printed = time.monotonic()
+
+    def show(self, text: str) -> None:
+        if time.monotonic() - self.printed >= PROGRESS_INTERVAL_S:
+            self.printed = time.monotonic()
+            print(f"sweep: {text}", file=sys.stderr, flush=True)
+
+
+def _run_locally(command: list[str]) -> Outcome:
+    progress, messages = _Progress(), []
+    with tempfile.TemporaryFile() as result:
+        with subprocess.Popen([*command, "--batch=1/1", "--progress"], stdout=result, stderr=subprocess.PIPE) as process:
+            try:
+                for line in process.stderr or ():
+                    if done := re.fullmatch(rb" *\d+ %  (\d+ of \d+ runs)\n", line):
+                        progress.show(done[1].decode())
+                    else:
+                        messages.append(line)
+            except BaseException:  # such as an interrupted notebook cell
+                process.kill()
+                raise
+        result.seek(0)
+        return subprocess.CompletedProcess(command, process.returncode, result.read(), b"".join(messages))
+
+
 def _distribute(executor: Executor, program: str, command: list[str], archive: bytes, count: int) -> list[Outcome]:
     shell = ["sh", "-c", WORKER_SCRIPT, "sweep", os.getcwd(), program, *command]
     if not any(argument.startswith("--jobs=") for argument in command):
@@ -107,8 +139,12 @@ def _distribute(executor: Executor, program: str, command: list[str], archive: b
     futures: list[Future[Any]] = [
         executor.submit(partial(subprocess.run, [*shell, f"--batch={number + 1}/{count}"], input=archive, capture_output=True))
         for number in range(count)]
+    progress, outcomes = _Progress(), []
     try:
-        return [future.exception() or future.result() for future in futures]
+        for future in futures:
+            outcomes.append(future.exception() or future.result())
+            progress.show(f"{len(outcomes)} of {count} batches")
+        return outcomes
     finally:
         for future in futures:
             future.cancel()

@@ -1,5 +1,6 @@
 """tallystick.sweep() on this machine, on an executor, and on a Dask cluster that loses a worker."""
 
+import io
 import json
 import os
 import subprocess
@@ -63,6 +64,23 @@ class Sweep(ProgramTest):
         self.write("batches", self.tally(*command, "BTC-USD=generate:9", "--batch", "1/2"))
         self.assertEqual(self.run_tally(*command, "BTC-USD=generate:9", "--merge", "batches").returncode, 8)
         self.assertIn("other inputs", self.run_tally(*command, "BTC-USD=generate:8", "--merge", "batches").stderr)
+
+    def test_a_statistic_outside_the_table_is_computed_on_request_and_must_be_in_the_batches(self):
+        single = ["backtest", "--strategy", "crossing", "--bars", "BTC-USD=generate:4500", "--json"]
+        expected = json.loads(self.tally(*single, "--param", "fast=10"))["statistics"]
+        sweep = [*single, "--sweep", "fast=10:10:1"]
+        for name in ("mean_exposure", "value_at_risk_95"):
+            self.write("batches", self.tally(*sweep, "--statistic", name, "--batch", "1/1"))
+            [row] = json.loads(self.tally(*sweep, "--statistic", name, "--merge", "batches"))["rows"]
+            self.assertEqual(float(row[name]), expected[name])
+        self.assertIn("another --statistic", self.run_tally(*sweep, "--statistic", "best_day", "--merge", "batches").stderr)
+
+    def test_a_long_sweep_prints_its_progress(self):
+        self.enterContext(mock.patch("tallystick.sweeping.PROGRESS_INTERVAL_S", 0))
+        for executor, unit in ((None, "runs"), (self.enterContext(ThreadPoolExecutor(1)), "batches")):
+            with mock.patch("sys.stderr", io.StringIO()) as printed:
+                tallystick.sweep("crossing", {"BTC-USD": "generate:9"}, {"fast": range(2, 4)}, executor=executor)
+            self.assertEqual(printed.getvalue().splitlines()[:2], [f"sweep: {done} of 2 {unit}" for done in (1, 2)])
 
     def test_dask_gives_the_local_result_although_a_worker_is_killed_during_a_batch(self):
         cluster = self.enterContext(distributed.LocalCluster(n_workers=0, host="127.0.0.1", dashboard_address="127.0.0.1:0"))
