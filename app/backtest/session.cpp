@@ -236,22 +236,6 @@ RunProgress::Options progress_options(const Asked& asked) {
   return {stderr, isatty(STDERR_FILENO) != 0, asked.progress, asked.json};
 }
 
-// Rows of all files, generated bars included. Only asked for where somebody looks on: it reads every file once more.
-std::size_t rows_of(const Config& config) {
-  std::size_t rows = 0;
-  for (const BarSource& bars : config.bars) {
-    if (bars.made || bars.file.empty()) {
-      rows += bars.made ? bars.made->size() : bars.count;
-      continue;
-    }
-    TextLines lines(bars.file);
-    std::string line;
-    while (lines.next(line)) ++rows;
-    --rows;  // the header
-  }
-  return rows;
-}
-
 fs::path directory_of(const Asked& asked, const Config& config, const std::string& run_id) {
   if (asked.out) return *asked.out;
   if (config.output) return *config.output;
@@ -295,7 +279,7 @@ int run_one(const Asked& asked, Config config) {
   for (const StrategyChoice& choice : config.strategies) programs.push_back(choice.program);
   Run run(config, std::move(programs), run_id, std::move(listeners));
   run.warm_up(*feed.history());
-  RunProgress progress(progress_options(asked), [&] { return rows_of(config); }, "bars");
+  RunProgress progress(progress_options(asked), [&] { return estimated_bars_of(config); }, "bars");
   bool complete = true;
   for (MarketChunk chunk; complete && feed.next(chunk);) {
     complete = run.take(chunk);
