@@ -32,9 +32,17 @@ void add_missed_accruals(const TreasuryState& state, const CostPeriod& period, i
     record.holders->push_back({holder.investor, holder.subscription, {}, factor < 0 ? -holder.weight : holder.weight});
 }
 
+// Late news may cancel every accrual of a posting. On time, the broker's amount would have been shared by the daily balances.
+void share_if_nothing_accrued(const TreasuryState& state, FactRecord& record) {
+  if (!record.accrued || !record.holders->empty() || !record.fact.broker_amount) return;
+  record.accrued = false;
+  record.holders = period_holders(state, record.fact, *record.period);
+}
+
 std::optional<FactRefusal> book_restated(const TreasuryState& state, FactChange& change, TreasuryDraft& draft,
                                          const DailyAccruals& days = {}) {
   if (auto refused = validate_holders(state, change.after.fact, *change.after.holders)) return refused;
+  share_if_nothing_accrued(state, change.after);
   if (change.after.holders == change.before->holders && change.after.fact == change.before->fact) return std::nullopt;
   if (auto refused = book_change(state, change, draft)) return refused;
   for (const auto& [place, amount] : days) {
@@ -189,6 +197,7 @@ void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDr
   if (!record.accrued || record.period || record.fact.period_from < period.from || record.fact.period_from > period.to) return;
   FactChange change{number, record, record};
   draft(PeriodLedgerRecorded{number, period, draft.now()});
+  change.before->period = change.after.period = period;
   restate_or_alert(number, draft, [&] {
     DailyAccruals days;
     add_missed_accruals(state, period, 1, change.after, days);
