@@ -40,6 +40,10 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
   if (currency.empty()) {
     book.cash += cash;
     account.buffer += residual;
+    // The residual leaves the equity that a provider's share measures, but is no loss. Otherwise the share would depend on the
+    // number of rows in which an amount is booked.
+    if (residual != Money{} && state.rules >= 7)
+      record_fee_flow(state.fees, {account.investor, FactKind::provider_share, book.source}, -residual, true);
     return book_cash(state, book.investor, cash + residual);
   }
   book.foreign.cash += cash + residual;

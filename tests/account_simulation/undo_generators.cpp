@@ -143,7 +143,8 @@ void compare_subscriptions(AccountCopy& undone, AccountCopy& control, const std:
 }
 
 // Equity before the fees that are not paid yet, which depend on when they were last assessed, and the balances behind them.
-std::map<std::string, Money> investor_figures(const TreasuryState& treasury) {
+std::map<std::string, Money> investor_figures(AccountCopy& account) {
+  const TreasuryState& treasury = account.treasury();
   std::map<std::string, Money> figures;
   const auto equity = [&](InvestorId investor) -> Money& { return figures["the equity of " + std::string(investor.text())]; };
   for (const auto& [investor, index] : treasury.account_index) equity(investor) += equity_of(treasury, index);
@@ -154,7 +155,13 @@ std::map<std::string, Money> investor_figures(const TreasuryState& treasury) {
       const Money accrued = is_management ? Money{} : whole_units(fee.accrued, one_cent).whole;
       equity(investor) += accrued;
       equity(fee.recipient) -= accrued;
-      figures[sentence("the high-water mark of", investor, fee.source)] += fee.high_water_mark;
+      Money& mark = figures[sentence("the high-water mark of", investor, fee.source)];
+      mark += fee.high_water_mark;
+      if (fee.kind != FactKind::provider_share) continue;
+      // A booking and its undo may move a cent from a subscription to the buffer. The provider's mark must fall by as much.
+      for (const SubscriptionId subscription : treasury.accounts[treasury.account_index.at(investor)].subscriptions)
+        if (treasury.book_of(subscription).source == fee.source)
+          mark += account.states().state<Subscription>(subscription.symbol()).buffer;
     }
   return figures;
 }
@@ -188,8 +195,8 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   if (world.accrues() && days > 0 && !is_flow(id.kind)) post_accrued_costs(mistaken, control, world.now());
   // Each day's interest and fees are rounded. A converted price is rounded to 1e-9. A fee is refunded without interest.
   const Money tolerance = fraction_of(one_cent, 1 + 300 * days, 100) + fee_interest;
-  std::map<std::string, Money> expected = investor_figures(control.treasury());
-  for (const auto& [figure, amount] : investor_figures(mistaken.treasury()))
+  std::map<std::string, Money> expected = investor_figures(control);
+  for (const auto& [figure, amount] : investor_figures(mistaken))
     if (abs(amount - expected[figure]) > tolerance)
       violate(undo_invariant, "after", name, figure, "is", amount, "instead of", expected[figure]);
   world.log().coverage.count(name.substr(0, name.find(' ')) + " undone");
