@@ -97,11 +97,13 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const products = all.filter((name) => !traded || roles.some((role) => role.product === name));
   const product = products.includes(chosen) ? chosen : (products[0] ?? '');
   const capital = useAmount();
-  const usual_risk = followed?.default_sizing?.risk_fraction ?? '0.01';
+  // Only the user knows whether a program sends stops, so no value is suggested for it.
+  const stops_unknown = followed !== undefined && !followed.default_sizing;
+  const usual_risk = followed ? followed.default_sizing?.risk_fraction : '0.01';
   const risk = usePercentage(usual_risk);
   const [suggested, suggest] = useState(usual_risk);
   useEffect(() => {
-    if (risk.value === suggested) risk.set(times(usual_risk, '100')); // a value that the user typed is kept
+    if (risk.value === suggested) risk.set(usual_risk ? times(usual_risk, '100') : ''); // a value that the user typed is kept
     suggest(usual_risk);
   }, [usual_risk]);
   // A program needs no stop if it invests the whole capital.
@@ -121,6 +123,10 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
     <>
       Allocate <Amount of={capital.value} /> of the cash of {investor} to copy the {product} signals of {source}, with a risk
       fraction of {percent(risk.value, 7)} and a maximum leverage of {leverage.value}×?
+      {stops_unknown &&
+        (stop_required
+          ? ' Entries without a stop ratio will be denied.'
+          : ' An entry without a stop ratio will invest the whole capital, and one with a stop ratio up to the maximum leverage.')}
     </>
   );
   return (
@@ -141,6 +147,13 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
           Capital (<Money of={free} /> available)
         </NumberField>
         <NumberField of={risk}>Risk fraction (% of capital)</NumberField>
+        {stops_unknown && (
+          <p>
+            The console cannot tell whether {source} sends stop ratios. To match its default backtest, enter 1 if every entry has
+            one. Otherwise enter 100, which invests the whole capital. With any value but 100, entries without a stop ratio are
+            denied.
+          </p>
+        )}
         <NumberField of={leverage}>Maximum leverage</NumberField>
         <SizingNote />
       </ConfirmedForm>
