@@ -20,6 +20,11 @@ if(NOT CMAKE_UNITY_BUILD)
 elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # the full warnings would confuse the names of one source with those of another
   add_compile_options(-Wshadow=local -Wno-subobject-linkage)
 endif()
+# g++ copies 128-bit amounts through vector registers, which stalls after two 64-bit stores, and clears structs with the slow
+# `rep stos`. These options save about a tenth of the engine's time. clang-tidy rejects them, and it reads no unity build.
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+  add_compile_options(-fno-tree-slp-vectorize -mno-stv -mstringop-strategy=libcall)
+endif()
 if(TALLY_WERROR AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   add_compile_options(-Werror)
 endif()

@@ -53,7 +53,7 @@ void Subscription::watches(const State& state, PriceWatch& out) {
   const auto bound = [&](Money value) { return converts ? converted(state, foreign + value) : value; };
   if (const auto stop = worth_at_stop(state)) out.worth_least = bound(*stop) + Money::from_units(1);
   if (state.withdrawal) out.worth_least = out.worth_most = bound(worth(state));
-  out.worth_least = std::max(out.worth_least, limit);
+  if (limit) out.worth_least = std::max(out.worth_least, limit);
 }
 
 void Subscription::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {

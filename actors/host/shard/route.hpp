@@ -27,8 +27,11 @@ class Keys {
 
   Symbol shard() const { return shard_; }  // key of what there is one of in a shard
   [[gnu::always_inline]] void operator()(Symbol key, std::uint32_t row = 0) {
-    const Address address{key, {event_, row, decides_}};
-    out_.push_back(address);
+    Address& address = out_.emplace_back();  // filled in place: a copy would wait for the stores of its fields
+    address.key = key;
+    address.delivery.event = event_;
+    address.delivery.row = row;
+    address.delivery.decides = decides_;
   }
   template <class Tag>
   void operator()(Id<Tag> id, std::uint32_t row = 0) {

@@ -62,12 +62,12 @@ class Router final : public Routing {
     if (addresses.size() > 1) sort_if_deciding(addresses, concludes);
     const Address *next = addresses.data(), *const end = next + addresses.size();
     while (next != end) {
-      Task task{{Topology::kinds[place], next->key}, static_cast<std::uint32_t>(out.deliveries.size()), 0, concludes};
+      Task& task = out.tasks.emplace_back();
+      task = {{Topology::kinds[place], next->key}, static_cast<std::uint32_t>(out.deliveries.size()), 0, concludes};
       for (; next != end && next->key == task.entity.key; ++next, ++task.count) {
         out.deliveries.push_back(next->delivery);
         task.decides |= next->delivery.decides;
       }
-      out.tasks.push_back(task);
     }
     addresses.clear();
   }
