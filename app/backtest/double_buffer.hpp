@@ -4,8 +4,11 @@
 // Declare it after the members that `write` uses, because its destructor waits for the thread.
 #pragma once
 
+#include <condition_variable>
+#include <exception>
 #include <functional>
-#include <future>
+#include <mutex>
+#include <thread>
 #include <utility>
 
 namespace tally::backtest {
@@ -24,7 +27,9 @@ class DoubleBuffer {
   void submit() {
     wait();
     std::swap(filling_, writing_);
-    thread_ = std::async(std::launch::async, [this] { write_(writing_); });
+    // One thread serves all batches. A new thread often starts on the caller's core, and has a cold allocator cache.
+    if (!thread_.joinable()) thread_ = std::jthread([this](const std::stop_token& stop) { serve(stop); });
+    set_busy(true);
   }
 
   // Returns when everything is written.
@@ -34,14 +39,44 @@ class DoubleBuffer {
   }
 
  private:
+  void set_busy(bool busy) {
+    {
+      const std::lock_guard lock(mutex_);
+      busy_ = busy;
+    }
+    changed_.notify_all();
+  }
+
+  // False if it was stopped first.
+  bool await_busy(bool busy, const std::stop_token& stop = {}) {
+    std::unique_lock lock(mutex_);
+    return changed_.wait(lock, stop, [&] { return busy_ == busy; });
+  }
+
   void wait() {
-    if (thread_.valid()) thread_.get();
+    await_busy(false);
+    if (failure_) std::rethrow_exception(std::exchange(failure_, nullptr));
+  }
+
+  void serve(const std::stop_token& stop) {
+    while (await_busy(true, stop)) {
+      try {
+        write_(writing_);
+      } catch (...) {
+        failure_ = std::current_exception();
+      }
+      set_busy(false);
+    }
   }
 
   const std::function<void(Batch&)> write_;
   Batch filling_;
   Batch writing_;
-  std::future<void> thread_;
+  std::exception_ptr failure_;
+  std::mutex mutex_;
+  std::condition_variable_any changed_;
+  bool busy_ = false;  // writing_ and failure_ belong to the thread
+  std::jthread thread_;
 };
 
 }  // namespace tally::backtest
