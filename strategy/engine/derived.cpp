@@ -1,5 +1,6 @@
 // The part of Memory that computes derived series at the end of a time step, and converts everything at a split.
 #include <algorithm>
+#include <boost/sort/pdqsort/pdqsort.hpp>
 
 #include "strategy/engine/memory.hpp"
 
@@ -61,7 +62,10 @@ void Memory::push_ranks(const Derived& rank) {
     else
       push_value(rank.stream + role, unknown);
   }
-  std::ranges::sort(ranking_);
+  // The processor cannot predict these comparisons, so a sort without branches is faster.
+  boost::sort::pdqsort_branchless(ranking_.begin(), ranking_.end(), [](const auto& a, const auto& b) {
+    return a.first != b.first ? a.first < b.first : a.second < b.second;
+  });
   for (std::size_t i = 0; i < ranking_.size(); ++i) push_value(rank.stream + ranking_[i].second, static_cast<double>(i + 1));
 }
 

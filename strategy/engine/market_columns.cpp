@@ -88,6 +88,7 @@ const double* MarketColumns::column(std::uint32_t series, Field field) {
 
 void MarketColumns::list(std::span<const std::uint32_t> series_of_role, std::vector<AnchorBar>& bars) const {
   bars.clear();
+  bars.reserve(bars_.size());
   std::vector<std::vector<std::uint32_t>> roles_of_series;
   for (std::uint32_t role = 0; role < series_of_role.size(); ++role) {
     if (series_of_role[role] >= roles_of_series.size()) roles_of_series.resize(series_of_role[role] + std::size_t{1});
