@@ -47,8 +47,8 @@ def sweep(folder: Path) -> Any:
     fast, slow = zip(*itertools.product(range(2, 61, 2), range(65, 211, 5)))
     portfolio = trade_crossings(read_bars(folder / "bars.csv"), list(fast), list(slow), "1D")
     for statistic in (portfolio.total_return, portfolio.sharpe_ratio, portfolio.sortino_ratio, portfolio.max_drawdown,
-                      portfolio.calmar_ratio, portfolio.trades.win_rate, portfolio.trades.profit_factor,
-                      portfolio.trades.expectancy):
+                      portfolio.calmar_ratio, portfolio.trades.win_rate, portfolio.trades.winning.pnl.sum,
+                      portfolio.trades.losing.pnl.sum):  # the profit factor's parts: its own method fails with pandas 3
         statistic()
     return portfolio
 
