@@ -6,6 +6,7 @@
 
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -373,7 +374,7 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
   const auto reject = [&](std::string reason) {
     draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason)});
   };
-  if (draft.rules() >= 7 && std::max(order.commanded_at, order.listed_at) < report.since) {
+  if (doubts_unlisted_orders(draft.rules()) && std::max(order.commanded_at, order.listed_at) < report.since) {
     if (lookup_is_pending(order, draft.moment().now)) return;
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
                                 "The broker's records do not show how this order ended, so further orders in " +

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/investor/investor.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -36,7 +37,7 @@ void Investor::decide(const State& state, const PositionsConverted& event, Row r
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));
   SubscriptionUpdated receiver = new_receiver(key, mine.receiver, event.into, moment);
   const Holding& origin = state.holdings.at(mine.subscription);
-  if (moment.rules >= 7 && origin.group && event.kind == FactKind::share_exchange) {
+  if (keeps_merged_shares_in_group(moment.rules) && origin.group && event.kind == FactKind::share_exchange) {
     receiver.group = origin.group;
     receiver.auto_convert = origin.auto_convert;
   }

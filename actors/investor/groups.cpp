@@ -6,6 +6,7 @@
 
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -15,9 +16,7 @@ namespace {
 
 constexpr std::int64_t group_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
-constexpr std::size_t wide_group_products_max = 2'000;
-
-std::size_t group_size_max(const Moment& moment) { return moment.rules >= 7 ? wide_group_products_max : 500; }
+std::size_t group_size_max(const Moment& moment) { return allows_wide_groups(moment.rules) ? group_products_max : 500; }
 
 Content group_content(std::uint64_t digest) { return {Investor::Asked::group, {}, {}, {}, {}, false, {}, {}, digest}; }
 
@@ -53,7 +52,7 @@ Denial judge_new_members(const Investor::State& state, GroupId group, const std:
     if (holding.is_member_of(group)) seen.insert(holding.product);
   if (const std::size_t size = seen.size() + products.size(); size > group_size_max(moment)) {
     std::string reason = "a group has at most " + std::to_string(group_size_max(moment)) + " products";
-    if (moment.rules >= 7)
+    if (allows_wide_groups(moment.rules))
       reason += ", but this one would have " + std::to_string(size) + ". Use fewer products, or divide them among several groups";
     return group_out_of_range(std::move(reason));
   }

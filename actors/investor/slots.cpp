@@ -10,6 +10,7 @@
 
 #include "actors/investor/checks.hpp"
 #include "actors/investor/groups.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/stake_changes.hpp"
 
 namespace tally {
@@ -91,7 +92,7 @@ void assign_slots(const Investor::State& state, GroupId name, std::int64_t entri
 // The time until which the group's requests wait for the exit in this product.
 Time exit_wait_end(const Investor::State& state, const Investor::Group& group, ProductId product, const Moment& moment) {
   const Time timeout = *group.window_end + group.timing.exit_wait_ms * ns_per_ms;
-  if (moment.rules < 7 || group.timing.exit_wait_ms < GroupTiming{}.exit_wait_ms) return timeout;
+  if (!groups_await_delayed_exits(moment.rules) || group.timing.exit_wait_ms < GroupTiming{}.exit_wait_ms) return timeout;
   const auto priced = state.priced_at.find(product);
   if (priced == state.priced_at.end()) return moment.now;
   const Time reopens_by = priced->second + closed_market_wait_ns;
@@ -161,7 +162,7 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
     Time wait_end = moment.now;
     for (const ProductId product : survey.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
     if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));
-    if (moment.rules >= 7 && group.timing.exit_wait_ms > 0) {
+    if (groups_await_delayed_exits(moment.rules) && group.timing.exit_wait_ms > 0) {
       const bool entries_wait = has_only_ended_slots(state, group, survey);
       out(unfilled_exit_alert(*name, survey.exiting.front(), entries_wait, moment));
       if (entries_wait) return;

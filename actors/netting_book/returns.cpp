@@ -4,6 +4,7 @@
 
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::netting {
 namespace {
@@ -32,7 +33,7 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
     const Member& member = batch.members[i];
     const Quantity left = executed_whole ? member.wanted() - quantity_of(member.lots, batch.lot) : unfilled(batch, i);
     // An exit in old shares may be filled completely and still leave a position.
-    const bool converted_exit = executed_whole && batch.voided && batch.rules >= 7 && member.wish.close != Quantity{};
+    const bool converted_exit = executed_whole && batch.voided && retries_exits(batch.rules) && member.wish.close != Quantity{};
     const bool waits = member.cancel_asked || member.report_end || converted_exit || batch.id.kind == BatchKind::withdrawal;
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }

@@ -8,6 +8,7 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace risk_balances {
@@ -106,7 +107,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
     if (converted.kind == FactKind::opening_balance) product.mark = converted.mark;
     if (is_split && !is_late) product.mark = price_after_split(product.mark, converted.new_shares, converted.old_shares);
     // On a clock of bars, an order that is still open has seen no trading since its price. Its renewal is no staler than it.
-    if (is_split && !is_late && state.rules >= 7 && !state.previous_day && !product.reservations.empty())
+    if (is_split && !is_late && renews_orders_after_split(state.rules) && !state.previous_day && !product.reservations.empty())
       product.closure = {product.mark_at, std::max(product.closure.opens_at, converted.effective_at)};
     if (converted.kind == FactKind::spin_off && !is_late && converted.mark != Price{}) product.mark = converted.mark;
   });

@@ -4,6 +4,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -32,7 +33,7 @@ void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<Risk
 
 void cancel_pending_entries(const RiskState& state, const IdempotencyKey& key, const RuleId& rule, const TradingScope& scope,
                             Out<RiskAuthority::Events>& out) {
-  if (state.rules < 7) return;
+  if (!keeps_entries_pending(state.rules)) return;
   if (auto subscriptions = subscriptions_in(state, scope); !subscriptions.empty())
     out(EntriesCancelled{key, rule, std::move(subscriptions)});
 }
@@ -60,7 +61,8 @@ void RiskAuthority::decide(const State& state, const PayoutHeld& held, const Mom
 
 void RiskAuthority::evolve(State& state, const PayoutRequested& request) {
   state.withdrawing.erase(request.investor);
-  if (state.rules >= 7 && request.immediate && request.deniable) state.withdrawing[request.investor] = request.key;
+  if (keeps_entries_pending(state.rules) && request.immediate && request.deniable)
+    state.withdrawing[request.investor] = request.key;
 }
 
 void RiskAuthority::evolve(State& state, const EntriesCancelled& cancelled) {

@@ -1,6 +1,7 @@
 // A subscription's rows of dividends, splits, deliveries and settlements. None of them creates an intent in its product.
 #include <utility>
 
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 
@@ -82,7 +83,8 @@ void reverse_conversion(State& state, const PositionsConverted& event, const Con
 // An exit that traded before its split was booked had its quantity in old shares, and has left a position. A reversal may
 // restore a position after its exit signal.
 void exit_rest_after(const std::string& cause, const State& state, const Moment& moment, Outlet& out) {
-  if (moment.rules < 7 || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state))) return;
+  if (!retries_exits(moment.rules) || works(state) || state.flat_retries > 0 || !unwanted(state) || !closable(state, held(state)))
+    return;
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
                      moment.now});

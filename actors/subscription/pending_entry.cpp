@@ -7,6 +7,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/resolved_order.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -62,7 +63,8 @@ void expire_entry(const State& state, const RuleId& obstacle, const Moment& mome
 
 bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment,
                  Outlet& out) {
-  if (moment.rules < 7 || !state.heard || !state.heard->expires_at || !state.terms.active || state.ended) return false;
+  if (!keeps_entries_pending(moment.rules) || !state.heard || !state.heard->expires_at || !state.terms.active || state.ended)
+    return false;
   const EntryObstacle* obstacle = temporary_obstacle(rule, reason);
   if (!obstacle) return false;
   const RuleId code(obstacle->code);
@@ -91,7 +93,8 @@ Time expiry_in_book(const State& state, const Moment& moment) {
 
 void withdraw_intent(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::Intent& intent = *state.intent;
-  if (moment.rules < 7 || !opens(intent) || intent.withdrawn || (intent.cancelling && !state.heard->has_window))
+  if (!keeps_entries_pending(moment.rules) || !opens(intent) || intent.withdrawn ||
+      (intent.cancelling && !state.heard->has_window))
     return supersede_intent(state, moment, out);
   out(IntentCancelRequested{intent_id(moment, intent.number), state.product, moment.now});
 }

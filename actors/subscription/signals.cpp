@@ -3,6 +3,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
@@ -34,12 +35,13 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
 }
 
 void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, const Moment& moment, Outlet& out) {
-  const EntryObstacle* obstacle = moment.rules >= 7 ? temporary_obstacle(why, reason) : nullptr;
+  const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason) : nullptr;
   alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
   const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
-  if (moment.rules >= 7 && why.text() == order_cancelled_code) return defer_exit(state, why, at, moment, out);  // nobody goes first
+  if (retries_exits(moment.rules) && why.text() == order_cancelled_code)
+    return defer_exit(state, why, at, moment, out);  // nobody goes first
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
@@ -206,7 +208,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   if (again && !over.cancelling) ask_again(state, step.released, moment, out);  // a signal in between only repeated it
   else if (over.newer_signal)
     open_position(state, step.released, why == given_back::not_judged || is_stale(*state.heard, moment), moment, out);
-  else if (moment.rules >= 7 && !unsellable && (!state.withdrawal || step.finished) && unwanted(state) &&
+  else if (retries_exits(moment.rules) && !unsellable && (!state.withdrawal || step.finished) && unwanted(state) &&
            closable(state, held(state)))
     close_position(state, IntentReason::signal, moment, out);  // the signal's entry is cancelled or pending, but not its exit
 }

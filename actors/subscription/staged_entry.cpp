@@ -6,6 +6,7 @@
 // follow_up() takes the one step that the state calls for, and is called again until none is left.
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -63,7 +64,8 @@ bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
 SlotStatus slot_status(const State& state, const Moment& moment) {
   if (works(state)) {
     // After a split or a settlement, the quantity of an open exit no longer matches the position.
-    if (moment.rules >= 7 && !opens(*state.intent) && (state.ended || unwanted(state))) return SlotStatus::exiting;
+    if (groups_await_delayed_exits(moment.rules) && !opens(*state.intent) && (state.ended || unwanted(state)))
+      return SlotStatus::exiting;
     const bool stays = opens(*state.intent) ? !state.intent->cancelling : state.position + outstanding(state) != Quantity{};
     return stays ? SlotStatus::held : SlotStatus::exiting;
   }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
@@ -132,7 +133,7 @@ void Treasury::evolve(State& state, const ProductDefined& product) {
 }
 
 void Treasury::evolve(State& state, const ShardStarted& started) {
-  if (state.rules < 7)
+  if (!breaks_ties_by_date(state.rules))
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/accounting/exchange_terms.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_validation.hpp"
 
@@ -226,7 +227,7 @@ accounting::AllocationTerms allocation_terms(const TreasuryState& state, const A
   const HeldMarket& market = state.markets.at(has_share_ratio(fact.kind) && !fact.into.empty() ? fact.into : fact.product);
   const auto listed = state.facts.by_product.find(fact.product);  // a fact from before the upgrade keeps its allocation
   const bool is_older = listed != state.facts.by_product.end() && fact.effective_at <= listed->second.newest_under_rules_6;
-  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, state.rules >= 7 && !is_older};
+  return {market.terms.minimum_unit, market.multiplier, market.terms.lot, breaks_ties_by_date(state.rules) && !is_older};
 }
 
 std::vector<FactHolder> holders_after_split(const TreasuryState& state, const FactRecord& split) {

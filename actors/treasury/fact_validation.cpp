@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/accounting/exchange_terms.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -141,11 +142,11 @@ Refused check_ratio_fact(const AccountFact& fact, std::uint16_t rules) {
   const auto in_range = [](std::int64_t count) { return count > 0 && count <= accounting::share_count_max; };
   if (!in_range(fact.new_shares) || !in_range(fact.old_shares))
     return invalid_fact(fact, "needs a ratio of two whole numbers above zero, such as 7:1 or 1:10");
-  if (fact.per_unit && (fact.kind != FactKind::share_exchange || rules < 7))
+  if (fact.per_unit && (fact.kind != FactKind::share_exchange || !books_mixed_actions(rules)))
     return invalid_fact(fact, "cannot pay cash per share. Book that cash as a return of capital first");
   if (fact.per_unit && *fact.per_unit < Money{} && !fact.quantity)
     return invalid_fact(fact, "has a subscription price, so it needs the quantity of rights that were used");
-  const bool may_be_worthless = fact.kind == FactKind::spin_off && rules >= 7;  // rights often have no price yet
+  const bool may_be_worthless = fact.kind == FactKind::spin_off && books_mixed_actions(rules);  // rights often have no price yet
   if (fact.price && *fact.price <= Price{} && !may_be_worthless) return invalid_fact(fact, "needs a price above zero");
   if (fact.kind == FactKind::split)
     return fact.new_shares == fact.old_shares ? Refused(invalid_fact(fact, "has the ratio 1:1, which changes nothing"))
@@ -198,7 +199,7 @@ std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact
                        "reverse`, or assign the broker's refund with `tally drift resolve`"};
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment || fact.kind == FactKind::expiry)
     return check_contract_fact(state.markets.at(fact.product), fact);
-  if (accounting::is_partial_offer(fact) && state.rules >= 7) {
+  if (accounting::is_partial_offer(fact) && books_mixed_actions(state.rules)) {
     if (auto refused = check_partial_offer(state.markets.at(fact.product), fact)) return refused;
   } else if (fact.kind != FactKind::broker_fee || fact.into.empty()) {
     fact.quantity.reset();

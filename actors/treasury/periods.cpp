@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/hex.hpp"
@@ -31,7 +32,7 @@ std::uint32_t name_content(InvestorId investor, const std::string& name) {
 // Statements print the manager's name before the manager has earned anything.
 bool is_manager(const TreasuryState& state, InvestorId name, const Moment& moment) {
   const auto receives = [name](const auto& terms) { return terms.second.recipient == name; };
-  return moment.rules >= 7 && (name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives));
+  return knows_unpaid_managers(moment.rules) && (name.text() == "manager" || std::ranges::any_of(state.fees.terms, receives));
 }
 
 }  // namespace

@@ -1,3 +1,4 @@
+#include "actors/rule_changes.hpp"
 #include "node/statements/closing.hpp"
 
 #include <sys/random.h>
@@ -171,7 +172,7 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
         for (const Event& event : entry.events)
           if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
-  return rules >= 7 ? statement_layout : std::uint16_t{1};
+  return seals_newest_layout(rules) ? statement_layout : std::uint16_t{1};
 }
 
 }  // namespace
