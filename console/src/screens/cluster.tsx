@@ -245,7 +245,7 @@ function HandOver({
       <Dialog title={`Transferring leadership of ${what} to ${to}`} close={close}>
         <p role="status">
           The new leader (the node that trades for the account) takes over once the status of every order is known, usually within
-          a second. Changing the leader never loses an order or sends an order twice.
+          a second. Changing the leader never loses an order or executes one twice.
         </p>
         <button className="main" onClick={close}>
           Close
