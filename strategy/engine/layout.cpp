@@ -2,6 +2,8 @@
 
 #include <numeric>
 
+#include "strategy/engine/guard.hpp"
+
 namespace tally::strategy {
 namespace {
 
@@ -73,21 +75,26 @@ void Layout::find_rotations() {
   const auto for_each_derived = [&](const Routine& routine, const auto& visit) {
     for (const Read& read : routine.reads)
       if (read.from.code == Code::slot)
-        if (const Derived* source = derived_of[program_.slots[read.from.index].stream]) visit(*source);
+        if (const Derived* source = derived_of[program_.slots[read.from.index].stream]) visit(*source, read.from.index);
   };
   for (Derived& derived : program_.derived) {
     derived.reads_rank = derived.kind == Derived::Kind::rank;
     std::fill_n(derived_of.begin() + derived.stream, derived.reads_rank ? derived.inputs.size() : 1, &derived);
     if (derived.kind == Derived::Kind::expression && program_.streams[derived.stream].timeframe == program_.definition.anchor)
-      for_each_derived(derived.inputs.front(),
-                       [&](const Derived& source) { derived.reads_rank = derived.reads_rank || source.reads_rank; });
-  }
-  for (RoleProgram& role : program_.roles)
-    for (const Routine* rule : {&role.long_when, &role.short_when, &role.exit_when, &role.flat_when})
-      for_each_derived(*rule, [&](const Derived& source) {
-        role.reads_rank = role.reads_rank || source.reads_rank;
-        if (source.kind == Derived::Kind::clock && is_condition(source.clock)) role.schedule.push_back(source.clock);
+      for_each_derived(derived.inputs.front(), [&](const Derived& source, std::uint32_t) {
+        derived.reads_rank = derived.reads_rank || source.reads_rank;
       });
+  }
+  for (RoleProgram& role : program_.roles) {
+    const std::array rules{&role.long_when, &role.short_when, &role.exit_when, &role.flat_when};
+    for (const Routine* rule : rules)
+      for_each_derived(*rule, [&](const Derived& source, std::uint32_t slot) {
+        role.reads_rank = role.reads_rank || source.reads_rank;
+        if (source.kind != Derived::Kind::clock || !is_condition(source.clock)) return;
+        role.schedule.push_back(source.clock);
+        if (std::ranges::all_of(rules, [&](const Routine* each) { return is_guarded_by(*each, slot); })) role.guard = slot;
+      });
+  }
 }
 
 void Layout::finish() {

@@ -43,6 +43,10 @@ class Memory {
 
   // Evaluates in full, without short cuts, so that each crossing sees each anchor bar.
   Evaluated evaluate(const Routine& routine);
+  bool is_zero(std::uint32_t slot_index) {
+    if (step_is_open_) end_step();
+    return slot({Code::slot, 0, slot_index}) == 0;
+  }
 
   // What the next evaluations read as that advice; nothing: its default.
   void advise(std::string_view name, std::optional<double> value);

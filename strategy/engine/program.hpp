@@ -111,6 +111,7 @@ struct RoleProgram {
   // These make its rules apply in time steps with missing bars (missing_bars.cpp).
   bool reads_rank = false;
   std::vector<ClockField> schedule{};  // the conditions such as first_of_month that it reads
+  std::optional<std::uint32_t> guard{};  // the slot of one of these, without which no rule holds (guard.hpp)
 };
 
 struct Program {

@@ -230,6 +230,8 @@ bool Strategy::has_bars_for(const RoleProgram& rules) const {
 }
 
 std::optional<int> Strategy::holding_of(const RoleProgram& rules) {
+  // Only a damper distinguishes rules that are false from rules that are unknown.
+  if (rules.guard && !damping_ && memory_->is_zero(*rules.guard)) return 0;
   bool known = true;
   // All of them, in every moment: crossings remember the moment before.
   const auto holds = [&](const Routine& routine, int bit) {
