@@ -33,30 +33,24 @@ YamlSection::YamlSection(std::string file, std::string path, YAML::Node node)
     : file_(std::move(file)), path_(std::move(path)), node_(std::move(node)) {
   const std::string name = path_.empty() ? "the profile" : path_;
   if (!node_.IsMap()) refuse_at(node_.Mark(), name + " must be a mapping of keys to values");
-  std::set<std::string> seen;
   for (const auto& pair : node_) {
     if (!pair.first.IsScalar()) refuse_at(pair.first.Mark(), name + " has a key that is not a plain string");
-    if (!seen.insert(pair.first.Scalar()).second)
+    if (!values_.emplace(pair.first.Scalar(), pair.second).second)
       refuse_at(pair.first.Mark(), path_of(pair.first.Scalar()) + " is specified twice");
   }
 }
 
-bool YamlSection::has(std::string_view key) const {
+YAML::Node YamlSection::find(std::string_view key) const {
   if (recorded_) recorded_->insert(path_of(key));
-  return static_cast<bool>(node_[std::string(key)]);
+  const auto found = values_.find(key);
+  return found == values_.end() ? YAML::Node(YAML::NodeType::Undefined) : found->second;
 }
 
-bool YamlSection::is_section(std::string_view key) const {
-  if (recorded_) recorded_->insert(path_of(key));
-  const YAML::Node node = node_[std::string(key)];  // a linear search, so it is made once
-  return node && node.IsMap();
-}
+bool YamlSection::has(std::string_view key) const { return find(key).IsDefined(); }
 
-bool YamlSection::is_list(std::string_view key) const {
-  if (recorded_) recorded_->insert(path_of(key));
-  const YAML::Node node = node_[std::string(key)];
-  return node && node.IsSequence();
-}
+bool YamlSection::is_section(std::string_view key) const { return find(key).IsMap(); }
+
+bool YamlSection::is_list(std::string_view key) const { return find(key).IsSequence(); }
 
 std::vector<std::string> YamlSection::keys() const {
   std::vector<std::string> names;
@@ -95,9 +89,10 @@ std::vector<YamlSection> YamlSection::list(std::string_view key) {
 }
 
 void YamlSection::finish() const {
+  const std::set<std::string_view> known(known_.begin(), known_.end());
   for (const auto& pair : node_) {
     const std::string& key = pair.first.Scalar();
-    if (std::find(known_.begin(), known_.end(), key) != known_.end()) continue;
+    if (known.contains(key)) continue;
     const std::string like = closest(key, known_);
     refuse_at(pair.first.Mark(), path_of(key) + " is not a known key" + (like.empty() ? "" : ". Did you mean '" + like + "'?"));
   }
@@ -111,8 +106,7 @@ void YamlSection::refuse(std::string_view key, const std::string& what) const {
 // A misspelt key is both unknown and missing: the spelling is the better message.
 YAML::Node YamlSection::take(std::string_view key) {
   known_.emplace_back(key);
-  if (recorded_) recorded_->insert(path_of(key));
-  const YAML::Node node = node_[known_.back()];
+  const YAML::Node node = find(key);
   if (node) return node;
   for (const auto& pair : node_) {
     const std::string& said = pair.first.Scalar();

@@ -8,6 +8,7 @@
 #include <yaml-cpp/yaml.h>
 
 #include <charconv>
+#include <map>
 #include <set>
 #include <stdexcept>
 #include <string>
@@ -91,6 +92,7 @@ class YamlSection {
   [[noreturn]] void refuse(std::string_view key, const std::string& what) const;
 
  private:
+  YAML::Node find(std::string_view key) const;  // undefined if the key is omitted
   bool omits(std::string_view key);
   YamlSection subsection(std::string path, const YAML::Node& node) const;
   YAML::Node take(std::string_view key);
@@ -104,6 +106,7 @@ class YamlSection {
   std::string file_;
   std::string path_;
   YAML::Node node_;
+  std::map<std::string, YAML::Node, std::less<>> values_;  // an index, because the library searches keys one by one
   std::vector<std::string> known_;
   std::set<std::string>* recorded_ = nullptr;
 };
