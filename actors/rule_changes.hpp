@@ -27,5 +27,7 @@ constexpr bool knows_unpaid_managers(std::uint16_t rules) { return rules >= 7; }
 constexpr bool seals_newest_layout(std::uint16_t rules) { return rules >= 7; }
 // A group may have more than 500 products and slots.
 constexpr bool allows_wide_groups(std::uint16_t rules) { return rules >= 7; }
+// A corporate action uses the holders and the price of the last close before it.
+constexpr bool books_at_last_close(std::uint16_t rules) { return rules >= 7; }
 
 }  // namespace tally

@@ -8,6 +8,7 @@
 #include <cstdlib>
 
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
@@ -123,7 +124,7 @@ void end_day(const TreasuryState& state, Time at, TreasuryDraft& draft) {
 bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDraft& draft) {
   FactChange change{number, state.facts.records.at(number), state.facts.records.at(number)};
   // If the fact is on time, any trade of its instant was made at the close before it, and counts.
-  if (state.rules >= 7 && change.after.fact.effective_at == draft.now()) change.after.holders.reset();
+  if (books_at_last_close(state.rules) && change.after.fact.effective_at == draft.now()) change.after.holders.reset();
   const std::optional<FactRefusal> refused = book_due_fact(state, change, draft);
   if (!refused) return true;
   change.after.status = FactStatus::reversed;

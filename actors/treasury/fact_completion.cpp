@@ -127,7 +127,8 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
   AccountFact& fact = record.fact;
   const HeldMarket& market = state.markets.at(fact.product);
   if (fact.kind == FactKind::split)
-    if (auto refused = complete_split(market, state.rules >= 7 ? past_mark(state, record) : std::nullopt, fact)) return refused;
+    if (auto refused = complete_split(market, books_at_last_close(state.rules) ? past_mark(state, record) : std::nullopt, fact))
+      return refused;
   if (!fact.price) fact.price = past_mark(state, record);
   if (fact.price) return std::nullopt;
   const std::optional<Price> delivered = known_price(state, fact.into);
