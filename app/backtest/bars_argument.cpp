@@ -94,7 +94,7 @@ std::vector<std::string> with_directories_listed(const std::vector<std::string>&
 
 BarsArgument measured_bars(const std::string& text, const TableOptions& words, std::int64_t anchor_ns, PriceFiles* files) {
   BarsArgument bars = parse_bars_argument(text);
-  PriceFiles without_memory(0);
+  PriceFiles without_memory(0, 0);
   if (bars.tape)
     measure_tape(bars, words.symbol, anchor_ns);
   else if (!bars.file.empty())

@@ -103,8 +103,8 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   if (const auto known = files_.find(key); known != files_.end() && (!measures || known->second.distance_ns != 0))
     return known->second;
   options.say = {};  // the run prints the notes
-  PriceFile read = read_price_file(file, side, options, room_, measures);
-  if (read.bars) room_ -= read.bars->bytes();
+  PriceFile read = read_price_file(file, side, options, std::max(room_, small_bytes_), measures);
+  if (read.bars) room_ -= std::min(room_, read.bars->bytes());
   return files_[key] = std::move(read);
 }
 

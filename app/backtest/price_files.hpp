@@ -25,8 +25,11 @@ struct PriceFile {
 class PriceFiles {
  public:
   static constexpr std::size_t full_budget = std::size_t{256} << 20, matches_only_budget = std::size_t{32} << 20;
+  static constexpr std::size_t stream_buffer_bytes = std::size_t{128} << 10;
 
-  explicit PriceFiles(std::size_t budget_bytes = full_budget) : room_(budget_bytes) {}
+  // A file whose bars take at most `small_bytes` is held even beyond the budget, because streaming it would take more memory.
+  explicit PriceFiles(std::size_t budget_bytes = full_budget, std::size_t small_bytes = stream_buffer_bytes)
+      : room_(budget_bytes), small_bytes_(small_bytes) {}
 
   // Reads all rows, unless that has been done with these options. Prints no notes. Throws TextFileError.
   const PriceFile& measure(const std::string& file, const TableOptions& options);
@@ -39,7 +42,7 @@ class PriceFiles {
 
   const PriceFile& load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures);
 
-  std::size_t room_;
+  std::size_t room_, small_bytes_;
   std::map<Key, PriceFile> files_;
 };
 

@@ -142,13 +142,14 @@ TEST_CASE("Reading in batches delivers each bar, note and error at the same call
     for (const bool fails : {false, true}) REQUIRE(calls(last, fails, true) == calls(last, fails, false));
 }
 
-TEST_CASE("Files beyond the memory budget are measured and hashed, but not held") {
+TEST_CASE("Files beyond the memory budget are measured and hashed, and held only if they are small") {
   std::mt19937_64 random(49);
   const TemporaryDirectory directory;
   const std::string text = random_prices(random, ns_per_day, 0, 1'000'000);
   const auto path = [&](int number) { return (directory.path() / std::to_string(number)).string(); };
   for (int number = 0; number < 4; ++number) std::ofstream(path(number)) << text;
-  PriceFiles files(3 * PriceFiles().measure(path(0), {}).bars->bytes() - 1);
+  PriceFiles files(3 * PriceFiles().measure(path(0), {}).bars->bytes() - 1, 0);
+  CHECK(PriceFiles(0).measure(path(0), {}).bars != nullptr);
   for (int number = 0; number < 4; ++number) {
     const PriceFile& file = files.measure(path(number), {});
     CHECK((file.bars != nullptr) == (number < 2));
