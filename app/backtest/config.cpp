@@ -194,7 +194,7 @@ class Reader {
   }
 
   void read_bindings(YamlSection& bind, const YAML::Node& node, StrategyChoice& choice) {
-    std::map<std::string, ProductId> unbound;  // a YAML mapping is searched key by key, which is slow in a large universe
+    std::map<std::string, ProductId> unbound;  // avoids the linear searches below, which are slow in a large universe
     if (node.size() > 1)
       for (const BarSource& bars : config_.bars) unbound.emplace(bars.product.text(), bars.product);
     for (const auto& entry : node) {
