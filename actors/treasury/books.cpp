@@ -5,6 +5,11 @@
 #include "actors/epoch.hpp"
 
 namespace tally {
+namespace {
+
+constexpr bool providers_ignore_residuals(std::uint16_t rules) { return rules >= 7; }
+
+}  // namespace
 
 InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
   const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));
@@ -42,7 +47,7 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
     account.buffer += residual;
     // The residual leaves the equity that a provider's share measures, but is no loss. Otherwise the share would depend on the
     // number of rows in which an amount is booked.
-    if (residual != Money{} && state.rules >= 7)
+    if (residual != Money{} && providers_ignore_residuals(state.rules))
       record_fee_flow(state.fees, {account.investor, FactKind::provider_share, book.source}, -residual, true);
     return book_cash(state, book.investor, cash + residual);
   }
