@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/simulated_exchange/open_bar.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/book.hpp"
@@ -118,8 +119,7 @@ void SimulatedExchange::evolve(State& state, const BarOpened& bar) {
   if (it == state.markets.end()) return;
   VenueMarket& market = it->second;
   if (const auto& newest = market.open_bar ? market.open_bar : market.bar; newest && newest->closed_at >= bar.closed_at) return;
-  const auto& [open, high, low, close_price] = bar.prices;
-  market.open_bar = BarObserved{bar.product, open, high, low, close_price, bar.volume, bar.opened_at, bar.closed_at};
+  market.open_bar = matching::bar_opened_by(bar);
   market.taken = {};
 }
 

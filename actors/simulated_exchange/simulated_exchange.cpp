@@ -11,6 +11,7 @@
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/legacy_wording.hpp"
 #include "actors/simulated_exchange/matching.hpp"
+#include "actors/simulated_exchange/open_bar.hpp"
 #include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
@@ -120,15 +121,12 @@ void trade_in_bar(const State& state, const VenueMarket& market, const VenueOrde
 
 // Only a market order that trades on arrival is matched before the close. Any other report would reveal the bar's later prices.
 void trade_in_open_bar(const State& state, const VenueMarket& market, const VenueOrder& order, Quantity& taken, Out<Events>& out) {
-  BarObserved bar = *market.open_bar;
+  const BarObserved& bar = *market.open_bar;
   const FillModel fills = state.settings->fills;
   if (fills != FillModel::next_open && fills != FillModel::high_low_path) return;
   if (order.command.type != OrderType::market || order.cancel_at || is_of_an_earlier_day(order, bar)) return;
   if (halts::at(state.models_or_null(), bar.product, bar.opened_at)) return;
-  // Bars may have no night between them, in which a group's window, the netting windows and the latency could pass.
-  const std::int64_t open_holds_ns = std::min((bar.closed_at - bar.opened_at) / 12, 60 * ns_per_s);
-  if (order.arrives_at - bar.opened_at <= open_holds_ns) bar.opened_at = std::max(bar.opened_at, order.arrives_at);
-  trade_in_bar(state, market, order, bar, taken, out);
+  trade_in_bar(state, market, order, matching::with_open_held(bar, order.arrives_at), taken, out);
 }
 
 }  // namespace

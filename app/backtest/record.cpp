@@ -4,6 +4,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/host/backtest/engine.hpp"
+#include "actors/simulated_exchange/open_bar.hpp"
 #include "strategy/statistics/ratio.hpp"
 #include "app/backtest/price_costs.hpp"
 #include "app/backtest/trading_day.hpp"
@@ -68,6 +69,8 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
   if (shard != account_) {
     if (shard == strategies_shard())
       for (const Event& event : entry.events) take_word(event.body);
+    else
+      note_opening(entry);
     return;
   }
   bool denies = false;
@@ -156,12 +159,26 @@ SignalSourceId Recorder::source_of(SubscriptionId subscription) const {
   return found == source_of_.end() ? SignalSourceId() : found->second;
 }
 
+// An opening is an entry of its own, in which the bar's quotes come first.
+void Recorder::note_opening(const Entry& of_venue) {
+  const auto* opened = of_venue.events.empty() ? nullptr : std::get_if<BarOpened>(&of_venue.events.back().body);
+  if (!opened || config_.profile.venue.fills == FillModel::same_close) return;
+  const auto* quotes = std::get_if<BarQuoted>(&of_venue.events.front().body);
+  openings_[opened->product] = {matching::bar_opened_by(*opened), quotes ? std::optional(*quotes) : std::nullopt};
+}
+
 // Of a recorded book nobody knows where the market would have stood.
 std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity quantity) const {
   const ProductId id = split.batch.product;
   const Held& held = held_.at(id);
   const BarObserved* bar = bar_of_ && !held.in_book ? bar_of_(id) : nullptr;
   if (!bar) return std::nullopt;
+  if (const auto found = openings_.find(id); found != openings_.end()) {
+    const auto& [opened, quotes] = found->second;
+    if (bar->closed_at < opened.closed_at && opened.opened_at <= split.at)
+      return price_costs_of(config_.profile.venue, *held.product, matching::with_open_held(opened, split.at), split.price,
+                            quantity, split.at, quotes ? &*quotes : nullptr);
+  }
   return price_costs_of(config_.profile.venue, *held.product, *bar, split.price, quantity, split.at,
                         quotes_of_ ? quotes_of_(id) : nullptr);
 }

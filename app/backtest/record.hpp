@@ -179,6 +179,11 @@ class Recorder {
     Quantity position;     // of the whole account
     bool in_book = false;  // trades in a recorded one
   };
+  // A bar that the venue opened before its close.
+  struct Opening {
+    BarObserved bar;
+    std::optional<BarQuoted> quotes;
+  };
   // Somebody's part of a product.
   struct Share {
     InvestorResult* investor = nullptr;
@@ -217,6 +222,7 @@ class Recorder {
   void add_to_curves(Time at, Money equity);
   void add_costs(const FillSplit& split);
   // Of that part of a fill; none where they cannot be told.
+  void note_opening(const Entry& of_venue);
   std::optional<PriceCosts> costs_of(const FillSplit& split, Quantity quantity) const;
   void weigh(const RoundTrip& trip);
   void add_rows(const ProductDefined& product, const std::vector<SplitRow>& rows);
@@ -228,6 +234,7 @@ class Recorder {
   Listeners listeners_;
   BarOf bar_of_;
   QuotesOf quotes_of_;
+  ByName<ProductId, Opening> openings_;  // the last of each product
   RateOf rate_of_;
   Symbol account_;
   ByName<SubscriptionId, SignalSourceId> source_of_;

@@ -1,5 +1,6 @@
 """Groups over many products: idle products change no result of a backtest, and a group holds up to 2,000 products."""
 
+import csv
 import datetime
 import json
 import os
@@ -129,6 +130,22 @@ class WideGroupsTest(ProgramTest):
         _, few = self.backtest(config, 30)
         _, many = self.backtest(config, 60)
         self.assertEqual(many - few, 3 * 30)  # for the account, the venue and its member of the group
+
+    def rotate(self, products, *options):
+        """Holds the dearest of three products, which is another one each day."""
+        self.write("best.yaml", 'strategy: best\nuniverse: [a, b, c]\ntimeframes: {anchor: 1d}\n'
+                                'rules: {"*": {long: rank(close) <= 1, exit: rank(close) > 1}}\n')
+        for shift, name in enumerate(products):
+            rows = (f"{day},100,103,99,{100 + (number + shift) % 3},100000\n" for number, day in enumerate(DAYS[:8]))
+            options += ("--bars", f"{name}={self.write(name + '.csv', HEADER + ''.join(rows))}")
+        return self.run_tally("backtest", "--strategy", "best.yaml", "--slots", 1, "--json", "--out", "out", *options)
+
+    def test_fills_in_the_same_open_have_a_known_spread(self):
+        summary = json.loads(self.rotate("ABC", "--same-open").stdout)
+        trades = list(csv.DictReader((self.folder / "out/trades.csv").read_text().splitlines()))
+        self.assertGreater(len(trades), 8)
+        self.assertAlmostEqual(float(summary["statistics"]["cost_of_spread"]),
+                               0.01 * sum(abs(float(trade["qty"])) for trade in trades))
 
     def test_a_refusal_names_no_file_if_the_configuration_is_the_default(self):
         result = self.run_tally("backtest", "--bars", "SPY=generate", "--strategy", "crossing", "--slots", 2001, "--out", "out")
