@@ -1,10 +1,33 @@
 #include "app/backtest/strategy_argument.hpp"
 
+#include <boost/algorithm/string/join.hpp>
+
 #include "app/exit_code.hpp"
 #include "files/tables/column_names.hpp"
 #include "node/config/data_directory.hpp"
 
 namespace tally::backtest {
+namespace {
+
+// Gives the roles without a product of their own name the remaining products, in order.
+Assignment with_other_roles(Assignment run, const StrategyDefinition& definition, std::vector<std::string> products,
+                            const char* option) {
+  std::vector<std::string> roles;
+  for (const std::string& role : definition.roles) {
+    if (const auto bound = run.bind.find(role); bound != run.bind.end())
+      std::erase(products, bound->second);
+    else
+      roles.push_back(role);
+  }
+  if (roles.size() != products.size())
+    throw CommandFailed(exit_usage, "strategy '" + std::string(definition.strategy.text()) + "' has no product for " +
+                                        boost::algorithm::join(roles, ", ") + ". Pass " + option +
+                                        " for each, or remove it from the strategy.");
+  for (std::size_t i = 0; i < roles.size(); ++i) run.bind[roles[i]] = products[i];
+  return run;
+}
+
+}  // namespace
 
 std::filesystem::path strategy_file(const std::string& named) {
   if (std::error_code unreadable; std::filesystem::exists(named, unreadable)) return named;
@@ -35,8 +58,9 @@ std::vector<Assignment> assignments_of(const StrategyDefinition& definition, con
   for (const std::string& role : definition.roles)
     if (auto found = unbound.extract(name_key(role))) by_name.bind[role] = found.mapped();
   if (by_name.bind.size() == definition.roles.size()) return {by_name};
-  std::string roles;
-  for (const std::string& role : definition.roles) roles += (roles.empty() ? "" : ", ") + role;
+  // One renamed file of a universe must not shift the products of all other roles.
+  if (2 * by_name.bind.size() > definition.roles.size()) return {with_other_roles(by_name, definition, products, option)};
+  const std::string roles = boost::algorithm::join(definition.roles, ", ");
   if (products.size() != definition.roles.size())
     throw CommandFailed(exit_usage, "strategy '" + name + "' needs " + std::to_string(definition.roles.size()) + " products (" +
                                         roles + "). Pass " + option + " once for each, in this order.");

@@ -147,6 +147,12 @@ class WideGroupsTest(ProgramTest):
         self.assertAlmostEqual(float(summary["statistics"]["cost_of_spread"]),
                                0.01 * sum(abs(float(trade["qty"])) for trade in trades))
 
+    def test_a_missing_or_renamed_product_affects_only_its_own_role(self):
+        self.assertIn("has no product for a. Pass --bars", self.rotate("BC").stderr)
+        self.assertEqual(self.rotate("BCZ").returncode, 0)
+        configuration = json.loads((self.folder / "out/configuration.json").read_text())
+        self.assertEqual(configuration["strategies"][0]["bind"], {"a": "Z", "b": "B", "c": "C"})
+
     def test_a_refusal_names_no_file_if_the_configuration_is_the_default(self):
         result = self.run_tally("backtest", "--bars", "SPY=generate", "--strategy", "crossing", "--slots", 2001, "--out", "out")
         self.assertEqual(result.returncode, 2)
