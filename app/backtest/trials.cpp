@@ -122,9 +122,7 @@ void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const 
       for (const ParameterValue& value : {axis.values.front(), axis.values.back()}) try {
           strategy::bind(choice.program->definition, {{axis.parameter, value}});
         } catch (const strategy::Mistakes& mistakes) {
-          throw CommandFailed(exit_usage,
-                              "cannot " + verb + ' ' + axis.parameter + ": " + value.text() + " " +
-                              mistakes.found.front().text());
+          throw CommandFailed(exit_usage, "cannot " + verb + ' ' + axis.parameter + ": " + mistakes.found.front().text());
         }
     }
     if (!found)

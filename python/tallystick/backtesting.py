@@ -116,7 +116,7 @@ def _arguments_of(options: Mapping[str, object]) -> list[str]:
     arguments = []
     for name, value in options.items():
         if name in ("sweep", "walk-forward", "walk_forward"):
-            raise ValueError("backtest() returns one run. Use sweep() with ranges, or `tally backtest --walk-forward`")
+            raise ValueError(f"{name} is not an option here. Pass ranges to sweep(), or run `tally backtest --walk-forward`")
         flag = "--" + name.replace("_", "-")
         for item in value if isinstance(value, list) else [value]:
             if item is not False and item is not None:
