@@ -12,4 +12,7 @@ const Program& venue_program();
 class DeterministicHost;
 bool wants_opening(DeterministicHost& account);
 
+// Whether the product has a position, an order or a waiting signal (host/backtest/active_products.hpp).
+bool uses_product(DeterministicHost& account, ProductId product, std::span<const SubscriptionId> its_subscriptions);
+
 }  // namespace tally

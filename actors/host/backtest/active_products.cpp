@@ -2,24 +2,9 @@
 
 #include <algorithm>
 
-#include "actors/netting_book/netting_book.hpp"
-#include "actors/signal/signal.hpp"
-#include "actors/subscription/subscription.hpp"
+#include "actors/programs.hpp"
 
 namespace tally::backtest {
-namespace {
-
-template <class Entity>
-const typename Entity::State& entity_state(DeterministicHost& account, Symbol key) {
-  return account.cell({Entity::kind, key}).template state_of<Entity>();
-}
-
-bool uses_its_product(const Subscription::State& state) {
-  return state.position != Quantity{} || outstanding(state) != Quantity{} || state.pending ||
-         state.stage != Subscription::Stage::none || (state.slot && state.slot->status != SlotStatus::free);
-}
-
-}  // namespace
 
 void ActiveProducts::take(const Event& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event.body)) {
@@ -68,11 +53,7 @@ void ActiveProducts::drop_idle(DeterministicHost& account) {
 }
 
 bool ActiveProducts::is_in_use(ProductId product, DeterministicHost& account) {
-  for (const SubscriptionId subscription : subscriptions_[product])
-    if (uses_its_product(entity_state<Subscription>(account, subscription.symbol()))) return true;
-  const NettingBook::State& book = entity_state<NettingBook>(account, product.symbol());
-  const Signal::Retries& retries = entity_state<Signal>(account, product.symbol()).retries;
-  return !book.open.empty() || !book.shared.waiting.empty() || !retries.waiting.empty() || !retries.awaits_price_of.empty();
+  return uses_product(account, product, subscriptions_[product]);
 }
 
 }  // namespace tally::backtest
