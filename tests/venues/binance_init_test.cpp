@@ -107,7 +107,7 @@ TEST_CASE("Init takes lots and holdings from Binance, and tallyd then trades on 
   REQUIRE(binance.prints("status", "No problems"));
   CHECK(binance.venue.orders() == 0);
   binance.price = 50'001;
-  REQUIRE(binance.prints("subscription list", "0.007992"));  // four lots, less the fee
+  REQUIRE(binance.prints("subscription list", "0.987012"));  // 494 lots, less the fee
   CHECK(binance.prints("reconcile", "is clean"));
   node.terminate(30'000);
 }
