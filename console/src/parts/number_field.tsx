@@ -15,9 +15,11 @@ export function useNumber(initial = '', rules: NumberRules = {}): NumberInput {
 export const useAmount = (initial = '', sign: NumberRules['sign'] = 'positive'): NumberInput =>
   useNumber(initial, { places: useContext(MoneyPlaces), sign });
 
+export const typed_percentage = (fraction = ''): string => fraction && times(fraction, '100');
+
 /** A fraction that the user types as a percentage: `initial` and `value` are 0.02 if the field shows 2. */
 export function usePercentage(initial = '', sign: NumberRules['sign'] = 'positive', most?: string): NumberInput {
-  const [text, set] = useState(initial && times(initial, '100'));
+  const [text, set] = useState(typed_percentage(initial));
   return { ...read_percentage(text, sign, most), text, set };
 }
 

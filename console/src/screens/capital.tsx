@@ -4,13 +4,13 @@ import type { CommandTold } from '../api';
 import { command, useRequest } from '../request';
 import { useStrategies } from '../request_strategy';
 import { useProducts } from '../configuration';
-import { percent, times } from '../decimal';
+import { percent } from '../decimal';
 import { fresh_name } from '../fresh_name';
 import { ConfirmedForm } from '../parts/confirmed_form';
 import { Dialog } from '../parts/dialog';
 import { Amount, Money } from '../parts/figures';
 import { SourceField } from '../parts/name_fields';
-import { NumberField, useAmount, useNumber, usePercentage } from '../parts/number_field';
+import { NumberField, typed_percentage, useAmount, useNumber, usePercentage } from '../parts/number_field';
 import { useWatch } from '../watch';
 import { Pay } from './pay';
 
@@ -103,7 +103,7 @@ export function Follow({ investor, free, close }: Props): JSX.Element {
   const risk = usePercentage(usual_risk);
   const [suggested, suggest] = useState(usual_risk);
   useEffect(() => {
-    if (risk.value === suggested) risk.set(usual_risk ? times(usual_risk, '100') : ''); // a value that the user typed is kept
+    if (risk.value === suggested) risk.set(typed_percentage(usual_risk)); // a value that the user typed is kept
     suggest(usual_risk);
   }, [usual_risk]);
   // A program needs no stop if it invests the whole capital.
