@@ -1,7 +1,7 @@
 // A regular file that is hashed while it is read.
 //
-// A small file is loaded whole, so that its readers can start again without another read. Of a large file, a second thread loads
-// and hashes the window that follows the current one.
+// A small file is loaded whole, so that its readers can start again without another read. A large file is read in windows, and a
+// second thread loads and hashes the next window.
 #pragma once
 
 #include <future>

@@ -28,7 +28,7 @@ class IndicatorCache {
  public:
   static constexpr std::size_t default_bytes_max = std::size_t{128} << 20;
 
-  // `time_steps`: the most bars that one indicator gets in a run, including the warm-up.
+  // `time_steps`: the maximum number of bars per indicator in a run, including the warm-up.
   explicit IndicatorCache(std::size_t time_steps, std::size_t bytes_max = default_bytes_max)
       : time_steps_(time_steps), bytes_left_(bytes_max) {}
 
