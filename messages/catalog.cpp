@@ -13,16 +13,11 @@ using namespace shape;
 
 constexpr std::size_t type_count = boost::mp11::mp_size<Types>::value;
 
-constexpr auto rows = [] {
-  std::array<CatalogRow, type_count> table{};
-  std::size_t filled = 0;
-  boost::mp11::mp_for_each<boost::mp11::mp_transform<std::type_identity, Types>>([&]<class M>(std::type_identity<M>) {
-    table[filled] = {type_name<M>(), M::about, alternative_of<M>};
-    ++filled;
-  });
+constexpr auto rows = []<class... M>(boost::mp11::mp_list<M...>) {
+  std::array table{CatalogRow{type_name<M>(), M::about, alternative_of<M>}...};
   std::sort(table.begin(), table.end(), [](const CatalogRow& a, const CatalogRow& b) { return a.about.number < b.about.number; });
   return table;
-}();
+}(Types{});
 
 constexpr std::size_t number_max = rows.back().about.number;
 
@@ -55,48 +50,35 @@ constexpr std::string_view take_word(std::string_view& words) {
   return word;
 }
 
-template <class M>
-consteval bool key_names_fields() {
-  std::string_view words = M::about.key;
-  if (words.empty()) return false;
-  while (!words.empty()) {
-    const std::string_view word = take_word(words);
-    bool found = false;
-    for_each_member<M>([&](auto member) {
-      using Field = member_type<M, decltype(member)>;
-      found |= (KeyField<Field> || std::same_as<Field, bool>) && word == member.name;
-    });
-    if (!found) return false;
-  }
-  return M::about.version >= 1 && !M::about.topic.empty();
+// The position in `fields` of the field that is part number `part` of `key`, or the number of fields if there is none.
+constexpr std::size_t key_position(std::string_view key, std::size_t part, std::span<const std::string_view> fields) {
+  for (; part > 0; --part) take_word(key);
+  return static_cast<std::size_t>(std::find(fields.begin(), fields.end(), take_word(key)) - fields.begin());
 }
-static_assert([]<class... M>(std::type_identity<boost::mp11::mp_list<M...>>) { return (key_names_fields<M>() && ...); }(
-                  std::type_identity<Types>{}),
-              "About::key names a field that is not described or cannot identify a fact, or a version or topic is missing");
+
+static_assert(std::ranges::all_of(rows, [](const CatalogRow& row) { return row.about.version >= 1 && !row.about.topic.empty(); }),
+              "a version or topic is missing");
 
 constexpr CatalogRow opaque_row{"Opaque", {0, 0, Layer::system, "system.opaque", "", 0}, 0};
 static_assert(std::same_as<std::variant_alternative_t<opaque_row.alternative, AnyMessage>, Opaque>);
 
 template <class Field>
 [[gnu::noinline]] void append_key_part(std::string& key, const Field& field) {  // shared by all messages with such a field
-  key += '/' + key_part(field);
+  static_assert(KeyField<Field> || std::same_as<Field, bool>, "About::key names a field that cannot identify a fact");
+  if constexpr (std::same_as<Field, bool>) key += field ? "/true" : "/false";
+  else key += '/' + key_part(field);
 }
 
-template <class M>
-std::string key_of(const M& message) {
-  std::string key(type_name<M>());
-  std::string_view words = M::about.key;
-  while (!words.empty()) {
-    const std::string_view word = take_word(words);
-    for_each_member<M>([&](auto member) {
-      if constexpr (KeyField<member_type<M, decltype(member)>>)
-        if (word == member.name) append_key_part(key, message.*(member.pointer));
-      if constexpr (std::same_as<member_type<M, decltype(member)>, bool>)
-        if (word == member.name) key += message.*(member.pointer) ? "/true" : "/false";
-    });
-  }
-  return key;
+template <class M, std::size_t Part = 0>
+void append_key(std::string& key, const void* message) {
+  constexpr std::size_t position = key_position(M::about.key, Part, field_names<M>);
+  static_assert(position < member_count<M>, "About::key is empty, or names a field that is not described");
+  append_key_part(key, static_cast<const M*>(message)->*boost::mp11::mp_at_c<members<M>, position>::pointer);
+  if constexpr (std::cmp_less(Part, std::ranges::count(M::about.key, ' '))) append_key<M, Part + 1>(key, message);
 }
+
+// By alternative, without Opaque.
+constexpr auto key_writers = []<class... M>(boost::mp11::mp_list<M...>) { return std::array{append_key<M>...}; }(Types{});
 
 }  // namespace
 
@@ -117,14 +99,11 @@ const CatalogRow& row_of(const Message& message) {
 }
 
 std::string idempotency_key(const Message& message) {
-  return visit_message(
-      []<class M>(const M& body) -> std::string {
-        if constexpr (std::same_as<M, Opaque>)
-          return "Opaque/" + std::to_string(body.number) + '/' + std::to_string(body.version);
-        else
-          return key_of(body);
-      },
-      message);
+  if (const auto* opaque = std::get_if<Opaque>(&message))
+    return "Opaque/" + std::to_string(opaque->number) + '/' + std::to_string(opaque->version);
+  std::string key(row_of(message).name);
+  key_writers[message.index() - 1](key, message.address());
+  return key;
 }
 
 }  // namespace tally

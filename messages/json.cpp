@@ -34,10 +34,7 @@ const json::value& field_at(const json::object& object, std::string_view name, c
 }
 
 void refuse_other_fields(const json::object& object, const JsonPath& path, std::initializer_list<std::string_view> known) {
-  for (const auto& entry : object) {
-    const std::string_view key(entry.key().data(), entry.key().size());
-    if (std::find(known.begin(), known.end(), key) == known.end()) (path / key).refuse("unknown field");
-  }
+  json_codec::refuse_unknown_fields(object, path, {}, known);
 }
 
 template <class T>
@@ -54,33 +51,32 @@ constexpr std::string_view version_key = "schema_version";
 
 template <class... M>
 consteval bool no_field_has_an_envelope_key(std::type_identity<boost::mp11::mp_list<M...>>) {
-  bool taken = false;
-  const auto look = [&]<class T>(std::type_identity<T>) {
-    shape::for_each_member<T>([&](auto member) {
-      const std::string_view name = member.name;
-      taken |= name == "message" || name == "schema_version";
-    });
-  };
-  (look(std::type_identity<M>{}), ...);
-  return !taken;
+  for (const auto names : {std::span<const std::string_view>(shape::field_names<M>)...})
+    for (const std::string_view name : names)
+      if (name == message_key || name == version_key) return false;
+  return true;
 }
 static_assert(no_field_has_an_envelope_key(std::type_identity<shape::Types>{}), "a field has the name of an envelope key");
 
-using ReadFields = Message (*)(const json::value&, const JsonPath&);
+template <class M>
+void read_fields(const json::value& value, const JsonPath& path, void* body) {
+  json_codec::read_members(value, path, *static_cast<M*>(body), {message_key, version_key});
+}
 
 template <class M>
-Message read_fields(const json::value& value, const JsonPath& path) {
-  M body{};
-  json_codec::read_members(value, path, body, {message_key, version_key});
-  return body;
+void write_fields(const void* body, json::object& out) {
+  json_codec::write_members(*static_cast<const M*>(body), out);
 }
 
+struct FieldCodec {
+  void (*read)(const json::value&, const JsonPath&, void* body);
+  void (*write)(const void* body, json::object&);
+};
+
 // By alternative; Opaque has none of its own.
-template <class... M>
-constexpr std::array<ReadFields, sizeof...(M) + 1> field_readers(std::type_identity<boost::mp11::mp_list<M...>>) {
-  return {nullptr, read_fields<M>...};
-}
-constexpr auto readers = field_readers(std::type_identity<shape::Types>{});
+constexpr auto codecs = []<class... M>(boost::mp11::mp_list<M...>) {
+  return std::array{FieldCodec{}, FieldCodec{read_fields<M>, write_fields<M>}...};
+}(shape::Types{});
 
 Message read_opaque(const json::object& object, const JsonPath& path) {
   refuse_other_fields(object, path, {message_key, "number", version_key, "bytes"});
@@ -104,7 +100,9 @@ Message read_message_json(const json::value& value, const JsonPath& path) {
       (path / version_key)
           .refuse("is newer than version " + std::to_string(row->about.version) + ", the newest that this program supports");
   }
-  return readers[row->alternative](value, path);
+  Message message;
+  codecs[row->alternative].read(value, path, message.reset(row->alternative));
+  return message;
 }
 
 // ---- entries ----
@@ -133,19 +131,16 @@ Event event_from_json(const json::value& value, const JsonPath& path) {
 
 json::value to_json(const Message& message) {
   json::object out;
-  out.emplace(message_key, row_of(message).name);
-  visit_message(
-      [&]<class M>(const M& body) {
-        if constexpr (std::same_as<M, Opaque>) {
-          out.emplace("number", body.number);
-          out.emplace(version_key, body.version);
-          out.emplace("bytes", to_hex(body.bytes));
-        } else {
-          out.emplace(version_key, M::about.version);
-          json_codec::write_members(body, out);
-        }
-      },
-      message);
+  const CatalogRow& row = row_of(message);
+  out.emplace(message_key, row.name);
+  if (const auto* opaque = std::get_if<Opaque>(&message)) {
+    out.emplace("number", opaque->number);
+    out.emplace(version_key, opaque->version);
+    out.emplace("bytes", to_hex(opaque->bytes));
+  } else {
+    out.emplace(version_key, row.about.version);
+    codecs[row.alternative].write(message.address(), out);
+  }
   return out;
 }
 

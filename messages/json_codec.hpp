@@ -27,16 +27,23 @@ using namespace shape;
 template <class T>
 json::value write(const T& value);
 
+void add_field(std::string_view name, json::value&& value, json::object& out);
+
+// Not inlined, so that all fields of one type share its code.
+template <class Field>
+[[gnu::noinline]] void write_field(const char* name, const Field& field, json::object& out) {
+  if constexpr (is_optional<Field>) {
+    if (field) add_field(name, write(*field), out);
+  } else {
+    add_field(name, write(field), out);
+  }
+}
+
 template <Described T>
 void write_members(const T& value, json::object& out) {
-  for_each_member<T>([&](auto member) {
-    const auto& field = value.*(member.pointer);
-    if constexpr (is_optional<std::remove_cvref_t<decltype(field)>>) {
-      if (field) out.emplace(member.name, write(*field));
-    } else {
-      out.emplace(member.name, write(field));
-    }
-  });
+  [&]<template <class...> class List, class... Member>(List<Member...>) {
+    (write_field(Member::name, value.*Member::pointer, out), ...);
+  }(members<T>{});
 }
 
 // A map by text is an object; by anything else, an array of [key, value].
@@ -44,7 +51,7 @@ template <AnyMap M>
 json::value write_map(const M& map) {
   if constexpr (TextLike<typename M::key_type>) {
     json::object out;
-    for (const auto& [key, value] : map) out.emplace(as_utf8(field_text(key)), write(value));
+    for (const auto& [key, value] : map) add_field(as_utf8(field_text(key)), write(value), out);
     return out;
   } else {
     json::array out;
@@ -106,15 +113,12 @@ T parse_text(std::string_view text) {
   else return T(text);
 }
 
+// The index of the string `value` in `names`.
+std::size_t read_choice(const json::value& value, const JsonPath& path, std::span<const std::string_view> names);
+
 template <Enumeration E>
 E read_enumeration(const json::value& value, const JsonPath& path) {
-  const std::string_view text = read_string(value, path);
-  E result{};
-  if (boost::describe::enum_from_string(std::string(text).c_str(), result)) return result;
-  std::string names;
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<E>>(
-      [&](auto e) { names += names.empty() ? e.name : std::string(", ") + e.name; });
-  path.refuse("must be one of " + names);
+  return enumerator_values<E>[read_choice(value, path, enumerator_names<E>)];
 }
 
 template <TextLike T>
@@ -129,34 +133,37 @@ T read_text(const json::value& value, const JsonPath& path) {
   }
 }
 
-template <Described T>
-inline constexpr auto field_names = []<template <class...> class List, class... Member>(List<Member...>) {
-  return std::array<std::string_view, sizeof...(Member)>{Member::name...};
-}(members<T>{});
+void refuse_unknown_fields(const json::object& object, const JsonPath& path, std::span<const std::string_view> names,
+                           std::initializer_list<std::string_view> also);
 
-inline void refuse_unknown_fields(const json::object& object, const JsonPath& path, std::span<const std::string_view> names,
-                                  std::initializer_list<std::string_view> also) {
-  for (const auto& entry : object) {
-    const std::string_view key(entry.key().data(), entry.key().size());
-    if (std::find(also.begin(), also.end(), key) == also.end() && std::find(names.begin(), names.end(), key) == names.end())
-      (path / key).refuse("unknown field");
+// Reads the fields of one JSON object in the order of `names`. The first `required` of them must be present unless optional.
+class FieldReader {
+ public:
+  FieldReader(const json::value& value, const JsonPath& path, std::span<const std::string_view> names, std::size_t required,
+              std::initializer_list<std::string_view> also);
+
+  template <class Field>
+  [[gnu::noinline]] void read_next(Field& field) {
+    if (const json::value* value = next(is_optional<Field>)) read(*value, field_path_, field);
   }
-}
+
+ private:
+  const json::value* next(bool optional);
+
+  const json::object* object_;
+  JsonPath field_path_;
+  std::span<const std::string_view> names_;
+  std::size_t required_;
+  std::size_t position_ = 0;
+};
 
 // `also`: keys beside the described ones that the caller reads itself.
 template <Described T>
 void read_members(const json::value& value, const JsonPath& path, T& out, std::initializer_list<std::string_view> also = {}) {
-  if (!value.is_object()) path.refuse("must be an object");
-  const json::object& object = value.get_object();
-  refuse_unknown_fields(object, path, field_names<T>, also);
-  std::size_t position = 0;
-  for_each_member<T>([&](auto member) {
-    using Field = member_type<T, decltype(member)>;
-    const json::value* field = object.if_contains(member.name);
-    const bool required = position++ < required_members<T>() && !is_optional<Field>;
-    if (field) read(*field, path / member.name, out.*(member.pointer));
-    else if (required) (path / member.name).refuse("missing");
-  });
+  FieldReader fields(value, path, field_names<T>, required_members<T>(), also);
+  [&]<template <class...> class List, class... Member>(List<Member...>) {
+    (fields.read_next(out.*Member::pointer), ...);
+  }(members<T>{});
 }
 
 template <class T>

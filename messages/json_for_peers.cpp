@@ -1,26 +1,18 @@
 #include "messages/json_for_peers.hpp"
 
 #include "messages/formats.hpp"
-#include "messages/shape.hpp"
+#include "messages/type_table.hpp"
 
 namespace tally {
 namespace {
 
 void remove_unused_version(const Message& message, boost::json::object& body) {
   if (format_of(message) >= newest_format) return;
-  visit_message(
-      [&]<class M>(const M&) {
-        if constexpr (!std::same_as<M, Opaque>) {
-          if constexpr (M::about.since == newest_format && M::about.version > 1) {
-            body["schema_version"] = M::about.version - 1;
-            std::size_t position = 0;
-            shape::for_each_member<M>([&](auto member) {
-              if (++position > M::about.earlier[M::about.version - 2].fields) body.erase(member.name);
-            });
-          }
-        }
-      },
-      message);
+  const CatalogRow& row = row_of(message);
+  if (row.about.since != newest_format || row.about.version == 1) return;
+  body["schema_version"] = row.about.version - 1;
+  const std::size_t earlier_fields = row.about.earlier[row.about.version - 2].fields;
+  for (const std::string_view name : type_table::type_of(row).names.subspan(earlier_fields)) body.erase(name);
 }
 
 }  // namespace

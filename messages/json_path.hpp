@@ -22,6 +22,7 @@ struct JsonPath {
     return parent->text() + (field.empty() ? "[" + std::to_string(index) + "]" : "." + std::string(field.substr(0, 64)));
   }
   [[noreturn]] void refuse(const std::string& why) const { throw JsonError(text() + ": " + why); }
+  [[noreturn, gnu::noinline]] void refuse(const char* why) const { refuse(std::string(why)); }
 };
 
 }  // namespace tally

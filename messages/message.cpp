@@ -18,12 +18,18 @@ void copy_into(AnyMessage& empty, const void* body) {
   empty.emplace<alternative_of<M>>(*static_cast<const M*>(body));
 }
 
+template <class M>
+void* reset_to(AnyMessage& message) {
+  return &message.emplace<alternative_of<M>>();
+}
+
 template <class>
 struct Constructors;
 template <class... Ms>
 struct Constructors<std::variant<Ms...>> {
   static constexpr std::array move{move_into<Ms>...};
   static constexpr std::array copy{copy_into<Ms>...};
+  static constexpr std::array reset{reset_to<Ms>...};
 };
 
 }  // namespace
@@ -40,8 +46,16 @@ Message::Message(std::size_t alternative, const void* copied) {
 
 Message::Message(const Message& other) : Message(other.index(), other.address()) {}
 Message::Message(Message&& other) noexcept : Message(other.index(), const_cast<void*>(other.address())) {}
-Message& Message::operator=(Message&&) noexcept = default;
 Message::~Message() = default;
+
+void* Message::reset(std::size_t alternative) { return Constructors<AnyMessage>::reset.at(alternative)(*this); }
+
+Message& Message::operator=(Message&& other) noexcept {
+  if (this == &other) return *this;
+  emplace<alternative_of<Opaque>>();
+  if (!other.valueless_by_exception()) Constructors<AnyMessage>::move[other.index()](*this, const_cast<void*>(other.address()));
+  return *this;
+}
 
 Message& Message::operator=(const Message& other) {
   if (index() != other.index() || valueless_by_exception()) return *this = Message(other);

@@ -103,14 +103,23 @@ using AnyMessage = std::variant<
     // venues
     VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned>;
 
+// The number of alternatives if M is none of them. The builtin avoids one template instance for each pair of types.
 template <class M, class... Alternatives>
-constexpr bool is_alternative(const std::variant<Alternatives...>*) {
-  return (std::is_same_v<M, Alternatives> || ...);
+constexpr std::size_t find_alternative(const std::variant<Alternatives...>*) {
+  constexpr bool matches[] = {__is_same(M, Alternatives)..., true};
+  std::size_t index = 0;
+  while (!matches[index]) ++index;
+  return index;
+}
+
+template <class M, class... Alternatives>
+constexpr bool is_alternative(const std::variant<Alternatives...>* variant) {
+  return find_alternative<M>(variant) < sizeof...(Alternatives);
 }
 
 // The index of a message type in the variant.
 template <class M>
-inline constexpr std::size_t alternative_of = boost::mp11::mp_find<AnyMessage, M>::value;
+inline constexpr std::size_t alternative_of = find_alternative<M>(static_cast<const AnyMessage*>(nullptr));
 
 // A variant whose constructors, assignments and destructor are compiled once. The library's variant is a recursive union, so its
 // own constructor instantiates one template for each alternative that precedes the constructed one, in every source.
@@ -126,12 +135,15 @@ struct Message : AnyMessage {
   explicit Message(std::in_place_type_t<M> type, Arguments&&... arguments)
       : AnyMessage(type, std::forward<Arguments>(arguments)...) {}
   template <class M>
-  requires(is_alternative<std::remove_cvref_t<M>>(static_cast<const AnyMessage*>(nullptr))) Message(M&& message)
+  requires(alternative_of<std::remove_cvref_t<M>> < std::variant_size_v<AnyMessage>) Message(M&& message)
       : Message(alternative_of<std::remove_cvref_t<M>>,
                 static_cast<std::conditional_t<std::is_same_v<M, std::remove_cvref_t<M>>, void*, const void*>>(&message)) {}
 
   // The address of the held message. The standard does not promise that it is the variant's own, so the constructors assert it.
   const void* address() const { return static_cast<const AnyMessage*>(this); }
+
+  // Replaces the held message by a value-initialized one of this alternative, and returns its address.
+  void* reset(std::size_t alternative);
 
  private:
   Message(std::size_t alternative, void* moved) noexcept;

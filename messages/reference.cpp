@@ -6,13 +6,15 @@
 #include <map>
 
 #include "messages/catalog.hpp"
-#include "messages/json_codec.hpp"
+#include "messages/json.hpp"
 #include "messages/topics.hpp"
+#include "messages/type_table.hpp"
 
 namespace tally {
 namespace {
 
-using namespace shape;
+using type_table::Kind;
+using type_table::Type;
 
 // The event list that the signal trader's specification asks for by name.
 constexpr std::array<std::string_view, 17> signal_trader_events{
@@ -50,25 +52,16 @@ constexpr LayerText layers[] = {
 // "struct PriceTag" names a Price, "struct InvestorTag" an InvestorId.
 std::string_view without_tag(std::string_view name) { return name.substr(0, name.size() - std::string_view("Tag").size()); }
 
-template <class Tag, class Rep, int Scale>
-std::string tagged(std::type_identity<Decimal<Tag, Rep, Scale>>) {
-  return std::string(without_tag(type_name<Tag>()));
-}
-template <class Tag>
-std::string tagged(std::type_identity<Id<Tag>>) {
-  return std::string(without_tag(type_name<Tag>())) + "Id";
-}
-template <class Tag, std::size_t Capacity>
-std::string tagged(std::type_identity<Token<Tag, Capacity>>) {
-  const std::string name(without_tag(type_name<Tag>()));
-  return name.ends_with("Hash") ? name : name + (std::same_as<Token<Tag, Capacity>, IdempotencyKey> ? "Key" : "Id");
+std::string tagged(const Type& type) {
+  const std::string name(without_tag(type.name));
+  if (type.kind == Kind::decimal || name.ends_with("Hash")) return name;
+  return name + (name == "Idempotency" ? "Key" : "Id");
 }
 
 // Tables of the structs and enumerations that fields are made of, by name; filled as they are met.
 using Parts = std::map<std::string, std::string, std::less<>>;
 
-template <Described T>
-std::string fields_table(Parts& parts);
+std::string fields_table(const Type& type, const boost::json::object& defaults, Parts& parts);
 
 std::string anchor(std::string_view name) {
   std::string lower(name);
@@ -77,80 +70,48 @@ std::string anchor(std::string_view name) {
   return "[" + std::string(name) + "](#" + lower + ")";
 }
 
-template <Enumeration E>
-std::string enumerators() {
+std::string enumerators(const Type& type) {
   std::string text;
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<E>>([&](auto e) {
-    text += (text.empty() ? "`" : ", `") + std::string(e.name) + "` " + std::to_string(static_cast<std::uint64_t>(e.value));
-  });
+  for (std::size_t i = 0; i < type.names.size(); ++i)
+    text += (text.empty() ? "`" : ", `") + std::string(type.names[i]) + "` " + std::to_string(type.numbers[i]);
   return text + "\n";
 }
 
-template <class T>
-std::string type_text(Parts& parts) {
-  if constexpr (std::same_as<T, bool>) return "true or false";
-  else if constexpr (std::same_as<T, std::string>) return "text";
-  else if constexpr (std::same_as<T, Direction>) return "-1, 0 or 1";
-  else if constexpr (std::same_as<T, IntentId> || std::same_as<T, BatchId> || std::same_as<T, EntityRef> || std::same_as<T, Time> ||
-                     std::same_as<T, Symbol>)
-    return std::string(type_name<T>());
-  else if constexpr (AnyDecimal<T> || Name<T> || AnyToken<T>) return tagged(std::type_identity<T>{});
-  else if constexpr (Number<T>)
-    return (std::is_signed_v<T> ? "integer, " : "integer ≥ 0, ") + std::to_string(8 * sizeof(T)) + " bits";
-  else if constexpr (AnyOptional<T>) return type_text<typename T::value_type>(parts) + ", optional";
-  else if constexpr (AnyIndirect<T>) return type_text<typename T::value_type>(parts);
-  else if constexpr (Sequence<T>) return "list of " + type_text<typename T::value_type>(parts);
-  else if constexpr (requires { T::about; }) return anchor(type_name<T>());
-  else {
-    const std::string name(type_name<T>());
-    if (!parts.contains(name)) {
-      if constexpr (Enumeration<T>) parts[name] = enumerators<T>();
-      else parts[name] = fields_table<T>(parts);
-    }
-    return anchor(name);
+std::string type_text(const Type& type, Parts& parts) {
+  const std::string name(type.name);
+  switch (type.kind) {
+    case Kind::boolean: return "true or false";
+    case Kind::text: return "text";
+    case Kind::direction: return "-1, 0 or 1";
+    case Kind::intent_id:
+    case Kind::batch_id:
+    case Kind::entity_ref:
+    case Kind::time:
+    case Kind::symbol: return name;
+    case Kind::decimal:
+    case Kind::id:
+    case Kind::token: return tagged(type);
+    case Kind::signed_integer: return "integer, " + std::to_string(type.size) + " bits";
+    case Kind::unsigned_integer: return "integer ≥ 0, " + std::to_string(type.size) + " bits";
+    case Kind::optional: return type_text(*type.element, parts) + ", optional";
+    case Kind::list: return "list of " + type_text(*type.element, parts);
+    case Kind::message: break;
+    case Kind::enumeration:
+    case Kind::structure:
+      if (!parts.contains(name))
+        parts[name] = type.kind == Kind::enumeration ? enumerators(type) : fields_table(type, type.defaults(), parts);
   }
+  return anchor(name);
 }
 
-// What the fields hold where nothing was said.
-template <Described T>
-boost::json::object defaults_of() {
-  if constexpr (requires { T::about; }) return to_json(Message(T{})).as_object();
-  else {
-    boost::json::object defaults;
-    json_codec::write_members(T{}, defaults);
-    return defaults;
-  }
-}
-
-struct FieldText {
-  std::string_view name;
-  std::string (*type)(Parts&);
-  bool required;
-};
-
-std::string table_of(std::span<const FieldText> fields, const boost::json::object& defaults, Parts& parts) {
+std::string fields_table(const Type& type, const boost::json::object& defaults, Parts& parts) {
   std::string table = "| Field | Type | Default |\n|---|---|---|\n";
-  for (const FieldText& field : fields) {
-    const boost::json::value* value = field.required ? nullptr : defaults.if_contains(field.name);
-    const std::string fallback = field.required ? "" : value ? "`" + boost::json::serialize(*value) + "`" : "absent";
-    table += "| `" + std::string(field.name) + "` | " + field.type(parts) + " | " + fallback + " |\n";
+  for (std::size_t i = 0; i < type.fields.size(); ++i) {
+    const boost::json::value* value = defaults.if_contains(type.names[i]);
+    const std::string fallback = type.is_required(i) ? "" : value ? "`" + boost::json::serialize(*value) + "`" : "absent";
+    table += "| `" + std::string(type.names[i]) + "` | " + type_text(*type.fields[i], parts) + " | " + fallback + " |\n";
   }
   return table;
-}
-
-template <Described T>
-std::string fields_table(Parts& parts) {
-  static constexpr auto fields = [] {
-    std::array<FieldText, member_count<T>> texts{};
-    std::size_t position = 0;
-    for_each_member<T>([&](auto member) {
-      using Field = member_type<T, decltype(member)>;
-      texts[position] = {member.name, type_text<Field>, position < required_members<T>() && !is_optional<Field>};
-      ++position;
-    });
-    return texts;
-  }();
-  return table_of(fields, defaults_of<T>(), parts);
 }
 
 std::string key_text(std::string_view key) {
@@ -166,10 +127,11 @@ std::string section(std::string_view name, const About& about, const std::string
          (marked ? ". ★\n\n" : ".\n\n") + fields;
 }
 
-// By alternative; Opaque has no table.
-constexpr auto message_tables = []<class... M>(boost::mp11::mp_list<M...>) {
-  return std::array<std::string (*)(Parts&), sizeof...(M) + 1>{nullptr, fields_table<M>...};
-}(Types{});
+std::string message_table(const CatalogRow& row, Parts& parts) {
+  Message defaults;
+  defaults.reset(row.alternative);
+  return fields_table(type_table::type_of(row), to_json(defaults).as_object(), parts);
+}
 
 }  // namespace
 
@@ -179,7 +141,7 @@ std::string message_reference() {
   for (const LayerText& layer : layers) {
     page += "\n## " + std::string(layer.title) + "\n\n" + std::string(layer.text) + "\n";
     for (const CatalogRow& row : catalog())
-      if (row.about.layer == layer.layer) page += section(row.name, row.about, message_tables[row.alternative](parts));
+      if (row.about.layer == layer.layer) page += section(row.name, row.about, message_table(row, parts));
   }
   page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](topics.md).\n\n| Topic | Messages |\n|---|---|\n";
   for (const TopicRow& row : topics()) {

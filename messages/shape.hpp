@@ -2,6 +2,7 @@
 // page distinguish. Anything else does not compile, so nothing can be recorded that one of them cannot carry.
 #pragma once
 
+#include <array>
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
 #include <boost/describe.hpp>
@@ -118,28 +119,41 @@ inline constexpr std::size_t member_count = boost::mp11::mp_size<members<T>>::va
 template <class T, class Member>
 using member_type = std::remove_cvref_t<decltype(std::declval<T&>().*(Member::pointer))>;
 
-// Calls `visit(member)` for every described member; member.name and member.pointer are constants.
+// Calls `visit(member)` for every described member; member.name and member.pointer are constants. A generic lambda is
+// compiled once for each member, so code that serves many structs should expand members<T> as a pack instead.
 template <Described T, class Visit>
 constexpr void for_each_member(Visit&& visit) {
   boost::mp11::mp_for_each<members<T>>(visit);
 }
 
+template <Enumeration E>
+inline constexpr auto enumerator_values = []<template <class...> class List, class... Enumerator>(List<Enumerator...>) {
+  return std::array<E, sizeof...(Enumerator)>{Enumerator::value...};
+}(boost::describe::describe_enumerators<E>{});
+
+// The names in a list of described members or enumerators.
+template <template <class...> class List, class... Descriptor>
+consteval std::array<std::string_view, sizeof...(Descriptor)> described_names(List<Descriptor...>) {
+  return {Descriptor::name...};
+}
+template <Enumeration E>
+inline constexpr auto enumerator_names = described_names(boost::describe::describe_enumerators<E>{});
+template <Described T>
+inline constexpr auto field_names = described_names(members<T>{});
+
 // Whether `value` is one of E's described numbers.
 template <Enumeration E>
 constexpr bool is_described(E value) {
-  bool found = false;
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<E>>(
-      [&](auto enumerator) { found |= enumerator.value == value; });
-  return found;
+  return [value]<template <class...> class List, class... Enumerator>(List<Enumerator...>) {
+    return ((Enumerator::value == value) || ...);
+  }(boost::describe::describe_enumerators<E>{});
 }
 
 template <Enumeration E>
 constexpr std::string_view enumerator_name(E value) {
-  std::string_view name;
-  boost::mp11::mp_for_each<boost::describe::describe_enumerators<E>>([&](auto enumerator) {
-    if (enumerator.value == value) name = enumerator.name;
-  });
-  return name;
+  for (std::size_t i = enumerator_values<E>.size(); i-- > 0;)
+    if (enumerator_values<E>[i] == value) return enumerator_names<E>[i];
+  return {};
 }
 
 // How many leading members have no default. A nested struct may say so by a constant `required`, as About does.

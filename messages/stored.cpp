@@ -18,24 +18,21 @@ struct Reader {
 // Where `message` is an M already, its memory serves again.
 template <class M>
 void read_as(std::uint16_t version, std::span<const std::byte> payload, Message& message) {
-  M* body = std::get_if<M>(&message);
-  stored::read_payload(version, payload, body ? *body : message.emplace<M>());
+  void* body = message.index() == alternative_of<M> ? const_cast<void*>(message.address()) : message.reset(alternative_of<M>);
+  stored::read_payload(version, payload, *static_cast<M*>(body));
 }
 
-constexpr std::size_t number_max = [] {
-  std::size_t max = 0;
-  boost::mp11::mp_for_each<boost::mp11::mp_transform<std::type_identity, shape::Types>>(
-      [&]<class M>(std::type_identity<M>) { max = std::max<std::size_t>(max, M::about.number); });
-  return max;
-}();
-
 // By number; a hole reads as unknown.
-constexpr auto readers = [] {
-  std::array<Reader, number_max + 1> table{};
-  boost::mp11::mp_for_each<boost::mp11::mp_transform<std::type_identity, shape::Types>>(
-      [&]<class M>(std::type_identity<M>) { table[M::about.number] = {read_as<M>, M::about.version}; });
+constexpr auto readers = []<class... M>(boost::mp11::mp_list<M...>) {
+  std::array<Reader, std::max({M::about.number...}) + 1> table{};
+  ((table[M::about.number] = {read_as<M>, M::about.version}), ...);
   return table;
-}();
+}(shape::Types{});
+
+template <class M>
+[[gnu::noinline]] void store_whole(const M& body, StoreWriter& out) {  // one copy for messages and for events
+  stored::store(body, out);
+}
 
 void store_body(const Message& message, StoreWriter& out) {
   visit_message(
@@ -45,7 +42,7 @@ void store_body(const Message& message, StoreWriter& out) {
           out.reserve(body.bytes.size());
           out.put_bytes(body.bytes.data(), body.bytes.size());
         } else {
-          stored::store(body, out);
+          store_whole(body, out);
         }
       },
       message);
@@ -75,7 +72,7 @@ void store_envelope(const Entry& entry, StoreWriter& out) {
 template <class M>
 void store_fields(const M& body, OldestVersion oldest, StoreWriter& out) {
   const std::size_t count = oldest.fields;
-  if (count == shape::member_count<M>) return stored::store(body, out);
+  if (count == shape::member_count<M>) return store_whole(body, out);
   if constexpr (HasStoredForm<M>)
     if (oldest.version >= StoredForm<M>::since_version) return StoredForm<M>::store(body, out, count);
   std::size_t at = 0;
@@ -84,27 +81,31 @@ void store_fields(const M& body, OldestVersion oldest, StoreWriter& out) {
   });
 }
 
+[[gnu::noinline]] auto open_body(std::uint16_t number, std::uint16_t version, StoreWriter& out) {
+  out.put_varint(number);
+  out.put_varint(version);
+  return out.open_payload();
+}
+
 void store_event(const Event& event, StoreWriter& out) {
   stored::store(event.stream, out);
   out.reserve(3 * varint_size_max);
   out.put_varint(event.stream_sequence);
-  const auto put_body = [&](std::uint16_t number, std::uint16_t version, auto store) {
-    out.put_varint(number);
-    out.put_varint(version);
-    const auto payload = out.open_payload();
-    store();
-    out.close_payload(payload);
-  };
-  visit_message(
+  out.close_payload(visit_message(
       [&]<class M>(const M& body) {
         if constexpr (std::same_as<M, Opaque>) {
-          put_body(body.number, body.version, [&] { store_body(event.body, out); });
+          const auto payload = open_body(body.number, body.version, out);
+          store_body(event.body, out);
+          return payload;
         } else {
           const OldestVersion said = oldest_version(body);
-          put_body(M::about.number, said.version, [&] { store_fields(body, said, out); });
+          const auto payload = open_body(M::about.number, said.version, out);
+          if constexpr (M::about.version == 1) store_whole(body, out);
+          else store_fields(body, said, out);
+          return payload;
         }
       },
-      event.body);
+      event.body));
 }
 
 // A wide entry does not fit the cache. Most messages fill only the front of an Event, and the gaps defeat the processor's own
@@ -141,7 +142,7 @@ void read_body(std::uint16_t number, std::uint16_t version, std::span<const std:
   if (number == 0 || version == 0) throw StoredError("type number and version must be at least 1");
   if (number < readers.size() && readers[number].read && version <= readers[number].version)
     readers[number].read(version, payload, message);
-  else message.emplace<Opaque>(number, version, std::vector(payload.begin(), payload.end()));
+  else message = Opaque{number, version, std::vector(payload.begin(), payload.end())};
 }
 
 void read_event(StoreReader& in, Event& event) {

@@ -43,6 +43,22 @@ inline constexpr std::size_t unbounded = std::numeric_limits<std::size_t>::max()
 
 // The most and the fewest bytes that a T can take.
 template <class T>
+constexpr std::size_t size_max();
+template <class T>
+constexpr std::size_t size_min();
+
+template <class T, template <class...> class List, class... Member>
+consteval std::size_t sum_of_maxima(List<Member...>) {
+  if (((size_max<member_type<T, Member>>() == unbounded) || ...)) return unbounded;
+  return (size_max<member_type<T, Member>>() + ... + 0);
+}
+
+template <class T, template <class...> class List, class... Member>
+consteval std::size_t sum_of_minima(List<Member...>) {
+  return (size_min<member_type<T, Member>>() + ... + 0);
+}
+
+template <class T>
 constexpr std::size_t size_max() {
   if constexpr (std::same_as<T, bool> || std::same_as<T, Direction>) return 1;
   else if constexpr (Enumeration<T> || Number<T> || std::same_as<T, Time>) return varint_size_max;
@@ -54,12 +70,7 @@ constexpr std::size_t size_max() {
     constexpr std::size_t inner = size_max<typename T::value_type>();
     return inner == unbounded ? unbounded : 1 + inner;
   } else if constexpr (Described<T>) {
-    std::size_t sum = 0;
-    for_each_member<T>([&](auto member) {
-      const std::size_t inner = size_max<member_type<T, decltype(member)>>();
-      sum = sum == unbounded || inner == unbounded ? unbounded : sum + inner;
-    });
-    return sum;
+    return sum_of_maxima<T>(members<T>{});
   } else return unbounded;
 }
 
@@ -68,9 +79,7 @@ constexpr std::size_t size_min() {
   if constexpr (AnyIndirect<T>) return size_min<typename T::value_type>();
   else if constexpr (AnyPair<T>) return size_min<typename T::first_type>() + size_min<typename T::second_type>();
   else if constexpr (Described<T>) {
-    std::size_t sum = 0;
-    for_each_member<T>([&](auto member) { sum += size_min<member_type<T, decltype(member)>>(); });
-    return sum;
+    return sum_of_minima<T>(members<T>{});
   } else return 1;
 }
 
@@ -101,7 +110,9 @@ inline void put(const T& value, StoreWriter& out) {
     if (value) put(*value, out);
   } else {
     static_assert(Described<T>, "not a type that can be stored: see messages/shape.hpp");
-    for_each_member<T>([&](auto member) { put(value.*(member.pointer), out); });
+    [&]<template <class...> class List, class... Member>(List<Member...>) {
+      (put(value.*Member::pointer, out), ...);
+    }(members<T>{});
   }
 }
 
@@ -136,7 +147,9 @@ inline void store(const T& value, StoreWriter& out) {
     if (value) store(*value, out);
   } else {
     static_assert(Described<T>, "not a type that can be stored: see messages/shape.hpp");
-    for_each_member<T>([&](auto member) { store(value.*(member.pointer), out); });
+    [&]<template <class...> class List, class... Member>(List<Member...>) {
+      (store(value.*Member::pointer, out), ...);
+    }(members<T>{});
   }
 }
 
@@ -248,7 +261,9 @@ inline void read(StoreReader& in, T& value) {
   else if constexpr (AnySet<T> || AnyMap<T>) read_ordered(in, value);
   else {
     static_assert(Described<T>, "not a type that can be stored: see messages/shape.hpp");
-    for_each_member<T>([&](auto member) { read(in, value.*(member.pointer)); });
+    [&]<template <class...> class List, class... Member>(List<Member...>) {
+      (read(in, value.*Member::pointer), ...);
+    }(members<T>{});
   }
 }
 
@@ -274,7 +289,7 @@ void read_payload(std::uint16_t version, std::span<const std::byte> payload, M& 
   } else if constexpr (requires { Upcaster<M>::read(version, in); }) {
     if (std::optional<M> older = Upcaster<M>::read(version, in)) message = std::move(*older);
     else read_leading(in, message);
-  } else {
+  } else if constexpr (M::about.version > 1) {
     read_leading(in, message);
   }
   in.finish();
