@@ -8,9 +8,23 @@
 
 #include "files/time_text.hpp"
 #include "messages/field_text.hpp"
+#include "messages/json_codec.hpp"
 #include "messages/utf8.hpp"
 
 namespace tally::api {
+
+template <class T>
+boost::json::value json_of(const T& value);
+
+// Not inlined, so that all fields of one type share its code.
+template <class Field>
+[[gnu::noinline]] void add_json_field(const char* name, const Field& field, boost::json::object& out) {
+  if constexpr (shape::is_optional<Field>) {
+    if (field) json_codec::add_field(name, json_of(*field), out);
+  } else {
+    json_codec::add_field(name, json_of(field), out);
+  }
+}
 
 template <class T>
 boost::json::value json_of(const T& value) {
@@ -46,14 +60,9 @@ boost::json::value json_of(const T& value) {
   } else {
     static_assert(Described<T>, "not a type that the API can tell");
     json::object out;
-    for_each_member<T>([&](auto member) {
-      const auto& field = value.*(member.pointer);
-      if constexpr (is_optional<std::remove_cvref_t<decltype(field)>>) {
-        if (field) out.emplace(member.name, json_of(*field));
-      } else {
-        out.emplace(member.name, json_of(field));
-      }
-    });
+    [&]<template <class...> class List, class... Member>(List<Member...>) {
+      (add_json_field(Member::name, value.*Member::pointer, out), ...);
+    }(members<T>{});
     return out;
   }
 }

@@ -3,6 +3,7 @@
 
 #include <boost/json/value.hpp>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,46 +28,51 @@ struct Type {
 };
 using TypePtr = std::shared_ptr<const Type>;
 
+struct MemberType {
+  std::string_view name;
+  TypePtr (*type)();
+  bool optional;
+};
+
+TypePtr unnamed_type(Type::Kind kind, TypePtr (*element)() = nullptr);
+TypePtr enumeration_type(std::string_view name, std::span<const std::string_view> words);
+TypePtr object_type(std::string_view name, std::initializer_list<MemberType> members);
+
 template <class T>
 TypePtr type_of() {
   using namespace shape;
   using Kind = Type::Kind;
-  const auto simple = [](Kind kind) { return std::make_shared<const Type>(Type{kind}); };
   if constexpr (std::same_as<T, boost::json::value>)
-    return simple(Kind::anything);
+    return unnamed_type(Kind::anything);
   else if constexpr (std::same_as<T, bool>)
-    return simple(Kind::flag);
+    return unnamed_type(Kind::flag);
   else if constexpr (AnyDecimal<T>)
-    return simple(Kind::decimal);
+    return unnamed_type(Kind::decimal);
   else if constexpr (std::same_as<T, Time>)
-    return simple(Kind::time);
+    return unnamed_type(Kind::time);
   else if constexpr (std::same_as<T, Direction>)
-    return simple(Kind::number);
+    return unnamed_type(Kind::number);
   else if constexpr (Number<T>)
-    return simple(sizeof(T) == 8 ? Kind::whole : Kind::number);
+    return unnamed_type(sizeof(T) == 8 ? Kind::whole : Kind::number);
   else if constexpr (Enumeration<T>) {
-    Type type{Kind::words, std::string(type_name<T>())};
-    boost::mp11::mp_for_each<boost::describe::describe_enumerators<T>>([&](auto e) { type.words.emplace_back(e.name); });
-    return std::make_shared<const Type>(std::move(type));
+    return enumeration_type(type_name<T>(), enumerator_names<T>);
   } else if constexpr (std::same_as<T, std::string> || std::same_as<T, IntentId> || std::same_as<T, BatchId> ||
                        std::same_as<T, EntityRef> || Name<T> || AnyToken<T>) {
-    return simple(Kind::text);
+    return unnamed_type(Kind::text);
   } else if constexpr (AnyOptional<T>)
     return type_of<typename T::value_type>();
   else if constexpr (AnyMap<T>)
-    return std::make_shared<const Type>(Type{Kind::map, {}, {}, {}, type_of<typename T::mapped_type>()});
+    return unnamed_type(Kind::map, type_of<typename T::mapped_type>);
   else if constexpr (AnyPair<T>)
-    return std::make_shared<const Type>(Type{Kind::list, {}, {}, {}, simple(Kind::anything)});
+    return unnamed_type(Kind::list, type_of<boost::json::value>);
   else if constexpr (Container<T>)
-    return std::make_shared<const Type>(Type{Kind::list, {}, {}, {}, type_of<typename T::value_type>()});
+    return unnamed_type(Kind::list, type_of<typename T::value_type>);
   else {
     static_assert(Described<T>, "not a type that the API can tell");
-    Type type{Kind::object, std::string(type_name<T>())};
-    for_each_member<T>([&](auto member) {
-      using Field = member_type<T, decltype(member)>;
-      type.members.push_back({member.name, type_of<Field>(), is_optional<Field>});
-    });
-    return std::make_shared<const Type>(std::move(type));
+    return []<template <class...> class List, class... Field>(List<Field...>) {
+      return object_type(type_name<T>(),
+                         {MemberType{Field::name, type_of<member_type<T, Field>>, is_optional<member_type<T, Field>>}...});
+    }(members<T>{});
   }
 }
 

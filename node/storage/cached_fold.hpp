@@ -24,6 +24,10 @@ void keep(const Journal& journal, Symbol shard, const std::string& what, const R
 constexpr std::string_view key_begin = "fold/";  // of its rows in the cache
 constexpr Offset worth_keeping = 1'024;          // minimum number of new entries before the state is cached again
 
+[[gnu::noinline]] inline void add_field_layout(const char* name, void (*add_type)(std::string&), std::string& out) {
+  add_type(out.append(name).append(":"));
+}
+
 // Appends a description of T's layout, so that a state cached by another version is never misread.
 template <class T>
 void add_layout(std::string& out) {
@@ -41,11 +45,9 @@ void add_layout(std::string& out) {
     return add_layout<typename T::value_type>(out);
   } else if constexpr (shape::Described<T>) {
     out += '{';
-    shape::for_each_member<T>([&](auto member) {
-      out += member.name;
-      out += ':';
-      add_layout<shape::member_type<T, decltype(member)>>(out);
-    });
+    [&]<template <class...> class List, class... Member>(List<Member...>) {
+      (add_field_layout(Member::name, add_layout<shape::member_type<T, Member>>, out), ...);
+    }(shape::members<T>{});
     out += '}';
   } else {
     out += typeid(T).name();
