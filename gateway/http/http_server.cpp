@@ -12,15 +12,13 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/ssl/context.hpp>
-#include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
-#include <boost/beast/ssl.hpp>
 #include <boost/beast/websocket.hpp>
-#include <boost/beast/websocket/ssl.hpp>
 #include <thread>
 
+#include "gateway/http/server_stream.hpp"
 #include "node/control/line_socket.hpp"
 
 namespace tally {
@@ -133,10 +131,9 @@ struct Bell {
 };
 
 // A WebSocket connection. It reads continuously and writes the handler's messages one at a time.
-template <class Stream>
-class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<Stream>> {
+class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
  public:
-  WebSocketSession(Stream stream, Serving& serving, std::shared_ptr<Counted> counted)
+  WebSocketSession(ServerStream stream, Serving& serving, std::shared_ptr<Counted> counted)
       : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), write_timer_(socket_.get_executor()) {}
 
   void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, Bell& bell) {
@@ -151,11 +148,11 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
     deflate.msg_size_threshold = worth_compressing;
     socket_.set_option(deflate);
     socket_.read_message_max(serving_.bounds.text_max);
-    bell.rings = [weak = this->weak_from_this()] {
+    bell.rings = [weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->write();
     };
     handler_ = std::move(handler);
-    socket_.async_accept(message, [self = this->shared_from_this()](error_code error) {
+    socket_.async_accept(message, [self = shared_from_this()](error_code error) {
       if (error) return;
       self->open_ = true;
       self->read();
@@ -165,7 +162,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
 
  private:
   void read() {
-    socket_.async_read(buffer_, [self = this->shared_from_this()](error_code error, std::size_t) {
+    socket_.async_read(buffer_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->end();
       const bool text = self->socket_.got_text();
       std::string heard = beast::buffers_to_string(self->buffer_.data());
@@ -187,11 +184,11 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
     writing_ = true;
     out_ = std::move(*next);
     write_timer_.expires_after(std::chrono::seconds(serving_.bounds.deaf_seconds));
-    write_timer_.async_wait([self = this->shared_from_this()](error_code error) {
+    write_timer_.async_wait([self = shared_from_this()](error_code error) {
       if (!error && self->writing_) beast::get_lowest_layer(self->socket_).close();
     });
     socket_.text(true);
-    socket_.async_write(asio::buffer(out_), [self = this->shared_from_this()](error_code error, std::size_t) {
+    socket_.async_write(asio::buffer(out_), [self = shared_from_this()](error_code error, std::size_t) {
       self->writing_ = false;
       self->write_timer_.cancel();
       if (error) return self->end();
@@ -202,7 +199,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
   void close(websocket::close_code why) {
     if (!open_) return;
     open_ = false;
-    socket_.async_close(why, [self = this->shared_from_this()](error_code) {});
+    socket_.async_close(why, [self = shared_from_this()](error_code) {});
   }
 
   void end() {
@@ -210,7 +207,7 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
     write_timer_.cancel();
   }
 
-  websocket::stream<Stream> socket_;
+  websocket::stream<ServerStream> socket_;
   Serving& serving_;
   std::shared_ptr<Counted> counted_;
   asio::steady_timer write_timer_;
@@ -221,23 +218,17 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession<St
   bool writing_ = false;
 };
 
-template <class Stream>
-class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
+class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  static constexpr bool secure = !std::same_as<Stream, beast::tcp_stream>;
-
-  HttpSession(Stream stream, tcp::endpoint peer, Serving& serving)
+  HttpSession(ServerStream stream, tcp::endpoint peer, Serving& serving)
       : stream_(std::move(stream)), peer_(std::move(peer)), serving_(serving), counted_(std::make_shared<Counted>(serving)) {}
 
   void begin() {
-    if constexpr (secure) {
-      beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
-      stream_.async_handshake(asio::ssl::stream_base::server, [self = this->shared_from_this()](error_code error) {
-        if (!error) self->read();
-      });
-    } else {
-      read();
-    }
+    if (!stream_.secure()) return read();
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
+    stream_.async_handshake([self = shared_from_this()](error_code error) {
+      if (!error) self->read();
+    });
   }
 
  private:
@@ -247,7 +238,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
     parser_->body_limit(serving_.bounds.body_max);
     // A connection that says nothing is kept a while; once a request begins it has its own time.
     beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
-    http::async_read(stream_, buffer_, *parser_, [self = this->shared_from_this()](error_code error, std::size_t) {
+    http::async_read(stream_, buffer_, *parser_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return self->refuse(error);
       self->take(self->parser_->release());
     });
@@ -272,13 +263,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
   }
 
   void take(Message message) {
-    if (websocket::is_upgrade(message) && serving_.upgrade) return upgrade(std::move(message));
+    if (websocket::is_upgrade(message) && serving_.upgrade) return upgrade(message);
     const unsigned version = message.version();
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
-    HttpRequest request = request_of(std::move(message), peer_, secure);
+    HttpRequest request = request_of(std::move(message), peer_, stream_.secure());
     const bool takes_gzip = request.takes_gzip;
     beast::get_lowest_layer(stream_).expires_never();  // whoever answers has bounds of his own
-    auto respond = [self = this->shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
+    auto respond = [self = shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
       // The caller's thread compresses the body, so that a large response does not delay other connections.
       auto response = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
       asio::post(self->stream_.get_executor(), [self, response = std::move(response)]() mutable {
@@ -294,13 +285,13 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
     }
   }
 
-  void upgrade(Message message) {
+  void upgrade(const Message& message) {
     const auto bell = std::make_shared<Bell>(Bell{stream_.get_executor()});
-    auto granted = serving_.upgrade(request_of(message, peer_, secure), Bell::wake(bell));
+    auto granted = serving_.upgrade(request_of(message, peer_, stream_.secure()), Bell::wake(bell));
     if (auto* refused = std::get_if<HttpAnswer>(&granted))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
-    const auto session = std::make_shared<WebSocketSession<Stream>>(std::move(stream_), serving_, counted_);
+    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), serving_, counted_);
     session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *bell);
   }
 
@@ -311,7 +302,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
   void send(http::response<http::string_body> response) {
     response_ = std::move(response);
     beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.idle_seconds));
-    http::async_write(stream_, response_, [self = this->shared_from_this()](error_code error, std::size_t) {
+    http::async_write(stream_, response_, [self = shared_from_this()](error_code error, std::size_t) {
       if (error) return;
       if (self->response_.need_eof()) return self->finish();
       self->response_ = {};
@@ -324,7 +315,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession<Stream>> {
     beast::get_lowest_layer(stream_).socket().shutdown(tcp::socket::shutdown_send, ignored);
   }
 
-  Stream stream_;
+  ServerStream stream_;
   const tcp::endpoint peer_;
   Serving& serving_;
   std::shared_ptr<Counted> counted_;
@@ -395,20 +386,10 @@ class HttpServer::Sockets {
       const tcp::endpoint peer = socket.remote_endpoint(gone);
       if (!gone && serving_.connections < serving_.bounds.connections_max) {
         socket.set_option(tcp::no_delay(true), gone);
-        begin(std::move(socket), peer);
+        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, serving_)->begin();
       }
       accept();
     });
-  }
-
-  void begin(tcp::socket socket, const tcp::endpoint& peer) {
-    beast::tcp_stream stream(std::move(socket));
-    if (tls_) {
-      using Secure = beast::ssl_stream<beast::tcp_stream>;
-      std::make_shared<HttpSession<Secure>>(Secure(std::move(stream), *tls_), peer, serving_)->begin();
-    } else {
-      std::make_shared<HttpSession<beast::tcp_stream>>(std::move(stream), peer, serving_)->begin();
-    }
   }
 
   Serving serving_;
