@@ -1,17 +1,17 @@
 # The stage on which scenarios play is pure, so tests of entities can link it too.
-tally_library(stage "job/scenarios/stage.cpp job/scenarios/play.cpp")
+tally_library(stage "-Og job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_actors tally_persistence)
 precompiled_header(messages tally_stage)
 
 tally_library(app
   "-O1 commands/command.cpp"  # the only source that includes CLI11
-  "-O1 commands/[a-l]*.cpp"
-  "-O1 commands/*.cpp"
+  "-Og commands/[a-l]*.cpp"
+  "-Og commands/*.cpp"
   "-O1 notify/*.cpp backtest/config*.cpp backtest/default_config.cpp"
   "backtest/*.cpp"
-  "-O1 drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
-  "-O1 job/*.cpp job/scenarios/*.cpp"
-  "*.cpp */*.cpp"
+  "-Og drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
+  "-Og job/*.cpp job/scenarios/*.cpp"
+  "-Og *.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
@@ -20,6 +20,10 @@ precompiled_header(node tally_app)
 # Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.
 add_library(tally_program INTERFACE)
 target_link_options(tally_program INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
+# The linker keeps the first copy of each inline function, so the best optimized objects come before the libraries with -Og units.
+foreach(library actors strategy files messages market persistence live node gateway)
+  target_sources(tally_program INTERFACE $<TARGET_OBJECTS:tally_${library}>)
+endforeach()
 # With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
 if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
   target_link_libraries(tally_program INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)

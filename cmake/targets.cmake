@@ -35,13 +35,10 @@ function(add_unit target name sources options)
   if(options)
     set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS "$<$<CONFIG:Release>:${options}>")
   endif()
-  # A precompiled header may bring the optimizer's settings with it, which must not change the hottest code.
-  if("-O3" IN_LIST options AND CMAKE_BUILD_TYPE STREQUAL "Release")
-    set_property(SOURCE ${sources} PROPERTY SKIP_PRECOMPILE_HEADERS ON)
-  endif()
 endfunction()
 
 # add_units(TARGET UNIT... [EXCEPT PATTERN...]): each UNIT is one string of patterns, and optionally a compiler option such as -O1.
+# -Og suits code that mostly waits or calls other libraries: it generates code in about half the time of -O1.
 # A source belongs to the first unit that matches it.
 function(add_units target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" EXCEPT)

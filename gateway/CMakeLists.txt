@@ -1,4 +1,4 @@
-tally_library(gateway console/page_files.cpp "-O1 http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp" "-O1 */*.cpp")
+tally_library(gateway console/page_files.cpp "-O1 http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp" "-Og */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
 precompiled_header(node tally_gateway)
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "actors/treasury/fact_register.hpp"
 #include "app/backtest/held_bars.hpp"
 #include "app/exit_code.hpp"
 #include "files/facts/ex_dates.hpp"
@@ -14,10 +15,6 @@
 
 namespace tally::backtest {
 namespace {
-
-bool has_share_ratio(FactKind kind) {
-  return kind == FactKind::split || kind == FactKind::share_exchange || kind == FactKind::spin_off;
-}
 
 // The only product, or the longest one with which the file's name begins, as in AAPL_dividends.csv. Empty if there is none.
 std::string product_of_fact_file(const Config& config, const std::string& file_name) {

@@ -1,4 +1,4 @@
-// The headers that nearly every unit of node/, gateway/ and app/ includes, compiled once in a unity build. Sources still include
+// The headers that most units of node/, gateway/ and app/ include, compiled once in a unity build. Sources still include
 // what they use.
 #pragma once
 
@@ -12,8 +12,20 @@
 #include <future>
 #include <sstream>
 
-#include "messages/entry.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "actors/tables/lot_ledger.hpp"
+#include "actors/tables/rows.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "messages/json_codec.hpp"
+#include "node/account/account_node.hpp"
 #include "node/config/profile.hpp"
+#include "node/control/control_client.hpp"
+#include "node/storage/cached_fold.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "node/strategies/strategy_file.hpp"
+#include "node/views/statement.hpp"
+#include "strategy/engine/strategy.hpp"
 
 // The shared library of fmt 9 exports its formatter, but the headers do not declare that, so each unit would compile it again.
 #if FMT_VERSION / 10000 == 9 && defined(FMT_SHARED)
