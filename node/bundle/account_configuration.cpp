@@ -129,6 +129,7 @@ void AccountConfiguration::start() {
     }
     record_start();
     lock.lock();
+    report_unused_named_profile();
     serves_ = true;
     lock.unlock();
     serve();  // a request may have been approved meanwhile
@@ -136,6 +137,35 @@ void AccountConfiguration::start() {
     stop();
     throw;
   }
+}
+
+LocalFiles::NamedPart AccountConfiguration::named_part_at_start(const NamedProfile& named) const {
+  const auto content_of = [&](const BundleFile& file) {
+    return load_bundle(*ports_.journal, ports_.account, log_, {file}, folder_.current()).profile();
+  };
+  return is_superseded(named, log_, content_of) ? LocalFiles::NamedPart::nothing : LocalFiles::NamedPart::whole;
+}
+
+void AccountConfiguration::report_unused_named_profile() {
+  if (bundle_.empty() || unrecorded_) return;
+  std::optional<NamedProfile> named;
+  try {
+    named = local_.named_profile(bundle_);
+  } catch (const ProfileError&) {
+    return;  // the watcher reports it
+  }
+  if (!named || has_same_settings(named->text, bundle_.profile())) return;
+  const bool is_replaced = named_part_at_start(*named) == LocalFiles::NamedPart::nothing;
+  const char* cause = is_replaced                 ? "tally config or the console has replaced it"
+                      : log_.requested()          ? "another change waits for a second operator"
+                      : !ports_.starts_with_edits ? "this command cannot check the account's child processes"
+                                                  : "it did not pass its checks";
+  const std::string text = fmt::format("{} is not in force, because {}.", named->path.string(), cause);
+  const std::string remedy = "To use it, run tally config apply " + named->path.string();
+  if (is_replaced || named->text != named->last_read)  // the watcher puts an edit in the status
+    spdlog::warn("{} {}", text, remedy);
+  else
+    report("ignored --profile", "CONFIG_EDIT_PENDING", text, remedy);
 }
 
 // If `is_checked`, edits that fail are left out, and it returns false. Otherwise their error fails the start.
@@ -146,7 +176,8 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
   try {
     {
       const Lock lock(mutex_);
-      edit = local_.edit(base, log, selects);
+      const auto named = local_.named_profile(base);
+      edit = local_.edit(base, log, selects, named ? named_part_at_start(*named) : LocalFiles::NamedPart::nothing);
     }
     if (edit.bundle.files() != base.files()) {
       const CheckedBundle next = checked(edit.bundle, base);

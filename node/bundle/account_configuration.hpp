@@ -43,9 +43,9 @@ class AccountConfiguration {
     std::function<void()> wake{};  // asks the owner to call serve(); none: the caller is the owner
 
     // The rest is optional.
-    std::optional<std::filesystem::path> named_profile{};
-    std::function<bool()> may_record{};   // false: the first bundle must not be recorded yet
-    std::function<bool()> has_entries{};  // false on a witness
+    std::optional<std::filesystem::path> named_profile{};  // never in a cluster, where it could override a later version
+    std::function<bool()> may_record{};                    // false: the first bundle must not be recorded yet
+    std::function<bool()> has_entries{};                   // false on a witness
     const ServiceHooks* service = nullptr;
     bool starts_with_edits = true;
     ControlServer::Operation to_leader{};  // leads to run_as_leader() if is_for_leader(), and otherwise to the account
@@ -98,6 +98,8 @@ class AccountConfiguration {
   Profile profile_in(const std::filesystem::path& folder) const;
   CheckedBundle checked(Bundle bundle, const Bundle& base);
   void activate(const Bundle& bundle);
+  LocalFiles::NamedPart named_part_at_start(const NamedProfile& named) const;
+  void report_unused_named_profile();
   bool start_with_edits(const LocalFiles::Selection& selects, bool is_checked);
   void start_without_bundle();
   void record_start();

@@ -66,8 +66,6 @@ LocalFiles::LocalFiles(DataDirectory data, Symbol account, std::string node, std
       named_(std::move(named)),
       founding_(std::move(founding)) {
   namespace json = boost::json;
-  std::error_code missing;
-  if (named_ && fs::equivalent(*named_, kept_profile(), missing)) named_.reset();
   const ConfigDirectory directory(data_, account_);
   try {
     if (const auto text = read_if_there(directory.profile_baselines())) {
@@ -82,7 +80,7 @@ LocalFiles::LocalFiles(DataDirectory data, Symbol account, std::string node, std
     spdlog::warn("ignoring the damaged baselines in {}: {}", directory.path.string(), error.what());
   }
   try {
-    if (named_ && fs::exists(kept_profile())) read_profile(kept_profile());
+    if (named_ && !names_kept_profile() && fs::exists(kept_profile())) read_profile(kept_profile());
   } catch (const ProfileError& error) {  // a start with --profile repairs the copy
     spdlog::warn("replacing an invalid profile: {}", error.what());
     profiles_["kept"] = read_if_there(kept_profile()).value_or("");
@@ -107,6 +105,11 @@ void LocalFiles::save() const {
 fs::path LocalFiles::kept_profile() const {
   const fs::path of_cluster = data_.account_profile(account_);
   return !node_.empty() || fs::exists(of_cluster) ? of_cluster : data_.profile();
+}
+
+bool LocalFiles::names_kept_profile() const {
+  std::error_code missing;
+  return named_ && fs::equivalent(*named_, kept_profile(), missing);
 }
 
 fs::path LocalFiles::first_profile() const {
@@ -160,28 +163,43 @@ std::string LocalFiles::merged(const BundleItem& edited, const fs::path& path, c
   return text;
 }
 
-std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log, LocalEdit& edit) const {
-  const auto read = [&](const fs::path& path) {
-    if (const Symbol other = read_profile(path).account.account.symbol(); other != account_)
-      throw ProfileError(path.string() + " is the profile of another account, '" + std::string(other.text()) + "'");
-    return BundleItem::of(bundled_profile, BundleFileKind::profile, yaml_text_of(path));
-  };
-  if (base.empty()) return edit.profiles["kept"] = edit.profiles["named"] = *read(first_profile()).content;
+BundleItem LocalFiles::read_own_profile(const fs::path& path) const {
+  if (const Symbol other = read_profile(path).account.account.symbol(); other != account_)
+    throw ProfileError(path.string() + " is the profile of another account, '" + std::string(other.text()) + "'");
+  return BundleItem::of(bundled_profile, BundleFileKind::profile, yaml_text_of(path));
+}
+
+std::optional<NamedProfile> LocalFiles::named_profile(const Bundle& base) const {
+  if (!named_ || !fs::exists(*named_)) return std::nullopt;
+  NamedProfile named{*named_, without_local_keys(*read_own_profile(*named_).content, base)};
+  if (const auto known = profiles_.find(names_kept_profile() ? "kept" : "named"); known != profiles_.end())
+    named.last_read = without_local_keys(known->second, base);
+  return named;
+}
+
+std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log, NamedPart part, LocalEdit& edit) const {
+  if (base.empty()) return edit.profiles["kept"] = edit.profiles["named"] = *read_own_profile(first_profile()).content;
   std::string text = base.profile();
   if (const auto kept = read_if_there(kept_profile())) {
     edit.profiles["kept"] = *kept;
     const Baseline trust = profiles_.contains("kept") ? Baseline::rewritten : Baseline::assumed;
-    if (*kept != kept_baseline(base))
-      text = merged(read(kept_profile()), kept_profile(), kept_baseline(base), trust, text, log, edit);
+    const bool is_edited = *kept != kept_baseline(base);
+    if (is_edited && part != NamedPart::whole)
+      text = merged(read_own_profile(kept_profile()), kept_profile(), kept_baseline(base), trust, text, log, edit);
+    else if (is_edited && !names_kept_profile())
+      spdlog::warn("--profile overrides the edit of {}. Make that edit in {}", kept_profile().string(), named_->string());
   }
-  if (named_ && fs::exists(*named_)) {
-    const BundleItem item = read(*named_);
-    edit.profiles["named"] = *item.content;
-    const bool is_known = profiles_.contains("named");
-    text = merged(item, *named_, is_known ? profiles_.at("named") : text, is_known ? Baseline::read : Baseline::assumed, text,
-                  log, edit);
+  if (!named_ || !fs::exists(*named_) || (names_kept_profile() && part != NamedPart::whole)) return text;
+  const BundleItem item = read_own_profile(*named_);
+  if (!names_kept_profile()) edit.profiles["named"] = *item.content;
+  if (part == NamedPart::nothing) return text;
+  if (part == NamedPart::whole) {
+    const std::string whole = without_local_keys(*item.content, base);
+    return has_same_settings(whole, text) ? text : whole;
   }
-  return text;
+  const bool is_known = profiles_.contains("named");
+  return merged(item, *named_, is_known ? profiles_.at("named") : text, is_known ? Baseline::read : Baseline::assumed, text, log,
+                edit);
 }
 
 std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const Bundle& base, const BundleLog& log,
@@ -211,11 +229,11 @@ std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const 
   return std::nullopt;
 }
 
-LocalEdit LocalFiles::edit(const Bundle& base, const BundleLog& log, const Selection& selects) {
+LocalEdit LocalFiles::edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedPart part) {
   LocalEdit edit;
   std::erase_if(wanted_, [&](const std::string& name) { return base.find(name) || wanted_.size() > bundle_files_max; });
   const bool reads_profile = base.empty() || selects({bundled_profile, BundleFileKind::profile});
-  const std::string profile = reads_profile ? edited_profile(base, log, edit) : base.profile();
+  const std::string profile = reads_profile ? edited_profile(base, log, part, edit) : base.profile();
   const auto lookup = [&](const BundleFile& file, const BundleFile& owner) -> std::optional<BundleItem> {
     const BundleItem* known = base.find(file.name);
     if (known && !selects(owner)) return std::nullopt;

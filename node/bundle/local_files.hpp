@@ -4,12 +4,14 @@
 //   edit       the difference between a file and its baseline, which is its content when the node last took it or wrote it
 //   old file   a key is ignored if its file was written before somebody else last changed that key
 //   kept       the profile in the data directory is rewritten to the version in force, unless it has an edit
+//   named      a start takes the profile of --profile as a whole or not at all (named_profile.hpp)
 //   local keys in a cluster, an edit of a path or an address applies to this node only
 #pragma once
 
 #include <set>
 
 #include "node/bundle/bundle_log.hpp"
+#include "node/bundle/named_profile.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/yaml_keys.hpp"
 
@@ -36,6 +38,8 @@ struct LocalEdit {
 class LocalFiles {
  public:
   using Selection = std::function<bool(const BundleFile& owner)>;
+  // The part of the named profile that an edit includes.
+  enum class NamedPart : std::uint8_t { edited_keys, whole, nothing };
 
   // `node` is empty outside a cluster. `named` is the profile that was passed with --profile.
   LocalFiles(DataDirectory data, Symbol account, std::string node, std::optional<std::filesystem::path> named,
@@ -45,8 +49,11 @@ class LocalFiles {
   std::filesystem::path first_profile() const;
   Time first_profile_time() const;
 
+  // None without --profile. Throws ProfileError if the file is invalid.
+  std::optional<NamedProfile> named_profile(const Bundle& base) const;
+
   // Reads the selected files, and any that `base` lacks. Throws ProfileError if the profile is invalid.
-  LocalEdit edit(const Bundle& base, const BundleLog& log, const Selection& selects);
+  LocalEdit edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedPart part = NamedPart::edited_keys);
   // Makes the files of an edit their own baselines.
   void accept(const LocalEdit& edit);
   // Whether the file at `path` is an outdated copy, although its content differs from the version in force.
@@ -72,7 +79,9 @@ class LocalFiles {
   std::filesystem::path kept_profile() const;
   std::string kept_baseline(const Bundle& base) const;
   std::string file_key(const std::filesystem::path& path) const;
-  std::string edited_profile(const Bundle& base, const BundleLog& log, LocalEdit& edit) const;
+  BundleItem read_own_profile(const std::filesystem::path& path) const;
+  bool names_kept_profile() const;
+  std::string edited_profile(const Bundle& base, const BundleLog& log, NamedPart part, LocalEdit& edit) const;
   std::optional<BundleItem> edited_file(const BundleFile& file, const Bundle& base, const BundleLog& log, LocalEdit& edit) const;
   std::string merged(const BundleItem& edited, const std::filesystem::path& path, const std::string& baseline, Baseline trust,
                      const std::string& in_force, const BundleLog& log, LocalEdit& edit) const;

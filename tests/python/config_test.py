@@ -140,6 +140,7 @@ class SingleNode(ConfigTest):
         self.apply(PROFILE.replace("9000", "500"))
         self.edit("first.yaml", "leverageMax: 2", "leverageMax: 3")
         self.assertIn("leverageMax", self.eventually(self.problems)["CONFIG_EDIT_PENDING"])
+        self.do("config apply")
         self.restart("--profile", "first.yaml")
         self.assertEqual(self.limits(), (500, 3))
 
@@ -156,6 +157,66 @@ class SingleNode(ConfigTest):
         (self.folder / "data/profile.yaml").unlink()
         self.restart()
         self.assertEqual(self.limits(), (500, 3))
+
+    def limits_with(self, profile):
+        self.restart("--profile", profile)
+        return self.limits()
+
+    def test_a_named_profile_overrides_an_edit_of_the_copy(self):
+        self.begin()
+        self.edit("data/profile.yaml", "9000", "500")
+        self.restart()
+        self.assertEqual(self.limits(), (500, 2))
+        self.apply(PROFILE.replace("9000", "600"))  # replaces the edit, and not the named profile
+        self.assertEqual(self.limits_with("first.yaml"), (9000, 2))
+        self.edit("data/profile.yaml", "9000", "700")
+        self.assertEqual(self.limits_with("first.yaml"), (9000, 2))
+        self.assertIn("--profile overrides the edit", self.read("background.log"))
+        self.assertEqual((self.read("data/profile.yaml"), len(self.history()), self.problems()), (PROFILE, 4, {}))
+
+    def test_a_named_profile_is_in_force_as_a_whole_whatever_its_age(self):
+        self.begin()
+        for name in ("other.yaml", "first.yaml", "data/profile.yaml"):
+            with self.subTest(name):
+                self.apply(PROFILE.replace("9000", "500") + WITH_RULES)
+                os.utime(self.write(name, PROFILE.replace("Max: 2", f"Max: {len(self.history()) + 1}")), (1, 1))
+                self.assertEqual(self.limits_with(name), (9000, len(self.history())))
+                self.assertEqual((self.strategies(), self.problems()), ({}, {}))
+
+    def test_a_named_profile_does_not_undo_the_change_that_replaced_it(self):
+        self.begin()
+        self.edit("data/profile.yaml", "9000", "500")
+        self.do("config apply")
+        self.assertEqual(self.limits_with("first.yaml"), (500, 2))
+        self.assertIn("first.yaml is not in force, because tally config", self.read("background.log"))
+        self.write("copy.yaml", "# The same settings\n" + PROFILE)
+        self.edit("data/profile.yaml", "leverageMax: 2", "leverageMax: 3")
+        self.assertEqual((self.limits_with("copy.yaml"), self.problems()), ((500, 3), {}))
+        self.kill(self.node)
+        shutil.rmtree(self.folder / "data/config")
+        self.assertEqual(self.limits_with("first.yaml"), (500, 3))
+
+    def test_a_named_profile_stays_replaced_when_the_history_no_longer_has_it(self):
+        self.begin()
+        for limit in range(1, 259):
+            self.assertTrue(self.ask("config_apply", by="ada", files={"profile.yaml": PROFILE.replace("9000", str(limit))})["ok"])
+        self.assertIn("was not found", self.refusal("config rollback 1"))
+        self.assertEqual(self.limits_with("first.yaml"), (258, 2))
+
+    def test_a_named_profile_can_be_edited_back(self):
+        self.begin()
+        self.edit("first.yaml", "9000", "500")
+        self.do("config apply first.yaml")
+        self.write("first.yaml", PROFILE)
+        self.assertEqual(self.limits_with("first.yaml"), (9000, 2))
+
+    def test_a_named_profile_that_must_wait_for_an_approval_is_in_the_status(self):
+        self.begin("transfers: {approvalAbove: 100}\n")
+        self.edit("data/profile.yaml", "9000", "500")
+        self.restart()
+        self.apply(PROFILE + "transfers: {approvalAbove: 200}\n", "--by ada")
+        self.assertEqual(self.limits_with("first.yaml"), (500, 2))
+        self.assertIn("first.yaml is not in force, because another change waits", self.problems()["CONFIG_EDIT_PENDING"])
 
     def test_a_refused_edit_is_in_the_status_until_it_is_corrected(self):
         self.begin(WITH_RULES)
@@ -282,6 +343,20 @@ class Cluster(ConfigTest):
         self.lead("b")
         self.assertEqual(self.limits(), (500, 3))
         self.assertIn("Node b", self.eventually(lambda: self.problems().get("CONFIG_EDIT_REFUSED")))
+
+    def test_the_named_profile_of_a_former_single_node_overrides_no_later_version(self):
+        venue = f"127.0.0.1:{free_port()}"
+        self.write("first.yaml", f"{PROFILE}venue: {{address: '{venue}'}}\n")
+        self.start("tally", "venue", "run", "--data", "venue", "--profile", "first.yaml", "--listen", venue)
+        node = self.start_node("a", "--profile", "first.yaml")
+        self.do(f"cluster invite --name a --listen 127.0.0.1:{free_port()}")
+        self.eventually(lambda: self.ask("time")["ok"])
+        self.edit("a/accounts/demo.yaml", "9000", "500")
+        for _ in range(2):
+            self.kill(node)
+            node = self.start_node("a", "--profile", "first.yaml")
+            self.eventually(lambda: self.ask("time")["ok"] and len(self.history()) == 2)
+            self.assertEqual(self.limits(), (500, 2))
 
     def test_an_upgraded_cluster_keeps_its_settings_although_the_leader_has_the_founding_profile(self):
         self.begin(knows=6)
