@@ -63,49 +63,77 @@ OutcomeUnknown with_next(const OutcomeUnknown& unknown, const Change& change, co
   return OutcomeUnknown(unknown.what() + first_word.size() + (". " + next));
 }
 
-// Throws Unreachable where nobody can have read the request to its end, or it changes nothing; else OutcomeUnknown.
-std::string answer_to(const json::object& request, LineSocket& socket) {
-  bool written = false;
+json::object checked_response(const std::string& line) {
   try {
-    socket.write_line(json::serialize(request));
-    written = true;
-    if (auto line = socket.read_line(ControlClient::answer_max)) return *std::move(line);
-    throw SocketError("lost the connection to the node before it responded");
-  } catch (const SocketError& error) {
-    socket.shut_down();  // an answer that comes late is not the next question's
-    if (written && change_in(request)) throw OutcomeUnknown(error.what());
-    throw Unreachable(error.what());
+    json::object response = json::parse(line).as_object();
+    throw_if_failed(response);
+    return response;
+  } catch (const boost::system::system_error&) {
+    throw Failure("the node's response is not valid JSON. Check that tally and tallyd are the same version");
   }
 }
 
 }  // namespace
 
 std::optional<ControlClient> ControlClient::connect(const std::filesystem::path& path, int patience_seconds) {
-  auto socket = LineSocket::connect(path);
-  if (!socket) return std::nullopt;
-  socket->give_up_after(patience_seconds > 0 ? patience_seconds : ping_seconds);  // one that is frozen takes calls, too
-  ControlClient client(std::move(*socket));
-  try {
-    client.ask({{"op", "ping"}});
-  } catch (const Unreachable&) {
-    return std::nullopt;
-  }
-  client.socket_.give_up_after(patience_seconds);
+  ControlClient client(path, patience_seconds);
+  if (!client.open()) return std::nullopt;
   return client;
+}
+
+bool ControlClient::open() {
+  auto socket = LineSocket::connect(path_);
+  if (!socket) return false;
+  socket->give_up_after(timeout_seconds_ > 0 ? timeout_seconds_ : ping_seconds);  // one that is frozen takes calls, too
+  try {
+    socket->write_line(R"({"op":"ping"})");
+    const auto line = socket->read_line(answer_max);
+    if (!line) return false;
+    checked_response(*line);
+  } catch (const SocketError&) {
+    return false;
+  } catch (const Unreachable&) {
+    return false;
+  }
+  socket->give_up_after(timeout_seconds_);
+  socket_ = std::move(*socket);
+  return true;
+}
+
+// The node executes only complete lines, so a request whose write failed has had no effect.
+void ControlClient::send(const std::string& line) {
+  try {
+    socket_.write_line(line);
+  } catch (const SocketError&) {
+    socket_.shut_down();
+    if (!open()) throw SocketError("lost the connection to the node. Check that tallyd is running, then try again");
+    socket_.write_line(line);
+  }
+}
+
+// Throws Unreachable where nobody can have read the request to its end, or it changes nothing; else OutcomeUnknown.
+std::string ControlClient::exchange(const json::object& request) {
+  bool written = false;
+  try {
+    send(json::serialize(request));
+    written = true;
+    if (auto line = socket_.read_line(answer_max)) return *std::move(line);
+    throw SocketError("lost the connection to the node before it responded");
+  } catch (const SocketError& error) {
+    socket_.shut_down();  // an answer that comes late is not the next question's
+    if (written && change_in(request)) throw OutcomeUnknown(error.what());
+    throw Unreachable(error.what());
+  }
 }
 
 json::object ControlClient::ask(const json::object& request) {
   json::object about = request;
   if (account_) about["account"] = *account_;
   try {
-    json::object answer = json::parse(answer_to(about, socket_)).as_object();
-    throw_if_failed(answer);
-    return answer;
+    return checked_response(exchange(about));
   } catch (const OutcomeUnknown& unknown) {
     const Change* const change = change_in(request);
     throw change ? with_next(unknown, *change, request) : unknown;
-  } catch (const boost::system::system_error&) {
-    throw Failure("the node's response is not valid JSON. Check that tally and tallyd are the same version");
   }
 }
 

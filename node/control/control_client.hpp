@@ -1,4 +1,7 @@
 // The other end of ControlServer: asks a running node.
+//
+// A client may be idle for any time. If the node has closed the connection, the next request opens a new one. A request that was
+// written completely is never sent again.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -25,8 +28,14 @@ class ControlClient {
   boost::json::object ask(const boost::json::object& request);
 
  private:
-  explicit ControlClient(LineSocket socket) : socket_(std::move(socket)) {}
+  ControlClient(std::filesystem::path path, int timeout_seconds) : path_(std::move(path)), timeout_seconds_(timeout_seconds) {}
 
+  bool open();  // false if no node responds to a ping
+  void send(const std::string& line);
+  std::string exchange(const boost::json::object& request);
+
+  std::filesystem::path path_;
+  int timeout_seconds_;
   LineSocket socket_;
   std::optional<std::string> account_;
 };

@@ -22,10 +22,10 @@ bool same_user(int fd) {
   return peer.uid == ::geteuid() || peer.uid == 0;
 }
 
-LineServer::Options control_options() {
+LineServer::Options control_options(int idle_seconds) {
   LineServer::Options options;
   options.connections_max = ControlServer::connections_max;
-  options.idle_seconds = ControlServer::idle_seconds;
+  options.idle_seconds = idle_seconds;
   options.refusal = [](int fd) {
     return same_user(fd) ? std::string()
                          : failure_line(Failure("this node is run by another user. Run the command as that user"));
@@ -37,15 +37,23 @@ LineServer::Options control_options() {
 }  // namespace
 
 ControlServer::ControlServer(const std::filesystem::path& socket, Operations operations)
+    : ControlServer(socket, std::move(operations), idle_seconds) {}
+
+ControlServer::ControlServer(const std::filesystem::path& socket, Operations operations, int idle_timeout_seconds)
     : path_(socket),
       operations_(std::move(operations)),
-      server_(LineSocket::listen(socket), control_options(), [this](LineSocket& connection) { serve(connection); }) {}
+      server_(LineSocket::listen(socket), control_options(idle_timeout_seconds),
+              [this](LineSocket& connection) { serve(connection); }) {}
 
 // Nobody finds it from here on; the server's own end follows.
 ControlServer::~ControlServer() { ::unlink(path_.c_str()); }
 
 void ControlServer::serve(LineSocket& socket) const {
   try {
+    while (const auto line = socket.read_line(request_max)) socket.write_line(answer(*line));
+    // A request may arrive just as the idle timeout ends. From here on the client's write fails, which tells it to reconnect. A
+    // request that it has already written is still served.
+    ::shutdown(socket.fd(), SHUT_RD);
     while (const auto line = socket.read_line(request_max)) socket.write_line(answer(*line));
   } catch (const SocketError& error) {
     socket.write_line(failure_line(error));

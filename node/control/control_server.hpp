@@ -26,6 +26,7 @@ class ControlServer {
 
   // Serves from now on, on threads of its own. Throws SocketError.
   ControlServer(const std::filesystem::path& socket, Operations operations);
+  ControlServer(const std::filesystem::path& socket, Operations operations, int idle_timeout_seconds);
   ~ControlServer();  // ends every connection, removes the socket
   ControlServer(const ControlServer&) = delete;
   ControlServer& operator=(const ControlServer&) = delete;

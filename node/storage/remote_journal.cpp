@@ -15,7 +15,6 @@ namespace {
 constexpr std::size_t shared_bytes_max = 400'000;   // as text it fits into a question
 
 constexpr std::size_t idle_clients_max = 4;
-constexpr std::chrono::seconds idle_client_lifetime{30};  // the node closes a silent connection after a minute
 
 }  // namespace
 
@@ -26,10 +25,8 @@ RemoteJournal::RemoteJournal(std::filesystem::path socket, ControlClient client)
 
 ControlClient RemoteJournal::take_client() const {
   std::unique_lock lock(mutex_);
-  const auto oldest = std::chrono::steady_clock::now() - idle_client_lifetime;
-  std::erase_if(idle_, [&](const IdleClient& idle) { return idle.since < oldest; });
   if (!idle_.empty()) {
-    ControlClient client = std::move(idle_.back().client);
+    ControlClient client = std::move(idle_.back());
     idle_.pop_back();
     return client;
   }
@@ -41,7 +38,7 @@ ControlClient RemoteJournal::take_client() const {
 
 void RemoteJournal::return_client(ControlClient client) const {
   std::lock_guard lock(mutex_);
-  if (idle_.size() < idle_clients_max) idle_.push_back({std::move(client), std::chrono::steady_clock::now()});
+  if (idle_.size() < idle_clients_max) idle_.push_back(std::move(client));
 }
 
 json::object RemoteJournal::ask(const json::object& request, std::optional<std::string> account) const {

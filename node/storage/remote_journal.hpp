@@ -60,11 +60,6 @@ class RemoteJournal final : public Journal {
     MemoryCache own_;
   };
 
-  struct IdleClient {
-    ControlClient client;
-    std::chrono::steady_clock::time_point since;
-  };
-
   ControlClient take_client() const;
   void return_client(ControlClient client) const;
 
@@ -72,7 +67,7 @@ class RemoteJournal final : public Journal {
   bool waits_for_leader_ = true;
   const int patience_seconds_ = 0;  // 0: for ever
   mutable std::mutex mutex_;
-  mutable std::vector<IdleClient> idle_;  // most recently used last
+  mutable std::vector<ControlClient> idle_;  // most recently used last
   std::map<Symbol, Offset> ends_;
   mutable SharedFolds cache_{*this};
 };

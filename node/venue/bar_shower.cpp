@@ -6,22 +6,33 @@ namespace tally {
 
 namespace protocol = venue_protocol;
 
-BarShower::BarShower(const std::string& address, int answer_seconds) {
+BarShower::BarShower(const std::string& address, int answer_seconds) : address_(address), answer_seconds_(answer_seconds) {
   try {
-    auto socket = LineSocket::connect_tcp(address, protocol::connect_seconds);
-    if (!socket) throw NotFound("no venue is listening on " + address + ". Start one with `tally venue run`");
-    socket_ = std::move(*socket);
-    socket_.give_up_after(answer_seconds);
+    if (!connect()) throw NotFound("no venue is listening on " + address + ". Start one with `tally venue run`");
   } catch (const SocketError& error) {
     throw BadRequest(error.what());
   }
 }
 
+bool BarShower::connect() {
+  auto socket = LineSocket::connect_tcp(address_, protocol::connect_seconds);
+  if (!socket) return false;
+  socket_ = std::move(*socket);
+  socket_.give_up_after(answer_seconds_);
+  last_used_ = std::chrono::steady_clock::now();
+  return true;
+}
+
 protocol::FromVenue BarShower::ask(const protocol::ToVenue& line) {
+  constexpr const char* lost = "lost the connection to the venue. Check that `tally venue run` is running, then try again";
   try {
+    // The venue closes an idle connection. Over TCP the next write would still succeed, so the connection is replaced early.
+    const auto now = std::chrono::steady_clock::now();
+    if (now - last_used_ > std::chrono::seconds(protocol::silence_seconds / 2) && !connect()) throw Unreachable(lost);
+    last_used_ = now;
     socket_.write_line(protocol::text_of(line));
     const auto answer = socket_.read_line(LineSocket::line_max);
-    if (!answer) throw Unreachable("lost the connection to the venue. Check that `tally venue run` is running, then try again");
+    if (!answer) throw Unreachable(lost);
     protocol::FromVenue said = protocol::read_from_venue(*answer);
     if (const auto* failed = std::get_if<protocol::Failed>(&said)) throw Failure("the venue reported an error: " + failed->error);
     return said;

@@ -1,6 +1,7 @@
 // Whoever shows bars to a venue process.
 #pragma once
 
+#include <chrono>
 #include <span>
 #include <string>
 
@@ -24,10 +25,14 @@ class BarShower {
   Offset end();
 
  private:
+  bool connect();  // false if no venue listens
   void send(const venue_protocol::Show& request);
   venue_protocol::FromVenue ask(const venue_protocol::ToVenue& line);
 
+  std::string address_;
+  int answer_seconds_;
   LineSocket socket_;
+  std::chrono::steady_clock::time_point last_used_;
   std::uint64_t number_ = 0;
 };
 

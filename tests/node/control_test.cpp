@@ -1,6 +1,7 @@
 #include <sys/socket.h>
 #include <sys/stat.h>
 
+#include <atomic>
 #include <boost/json.hpp>
 #include <thread>
 
@@ -38,6 +39,47 @@ TEST_CASE("A request is answered on the connection it came on, and an error says
   REQUIRE(client->ask({{"op", "echo"}, {"say", "still there"}}).at("said").as_string() == "still there");
 }
 
+TEST_CASE("A request after the idle timeout is executed once, for the same account") {
+  TemporaryDirectory directory;
+  const auto path = directory.path() / "node.sock";
+  std::atomic<int> connections = 0, submissions = 0;
+  ControlServer::Operations counted;
+  counted["ping"] = [&](const json::object&) { return json::object{{"count", ++connections}}; };
+  counted["submit"] = [&](const json::object& request) {
+    return json::object{{"count", ++submissions}, {"account", request.at("account")}};
+  };
+  const ControlServer server(path, counted, 1);
+  ControlClient client = ControlClient::connect(path).value();
+  client.about("second");
+  for (int request = 1; connections == 1; ++request) {
+    REQUIRE(request < 10);
+    std::this_thread::sleep_for(std::chrono::milliseconds(1'200));
+    CHECK(client.ask({{"op", "submit"}}).at("account").as_string() == "second");
+    CHECK(submissions == request);
+  }
+}
+
+TEST_CASE("A request whose response is late is not sent again, and the next one gets its own response") {
+  TemporaryDirectory directory;
+  const auto path = directory.path() / "node.sock";
+  std::atomic<int> submissions = 0;
+  std::mutex gate;
+  ControlServer::Operations slow = operations();
+  slow["submit"] = [&](const json::object&) {
+    const std::lock_guard passed(gate);
+    return json::object{{"said", ++submissions}};
+  };
+  {
+    const ControlServer server(path, slow);
+    ControlClient client = ControlClient::connect(path, 2).value();
+    std::unique_lock closed(gate);
+    CHECK_THROWS_AS(client.ask({{"op", "submit"}}), OutcomeUnknown);
+    closed.unlock();
+    CHECK(client.ask({{"op", "echo"}, {"say", "next"}}).at("said").as_string() == "next");
+  }
+  CHECK(submissions == 1);
+}
+
 TEST_CASE("Of a command whose answer never came nobody knows whether it was recorded, and the error names its key") {
   TemporaryDirectory directory;
   const auto path = directory.path() / "node.sock";
@@ -66,6 +108,7 @@ TEST_CASE("Of a command whose answer never came nobody knows whether it was reco
   second.join();
   auto [late, third] = client_of(0);
   third.join();
+  std::filesystem::remove(path);
   CHECK_THROWS_AS(late.ask(deposit), Unreachable);  // nobody can have read it
 }
 

@@ -132,7 +132,11 @@ class ControlClient:
     """A connection to a node's control socket (docs/internals/formats/control-socket.md)."""
 
     def __init__(self, file: Path) -> None:
-        with socket.socket(socket.AF_UNIX) as connection, short_path(file) as path:
+        self._file = file
+        self._connect()
+
+    def _connect(self) -> None:
+        with socket.socket(socket.AF_UNIX) as connection, short_path(self._file) as path:
             connection.connect(path)
             connection.settimeout(TIMEOUT_SECONDS)
             self._stream = connection.makefile("rwb")
@@ -141,10 +145,19 @@ class ControlClient:
         with suppress(OSError):
             self._stream.close()
 
+    def _send(self, line: bytes) -> None:
+        self._stream.write(line)
+        self._stream.flush()
+
     def request(self, operation: str, **fields: Any) -> Json:
+        line = json.dumps({"op": operation, **fields}).encode() + b"\n"
         try:
-            self._stream.write(json.dumps({"op": operation, **fields}).encode() + b"\n")
-            self._stream.flush()
+            try:
+                self._send(line)
+            except BrokenPipeError:  # the node has closed the idle connection, and has not received the request
+                self.close()
+                self._connect()
+                self._send(line)
             response: Json = json.loads(self._stream.readline())
         except (OSError, ValueError) as error:
             raise RehearsalError(f"the node did not respond to the request '{operation}': {error}") from error
