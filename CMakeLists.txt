@@ -2,7 +2,8 @@ cmake_minimum_required(VERSION 3.25)
 if(POLICY CMP0167)  # Boost describes itself
   cmake_policy(SET CMP0167 NEW)
 endif()
-project(tallystick VERSION 0.1.0 LANGUAGES CXX)
+include(cmake/version.cmake)
+project(tallystick VERSION ${tally_version} LANGUAGES CXX)
 
 option(TALLY_PROGRAMS "Build tally and tallyd, and not the libraries alone" ${PROJECT_IS_TOP_LEVEL})
 option(TALLY_TESTS "Build tests, examples and benchmarks, where their packages are there" OFF)

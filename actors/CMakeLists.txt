@@ -17,7 +17,6 @@ endif()
 
 if(BUILDS_node)
   tally_library(live host/live/*.cpp)
-  target_compile_definitions(tally_live PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
   target_link_libraries(tally_live PUBLIC tally_actors tally_persistence ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
                                           spdlog::spdlog OpenSSL::SSL Threads::Threads)
   precompiled_header(messages tally_live)

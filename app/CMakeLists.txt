@@ -13,7 +13,6 @@ tally_library(app
   "-Og job/*.cpp job/scenarios/*.cpp"
   "-Og *.cpp */*.cpp"
   EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
-target_compile_definitions(tally_app PRIVATE TALLY_VERSION="${PROJECT_VERSION}")
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
 precompiled_header(node tally_app)
 
@@ -36,3 +35,4 @@ foreach(program tally tallyd)
   target_link_libraries(${program} PRIVATE tally_program tally_app)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endforeach()
+link_commit(tally tallyd)

@@ -51,6 +51,6 @@ install(EXPORT tallystick NAMESPACE tallystick:: DESTINATION ${described} FILE t
 install(DIRECTORY messages market strategy persistence actors venues files node ${forwarding_headers_dir}/
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/tallystick COMPONENT library FILES_MATCHING PATTERN "*.hpp")
 configure_package_config_file(cmake/tallystick-config.cmake.in generated/tallystick-config.cmake INSTALL_DESTINATION ${described})
-write_basic_package_version_file(generated/tallystick-config-version.cmake COMPATIBILITY SameMinorVersion)
+write_basic_package_version_file(generated/tallystick-config-version.cmake COMPATIBILITY SameMajorVersion)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/generated/tallystick-config.cmake
               ${CMAKE_CURRENT_BINARY_DIR}/generated/tallystick-config-version.cmake DESTINATION ${described} COMPONENT library)

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 
+#include "actors/host/live/build_version.hpp"
 #include "market/instrument_resolver/contract_rule.hpp"
 #include "app/backtest/entry_file.hpp"
 #include "app/backtest/report.hpp"
@@ -249,7 +250,7 @@ void RunFiles::write_manifest(Run& run, const Summary& summary) const {
   std::map<std::string, int> reducers;
   run.engine().pair().for_each_entity(
       [&](AnyCell& cell) { reducers[boost::describe::enum_to_string(cell.ref().kind, "")] = cell.reducer_version(); });
-  json::object versions{{"tally", TALLY_VERSION}};
+  json::object versions{{"tally", build_version}};
   for (const auto& [kind, version] : reducers) versions["reducer." + kind] = version;
   std::map<std::string, std::string> files;
   const std::filesystem::path root = directory_.at("");

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "actors/host/live/build_version.hpp"
 #include "app/backtest/summary_text.hpp"
 #include "app/noun_count.hpp"
 #include "strategy/statistics/deflated_sharpe.hpp"
@@ -176,7 +177,7 @@ void TrialFiles::finish(bool complete) {
                               {"complete", complete},
                               {"runs", rows_.size()},
                               {"note", note_},
-                              {"versions", json::object{{"tally", TALLY_VERSION}}},
+                              {"versions", json::object{{"tally", build_version}}},
                               {"inputs", std::move(inputs)}};
   directory_.write(manifest_name, json::serialize(manifest) + '\n');
 }

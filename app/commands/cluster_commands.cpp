@@ -245,11 +245,19 @@ bool is_member(const json::object& said, const std::string& id) {
   return false;
 }
 
+// Empty if that node did not respond, or if this one is too old to query it.
+std::string version_cell(const json::object& node, const char* key) {
+  const json::value* value = node.if_contains(key);
+  if (!value || value->is_null()) return "";
+  return value->is_string() ? std::string(value->get_string()) : json::serialize(*value);
+}
+
 void status(const CommandLine& line) {
-  json::object said = running_cluster_node(line).ask({{"op", "cluster_status"}});
+  json::object said = running_cluster_node(line).ask({{"op", "cluster_status"}, {"versions", true}});
   said.erase("ok");
   if (line.json) return print_json(said);
-  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}});
+  Table nodes({{"NODE"}, {"ID"}, {"ADDRESS"}, {"ROLE"}, {"REACHABLE"}, {"ROUND TRIP", true}, {"VERSION"}, {"COMMIT"},
+               {"FORMAT", true}});
   for (const json::value& value : said.at("nodes").as_array()) {
     const json::object& row = value.as_object();
     const bool leaves = row.at("gone").as_bool();
@@ -258,7 +266,8 @@ void status(const CommandLine& line) {
     nodes.row({text_at(row, "name") + (row.at("self").as_bool() ? " (this node)" : ""), text_at(row, "id"),
                text_at(row, "address"), leaves ? "leaving" : text_at(row, "duty"),
                row.at("reachable").as_bool() ? "yes" : "no",
-               trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : ""});
+               trip ? std::to_string(trip->to_number<std::int64_t>()) + " us" : "", version_cell(row, "version"),
+               version_cell(row, "commit"), version_cell(row, "knows")});
   }
   nodes.print(std::cout, on_terminal());
   std::cout << '\n';

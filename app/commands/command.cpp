@@ -10,6 +10,7 @@
 #include <map>
 #include <optional>
 
+#include "actors/host/live/build_version.hpp"
 #include "app/commands/command_text.hpp"
 #include "app/commands/completion.hpp"
 #include "app/commands/manual.hpp"
@@ -141,7 +142,7 @@ void write_description(const CommandText& program, const fs::path& folder) {
     if (!(std::ofstream(folder / file) << text).flush())
       throw CommandFailed(exit_failed, "cannot write " + (folder / file).string() + ". Check permissions and free disk space.");
   };
-  for (const auto& [name, page] : man_pages(program, TALLY_VERSION)) write(fs::path("man/man1") / name, page);
+  for (const auto& [name, page] : man_pages(program, build_version)) write(fs::path("man/man1") / name, page);
   write("bash/" + program.name, bash_completion(program));
   write("zsh/_" + program.name, zsh_completion(program));
   write("fish/" + program.name + ".fish", fish_completion(program));
@@ -325,8 +326,9 @@ void Command::callback(std::function<void()> does) { app_->callback(std::move(do
 ArgumentParser::ArgumentParser(const std::string& what, const std::string& program)
     : app_(std::make_unique<CLI::App>(what, program)), details_(std::make_unique<HelpDetails>()) {
   app_->set_help_flag("-h,--help", "Print this help and exit");
-  app_->set_version_flag("--version", program + " " + TALLY_VERSION + ", journals up to format " + std::to_string(newest_format))
-      ->description("Print the version and the newest supported journal format, and exit");
+  app_->set_version_flag("--version", program + " " + build_version + ", journals up to format " + std::to_string(newest_format) +
+                                          ", rules " + std::to_string(newest_rules) + ", commit " + build_commit)
+      ->description("Print the version, the newest supported formats and the commit, and exit");
   app_->add_option_function<std::string>(
       "--describe-to",
       [this](const std::string& folder) {

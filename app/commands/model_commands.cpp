@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "actors/host/live/build_version.hpp"
 #include "app/commands/feature_bars.hpp"
 #include "app/commands/parsed.hpp"
 #include "files/time_text.hpp"
@@ -81,7 +82,7 @@ Prepared prepared(const TrainingOptions& options) {
   Prepared out;
   out.features = training::FeatureStore(options.store).load(options.features);
   training::Terms& terms = out.terms;
-  terms.program = "tally " TALLY_VERSION;
+  terms.program = std::string("tally ") + build_version;
   terms.label = label_of(options.label);
   terms.embargo_ns =
       options.embargo.empty() ? std::max(terms.label.horizon_ns, out.features->anchor_ns()) : embargo_of(options.embargo);

@@ -13,6 +13,7 @@
 #include "node/cluster/current_reading.hpp"
 #include "node/cluster/hosted_account.hpp"
 #include "node/cluster/membership.hpp"
+#include "node/cluster/node_versions.hpp"
 #include "node/cluster/own_logs.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/journal_operations.hpp"
@@ -338,7 +339,7 @@ ClusterNode::Answers ClusterNode::answers() {
            account->take_failure(from, text_at(request, "signature"));
        })},
       {"health", [this](NodeId, const json::object&) { return health_json(health_.own_report()); }},
-      {"format", [this](NodeId, const json::object&) { return json::object{{"knows", format_.knows()}}; }},
+      {"format", [this](NodeId, const json::object&) { return own_version(format_.knows()); }},
       {"declines",
        [this](NodeId, const json::object& request) {
          const Symbol account = request.contains("account") ? Symbol(text_at(request, "account")) : Symbol();
@@ -460,9 +461,10 @@ ControlServer::Operations ClusterNode::operations() {
   operations["current"] = [this](const json::object& request) { return current(request); };
   operations["users_sync"] = [this](const json::object&) { return users_.sync(); };
   operations["cluster_transfer"] = [this](const json::object& request) { return transfer(request); };
-  operations["cluster_status"] = [this](const json::object&) {
+  operations["cluster_status"] = [this](const json::object& request) {
     json::object status = view_.status();
     members_.describe(status);
+    if (request.contains("versions")) add_node_versions(status, format_.knows(), calls_);  // only this waits for other nodes
     return status;
   };
   operations["cluster_accounts"] = [this](const json::object&) { return view_.leaders(); };

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "actors/host/live/build_version.hpp"
 #include "actors/host/live/next_in_line.hpp"
 #include "actors/host/live/protocol.hpp"
 #include "actors/host/live/shard_actor.hpp"
@@ -154,7 +155,7 @@ struct Node::Body {
     services.node = std::move(name);
     services.journal = std::move(journal);
     services.time = std::move(time);
-    services.build = TALLY_VERSION;
+    services.build = build_version;
     services.work = work;
     supervisor = system.spawn<NodeSupervisor>(services, shards);
   }

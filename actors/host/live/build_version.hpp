@@ -1,0 +1,11 @@
+// The version and the commit of this build. They are for display: formats alone decide which data and peers are accepted.
+#pragma once
+
+namespace tally {
+
+inline constexpr const char* build_version = "0.2.0";  // cmake/version.cmake reads this line
+
+// A generated source sets this before main(). Only tally and tallyd link it, so a commit rebuilds no library.
+inline constinit const char* build_commit = "unknown";
+
+}  // namespace tally

@@ -1,0 +1,47 @@
+#include "node/cluster/node_versions.hpp"
+
+#include <boost/json.hpp>
+#include <map>
+
+#include "actors/host/live/build_version.hpp"
+#include "node/cluster/account_directory.hpp"
+#include "node/cluster/address_book.hpp"
+#include "node/cluster/node_calls.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/request_fields.hpp"
+
+namespace tally {
+namespace {
+
+boost::json::object peer_version(consensus::NodeId peer, NodeCalls& calls) {
+  boost::json::object version;
+  try {
+    version = calls.ask(peer, {{"op", "format"}});
+  } catch (const BadRequest&) {  // the first release does not know this call
+    version["knows"] = AccountDirectory::format_unsaid;
+  } catch (const Failure&) {
+    return {};
+  }
+  // Every release that does not report these is numbered 0.1.0.
+  version.emplace("version", "0.1.0");
+  version.emplace("commit", "unknown");
+  return version;
+}
+
+}  // namespace
+
+boost::json::object own_version(std::uint16_t knows) {
+  return {{"knows", knows}, {"version", build_version}, {"commit", build_commit}};
+}
+
+void add_node_versions(boost::json::object& status, std::uint16_t knows, NodeCalls& calls) {
+  std::map<std::string, boost::json::object> peers;
+  for (const consensus::NodeId peer : calls.reachable()) peers[id_text(peer)] = peer_version(peer, calls);
+  for (boost::json::value& node : status.at("nodes").as_array()) {
+    boost::json::object& row = node.as_object();
+    boost::json::object version = row.at("self").as_bool() ? own_version(knows) : peers[text_at(row, "id")];
+    for (const char* key : {"version", "commit", "knows"}) row[key] = version[key];
+  }
+}
+
+}  // namespace tally

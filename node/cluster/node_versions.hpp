@@ -1,0 +1,17 @@
+// The version, commit and newest format of each node, for `tally cluster status`.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <cstdint>
+
+namespace tally {
+
+class NodeCalls;
+
+// This node's response to the call `format`.
+boost::json::object own_version(std::uint16_t knows);
+
+// Adds `version`, `commit` and `knows` to each node of a ClusterView::status(). They are null if the node does not respond.
+void add_node_versions(boost::json::object& status, std::uint16_t knows, NodeCalls& calls);
+
+}  // namespace tally
