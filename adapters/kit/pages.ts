@@ -1,19 +1,19 @@
 // Complete lists from pages.
 import { type Adapter, AdapterError, type FillQuery, type ListQuery, type Page } from "./protocol.js";
 
-const pagesMax = 10_000;
-
 /** Follows a cursor to the last page. A list that does not end is an error, and never a partial result. */
-export async function allPages<Row>(fetch: (cursor?: string) => Promise<Page<Row>>): Promise<Row[]> {
+export async function allPages<Row>(fetch: (cursor?: string) => Promise<Page<Row>>, pagesMax = 10_000): Promise<Row[]> {
   const pages: Row[][] = [];
+  const cursors = new Set<string>();
   for (let cursor: string | undefined; pages.length < pagesMax; ) {
     const { rows, next } = await fetch(cursor);
     pages.push(rows);
     if (!next) return pages.flat();
-    if (next === cursor) break;
+    if (cursors.has(next)) break;
+    cursors.add(next);
     cursor = next;
   }
-  throw new AdapterError("unknown", "a list from the broker does not end");
+  throw new AdapterError("unknown", `a list from the broker does not end: it repeats, or exceeds ${pagesMax} pages`);
 }
 
 export const allFills = (adapter: Adapter, query: FillQuery) => allPages((cursor) => adapter.fills({ ...query, cursor }));

@@ -6,6 +6,7 @@
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
 #include "node/external/adapter_wire.hpp"
+#include "node/venue/history_progress.hpp"
 
 namespace tally {
 namespace {
@@ -58,12 +59,15 @@ class BarDownloader {
   }
 
   void extend(DownloadedFile& file, Time from, Time until) {
+    HistoryProgress paging;
     for (std::optional<Time> next = file.last() ? file.last()->opened_at : from; next && *next < until;) {
       BarHistoryPage page = history_.page(download_.symbol, download_.timeframe, *next, until);
       if (file.last()) std::erase_if(page.bars, [&](const BarObserved& bar) { return bar.opened_at <= file.last()->opened_at; });
       file.append(page.bars);
       result_.added += page.bars.size();
       if (!page.bars.empty()) progress_(result_.added, page.bars.back().opened_at);
+      if (const auto stall = paging.count_page(*next, page.next, !page.bars.empty(), length_))
+        throw Failure("cannot download " + download_.symbol + ": " + *stall);
       next = page.next;
     }
   }

@@ -1,6 +1,7 @@
 // Moves a product's prices in pieces: from the broker to the page, and from the page into the configuration.
 import type { BrokerPricePage, PriceUpload, StoredPrices } from './api';
 import { of_account } from './configuration';
+import { progress_check } from './history_progress';
 import { request } from './request';
 import type { Problem } from './wire';
 
@@ -51,12 +52,15 @@ export async function broker_prices(
   progress: (at: string) => boolean,
 ): Promise<Blob> {
   const path = `${product_path(product)}/history`;
+  const count_page = progress_check(timeframe);
   let rows = '';
   for (let from = start; ;) {
     const page = await history_page(`${path}?${new URLSearchParams({ timeframe, from })}`);
     if (!progress(page.next_from ?? from)) throw refusal('The download was cancelled.');
     rows += page.csv;
     if (rows.length > file_bytes_max) throw refusal('The prices exceed 8 MiB. Choose a later start or a longer timeframe.');
+    const stall = page.next_from && count_page(from, page.next_from, page.csv !== '');
+    if (stall) throw refusal(stall);
     if (page.next_from && page.next_from !== from) from = page.next_from;
     else if (rows) return new Blob([`${page.header}\n`, rows]);
     else throw refusal('The broker has no bars in this period. Choose another start or timeframe.');

@@ -4,9 +4,23 @@
 #include <deque>
 
 #include "actors/host/live/shifted_clock.hpp"
+#include "market/bars/timeframe.hpp"
 #include "market/market_data/step_assembler.hpp"
+#include "node/venue/history_progress.hpp"
 
 namespace tally {
+namespace {
+
+// A query without an interval is for the venue's live bars. If their length is unknown, the shortest one is assumed.
+std::int64_t queried_interval_ns(const BarQuery& query, const BarTape& tape) {
+  try {
+    return bars::bar_length_of(query.interval.empty() ? tape.progress().interval : query.interval);
+  } catch (const bars::TimeframeError&) {
+    return ns_per_s;
+  }
+}
+
+}  // namespace
 
 struct HistoryDownload::Turn {
   std::size_t index = 0;
@@ -14,6 +28,7 @@ struct HistoryDownload::Turn {
   int failures = 0;  // since the last page
   Time failing_since{};
   Time due{};
+  HistoryProgress progress{};
 };
 
 HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries, std::chrono::milliseconds timeout)
@@ -75,10 +90,11 @@ bool HistoryDownload::fetch_page(Turn& turn) {
   if (const std::size_t share = bars_max / queries_.size(); whole.bars.size() > share)
     whole.bars.erase(whole.bars.begin(), whole.bars.end() - static_cast<std::ptrdiff_t>(share));
   if (!page.next) return false;
+  const auto stall = turn.progress.count_page(query.from, page.next, !page.bars.empty(), queried_interval_ns(query, *tape_));
   query.from = *page.next;
-  if (++turn.pages < pages_max) return true;
+  if (!stall && ++turn.pages < pages_max) return true;
   whole.status = QueryStatus::unsupported;
-  whole.error = "the history has more than " + std::to_string(pages_max) + " pages";
+  whole.error = stall.value_or("the history has more than " + std::to_string(pages_max) + " pages");
   return false;
 }
 

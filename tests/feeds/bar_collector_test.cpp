@@ -212,3 +212,18 @@ TEST_CASE("Only the newest part of a very long gap is fetched") {
   CHECK(std::ssize(market.steps) == BarCollector::gap_bars_max);
   CHECK(market.missed == 1);
 }
+
+TEST_CASE("A catch-up whose pages barely advance ends, and the product is reported as stuck") {
+  BarMarket market(1);
+  market.publishes = [] { return false; };
+  market.fails = [next = market.now](int) mutable {
+    next = next + ns_per_ms;
+    return std::optional(HistoryReply{QueryStatus::ok, "", 0, {}, next});
+  };
+  market.sleep(600);
+  market.run(1);
+  CHECK(market.requests == 20);
+  const BarProgress progress = market.collector->progress();
+  REQUIRE(progress.stuck.size() == 1);
+  CHECK(progress.stuck.front().reason.find("barely advances") != std::string::npos);
+}

@@ -29,6 +29,9 @@ for request in map(json.loads, sys.stdin):
         first, end = hour(params["from"]), hour(params["to"])
         bars = [bar(n, 100 * len(params["symbol"])) for n in range(first, min(end, first + 100))]
         response = dict(result=dict(bars=bars, next=stamp(first + 100) if first + 100 < end else None))
+        if params["symbol"].startswith("CRAWL"):
+            later = datetime.datetime.fromisoformat(params["from"]) + datetime.timedelta(seconds=int(params["symbol"][5:]))
+            response = dict(result=dict(bars=[], next=later.strftime("%Y-%m-%dT%H:%M:%SZ")))
         if fault == "exit":
             sys.exit(1)
         if fault == "kill":
@@ -84,6 +87,13 @@ class DownloadTest(ProgramTest):
         self.assertEqual(self.text(), self.text("whole.csv"))
         self.assertEqual(os.listdir(self.folder / "prices/scripted-1h"), ["BTC-USDT.csv"])
         self.assertEqual(self.added("BTC/USDT --until 2024-03-01"), [0])
+
+    def test_pages_that_barely_advance_end_the_download(self):
+        for seconds, cause, pages in ((1, "barely advances", 20), (3600, "barely advances", 20), (86400, "has no 1h bars", 31)):
+            finished = self.download(f"CRAWL{seconds} --from 2024-01-01 --until 2024-02-01")
+            self.assertNotEqual(finished.returncode, 0)
+            self.assertIn(cause, finished.stderr)
+            self.assertEqual(len(self.requests()), pages)
 
     def test_a_rate_limit_is_waited_out_and_a_crashed_adapter_is_restarted(self):
         self.assertEqual(self.added("BTC/USDT --from 2024-01-01 --until 2024-01-11", {2: "rate_limited", 4: "exit"}), [240])

@@ -7,6 +7,7 @@ import re
 import shutil
 import subprocess
 import time
+from datetime import datetime, timedelta
 from decimal import Decimal
 from unittest import mock
 
@@ -178,6 +179,14 @@ class WithBroker(InitTest):
         super().setUp()
         self.exchange = Exchange("deadline")
         self.enterContext(served(self.exchange, self.folder))
+
+    def test_history_pages_that_barely_advance_end_in_a_warning(self):
+        def crawl(params):
+            return {"bars": [], "next": (datetime.fromisoformat(params["from"]) + timedelta(microseconds=1)).isoformat()}
+        with mock.patch.object(Connection, "on_history", side_effect=crawl) as history:
+            ended = self.run_tally("init", "--yes", "--no-console", *self.options)
+        self.assertIn("barely advances", ended.stdout + ended.stderr)
+        self.assertLess(history.call_count, 100)
 
     def test_failures_at_the_broker_can_be_fixed_and_the_keys_stay_in_one_private_file(self):
         self.exchange.failure = "outage"

@@ -8,6 +8,8 @@ import type { Client } from "./client.js";
 
 const firstBar = Date.parse("2016-01-01T00:00:00Z");
 const barsPerRequest = 10_000;
+/** A page has at most `barsPerRequest` bars, which Alpaca may spread over several responses. */
+const requestsPerPageMax = 100;
 /** Alpaca completes a bar a few seconds after its end. */
 export const barDelayMs = 5000;
 
@@ -67,7 +69,7 @@ export async function history(client: Client, request: HistoryRequest): Promise<
   let parts = await allPages(async (pageToken) => {
     const page = await client.send((sdk) => sdk.marketData.stocks.stockBarSingle({ ...query, pageToken }));
     return { rows: page.bars, next: page.nextPageToken ?? undefined };
-  });
+  }, requestsPerPageMax);
   if (intraday && !extendedHours && parts.length > 0) {
     const days = await sessions(client, from, to);
     parts = parts.filter((part) => isRegular(days, part.t.getTime()));

@@ -110,6 +110,15 @@ test("decimals are exact and plain", () => {
   for (const text of ["", ".", "NaN", "1,5", undefined]) assert.throws(() => plain(text), /expected a decimal number/);
 });
 
+test("a list ends at a cursor that returns, or at its limit of pages", async () => {
+  let requests = 0;
+  const cycle = (length: number) => async () => ({ rows: [], next: String(++requests % length) });
+  await fails(allPages(cycle(2)), "unknown", /repeats/);
+  assert.equal(requests, 3);
+  await fails(allPages(cycle(1000), 100), "unknown", /100 pages/);
+  assert.equal(requests, 103);
+});
+
 test("a list without an end is an error, and not a partial result", async () => {
   await fails(listAll({ fetch: async (range) => halvedIfFull(range, [1, 2], 2) }, 0), "unknown", /one millisecond/);
   await fails(

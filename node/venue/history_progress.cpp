@@ -1,0 +1,27 @@
+#include "node/venue/history_progress.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <utility>
+
+namespace tally {
+
+std::optional<std::string> HistoryProgress::count_page(Time from, std::optional<Time> next, bool has_bars,
+                                                       std::int64_t interval_ns) {
+  if (!next) {
+    *this = {};
+    return std::nullopt;
+  }
+  intervals_ += (static_cast<double>(next->ns) - static_cast<double>(from.ns)) / static_cast<double>(interval_ns);
+  has_bars_ = has_bars_ || has_bars;
+  if (++pages_ < group_pages) return std::nullopt;
+  const HistoryProgress group = std::exchange(*this, {});
+  const int needed = group.has_bars_ ? intervals_min : empty_intervals_min;
+  if (group.intervals_ >= needed) return std::nullopt;
+  return fmt::format(
+      "the broker's history barely advances: {} pages in a row covered less than the limit of {} bar intervals. "
+      "Correct `next` in the adapter's `history` response",
+      group_pages, needed);
+}
+
+}  // namespace tally
