@@ -8,7 +8,8 @@
 #include "actors/subscription/wishes.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/account/profile_guard.hpp"
-#include "node/bundle/local_files.hpp"
+#include "node/config/profile_in_force.hpp"
+#include "node/config/yaml_keys.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/strategies/strategy_file_source.hpp"
@@ -16,6 +17,12 @@
 
 namespace tally {
 namespace {
+
+ProfileError profile_error_of(const StrategyFileError& error) {
+  std::string lines;
+  for (const FileMistake& mistake : error.found) lines.append(lines.empty() ? "" : "\n").append(error.text(mistake));
+  return ProfileError(lines);
+}
 
 strategy::ProgramPtr load_bound_strategy(const StrategySetting& setting) {
   try {
@@ -27,56 +34,9 @@ strategy::ProgramPtr load_bound_strategy(const StrategySetting& setting) {
       if (!binding.is_option()) contract_rule_of(binding);
     return program;
   } catch (const StrategyFileError& error) {
-    std::string lines;
-    for (const FileMistake& mistake : error.found) lines.append(lines.empty() ? "" : "\n").append(error.text(mistake));
-    throw ProfileError(lines);
+    throw profile_error_of(error);
   } catch (const std::exception& error) {
     throw ProfileError(error.what());
-  }
-}
-
-// Everything that makes a node run a command, or read a file of its own disk, with a description as its key.
-std::map<std::string, std::string> protected_settings(const Bundle& bundle) {
-  using enum BundleFileKind;
-  std::map<std::string, std::string> settings;
-  for (const auto& [name, item] : bundle.items) {
-    // A file with another extension could be imported by a program in the same folder.
-    const bool is_inert = name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json") || name.ends_with(".csv");
-    if (item.file.kind == program || item.file.kind == service || !item.content || (!is_inert && item.file.kind != model))
-      settings[name] = item.file.hash;
-    if (!item.has_keys()) continue;
-    for (const auto& [path, value] : yaml_values(*item.content)) {
-      const std::string key = yaml_path_text(path);
-      const bool is_absolute = value.starts_with('/') || value.starts_with("\"/");
-      if (item.file.kind == profile ? path.front() == "service" || is_local_key(key)
-                                    : path.front() == "program" || (path.front() == "calendar" && is_absolute))
-        settings[fmt::format("{} in {}", key, name)] = value;
-    }
-  }
-  for (const StrategySetting& setting : read_profile_text(bundle.profile(), bundled_profile).strategies)
-    for (const ContractBinding& binding : setting.contracts)
-      for (const auto& file : {binding.files.chain, binding.files.underlying, binding.files.open_interest, binding.files.trades})
-        if (binding.is_option() && !file.empty()) settings[file.string()] = "";
-  return settings;
-}
-
-// A new name or symbol that differs from another only in case is most likely the same instrument, whose position would be split.
-void check_distinct_products(const Profile& before, const Profile& after) {
-  std::set<ProductId> known;
-  for (const ProductDefined& defined : before.products) known.insert(defined.product);
-  std::map<std::string, ProductId> names, symbols;
-  const auto claim = [&](std::map<std::string, ProductId>& owners, const std::string& text, ProductId product) {
-    const ProductId other = owners.try_emplace(boost::to_lower_copy(text), product).first->second;
-    if (other != product && !(known.contains(other) && known.contains(product)))
-      throw BadRequest(
-          fmt::format("the names or symbols of the products {} and {} differ only in case. Use one of them. If they are "
-                      "different instruments, run tally config apply on a node",
-                      other.text(), product.text()));
-  };
-  for (const ProductDefined& defined : after.products) {
-    const std::string name(defined.product.text());
-    claim(names, name, defined.product);
-    claim(symbols, after.symbols.contains(defined.product) ? after.symbols.at(defined.product) : name, defined.product);
   }
 }
 
@@ -174,18 +134,32 @@ void start_changed_programs(const CheckedBundle& next, const BundleLog& log) {
   }
 }
 
-void check_api_change(const Bundle& before, const Bundle& after) {
-  for (const auto& [name, item] : after.items)
-    if (!item.content && !before.find(name))
-      throw BadRequest("the configuration names " + name + ". Add that file to the request");
-  std::map<std::string, std::string> different;
-  std::ranges::set_symmetric_difference(protected_settings(before), protected_settings(after),
-                                        std::inserter(different, different.end()));
-  if (!different.empty())
-    throw Denied("COMMAND_LINE_ONLY: the API cannot change " + different.begin()->first +
-                 ". To change programs, commands, paths or addresses, run tally config apply on a node");
-  check_distinct_products(read_profile_text(before.profile(), bundled_profile),
-                          read_profile_text(after.profile(), bundled_profile));
+void check_strategy_syntax(const std::string& name, const std::string& text) {
+  try {
+    read_strategy(text, name);
+  } catch (const StrategyFileError& error) {
+    throw profile_error_of(error);
+  }
+}
+
+// A new name or symbol that differs from another only in case is most likely the same instrument, whose position would be split.
+void check_distinct_products(const Profile& before, const Profile& after) {
+  std::set<ProductId> known;
+  for (const ProductDefined& defined : before.products) known.insert(defined.product);
+  std::map<std::string, ProductId> names, symbols;
+  const auto claim = [&](std::map<std::string, ProductId>& owners, const std::string& text, ProductId product) {
+    const ProductId other = owners.try_emplace(boost::to_lower_copy(text), product).first->second;
+    if (other != product && !(known.contains(other) && known.contains(product)))
+      throw BadRequest(
+          fmt::format("the names or symbols of the products {} and {} differ only in case. Use one of them. If they are "
+                      "different instruments, run tally config apply on a node",
+                      other.text(), product.text()));
+  };
+  for (const ProductDefined& defined : after.products) {
+    const std::string name(defined.product.text());
+    claim(names, name, defined.product);
+    claim(symbols, after.symbols.contains(defined.product) ? after.symbols.at(defined.product) : name, defined.product);
+  }
 }
 
 void check_needs_no_restart(const Profile& before, const Profile& after) {

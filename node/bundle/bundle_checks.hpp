@@ -17,9 +17,11 @@ struct CheckedBundle {
 void check_bundle_size(const Bundle& bundle);
 std::vector<strategy::ProgramPtr> load_strategies(const Profile& profile);
 void start_changed_programs(const CheckedBundle& next, const BundleLog& log);  // and stops them again
+void check_strategy_syntax(const std::string& name, const std::string& text);  // opens no file
+
+void check_distinct_products(const Profile& before, const Profile& after);  // throws BadRequest
 
 // These throw Denied.
-void check_api_change(const Bundle& before, const Bundle& after);
 void check_needs_no_restart(const Profile& before, const Profile& after);
 void check_open_positions(const Bundle& before, const CheckedBundle& next, const BundleLog& log, const Journal& journal);
 

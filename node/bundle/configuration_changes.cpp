@@ -7,6 +7,7 @@
 #include "node/account/account_node.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/bundle/account_configuration.hpp"
+#include "node/bundle/api_guard.hpp"
 #include "node/bundle/bundle_checks.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
@@ -79,12 +80,12 @@ ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
     throw Denied(fmt::format("KEY_REUSED: this key was already used for version {}. Use a new key", retried->record.version));
   if (is_retry) return result_of_version(retried->record);
   if (bundle.files() == base.files()) return {ConfigOutcome::unchanged, version};
+  if (record.origin == BundleOrigin::api) check_api_change(base, bundle, log, ports_.data);
   if (const BundleVersion* other = log.requested())
     throw Denied(
         fmt::format("APPROVAL_PENDING: version {0} waits for a second operator. First run tally transfer approve {1} or "
                     "tally transfer cancel {1}",
                     other->record.version, other->record.transfer));
-  if (record.origin == BundleOrigin::api) check_api_change(base, bundle);
   const CheckedBundle next = checked(std::move(bundle), base);
   check_open_positions(base, next, log, *ports_.journal);
   start_changed_programs(next, log);
@@ -218,7 +219,10 @@ void AccountConfiguration::conclude_request() {
   BundleRecorded record = log.requested()->record;
   try {
     if (log.approval == TransferStatus::approved) {
-      const CheckedBundle next = checked(load_bundle(*ports_.journal, ports_.account, log, record.files), base);
+      Bundle bundle = load_bundle(*ports_.journal, ports_.account, log, record.files);
+      // Another leader, or an earlier release, may have accepted the request.
+      if (record.origin == BundleOrigin::api) check_api_change(base, bundle, log, ports_.data);
+      const CheckedBundle next = checked(std::move(bundle), base);
       check_open_positions(base, next, log, *ports_.journal);
       if (command_to_approve(next.profile, record)) throw Denied("the approved terms have been changed since");
       record.status = BundleStatus::applied;

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "node/bundle/account_configuration.hpp"
+#include "node/bundle/uploaded_names.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
@@ -187,7 +188,12 @@ Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<s
     if (!source || !item) return std::nullopt;
     const std::string path = text_at(source->as_object(), "path");
     const Time modified{source->at("modified").to_number<std::int64_t>()};
-    if (!known || known->file.hash == item->file.hash || !local_.is_old(*item, path, modified, log_)) return *item;
+    if (!known || known->file.hash == item->file.hash) return *item;
+    if (was_uploaded_after(log_, file.name, modified)) {
+      notes.push_back("Ignored: " + path + " is older than the upload of that name. To use it, run touch on it and apply again");
+      return std::nullopt;
+    }
+    if (!local_.is_old(*item, path, modified, log_)) return *item;
     notes.push_back("Ignored: " + path + " is older than the version in force. To return to it, run tally config rollback");
     return std::nullopt;
   };

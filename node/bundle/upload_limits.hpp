@@ -1,0 +1,27 @@
+// The limits on an uploaded file after unpacking. They bound the memory of its readers, and do not apply to the command line.
+#pragma once
+
+#include <cstdio>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace tally {
+
+inline constexpr const char* upload_too_large = "UPLOAD_TOO_LARGE: ";  // begins the refusal
+
+// Unpacks `file` without keeping it, and throws BadRequest at the first limit. A corrupt file is left for its reader to report.
+void check_unpacked_size(const std::string& name, const std::filesystem::path& file);
+
+// An upload in memory, for readers that need a path.
+class TemporaryUpload {
+ public:
+  explicit TemporaryUpload(std::string_view content);  // throws Failure
+  std::filesystem::path path() const;
+
+ private:
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_;
+};
+
+}  // namespace tally
