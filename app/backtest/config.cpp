@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "app/backtest/python_strategy.hpp"
+#include "app/backtest/untrusted_files.hpp"
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/compile.hpp"
 #include "app/backtest/config_accounts.hpp"
@@ -226,6 +227,8 @@ class Reader {
 
   void load(YamlSection& section, StrategyChoice& choice) {
     try {
+      if (!config_.files_below.empty())
+        if (const auto refusal = untrusted_strategy_refusal(config_.files_below, choice.file)) section.refuse("file", *refusal);
       std::vector<std::string> roles;
       for (const StrategyBinding& bound : choice.bind) roles.push_back(bound.role);
       choice.program = is_python_file(choice.file)
@@ -244,9 +247,6 @@ class Reader {
     } catch (const strategy::Mistakes& error) {
       section.refuse("parameters", error.what());
     }
-    if (choice.program->extensions.program && !config_.files_below.empty())
-      section.refuse("file", "'" + std::filesystem::path(choice.file).filename().string() + "' runs a program, which is not " +
-                                 "allowed from the console or with --files-below. Run this backtest on the command line instead");
   }
 
   // Every role has a product, and no other is bound.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/untrusted_files.hpp"
 #include "files/text_lines.hpp"
 #include "node/config/check_costs.hpp"
 #include "node/config/read_accounting.hpp"
@@ -135,24 +136,6 @@ void read_products_and_costs(YamlSection& top, Config& config) {
   }
   if (top.has("costs")) read_costs(top.section("costs"), config.profile.venue);
 }
-
-namespace {
-
-// Links are followed first: one that leads out of its folder leads nowhere.
-std::filesystem::path file_below(const std::vector<std::filesystem::path>& folders, const std::string& named) {
-  std::string looked;
-  for (const std::filesystem::path& folder : folders) {
-    std::error_code missing;
-    const std::filesystem::path root = std::filesystem::canonical(folder, missing);
-    const std::filesystem::path file = missing ? root : std::filesystem::canonical(root / named, missing);
-    const bool inside = !missing && std::mismatch(root.begin(), root.end(), file.begin(), file.end()).first == root.end();
-    if (inside && std::filesystem::is_regular_file(file, missing)) return file;
-    looked += (looked.empty() ? "" : " or ") + folder.string();
-  }
-  throw ProfileError("cannot find file '" + named + "' in " + looked);
-}
-
-}  // namespace
 
 std::filesystem::path file_beside(const Config& config, const std::string& named) {
   if (!config.files_below.empty()) return file_below(config.files_below, named);

@@ -155,8 +155,10 @@ class BacktestWriter {
     std::string& file = run_.files["strategy.yaml"] = draft_.text;
     for (const auto& [path, value] : yaml_values(draft_.text)) {
       if (path.front() != "calendar" || (path.back() != "sessions" && path.back() != "holidays")) continue;
-      if (const std::filesystem::path named = YAML::Load(value).Scalar(); named.is_relative())
-        file = with_yaml_value(file, path, copy_of((std::filesystem::path(draft_.setting.file).parent_path() / named).string()));
+      const std::filesystem::path named = YAML::Load(value).Scalar();
+      const std::string copy = copy_of((std::filesystem::path(draft_.setting.file).parent_path() / named).string());
+      if (named.is_absolute()) run_.copies[copy] = named;  // not bundled; a draft can only keep the running version's path
+      file = with_yaml_value(file, path, copy);
     }
     std::string head = "  - file: strategy.yaml\n";
     if (!draft_.setting.parameters.empty()) head += "    parameters:\n";
