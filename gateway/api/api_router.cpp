@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "gateway/api/api_description.hpp"
+#include "gateway/api/refusal_audit.hpp"
 #include "gateway/api/session_cookie.hpp"
 #include "gateway/users/peer_address.hpp"
 #include "gateway/status/console_status.hpp"
@@ -207,7 +208,13 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   static const Principal nobody;
   RequestContext context{request, body, named, who ? *who : nobody, mirrors_, users_, data_, runs_};
   if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);  // for every handler
-  return run_action(action, context);
+  try {
+    return run_action(action, context);
+  } catch (const Failure& error) {
+    if (changes && action.whom == Access::operators)
+      audit_refusal(users_, {context.who, request.peer}, request.method + ' ' + request.path, error.what());
+    throw;
+  }
 }
 
 HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {

@@ -1,6 +1,4 @@
 // Endpoints for new investors, opening balances and closing an investor.
-#include <cstdio>
-
 #include "files/lots/opening_file.hpp"
 #include "files/tables/input_error.hpp"
 #include "gateway/api/action.hpp"
@@ -10,6 +8,7 @@
 #include "node/answers/account_trial.hpp"
 #include "node/answers/investor_closing.hpp"
 #include "node/answers/opening_preview.hpp"
+#include "node/bundle/upload_limits.hpp"
 #include "node/statements/period_ledger.hpp"
 
 namespace tally {
@@ -39,11 +38,10 @@ std::vector<OpeningRow> uploaded_opening_rows(const RequestContext& context, con
   const Symbol account = account_in(context);
   context.mirrors.require_loaded(account);
   const Zone zone = context.mirrors.with(account, {}, [](AccountMirror& mirror) { return account_zone(mirror.books()); });
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::tmpfile(), std::fclose);
-  if (!file || std::fwrite(csv.data(), 1, csv.size(), file.get()) != csv.size() || std::fflush(file.get()) != 0)
-    throw Failure("cannot store the table in a temporary file. Check the free space in /tmp");
+  const TemporaryUpload file(csv);
+  check_unpacked_size("the table", file.path());
   try {
-    return read_opening_file("/proc/self/fd/" + std::to_string(::fileno(file.get())), {}, zone);
+    return read_opening_file(file.path(), {}, zone);
   } catch (const InputError& error) {
     throw BadRequest((error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause);
   }

@@ -1,5 +1,6 @@
 // Endpoints to edit, backtest, deploy and roll back an account's strategies.
 #include "gateway/api/config_actions.hpp"
+#include "gateway/api/refusal_audit.hpp"
 #include "gateway/strategies/deployment.hpp"
 #include "gateway/strategies/live_comparison.hpp"
 #include "gateway/strategies/strategy_backtest.hpp"
@@ -151,7 +152,11 @@ HttpAnswer backtest_draft(RequestContext& context) {
 }
 
 HttpAnswer draft_errors(RequestContext& context) {
-  return json_response(check_draft(ConfigSnapshot(context), parse_body<StrategyDraft>(context)));
+  const DraftCheck check = check_draft(ConfigSnapshot(context), parse_body<StrategyDraft>(context));
+  if (!check.errors.empty())  // the editor repeats this request while the user types
+    audit_refusal(context.users, {context.who, context.request.peer}, "POST " + context.request.path,
+                  check.errors.front().message, Users::Repeats::omit);
+  return json_response(check);
 }
 
 HttpAnswer strategy_comparison(RequestContext& context) {

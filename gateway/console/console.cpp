@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "actors/host/live/time_authority.hpp"
+#include "gateway/api/refusal_audit.hpp"
 #include "gateway/console/page_files.hpp"
 #include "gateway/api/api_router.hpp"
 #include "gateway/api/user_policy.hpp"
@@ -43,7 +44,8 @@ class Console::Components {
                 .candidate_accounts =
                     [this, data](Role role, const std::string& of) { return candidate_accounts(mirrors_, data, role, of); }}),
         watches_(mirrors_, [this](const Principal& who) { return users_.still_in(who); }),
-        runs_(data, {{}, settings.data_files}),
+        runs_(data, {.data_files = settings.data_files,
+                     .on_failure = [this](const Run& run) { audit_refusal(users_, run.by, "Run " + run.id, run.outcome); }}),
         router_(data, mirrors_, users_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(

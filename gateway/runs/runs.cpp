@@ -97,7 +97,8 @@ RunPlaces places_of(const fs::path& data, const RunSettings& settings) {
 Runs::Runs(const DataDirectory& data, const RunSettings& settings)
     : directory_(fs::absolute(data.path) / "console" / "runs"),
       data_(fs::absolute(data.path)),
-      places_(places_of(data_, settings)) {
+      places_(places_of(data_, settings)),
+      on_failure_(settings.on_failure) {
   const AsOwnerOf owner(data_);
   make_private_directory(directory_.parent_path());
   make_closed_directory(directory_);
@@ -244,6 +245,7 @@ void Runs::hold(int number, Held& held, Lock& lock) {
   run.figures = outcome.figures;
   run.ended_at = wall_clock();
   keep(held);
+  if (run.state == RunState::failed && on_failure_) on_failure_(run);
 }
 
 RunOutcome Runs::play(int number, const RunAsked& asked, const std::atomic<bool>& stops) {

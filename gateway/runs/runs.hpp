@@ -8,6 +8,7 @@
 
 #include <atomic>
 #include <condition_variable>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <thread>
@@ -22,6 +23,7 @@ namespace tally {
 struct RunSettings {
   std::filesystem::path program = {};                  // path of tally; empty: next to this executable
   std::vector<std::filesystem::path> data_files = {};  // folders from which a backtest may read
+  std::function<void(const Run&)> on_failure = {};     // called on the worker thread; must not throw or call Runs
 };
 
 struct StoredRun {  // the contents of run.json
@@ -84,6 +86,7 @@ class Runs {
   const std::filesystem::path directory_;
   const std::filesystem::path data_;
   RunPlaces places_;
+  const std::function<void(const Run&)> on_failure_;
   OpenFile lock_file_;
   bool ours_ = false;
   std::mutex mutex_, drills_mutex_;

@@ -9,6 +9,7 @@
 #include "files/tables/table_file.hpp"
 #include "gateway/runs/bar_export.hpp"
 #include "market/bars/timeframe.hpp"
+#include "node/bundle/upload_limits.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 
@@ -85,8 +86,6 @@ PriceFileSummary scan_price_rows(BarRows& rows, PlainPriceFile* plain) {
 std::filesystem::path store_upload_piece(const DataDirectory& data, const std::string& upload, std::size_t position,
                                          std::string_view bytes) {
   namespace fs = std::filesystem;
-  static std::mutex mutex;
-  const std::lock_guard lock(mutex);
   const AsOwnerOf owner(data.path);
   check_price_file_size(position + bytes.size());
   fs::path file = data.path / "console" / "uploads" / content_hash(upload);
@@ -110,6 +109,7 @@ ImportedPrices import_prices(const std::filesystem::path& file, ProductId produc
   options.product = product.text();
   options.say = [&](const std::string& note) { imported.notes.push_back(without_path(note)); };
   try {
+    check_unpacked_size("the file", file);
     BarRows rows(file, std::nullopt, options);
     const bool converts = !(options.columns + options.time + options.file_zone + options.symbol + options.bad_bars).empty();
     PlainPriceFile plain(rows.table());

@@ -21,6 +21,7 @@ struct ImportedPrices {
 };
 
 // Writes a piece at `position`, and drops whatever followed. Only the newest few uploads are kept. Returns the file.
+// It is not thread-safe.
 std::filesystem::path store_upload_piece(const DataDirectory& data, const std::string& upload, std::size_t position,
                                          std::string_view bytes);
 

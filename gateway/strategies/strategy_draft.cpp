@@ -5,7 +5,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "files/yaml_document.hpp"
-#include "node/config/yaml_keys.hpp"
+#include "node/bundle/api_keys.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "strategy/engine/role_copies.hpp"
 
@@ -22,18 +22,15 @@ constexpr std::size_t draft_errors_max = 100;
   throw StrategyFileError("line", {mistake});
 }
 
-// Compiling reads the files that these keys name. The node has its own guard, check_api_change().
+// Compiling reads the files that a strategy names, so the allow-list comes first. The node checks a deployment again.
 void check_draft_files(const ConfigSnapshot& config, const ConfiguredStrategy& running, const std::string& text) {
   const std::filesystem::path folder = std::filesystem::path(running.setting.file).parent_path();
-  for (const YamlChange& change : yaml_changes(running.text.empty() ? "{}" : running.text, text, "line")) {
-    const std::string key = yaml_path_text(change.path);
-    if (change.path.front() == "program")
-      refuse_draft_key(text, "program", "the console cannot add, change or remove a program. Run tally config apply on a node");
-    if (!change.after || (key != "calendar.sessions" && key != "calendar.holidays")) continue;
-    const BundleFile* file = config.file((folder / YAML::Load(*change.after).Scalar()).string());
-    if (!file || file->kind != BundleFileKind::data)
-      refuse_draft_key(text, "calendar", key + " is not a file of the configuration. Add it with tally config apply on a node");
-  }
+  const auto is_data_file = [&](const std::filesystem::path& path) {
+    const BundleFile* file = config.file((folder / path).string());
+    return is_bundled_path(path) && file && file->kind == BundleFileKind::data;
+  };
+  if (const auto forbidden = forbidden_strategy_change(running.setting.file, running.text, text, is_data_file))
+    refuse_draft_key(text, forbidden->section, forbidden->refusal);
 }
 
 // Throws StrategyFileError.

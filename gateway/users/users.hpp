@@ -194,6 +194,14 @@ class Users {
   // Also revokes the tokens that were created with it, and theirs.
   void revoke_token(const std::string& name, const std::string& id, const Requester& by);
 
+  // ---- Refused requests (refused_requests.cpp)
+
+  static constexpr std::size_t daily_refusals_max = 200;  // of one user, because the records stay in the log
+
+  enum class Repeats : std::uint8_t { record, omit };
+  // Adds a record to the audit log. A failure to write it is only logged, so that the caller can still report the refusal.
+  void record_refusal(const Requester& by, const std::string& request, const std::string& reason, Repeats repeats);
+
  private:
   class Turn;
   // Validates a change against the current users and completes its record. If it throws, nothing is recorded.

@@ -74,13 +74,13 @@ def new(text=TREND, *products):
 class Console:
     request = console_api_test.Api.request
 
-    def serve(self, data):
+    def serve(self, data, *options):
         self.write("password", "correct horse battery staple")
         self.tally("user", "add", "ada", "--role", "operator", "--password-file", "password", "--data", data)
         token = self.tally("user", "token", "ada", "--description", "test", "--data", data).strip()
         self.headers = {"ada": {"Authorization": "Bearer " + token}}
         self.base = f"http://127.0.0.1:{free_port()}/v1"
-        self.start("tally", "console", "--listen", self.base.split("/")[2], "--data", data)
+        self.start("tally", "console", "--listen", self.base.split("/")[2], "--data", data, *options)
         self.eventually(lambda: self.request("ada", "config")[0] == 200)
 
     def response(self, path, body):

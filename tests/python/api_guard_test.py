@@ -1,0 +1,176 @@
+"""The API's allow-list, the names and sizes of uploads, and the audit of refusals."""
+
+import base64
+import gzip
+import io
+import json
+import zipfile
+
+from strategy_loop_test import PROFILE, SLOWER, TREND, Console, new, prices
+from support import ProgramTest, main
+
+FORBIDDEN = "COMMAND_LINE_ONLY"
+HOLIDAYS = "date\n2024-01-01\n"
+MIB = 1 << 20
+
+
+def profile(price_file=None, strategy=None):
+    text = PROFILE.replace("tick: 0.01\n", f"tick: 0.01\n    prices: {json.dumps(price_file)}\n") if price_file else PROFILE
+    return text + (f"strategies: [{{file: {strategy}, bind: {{main: SPY}}}}]\n" if strategy else "")
+
+
+def zstd_of_blanks(size):
+    """One frame of run-length blocks."""
+    def block(last):
+        return (128 << 13 | 2 | last).to_bytes(3, "little") + b" "
+    return b"\x28\xb5\x2f\xfd\x00\x38" + block(0) * (size // (128 << 10) - 1) + block(1)
+
+
+def zip_of_blanks(size):
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive, archive.open("a.csv", "w") as file:
+        for _ in range(size // MIB):
+            file.write(b" " * MIB)
+    return packed.getvalue()
+
+
+class Guard(Console, ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.start_node("data", "--profile", self.write("first.yaml", PROFILE))
+        self.serve("data", "--data-files", self.folder / "data")
+        self.program = TREND.split("rules")[0] + f"program: {{run: [touch, {self.folder}/started], files: [], lookback: 2}}\n"
+
+    def tearDown(self):
+        self.assertFalse((self.folder / "started").exists())
+
+    def edit(self, text, files=None):
+        files = {"profile.yaml": text, **(files or {})}
+        return {"base": self.call("config")["version"], "files": [{"name": name, "text": files[name]} for name in files]}
+
+    def apply_locally(self, text):
+        return self.tally("config", "apply", self.write("next.yaml", text), "--data", "data")
+
+    def stored(self, name):
+        return base64.b64decode(self.call("config/file?name=" + name)["base64"]).decode()
+
+    def audit(self):
+        return self.call("/audit?event=change_rejected&limit=500")["rows"]
+
+    def audited(self, cause, path, **body):
+        before = len(self.audit())
+        self.refuses(cause, path, **body)
+        rows = self.audit()
+        self.assertEqual(len(rows), before + 1)
+        self.assertEqual((rows[0]["by"], rows[0]["address"], rows[0]["applied"]), ("ada", "127.0.0.1", True))
+        self.assertIn(cause, rows[0]["text"])
+
+    def test_no_role_or_spelling_hides_a_program(self):
+        listed = profile(strategy="x.yaml")
+        for text, strategy in ((profile("x.yaml", "x.yaml"), self.program),
+                               (profile("./a/../x.yaml", "x.yaml"), self.program),
+                               (listed.replace("SPY}}", "SPY}, history: {main: x.yaml}}"), self.program),
+                               (listed, self.program + "calendar: {holidays: x.yaml}\n"),
+                               (listed, self.program.replace("program:", '"progr\\x61m":')),
+                               (listed, self.program.replace("program:", "description: &key program\n*key :"))):
+            for dry_run in (True, False):
+                self.audited("a program", "config", dry_run=dry_run, **self.edit(text, {"x.yaml": strategy}))
+        self.refuses("twice", "config", **self.edit(listed, {"x.yaml": self.program + "strategy: again\n"}))
+        self.audited("two roles", "config", **self.edit(profile("x.yaml", "x.yaml"), {"x.yaml": TREND}))
+        self.call("config", **self.edit(profile("x.yaml"), {"x.yaml": self.program}))
+        self.audited("a program", "config", **self.edit(listed))
+
+    def test_only_listed_keys_change(self):
+        feed = "{feed: f, tape: t, begin: now, latenessMs: 0, products: [{product: SPY, seenAs: S, bars: 1m, from: venue}]}"
+        for text in (PROFILE + "service: {console: true}", PROFILE + "console: {names: [other]}", PROFILE + f"feeds: [{feed}]",
+                     PROFILE.replace("takerFee: 0.001", "unencrypted: true"),
+                     PROFILE.replace("storage: {", "storage: {dataDirectory: other, "),
+                     profile(strategy="x.yaml").replace("main: SPY", "main: {underlying: SPY, right: call, rank: 0, tick: 1, "
+                                                        "multiplier: 1, chain: a.csv, underlyingBars: b.csv}")):
+            self.audited("cannot change", "config", dry_run=True, **self.edit(text))
+        before = self.audit()
+        for text in (PROFILE.replace("takerFee: 0.001", ""), PROFILE.replace("takerFee: 0.001", "seed: 7, allowShort: false"),
+                     PROFILE.replace("storage: {", "storage: {snapshotEvery: 9, "), PROFILE + "monitoring: {topSymbols: 3}",
+                     PROFILE + "netting: {windowMs: &ms 5, midWaitMs: *ms}"):
+            self.assertEqual(self.call("config", dry_run=True, **self.edit(text))["outcome"], "valid")
+        self.refuses("Did you mean 'rules'", "config",
+                     **self.edit(profile(strategy="x.yaml"), {"x.yaml": TREND.replace("rules", "rule")}))
+        self.assertEqual(self.audit(), before)
+
+    def test_an_uploaded_name_is_no_file_of_the_machine(self):
+        private = self.write("private.csv", HOLIDAYS)
+        self.write("data/keys.json", "{}")
+        (self.folder / "prices").mkdir()
+        (self.folder / "prices/link.csv").symlink_to(private)
+        (self.folder / "data/out").symlink_to(self.folder)
+        for name, cause in ((str(private), "absolute"), ("../private.csv", "'..'"), ("private.csv", "local file"),
+                            ("keys.json", "local file"), ("prices/link.csv", "local file"), ("out/later.csv", "symbolic link"),
+                            ("cluster.json", "reserved"), ("console/people.json", "reserved"), ("broker.key", "does not end"),
+                            ("broker.key\0.csv", "control character"), ("a" * 300 + ".csv", "too long"),
+                            ("profile.yaml/a.csv", "another file")):
+            with self.subTest(name):
+                self.audited(cause, "config", **self.edit(profile(name), {name: prices()}))
+        for path in (private, "../private.csv", "a/../h.csv"):
+            files = {"x.yaml": TREND + f"calendar: {{holidays: {path}}}\n"}
+            self.audited(FORBIDDEN, "config", **self.edit(profile(strategy="x.yaml"), files))
+        files = {"my rules/x.yaml": TREND + "calendar: {holidays: ../h.csv}\n", "h.csv": HOLIDAYS}
+        self.call("config", **self.edit(profile(strategy="my rules/x.yaml"), files))
+
+    def test_config_apply_ignores_a_local_file_that_is_older_than_the_upload(self):
+        (self.folder / "next/prices").mkdir(parents=True)
+        self.write("next/prices/SPY.csv", "private\n")
+        self.upload("SPY", prices())
+        self.write("next/profile.yaml", profile("prices/SPY.csv"))
+        self.assertIn("older than the upload", self.tally("config", "apply", "next/profile.yaml", "--data", "data"))
+        self.assertEqual(self.stored("prices/SPY.csv"), prices())
+
+    def test_a_strategy_that_was_named_on_the_node_is_edited_tested_and_restored(self):
+        calendar = f"calendar: {{holidays: {self.write('holidays.csv', HOLIDAYS)}}}\n"
+        file = str(self.write("own.yaml", TREND + calendar))
+        self.apply_locally(profile(strategy=file))
+        self.upload("SPY", prices())
+        self.assertGreater(self.backtest({"text": SLOWER + calendar, "replaces": "trend"})["happened"]["fills"], 0)
+        edited = self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})["version"]
+        self.change("deployments", remove="trend")
+        self.change("config", rollback=edited)
+        self.assertEqual(self.stored(file), SLOWER)
+        self.audited("calendar.holidays", "config", base=self.call("config")["version"], rollback="2")
+
+    def test_the_editor_and_backtests_use_the_same_list(self):
+        self.audited("a program", "drafts/backtest", draft=new(self.program))
+        self.audited("a program", "deployments", base="1", draft=new(self.program))
+        for _ in range(2):
+            self.assertIn(FORBIDDEN, self.call("drafts/check", text=self.program)["errors"][0]["message"])
+        self.assertEqual(len(self.audit()), 3)
+        private = self.write("private.csv", HOLIDAYS)
+        for name in ("spy.csv", "broker.key"):
+            self.write("data/" + name, prices())
+        for bars, strategy in (("spy.csv", self.program), ("spy.csv", TREND + f"calendar: {{holidays: {private}}}\n"),
+                               (private, TREND), ("broker.key", TREND), ("console/users.log", TREND)):
+            self.write("data/s.yaml", strategy)
+            config = (f"{{backtest: b, timeframe: 1d, bars: [{{product: SPY, file: {bars}}}], "
+                      "strategies: [{file: s.yaml, bind: {main: SPY}}]}")
+            run = self.response("/runs", {"kind": "backtest", "config": config})[1]["id"]
+            self.assertIn(FORBIDDEN, self.eventually(lambda: self.call("/runs/" + run)["run"].get("outcome")))
+            self.assertIn(f"Run {run} by ada was refused", self.audit()[0]["text"])
+
+    def test_the_audit_of_refusals_is_bounded(self):
+        edit = self.edit(PROFILE + "service: {console: true}")
+        for _ in range(202):
+            self.assertEqual(self.response("config", edit)[0], 422)
+        self.assertEqual(len(self.audit()), 200)
+        self.assertIn("Further refusals", self.audit()[0]["text"])
+
+    def test_an_upload_is_refused_at_its_unpacked_limits_but_a_local_file_is_not(self):
+        many_lines = gzip.compress(prices().encode() + b"\n" * 10_000_001)
+        for content, limit in ((gzip.compress(b" " * MIB) * 257, "256 MiB"), (zstd_of_blanks(2_560 * MIB), "256 MiB"),
+                               (zip_of_blanks(257 * MIB), "256 MiB"), (many_lines, "10 million"),
+                               (gzip.compress(b"[[" + b"0," * 10_000_001), "10 million")):
+            self.audited(limit, "products/SPY/prices", base="1", base64=base64.b64encode(content).decode())
+        (self.folder / "SPY.csv.gz").write_bytes(many_lines)
+        result = self.tally("backtest", "--bars", "SPY.csv.gz", "--strategy", self.write("t.yaml", TREND), "--json")
+        self.assertEqual(json.loads(result)["happened"]["bars"], 90)
+
+
+if __name__ == "__main__":
+    main()
