@@ -54,6 +54,12 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
 Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
 // Emits `intent` with this entry, and its release if it is refused. `intent.target` is the position without the entry.
 void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out);
+// The released signature. The entry is the whole target, and a refusal is final.
+inline void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out) {
+  const Moment under_first_rules{{}, intent.intent.subscription.symbol()};
+  intent.target = {};
+  emit_entry(state, std::move(intent), sized, under_first_rules, out);
+}
 // As much of an entry as its leverage and margin allow, at the last price and beside the position that it `keeps`.
 Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity);
 
@@ -114,6 +120,9 @@ void retry_exit(const State& state, const Moment& moment, Outlet& out);
 
 // What to do once the latest intent is over, given back for the reason `why`.
 void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out);
+inline void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out) {  // released signature
+  after_intent(state, why, "", moment, out);
+}
 
 // At a venue without credit, a loan could only come from the other investors.
 inline Ratio leverage_allowed(const State& state) {

@@ -10,6 +10,14 @@
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {
+namespace {
+
+const ServiceHooks without_child_processes{};
+
+}  // namespace
+
+Fitness::Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls)
+    : Fitness(journal, clocks, calls, without_child_processes) {}
 
 std::string Fitness::unfit(Symbol account) const {
   if (!journal_.accepts_commands()) return "the disk has only " + std::to_string(journal_.free_bytes() >> 20) + " MiB free";
@@ -24,7 +32,9 @@ std::string Fitness::declines(Symbol account) const {
 
 std::string Fitness::declines(consensus::NodeId peer, Symbol account) const {
   try {
-    return text_at(calls_.ask(peer, {{"op", "declines"}, {"account", account.text()}}), "why");
+    boost::json::object request{{"op", "declines"}};
+    if (!account.empty()) request["account"] = account.text();
+    return text_at(calls_.ask(peer, request), "why");
   } catch (const BadRequest&) {
     return "";  // of a version that does not know the question: as before there was one
   } catch (const Failure&) {

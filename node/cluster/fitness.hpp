@@ -19,12 +19,13 @@ class Fitness {
   // All outlive it.
   Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls, const ServiceHooks& service)
       : journal_(journal), clocks_(clocks), calls_(calls), service_(service) {}
+  Fitness(const RocksDbJournal& journal, const PeerClocks& clocks, NodeCalls& calls);  // released signature
 
   // Without an account, these consider only the machine.
-  std::string unfit(Symbol account = {}) const;                        // why this node should not lead; empty: it may
-  std::string declines(Symbol account = {}) const;                     // why it refuses a transfer, which is stricter
-  std::string declines(consensus::NodeId peer, Symbol account) const;  // the same for another node, which is queried
-  consensus::NodeId successor(Symbol shard) const;                     // a node that may lead it, or nobody
+  std::string unfit(Symbol account = {}) const;                             // why this node should not lead; empty: it may
+  std::string declines(Symbol account = {}) const;                          // why it refuses a transfer, which is stricter
+  std::string declines(consensus::NodeId peer, Symbol account = {}) const;  // the same for another node, which is queried
+  consensus::NodeId successor(Symbol shard) const;                          // a node that may lead it, or nobody
 
  private:
   const RocksDbJournal& journal_;

@@ -34,6 +34,9 @@ class FeedOutlet {
   // keep the others out. `products` are all of the feed. Throws std::runtime_error if the venue is unreachable. It is safe to
   // show a step again.
   Outcome show(const FeedStep& step, std::span<const ProductId> products);
+  Outcome show(const BarObserved& bar, Offset record) {  // released signature
+    return show(FeedStep{{bar}, record, bar.closed_at}, {&bar.product, 1});
+  }
 
  private:
   Outcome show_here(std::span<const BarObserved> bars, std::span<const BarQuoted> quotes, const std::string& source);

@@ -1,4 +1,4 @@
-# An outside project that includes every released header by its released path, and uses the released names of renamed types.
+# An outside project that includes every released header by its released path, and uses the released names and signatures.
 cmake_minimum_required(VERSION 3.25)
 project(consumer LANGUAGES CXX)
 
@@ -11,9 +11,10 @@ else()
 endif()
 
 file(STRINGS ../headers.txt headers REGEX "^[^#]")
+list(APPEND headers ${CMAKE_CURRENT_SOURCE_DIR}/names.hpp ${CMAKE_CURRENT_SOURCE_DIR}/signatures.hpp)
 list(TRANSFORM headers REPLACE ".+" "#include \"\\0\"\n")
 list(JOIN headers "" text)
-file(CONFIGURE OUTPUT headers.cpp CONTENT "${text}#include \"${CMAKE_CURRENT_SOURCE_DIR}/names.hpp\"\n")
+file(CONFIGURE OUTPUT headers.cpp CONTENT "${text}")
 
 # Only the include paths and flags of the libraries are needed, so they are not built.
 add_library(released_headers OBJECT ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
