@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view json_blanks = " \t\r\n";
 constexpr std::size_t json_columns_max = 1'000;
+constexpr std::size_t json_cells_per_field_max = 16, json_spare_cells = 10'000'000;
 
 // Python writes NaN for a missing number, which is not JSON.
 std::string without_nan(std::string text) {
@@ -95,6 +96,9 @@ class JsonRecords {
     if (record.is_object()) put_fields(record.get_object(), "");
     cells_.resize(names_.size());
     rows_.emplace_back(csv_row_of(cells_), cells_.size());
+    // Every row gets every column, so a small file could otherwise become gigabytes of empty cells.
+    if (rows_.size() * names_.size() > json_cells_per_field_max * fields_ + json_spare_cells)
+      throw TextFileError("the JSON records have too few keys in common to form a table. Give every record the same keys");
   }
 
   void emit_to(const std::function<void(std::string_view)>& emit) {
@@ -122,8 +126,10 @@ class JsonRecords {
     if (column == names_.size()) names_.push_back(name);
     cells_.resize(names_.size());
     cells_[column] = csv_cell_of(value);
+    ++fields_;
   }
 
+  std::size_t fields_ = 0;
   std::vector<std::string> names_, cells_;
   std::vector<std::pair<std::string, std::size_t>> rows_;  // with the number of columns that were known then
 };

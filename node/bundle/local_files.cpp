@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 
 #include "files/yaml_document.hpp"
+#include "node/bundle/uploaded_names.hpp"
 #include "node/core/checksummed_file.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
@@ -208,6 +209,8 @@ std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const 
   auto item = BundleItem::read(path, file.name, file.kind);
   if (!item) return std::nullopt;
   const std::string key = file_key(path);
+  if (base.find(file.name) && is_unrelated_to_upload(log, item->file, modification_time(path), files_.contains(key)))
+    return std::nullopt;
   const std::string& content = edit.files[key] = baseline_of(*item);
   const BundleItem* in_force = base.find(file.name);
   if (!in_force || !in_force->content) return item;

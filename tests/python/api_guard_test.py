@@ -116,6 +116,24 @@ class Guard(Console, ProgramTest):
         files = {"my rules/x.yaml": TREND + "calendar: {holidays: ../h.csv}\n", "h.csv": HOLIDAYS}
         self.call("config", **self.edit(profile(strategy="my rules/x.yaml"), files))
 
+    def test_the_node_follows_a_copy_of_an_upload_but_no_other_file_of_its_name(self):
+        def stored_after_writing(text):
+            self.write("prices/SPY.csv", text)
+            self.tally("strategy", "reload", "--data", "data")
+            return self.stored("prices/SPY.csv")
+        (self.folder / "prices").mkdir()
+        self.write("prices/SPY.csv", "private 1\n")
+        self.upload("SPY", prices())
+        self.change("deployments", draft=new())
+        self.tally("strategy", "reload", "--data", "data")
+        self.assertEqual(stored_after_writing("private 2\n"), prices())
+        stored_after_writing(prices())
+        self.assertEqual(stored_after_writing(prices(91)), prices(91))
+
+    def test_sparse_json_records_do_not_become_gigabytes_of_cells(self):
+        content = json.dumps([{f"k{i}": 1 for i in range(999)}, *[{}] * 20_000]).encode()
+        self.refuses("too few keys", "products/SPY/prices", base="1", base64=base64.b64encode(content).decode())
+
     def test_config_apply_ignores_a_local_file_that_is_older_than_the_upload(self):
         (self.folder / "next/prices").mkdir(parents=True)
         self.write("next/prices/SPY.csv", "private\n")
