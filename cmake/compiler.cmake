@@ -39,10 +39,11 @@ elseif(TALLY_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread)
   add_link_options(-fsanitize=thread)
 endif()
+# The first is reported inside std::stable_sort of g++ 12's library. The others are matters of style.
+set(clang_warning_options -Wno-deprecated-declarations -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
 if(TALLY_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   add_compile_definitions(__SANITIZE_$<UPPER_CASE:${TALLY_SANITIZE}>__)  # tests check this macro, which g++ defines itself
-  # The first is reported inside std::stable_sort of g++ 12's library. The others are matters of style.
-  add_compile_options(-Wno-deprecated-declarations -Wno-missing-braces -Wno-overloaded-shift-op-parentheses)
+  add_compile_options(${clang_warning_options})
 endif()
 # For tools/fuzz: everything as its fuzzer wants it. With clang only.
 if(TALLY_FUZZ)

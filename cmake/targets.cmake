@@ -79,3 +79,15 @@ function(precompiled_header name)
     endif()
   endforeach()
 endfunction()
+
+# compile_quickly(TARGET): for test code that computes little. clang at -O0 takes about 60 % of the time of g++, whose -Og is as quick
+# as its -O0.
+function(compile_quickly target)
+  find_program(TALLY_TEST_CLANG clang++-19)
+  if(TALLY_TEST_CLANG AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tests/compile_with_clang ${TALLY_TEST_CLANG})
+    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options})
+  else()
+    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-Og>")
+  endif()
+endfunction()

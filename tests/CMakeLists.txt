@@ -75,27 +75,31 @@ glob_sources(counterparty fix/counterparty/*.cpp)
 add_library(test_fix_counterparty STATIC ${counterparty})
 set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14)
 target_compile_options(test_fix_counterparty PRIVATE -Wno-deprecated)
+compile_quickly(test_fix_counterparty)
 target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_LIBRARY})
 tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
-foreach(folder advice app backtest backup cluster feeds files first_hour metrics option_chains paper users profile
-               recorded_bars recorded_market replay runs scenarios strategy_files strategy_runner topics training
-               venue_process statements broker_statements recipes notifier)
+foreach(folder advice app backup files first_hour metrics option_chains users recorded_bars recorded_market runs scenarios
+               strategy_files topics training statements broker_statements recipes notifier)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
-tally_test(drill PROGRAMS SLOTS 3 LIBRARIES tally_app)
+foreach(folder backtest cluster feeds paper profile replay strategy_runner venue_process)
+  tally_test(${folder} PROGRAMS NODE LIBRARIES tally_app)
+endforeach()
+tally_test(drill PROGRAMS NODE SLOTS 3 LIBRARIES tally_app)
 tally_test(account_simulation LIBRARIES tally_gateway)
 tally_test(venues PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
 tally_test(job PROGRAMS NO_MESSAGES LIBRARIES tally_app)
-tally_test(broker PROGRAMS LIBRARIES tally_app test_fixture_binance_venue)
-tally_test(gateway PROGRAMS LIBRARIES tally_app test_fixture_account_history)
+tally_test(broker PROGRAMS NODE LIBRARIES tally_app test_fixture_binance_venue)
+tally_test(gateway PROGRAMS NODE LIBRARIES tally_app test_fixture_account_history)
 tally_test(starts PROGRAMS LIBRARIES tally_app test_fixture_account_history)
-tally_test(node PROGRAMS LIBRARIES tally_app test_fixture_account_history)
+tally_test(node PROGRAMS NODE LIBRARIES tally_app test_fixture_account_history)
 
+# A test with the label `script` needs only tally and tallyd, so ./test runs it while the other tests are being built.
 set(title "first_hour: the commands of the README and the quick start run as written, in a checkout and from the package")
 add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/first_hour/check_manual ${PROJECT_BINARY_DIR})
-set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77 LABELS script)
 
 # Tests in Python: one ctest test for each file. Debian's interpreter is preferred, because it has Debian's pandas.
 find_program(TEST_PYTHON python3 HINTS /usr/bin)
@@ -104,6 +108,9 @@ foreach(source ${python_tests})
   cmake_path(GET source STEM name)
   add_test(NAME "python: ${name}" COMMAND ${TEST_PYTHON} -B ${source})
   set_tests_properties("python: ${name}" PROPERTIES ENVIRONMENT TALLY=${PROJECT_BINARY_DIR}/tally SKIP_RETURN_CODE 77)
+  if(NOT name STREQUAL "tools_test")  # it lists the tests of every program
+    set_tests_properties("python: ${name}" PROPERTIES LABELS script)
+  endif()
 endforeach()
 
 add_subdirectory(drill/broken)

@@ -1,7 +1,7 @@
 # The test framework, and tally_test(), which declares one test program.
 
 add_library(test_main STATIC main.cpp)
-target_compile_options(test_main PRIVATE -O0)
+compile_quickly(test_main)
 if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)  # version 2 is header-only
   target_link_libraries(test_main PUBLIC Catch2::Catch2)
 endif()
@@ -10,22 +10,27 @@ target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
 configure_file(places.hpp.in ${PROJECT_BINARY_DIR}/generated/tests/places.hpp @ONLY)
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
-# -Og compiles as fast as -O0, and its programs link and run faster.
-set(test_options "$<$<CONFIG:Release>:-Og>")
-
 # mold links a test program about five times as fast as the default linker.
 include(CheckLinkerFlag)
 check_linker_flag(CXX -fuse-ld=mold TALLY_HAS_MOLD)
 if(TALLY_HAS_MOLD)
   add_link_options(-fuse-ld=mold)
+  # The linker keeps the first copy of each inline function, which should be the product's optimized one. Unlike the default linker,
+  # mold also searches libraries that precede the objects.
+  string(REPLACE "<OBJECTS>" "" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
+  string(APPEND CMAKE_CXX_LINK_EXECUTABLE " <OBJECTS>")
 endif()
 
-# The precompiled header belongs to a program, so that it gets the same flags as the test programs.
+# A precompiled header belongs to a program, so that it gets the same flags as the test programs.
 file(CONFIGURE OUTPUT headers.cpp CONTENT "int main() {}\n")
-add_executable(test_headers ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
-target_compile_options(test_headers PRIVATE ${test_options})
-target_link_libraries(test_headers PRIVATE Boost::json)
-target_precompile_headers(test_headers PRIVATE <tests/precompiled.hpp>)
+foreach(target test_headers test_node_headers)
+  add_executable(${target} ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
+  compile_quickly(${target})
+  target_link_libraries(${target} PRIVATE tally_messages)
+  target_precompile_headers(${target} PRIVATE <tests/precompiled.hpp>)
+endforeach()
+target_link_libraries(test_node_headers PRIVATE tally_node)
+target_precompile_headers(test_node_headers PRIVATE <node/account/account_node.hpp> <node/control/control_client.hpp>)
 
 # Registers each test case of a program with ctest, after the program is linked.
 function(discover_tests target prefix label slots)
@@ -45,7 +50,7 @@ function(tally_fixture name)
   glob_sources(sources ${arg_UNPARSED_ARGUMENTS})
   add_library(test_fixture_${name} STATIC)
   add_unit(test_fixture_${name} all "${sources}" "")
-  target_compile_options(test_fixture_${name} PRIVATE ${test_options})
+  compile_quickly(test_fixture_${name})
   target_link_libraries(test_fixture_${name} PUBLIC ${arg_LIBRARIES})
   set(shared_fixture_sources ${shared_fixture_sources} ${sources} PARENT_SCOPE)
 endfunction()
@@ -60,9 +65,10 @@ endfunction()
 #   SLOTS        each test counts as this many in ctest's limit on parallel tests, because it runs a cluster under load
 #   PROGRAMS     the tests run tally or tallyd
 #   OPTIMIZED    the tests compute for long, so they get the product's optimization level
+#   NODE         the tests include the headers of a node, so these are precompiled too
 #   NO_MESSAGES  the tests do not use messages/, or reuse its names, so they get no precompiled header
 function(tally_test folder)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NO_MESSAGES" SLOTS "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NODE;NO_MESSAGES" SLOTS "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
   set(target test_${folder})
   list(TRANSFORM arg_SEPARATE PREPEND ${folder}/)
   glob_sources(separate ${arg_SEPARATE})
@@ -79,8 +85,10 @@ function(tally_test folder)
   target_link_libraries(${target} PRIVATE test_main ${arg_LIBRARIES})
   target_compile_definitions(${target} PRIVATE ${arg_DEFINITIONS})
   if(NOT arg_OPTIMIZED)
-    target_compile_options(${target} PRIVATE ${test_options})
-    if(NOT arg_NO_MESSAGES)
+    compile_quickly(${target})
+    if(arg_NODE)
+      target_precompile_headers(${target} REUSE_FROM test_node_headers)
+    elseif(NOT arg_NO_MESSAGES)
       target_precompile_headers(${target} REUSE_FROM test_headers)
     endif()
   endif()

@@ -7,6 +7,9 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <iostream>
+#include <random>
 
-#include "messages/entry.hpp"
+#include "messages/json_codec.hpp"
+#include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"

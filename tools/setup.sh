@@ -40,6 +40,7 @@ packages_to_test=(
   "librapidcheck-dev|property tests"
   "python3-distributed|the test of sweeps on Dask"
   "libbenchmark-dev|benchmarks"
+  "clang-19|compiles the tests faster"
   "mold|links the tests faster"
   "ledger|checks the exported accounting"
   "hledger|checks the exported accounting"
@@ -65,7 +66,6 @@ command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  
 command -v npm >/dev/null || packages_of_ci+=("npm|installs the browser driver and the TypeScript linter")
 # For the presets clang-asan and clang-tsan.
 packages_to_sanitize=(
-  "clang-19|compiles the sanitizer builds"
   "libclang-rt-19-dev|the sanitizers' runtime"
   "llvm-19|function names in sanitizer reports"
 )
@@ -159,13 +159,17 @@ show_progress() {
   printf '%s' "$erase"
 }
 
-# build PRESET [TARGET...]: configures if needed, and builds with as many jobs as fit the machine. Fails if the build fails (with
-# pipefail).
-build() {
+# compile PRESET [TARGET...]: builds a configured preset with as many jobs as fit the machine. Fails if the build fails (with pipefail).
+compile() {
   local preset=$1 targets=() jobs
   shift
   (($#)) && targets=(--target "$@")
   jobs=$(tools/jobs)
-  cmake --preset "$preset" --log-level=WARNING >/dev/null
   NINJA_STATUS='[%f/%t %e] ' cmake --build --preset "$preset" -j "$jobs" "${targets[@]}" | show_progress
+}
+
+# build PRESET [TARGET...]: configures and compiles.
+build() {
+  cmake --preset "$1" --log-level=WARNING >/dev/null
+  compile "$@"
 }

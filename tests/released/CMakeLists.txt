@@ -3,7 +3,7 @@
 # An example exactly as release 6d38cc9 shipped it, with the include paths of that release.
 add_executable(example_released one_account.cpp)
 target_include_directories(example_released PRIVATE ${forwarding_headers_dir})
-target_compile_options(example_released PRIVATE ${test_options})
+compile_quickly(example_released)
 target_link_libraries(example_released PRIVATE tally_actors tally_persistence)
 add_test(NAME "released: the example one_account of the first release runs" COMMAND example_released)
 
@@ -12,4 +12,4 @@ add_test(NAME "released: outside projects build with every released header, inst
 
 set(title "released: commands, routes and stored data of each release still work")
 add_test(NAME ${title} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check_releases $<TARGET_FILE:tally>)
-set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77)
+set_tests_properties(${title} PROPERTIES SKIP_RETURN_CODE 77 LABELS script)
