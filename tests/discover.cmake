@@ -32,4 +32,5 @@ string(REPLACE "<open>" "[" script "${script}")
 string(REPLACE "<close>" "]" script "${script}")
 string(REPLACE "<semicolon>" ";" script "${script}")
 string(REPLACE "<backslash>" "\\" script "${script}")
-file(WRITE ${FILE} "${script}")
+file(WRITE ${FILE}.new "${script}")
+file(RENAME ${FILE}.new ${FILE})  # ctest may be reading it

@@ -90,12 +90,23 @@ class Skips(ScriptTest):
     def run_tests(self, commands, **variables):
         shutil.copy(ROOT / "test", self.folder)
         shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
-        self.put("tools/setup.sh", "install_missing() { :; }\nbuild() { :; }\npackages_to_build=()\npackages_to_test=()\n")
+        self.put("tools/setup.sh", "install_missing() { :; }\npackages_to_build=()\npackages_to_test=()\n"
+                 'build() { echo "built $1"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests; }\n')
         self.put("allowed", "# A comment\nno tmpfs\n")
         self.put("build/release/CTestTestfile.cmake", "".join(
             f'add_test("a: {name}" sh -c [[{command}]])\nset_tests_properties("a: {name}" PROPERTIES SKIP_RETURN_CODE 77)\n'
-            for name, command in {"passes": "true", **commands}.items()))
+            for name, command in {"passes": "true", **commands}.items())
+            + 'set_tests_properties("a: passes" PROPERTIES LABELS script)')
         return self.run_script("./test", **variables)
+
+    def test_a_failure_in_either_phase_or_in_a_background_build_fails_the_run(self):
+        self.assertTrue(self.run_tests({"second": "true"}).stdout.endswith("2 passed, 0 failed, 0 skipped\n"))
+        for commands in {"passes": "false", "second": "true"}, {"second": "false"}:
+            self.assertTrue(self.run_tests(commands).stdout.endswith("1 passed, 1 failed, 0 skipped\n"))
+        for broken in "tests", "asan", "tsan":
+            finished = self.run_tests({"second": "true"}, BROKEN=broken, TALLY_SANITIZERS="a", TALLY_THREAD_SANITIZER="1")
+            self.assertEqual(finished.returncode, 1)
+            self.assertTrue(finished.stdout.endswith(f"built {broken}\n"), finished.stdout)
 
     def test_a_skip_is_reported_and_fails_only_if_it_is_not_allowed(self):
         commands = {"disk": "echo SKIPPED: no tmpfs && exit 77", "page": "echo SKIPPED: npm failed && exit 77"}
