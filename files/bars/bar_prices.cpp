@@ -25,7 +25,9 @@ WrittenDecimal rounded_price(const WrittenDecimal& price) {
   const Money shortest = shortest_if_float32(price.value);
   const Int128 half = shortest < Money{} ? -units_per_price_unit / 2 : units_per_price_unit / 2;
   const Int128 rest = (shortest.units() % units_per_price_unit + half) % units_per_price_unit - half;
-  const Money value = Money::from_units(shortest.units() - rest);
+  Int128 units = 0;
+  if (__builtin_sub_overflow(shortest.units(), rest, &units)) return price;
+  const Money value = Money::from_units(units);
   if (value == price.value || abs(value - price.value).units() > abs(price.value).units() / 1'000) return price;
   return WrittenDecimal::parse(value.text());
 }

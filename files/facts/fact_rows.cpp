@@ -118,7 +118,8 @@ std::optional<Money> FactRows::decimal(const char* name, int scale) const {
   if (const std::size_t point = cell.text.find('.'); point != std::string::npos)
     cell.text.resize(std::min(cell.text.size(), point + 1 + Money::scale));
   const Int128 units = Money::parse(cell.text).units() / (percent ? 100 : 1), step = scale < Money::scale ? 1'000'000'000 : 1;
-  return Money::from_units((units + (units < 0 ? -step : step) / 2) / step * step);
+  const Money raised = Money::from_units(units) + Money::from_units((units < 0 ? -step : step) / 2);  // throws on overflow
+  return Money::from_units(raised.units() / step * step);
 }
 
 std::optional<SplitRatio> FactRows::ratio() const {

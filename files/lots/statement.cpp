@@ -231,7 +231,7 @@ Multiplier Statement::multiplier_of(const Trade& trade) const {
   if (once == Money{} || paid == Money{}) return 1;
   if (const Int128 divisor = prorated_units(once.units(), 1, paid.units()); divisor > 1 && divisor <= Multiplier::ratio_one)
     return Multiplier::of(Ratio::from_units(Multiplier::ratio_one / static_cast<std::int64_t>(divisor)));
-  const Int128 times = (paid.units() + once.units() / 2) / once.units();
+  const Int128 times = prorated_units(paid.units(), 1, once.units());
   return static_cast<std::int64_t>(std::clamp<Int128>(times, 1, 1'000'000));
 }
 

@@ -32,7 +32,7 @@ std::optional<Ratio> stop_ratio_in(const TableFile& rows, std::size_t column) {
   if (rows.blank(column)) return std::nullopt;
   constexpr Int128 per_unit = 1'000'000'000;  // a printed float is rounded to the nine decimals of a ratio
   const Written<Money> written = rows.measurement(column);
-  const Int128 units = (written.value.units() + per_unit / 2) / per_unit;
+  const Int128 units = (std::min(written.value, Money::whole(2)).units() + per_unit / 2) / per_unit;
   if (units <= 0 || units > Ratio::whole(1).units())
     rows.fail(InputProblem::out_of_range, "stop_loss_ratio: " + written.text() +
                                               " must be above 0 and at most 1. Write 5 % as 0.05, or leave the cell empty");
