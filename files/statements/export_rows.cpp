@@ -123,6 +123,10 @@ Time ExportRow::parse_time(std::string_view cell, std::string_view of_day) const
   try {
     RowTime reader(source_->times);
     const Time at = reader.at(cell, of_day);
+    // Readers subtract the times of any two rows, and a difference in nanoseconds holds only 292 years.
+    static const Time earliest = time_of_iso("1890-01-01T00:00:00Z"), end = time_of_iso("2180-01-01T00:00:00Z");
+    if (at < earliest || at >= end)
+      fail(InputProblem::no_time, "'" + std::string(cell.substr(0, 48)) + "' is not in the years 1890 to 2179. Correct the date");
     return reader.dated() ? source_->start_of_day(at.ns / ns_per_day) : at;
   } catch (const TimeError& error) {
     fail(InputProblem::no_time, error.what());

@@ -12,10 +12,11 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t minute_ns = 60 * ns_per_s, hour_ns = 60 * minute_ns;
+constexpr int last_written_year = 2261;  // a Time ends in April 2262, and readers compute the end of a day
 
 std::optional<std::int64_t> day_number(std::int64_t year, std::int64_t month, std::int64_t day) {
   if (year < 100) year += year < 70 ? 2000 : 1900;
-  if (year < 1678 || year > 2261 || month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
+  if (year < 1678 || year > last_written_year || month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
   const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(year)),
                                          std::chrono::month(static_cast<unsigned>(month)),
                                          std::chrono::day(static_cast<unsigned>(day))};
@@ -232,6 +233,8 @@ bool read_zone(Reading& text, WrittenTime& time) {
 
 std::optional<WrittenTime> since_1970(std::int64_t ns) {
   const std::int64_t day = ns / ns_per_day - (ns % ns_per_day < 0 ? 1 : 0);
+  constexpr std::chrono::sys_days last_day = std::chrono::year(last_written_year) / 12 / 31;
+  if (day > last_day.time_since_epoch().count()) return std::nullopt;
   WrittenTime time;
   time.day = day;
   time.of_day = ns - day * ns_per_day;
