@@ -12,6 +12,11 @@
 namespace tally {
 namespace {
 
+InputError too_large_to_book(const std::string& file, std::size_t line, const DecimalError& error) {
+  return {InputProblem::out_of_range, file, line,
+          std::string("amounts are too large to book: ") + error.what() + ". Check the quantities and prices"};
+}
+
 // Adds `amount` to the cost basis, in proportion to each lot's cost, or to its quantity if the lots cost nothing.
 void spread_cost(Lots& lots, Money amount, Multiplier multiplier) {
   Money total = cost_basis(lots, multiplier);
@@ -56,7 +61,7 @@ class StatementPass {
     } catch (const TradeRefused& refused) {
       throw InputError(InputProblem::contradiction, file, line_, refused.what());
     } catch (const DecimalError& error) {
-      throw InputError(InputProblem::out_of_range, file, line_, std::string("amounts are too large to book: ") + error.what());
+      throw too_large_to_book(file, line_, error);
     }
     for (const std::size_t source : costs_.unpriced) findings_.mismatches.push_back(sources_.at(source - 1));
     return std::move(findings_);
@@ -262,7 +267,7 @@ void take_mismatches(const BrokerStatement& findings, BrokerStatement& statement
 
 // The cost of an earlier lot shows only when it is sold, or at the end. A trial pass finds it, so that the lot has it throughout.
 void book_statement(BrokerStatement& statement, const std::string& file, TradeBooks& books,
-                    const std::function<void(const Trade&)>& book_trade) {
+                    const std::function<void(const Trade&)>& book_trade) try {
   merge_coin_holdings(statement);
   const StatementTimeline timeline = statement_timeline(statement);
   SourceCosts costs;
@@ -271,13 +276,17 @@ void book_statement(BrokerStatement& statement, const std::string& file, TradeBo
   const BrokerStatement findings = StatementPass(statement, timeline, books, costs).run(file, book_trade);
   for (const auto& [note, rows] : findings.notes) statement.notes[note] += rows;
   take_mismatches(findings, statement);
+} catch (const DecimalError& error) {
+  throw too_large_to_book(file, 0, error);
 }
 
-void check_statement(BrokerStatement& statement, const std::string& file) {
+void check_statement(BrokerStatement& statement, const std::string& file) try {
   if (statement.spot) return;  // these exports have no P&L and no positions
   SourceCosts costs;
   take_mismatches(trial_pass(statement, statement_timeline(statement), file, costs), statement);
   std::erase_if(statement.mismatches, [](const StatementMismatch& mismatch) { return mismatch.only_lots; });
+} catch (const DecimalError& error) {
+  throw too_large_to_book(file, 0, error);
 }
 
 bool is_consistent(const BrokerStatement& statement) {
