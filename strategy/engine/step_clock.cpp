@@ -2,8 +2,19 @@
 
 #include "market/calendar/civil_day.hpp"
 #include "market/calendar/local_time.hpp"
+#include "strategy/indicators/state.hpp"
 
 namespace tally::strategy {
+namespace {
+
+constexpr std::int64_t clock_day_max = INT64_MAX / ns_per_day - 3;  // leaves room for the day's end in any zone
+
+// Only a damaged checkpoint has such a time.
+void require_clock_range(bool is_in_range) {
+  if (!is_in_range) throw indicators::StateError("the time of the strategy's last step is out of range");
+}
+
+}  // namespace
 
 StepClock::StepClock(const Program& program)
     : zone_(program.definition.zone.empty() ? "UTC" : program.definition.zone),
@@ -11,6 +22,7 @@ StepClock::StepClock(const Program& program)
       is_intraday_(program.anchor_ns < ns_per_day) {}
 
 void StepClock::find_day(std::int64_t day) {
+  require_clock_range(day >= -clock_day_max && day <= clock_day_max);
   day_ = day;
   day_start_ = zone_.start_of(day);
   day_end_ = zone_.start_of(day + 1);
@@ -19,12 +31,14 @@ void StepClock::find_day(std::int64_t day) {
 }
 
 void StepClock::move_to(std::int64_t closed_at) {
+  require_clock_range(closed_at >= -clock_day_max * ns_per_day && closed_at <= clock_day_max * ns_per_day);
   closed_at_ = closed_at;
   const std::int64_t within = closed_at - (is_intraday_ ? 1 : ns_per_day / 2);
   if (within >= day_end_) {
     if (hours_.trades()) day_before_ = day_;
     find_day(zone_.day_number(within));
   }
+  require_clock_range(day_ - closed_at / ns_per_day < clock_day_max);
   const bool clocks_change = day_end_ - day_start_ != ns_per_day;
   const std::int64_t local_ns = clocks_change ? local_time_of(zone_, closed_at) - day_ * ns_per_day : closed_at - day_start_;
   minute_ = is_intraday_ ? static_cast<double>(local_ns) / static_cast<double>(60 * ns_per_s) : hours_.close;

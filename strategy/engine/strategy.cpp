@@ -353,6 +353,7 @@ std::string Strategy::checkpoint() const {
 }
 
 void Strategy::resume(std::string_view bytes) {
+  if (!program_) throw indicators::StateError("the saved state belongs to no version of the strategy");
   if (!damping_ && bytes.starts_with("damped ")) begin_damping();
   const std::string own = mark();
   if (!bytes.starts_with(own))
