@@ -94,8 +94,11 @@ BarTape::Piece BarArchive::read(Offset from) {
     bytes += row.size();
     bars.clear();
     bars.seekg(static_cast<std::streamoff>(begin)).read(row.data(), std::ssize(row));
-    if (const auto body = checked_body(std::to_string(piece.through), row))
-      piece.entries.push_back(std::make_shared<const Entry>(read_entry(wire::bytes_of(*body))));
+    const auto body = checked_body(std::to_string(piece.through), row);
+    if (!body) continue;
+    auto entry = std::make_shared<const Entry>(read_entry(wire::bytes_of(*body)));
+    // The writer truncates the files after the last entry's offset, and records the next entry at a later time.
+    if (entry->offset == piece.through && entry->recorded_at < Time{INT64_MAX}) piece.entries.push_back(std::move(entry));
   }
   return piece;
 }
