@@ -6,6 +6,7 @@
 
 #include "files/yaml_document.hpp"
 #include "messages/hex.hpp"
+#include "messages/utf8.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/yaml_keys.hpp"
 #include "node/core/failure.hpp"
@@ -147,6 +148,8 @@ boost::json::array bundle_json(const Bundle& bundle, const Bundle& base) {
   boost::json::array files;
   std::size_t bytes = 0;
   for (const auto& [name, item] : bundle.items) {
+    if (as_utf8(name) != name)  // JSON would carry another name than the one in the profile
+      throw BadRequest("the file name '" + as_utf8(name) + "' is not valid UTF-8. Rename the file, and save the YAML as UTF-8");
     boost::json::object row{{"file", json_codec::write(item.file)}};
     if (const BundleItem* known = base.find(name); item.content && (!known || known->file.hash != item.file.hash)) {
       row["base64"] = to_base64(*item.content);
@@ -171,6 +174,7 @@ Bundle bundle_from_json(const boost::json::array& files, const Bundle& base) {
       item.content = known->content;
     else if (!item.file.hash.empty())
       throw BadRequest("the request lacks the content of " + item.file.name);
+    item.file.size = item.content ? item.content->size() : 0;  // the bundle's limit must not depend on the sender's figure
     bundle.put(item);
   }
   return bundle;
