@@ -69,7 +69,8 @@ tally_test(cluster_mutations PURE OPTIMIZED LIBRARIES tally_actors tally_persist
 
 # Files and venues
 tally_test(tables LIBRARIES tally_files)
-tally_test(readers LIBRARIES tally_node SOURCES fuzz/readers.cpp)
+add_subdirectory(fuzz)
+tally_test(readers LIBRARIES test_fixture_readers)
 tally_test(binance_spot LIBRARIES tally_node test_fixture_binance_venue)
 glob_sources(counterparty fix/counterparty/*.cpp)
 add_library(test_fix_counterparty STATIC ${counterparty})
@@ -115,9 +116,6 @@ endforeach()
 
 add_subdirectory(drill/broken)
 add_subdirectory(released)
-if(TALLY_FUZZ)
-  add_subdirectory(fuzz)
-endif()
 add_subdirectory(schedule)
 
 glob_sources(all_tests */*_test.cpp)

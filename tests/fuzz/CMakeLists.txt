@@ -1,15 +1,17 @@
-# The fuzzer for every reader of external bytes. It needs a clang build of its own, so it compiles only the sources that the readers
-# use. tests/readers runs the same readers on damaged samples in every build.
-set(patterns messages/*.cpp market/*/*.cpp strategy/*/*.cpp files/*.cpp files/*/*.cpp persistence/*.cpp persistence/*/*.cpp
-    actors/host/cluster/session/*.cpp actors/host/cluster/sockets.cpp actors/risk_authority/rules.cpp actors/risk_authority/limit_validation.cpp
-    actors/risk_authority/exposure.cpp
-    node/*/read_*.cpp node/config/contract_binding.cpp node/config/profile.cpp node/config/scalar_place.cpp node/control/line_socket.cpp
-    node/core/failure.cpp node/core/checksummed_file.cpp node/core/request_fields.cpp node/core/risk_text.cpp node/models/feature_file.cpp
-    node/strategies/strategy_file.cpp node/venue/venue_protocol.cpp)
-list(TRANSFORM patterns PREPEND ${PROJECT_SOURCE_DIR}/)
-glob_sources(sources ${patterns})
-list(FILTER sources EXCLUDE REGEX "/read_binance_key\\.cpp$")  # reads a key, not a setting
-add_executable(fuzz EXCLUDE_FROM_ALL fuzzer.cpp readers.cpp ${sources})
-target_link_libraries(fuzz PRIVATE Boost::json RocksDB::rocksdb OpenSSL::Crypto spdlog::spdlog yaml-cpp ZLIB::ZLIB date::date-tz
-                      ${ZSTD_LIBRARY} ${CAF_CORE_LIBRARY} Threads::Threads)
-target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+# The fuzz targets. tests/readers runs them on damaged samples, and tools/fuzz runs them under libFuzzer.
+tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp LIBRARIES tally_node)
+
+# Every test build links the fuzzer, so that a change cannot break it unnoticed. Only its main() differs.
+add_executable(fuzz)
+target_link_libraries(fuzz PRIVATE test_fixture_readers)
+if(TALLY_FUZZ)
+  target_sources(fuzz PRIVATE fuzzer.cpp)
+  target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+else()
+  glob_sources(sources fuzzer.cpp replay.cpp)
+  add_unit(fuzz main "${sources}" "")
+  set(title "fuzz: the fuzzer writes a reader's samples into its corpus and runs them")
+  file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/corpus)
+  add_test(NAME ${title} COMMAND fuzz ${CMAKE_CURRENT_BINARY_DIR}/corpus)
+  set_tests_properties(${title} PROPERTIES ENVIRONMENT TALLY_READER=statement)
+endif()

@@ -1,5 +1,5 @@
-// libFuzzer's program for the reader that TALLY_READER names; tools/fuzz builds and runs it. Its good samples are written into
-// the first directory of the command line, where they are not there yet.
+#include "tests/fuzz/fuzzer.hpp"
+
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -25,13 +25,14 @@ const tally::fuzz::Reader& chosen() {
 }  // namespace
 
 extern "C" int LLVMFuzzerInitialize(int* count, char*** arguments) {
+  const tally::fuzz::Reader& reader = chosen();
   for (int i = 1; i < *count; ++i) {
     const std::filesystem::path directory = (*arguments)[i];
     if (!std::filesystem::is_directory(directory)) continue;
     std::size_t number = 0;
-    for (const std::string& sample : chosen().samples()) {
+    for (const std::string& sample : reader.samples()) {
       const auto file = directory / ("sample-" + std::to_string(++number));
-      if (!std::filesystem::exists(file)) std::ofstream(file, std::ios::binary) << sample;
+      std::ofstream(file, std::ios::binary) << sample;
     }
     break;
   }

@@ -1,8 +1,5 @@
 #include "tests/fuzz/readers.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <filesystem>
@@ -34,7 +31,9 @@
 #include "persistence/replication/beats.hpp"
 #include "persistence/tape/segment.hpp"
 #include "persistence/wire.hpp"
+#include "tests/fuzz/inputs.hpp"
 #include "tests/fuzz/laws.hpp"
+#include "tests/fuzz/targets.hpp"
 #include "tests/places.hpp"
 
 namespace tally::fuzz {
@@ -42,39 +41,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// `input` as a file that is nowhere but in memory.
-class InMemory {
- public:
-  explicit InMemory(std::string_view input) : file_(::memfd_create("input", MFD_CLOEXEC)) {
-    if (file_ < 0 || ::write(file_, input.data(), input.size()) != static_cast<ssize_t>(input.size()))
-      throw std::runtime_error("no file in memory");
-  }
-  ~InMemory() { ::close(file_); }
-  InMemory(const InMemory&) = delete;
-  InMemory& operator=(const InMemory&) = delete;
-  fs::path path() const { return "/proc/self/fd/" + std::to_string(file_); }
-
- private:
-  int file_;
-};
-
-// What `read` throws of `Refusal` is an answer; whatever else, a finding.
-template <class Refusal, class Read>
-bool accepts(Read read) {
-  try {
-    read();
-    return true;
-  } catch (const Refusal&) {
-    return false;
-  }
-}
-
-std::vector<std::string> files_under(const fs::path& directory, std::string_view extension) {
-  std::vector<std::string> texts;
-  for (const auto& file : fs::recursive_directory_iterator(fs::path(TALLY_SOURCE_DIR) / directory))
-    if (file.path().extension() == extension) texts.push_back(read_file(file.path()));
-  return texts;
-}
 std::vector<std::string> golden_texts() { return files_under("tests/golden/messages", ".json"); }
 
 // ---- messages ----
@@ -317,13 +283,8 @@ std::vector<std::string> tape_segments() {
 
 // An export of one shard, as import_journal() takes it.
 bool export_file(std::string_view input) {
-  static const fs::path place = [] {
-    const fs::path root = fs::is_directory("/dev/shm") ? "/dev/shm" : "/tmp";
-    fs::path made = root / ("tally-fuzz-" + std::to_string(::getpid()));
-    fs::create_directories(made / "shard");
-    std::atexit([] { fs::remove_all(place); });
-    return made;
-  }();
+  const fs::path place = scratch_directory() / "import";
+  fs::create_directories(place / "shard");
   bool any = false;
   for (const char* name : {"entries.jsonl", "entries.jsonl.zst"}) {
     { std::ofstream(place / "shard" / name, std::ios::binary) << input; }
@@ -340,7 +301,7 @@ std::vector<std::string> export_files() {
   Entry entry{1, 1, 0, 1, Time{1}, Time{2}, "cli:ada", {}};
   entry.events.push_back({{}, 0, message_from_json_text(golden_texts().front())});
   journal.append(Symbol("shard"), entry);
-  const fs::path out = fs::temp_directory_path() / ("tally-fuzz-export-" + std::to_string(::getpid()));
+  const fs::path out = scratch_directory() / "export";
   std::vector<std::string> samples;
   for (const Compression compression : {Compression::none, Compression::zstd}) {
     export_journal(journal, out, compression);
@@ -373,6 +334,15 @@ std::span<const Reader> readers() {
       {"chains", text_file<read_chain_files>, chain_files},
       {"tape_segment", tape_segment, tape_segments},
       {"export", export_file, export_files},
+      {"adapter_lines", check_adapter_lines, [] { return sample_files("adapter_lines"); }},
+      {"statement", check_broker_statement, [] { return sample_files("statement"); }},
+      {"facts", check_facts, [] { return sample_files("facts"); }},
+      {"signals", check_signals, [] { return sample_files("signals"); }},
+      {"opening_balances", check_opening_balances, [] { return sample_files("opening_balances"); }},
+      {"invitation", check_invitation, invitation_samples},
+      {"bundle", check_bundle, bundle_samples},
+      {"checkpoint", check_checkpoint, checkpoint_samples},
+      {"bar_archive", check_bar_archive, bar_archive_samples},
   };
   return all;
 }

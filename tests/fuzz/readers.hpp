@@ -1,5 +1,5 @@
-// Every reader of bytes from elsewhere that the project wrote, each behind one face: tests throw damaged samples at them, and
-// tools/fuzz whatever a fuzzer finds.
+// The parsers of external input, behind one interface. tests/readers runs them on damaged samples, and tools/fuzz under
+// libFuzzer.
 #pragma once
 
 #include <span>
@@ -11,10 +11,9 @@ namespace tally::fuzz {
 
 struct Reader {
   std::string_view name;
-  // Whether `input` was accepted. Throws std::logic_error where a law is broken; any other exception is one that the reader must
-  // not throw.
+  // Whether `input` was accepted. Throws std::logic_error if an invariant fails. Any other exception is a finding too.
   bool (*read)(std::string_view input);
-  std::vector<std::string> (*samples)();  // that are good, or nearly so
+  std::vector<std::string> (*samples)();
 };
 
 std::span<const Reader> readers();

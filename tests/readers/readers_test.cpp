@@ -1,6 +1,9 @@
-// Whoever reads what came from elsewhere takes it or refuses it in the words of its header: no crash, no other exception. What
-// tools/fuzz found lies in tests/fuzz/found/<reader>/ and is tried here for ever.
+// Every parser accepts an input or refuses it with its documented exception. tests/fuzz/found/READER holds the inputs on which a
+// parser once failed. Each must be refused, unless its name starts with `accepted_`.
+#include <algorithm>
+#include <array>
 #include <filesystem>
+#include <set>
 
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
@@ -36,36 +39,62 @@ std::string damaged(std::string sample, test::RandomValues& random) {
   return sample;
 }
 
+// The sample with one of its numbers replaced by an extreme one, which small damage almost never produces.
+std::string with_extreme_number(std::string sample, test::RandomValues& random) {
+  constexpr std::array extremes{"0",    "-1",         "0.000000001",         "1678",
+                                "2261", "9223372036", "9223372036854775807", "170141183460469231731.687303715884105727"};
+  constexpr std::string_view digits = "0123456789.";
+  std::vector<std::size_t> starts;
+  for (std::size_t at = 0; (at = sample.find_first_of(digits, at)) != std::string::npos;
+       at = sample.find_first_not_of(digits, at))
+    starts.push_back(at);
+  if (starts.empty()) return sample;
+  const std::size_t at = starts[random.below(starts.size())];
+  sample.replace(at, sample.find_first_not_of(digits, at) - at, extremes[random.below(extremes.size())]);
+  return sample;
+}
+
 }  // namespace
 
-TEST_CASE("Every reader takes a good sample") {
+TEST_CASE("Every reader accepts its samples") {
+  // Some of their samples are refused: a message that no venue takes, a program without its file, a table that has no fills.
+  const std::set<std::string_view> partly_valid{"line_to_venue", "strategy", "tables"};
   for (const fuzz::Reader& reader : fuzz::readers()) {
     CAPTURE(reader.name);
-    std::size_t accepted = 0;
-    for (const std::string& sample : reader.samples()) accepted += reader.read(sample);
-    CHECK((accepted > 0 || reader.name == "cluster_packet"));
+    bool any = false;
+    for (const std::string& sample : reader.samples()) {
+      CAPTURE(sample);
+      const bool accepted = reader.read(sample);
+      CHECK((accepted || partly_valid.contains(reader.name)));
+      any |= accepted;
+    }
+    CHECK(any);
   }
 }
 
-TEST_CASE("Every reader takes or refuses damaged samples, and nothing else happens") {
+TEST_CASE("Every reader accepts or refuses damaged samples, and its invariants hold") {
   for (const fuzz::Reader& reader : fuzz::readers()) {
     const std::vector<std::string> samples = reader.samples();
     test::RandomValues random(17);
-    for (std::size_t run = 0; run < 2'000; ++run) {
+    for (std::size_t run = 0; run < 2'500; ++run) {
       CAPTURE(reader.name, run);
-      const std::string sample = damaged(samples[run % samples.size()], random);
+      const std::string sample = (run < 2'000 ? damaged : with_extreme_number)(samples[run % samples.size()], random);
+      CAPTURE(sample);
       REQUIRE_NOTHROW(reader.read(sample));
     }
   }
 }
 
-TEST_CASE("What a fuzzer once found is taken or refused") {
-  for (const fuzz::Reader& reader : fuzz::readers()) {
-    const auto found = std::filesystem::path(TALLY_SOURCE_DIR) / "tests/fuzz/found" / reader.name;
-    if (!std::filesystem::exists(found)) continue;
-    for (const auto& file : std::filesystem::directory_iterator(found)) {
+TEST_CASE("Every input on which a reader once failed has its expected outcome") {
+  const auto readers = fuzz::readers();
+  for (const auto& folder : std::filesystem::directory_iterator(TALLY_SOURCE_DIR "/tests/fuzz/found")) {
+    const std::string name = folder.path().filename().string();
+    CAPTURE(name);
+    const auto reader = std::ranges::find(readers, name, &fuzz::Reader::name);
+    REQUIRE(reader != readers.end());
+    for (const auto& file : std::filesystem::directory_iterator(folder)) {
       CAPTURE(file.path());
-      CHECK_NOTHROW(reader.read(read_file(file.path())));
+      CHECK(reader->read(read_file(file.path())) == file.path().filename().string().starts_with("accepted_"));
     }
   }
 }

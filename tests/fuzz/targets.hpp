@@ -1,0 +1,30 @@
+// The fuzz targets in targets/, as Reader::read and Reader::samples. Each source describes the form of its input. A target adds
+// checksums, compression and base64 itself, so that a damaged input reaches the parser behind them.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tally::fuzz {
+
+bool check_adapter_lines(std::string_view input);
+
+bool check_broker_statement(std::string_view input);
+bool check_facts(std::string_view input);
+bool check_signals(std::string_view input);
+bool check_opening_balances(std::string_view input);
+
+bool check_invitation(std::string_view input);
+std::vector<std::string> invitation_samples();
+
+bool check_bundle(std::string_view input);
+std::vector<std::string> bundle_samples();
+
+bool check_checkpoint(std::string_view input);
+std::vector<std::string> checkpoint_samples();
+
+bool check_bar_archive(std::string_view input);
+std::vector<std::string> bar_archive_samples();
+
+}  // namespace tally::fuzz
