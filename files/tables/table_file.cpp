@@ -226,7 +226,8 @@ void TableFile::measure_step(const std::vector<Time>& times) {
   std::size_t all = 0;
   for (std::size_t i = 1; i < times.size(); ++i)
     if (times[i - 1] != Time{INT64_MIN} && times[i] > times[i - 1]) {
-      ++steps[times[i] - times[i - 1]];
+      // Times can be further apart than 64 bits hold.
+      if (std::int64_t step = 0; !__builtin_sub_overflow(times[i].ns, times[i - 1].ns, &step)) ++steps[step];
       ++all;
     }
   for (const auto& [step, count] : steps)
