@@ -2,8 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
-
 #include "app/backtest/python_strategy.hpp"
 #include "files/yaml_document.hpp"
 #include "node/bundle/api_keys.hpp"
@@ -11,18 +9,6 @@
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally::backtest {
-namespace {
-
-// Both paths are canonical.
-bool is_offered_file(const std::filesystem::path& root, const std::filesystem::path& file) {
-  auto [unmatched, part] = std::mismatch(root.begin(), root.end(), file.begin(), file.end());
-  if (unmatched != root.end() || file.extension() == ".key") return false;
-  for (DataDirectory folder{root}; part != file.end(); folder.path /= *part++)
-    if (is_reserved_name(*part) && folder.has_journal()) return false;
-  return true;
-}
-
-}  // namespace
 
 std::filesystem::path file_below(const std::vector<std::filesystem::path>& folders, const std::string& named) {
   if (named.find('\0') != std::string::npos) throw ProfileError("the name of a file contains a null character. Remove it");

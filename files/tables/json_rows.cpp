@@ -98,7 +98,9 @@ class JsonRecords {
     rows_.emplace_back(csv_row_of(cells_), cells_.size());
     // Every row gets every column, so a small file could otherwise become gigabytes of empty cells.
     if (rows_.size() * names_.size() > json_cells_per_field_max * fields_ + json_spare_cells)
-      throw TextFileError("the JSON records have too few keys in common to form a table. Give every record the same keys");
+      throw TextFileError(
+          "the JSON records have too few keys in common: their table would exceed the limit of 10 million cells plus 16 per "
+          "value. Give every record the same keys");
   }
 
   void emit_to(const std::function<void(std::string_view)>& emit) {

@@ -6,6 +6,7 @@
 
 #include "messages/json_codec.hpp"
 #include "messages/utf8.hpp"
+#include "node/bundle/uploaded_names.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {
@@ -59,7 +60,8 @@ std::vector<RunFile> files_below(const std::vector<fs::path>& folders) {
       if (files.size() == files_max || ++looked_at > looked_at_max) return files;
       const std::string name = entry->path().lexically_relative(folder).generic_string();
       std::error_code gone;
-      if (entry->symlink_status(gone).type() == fs::file_type::regular && !entry->path().filename().string().starts_with('.'))
+      if (entry->symlink_status(gone).type() == fs::file_type::regular && !entry->path().filename().string().starts_with('.') &&
+          is_offered_file(folder, entry->path()))
         files.push_back({as_utf8(name), static_cast<std::int64_t>(entry->file_size(gone))});
     }
   }

@@ -232,6 +232,7 @@ void Runs::hold(int number, Held& held, Lock& lock) {
   run.state = RunState::running;
   run.began_at = wall_clock();
   keep(held);
+  Run ended = run;
   lock.unlock();
   RunOutcome outcome;
   try {
@@ -239,13 +240,15 @@ void Runs::hold(int number, Held& held, Lock& lock) {
   } catch (const std::exception& failed) {
     outcome = {RunState::failed, failed.what(), {}};
   }
+  ended.state = outcome.state;
+  ended.outcome = outcome.sentence;
+  if (ended.state == RunState::failed && on_failure_) on_failure_(ended);
   lock.lock();
   run.state = outcome.state;
   run.outcome = outcome.sentence;
   run.figures = outcome.figures;
   run.ended_at = wall_clock();
   keep(held);
-  if (run.state == RunState::failed && on_failure_) on_failure_(run);
 }
 
 RunOutcome Runs::play(int number, const RunAsked& asked, const std::atomic<bool>& stops) {

@@ -101,7 +101,7 @@ void check_added_file(const std::string& name, const Bundle& after, const Bundle
   if (!is_restored) refuse_for(uploaded_name_problem(name));
   if (!item || !item->content) throw BadRequest("the configuration names " + name + ". Add that file to the request");
   if (is_below_another_file(name, after)) refuse_for("its folder is another file of the configuration");
-  if (!is_restored) refuse_for(local_name_conflict(data, name));
+  if (!is_restored && !log.has_listed(item->file)) refuse_for(local_name_conflict(data, item->file));
 }
 
 void check_api_file(const std::string& name, const FileUses& file, const BundleLog& log) {

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "files/yaml_document.hpp"
+#include "node/bundle/bundle.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/yaml_keys.hpp"
 
@@ -75,6 +76,11 @@ ForbiddenChange forbidden_key(const YamlPath& path, const std::string& file) {
   return {path.front(), api_refusal(fmt::format("the API cannot {} in {}", action, file))};
 }
 
+// A bundle's name drops a `..` at the root, but in an unpacked version it would lead out of the folder.
+bool climbs_above_root(const std::filesystem::path& strategy, const std::string& path) {
+  return strategy.is_absolute() && bundle_name(strategy.parent_path().relative_path() / path).starts_with("../");
+}
+
 }  // namespace
 
 std::optional<ForbiddenChange> forbidden_profile_change(const std::string& before, const std::string& after) {
@@ -92,7 +98,7 @@ std::optional<ForbiddenChange> forbidden_strategy_change(const std::string& name
     if (!change.after || change.path.size() != 2 || (key != "calendar.sessions" && key != "calendar.holidays")) continue;
     const YAML::Node root = yaml_root(after, name);
     const std::string path = root["calendar"][change.path.back()].Scalar();
-    if (path.find('\0') != std::string::npos || !may_read(path))
+    if (path.find('\0') != std::string::npos || climbs_above_root(name, path) || !may_read(path))
       return ForbiddenChange{"calendar", api_refusal(fmt::format("{} in {} is not a file of the configuration", key, name))};
   }
   return std::nullopt;

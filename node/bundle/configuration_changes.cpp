@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "files/wall_time.hpp"
 #include "messages/utf8.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/profile_commands.hpp"
@@ -14,6 +15,7 @@
 #include "node/core/request_fields.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/strategy_runner.hpp"
+#include "node/users/user_log.hpp"
 
 namespace tally {
 namespace {
@@ -35,6 +37,24 @@ ConfigResult result_of_version(const BundleRecorded& record) {
 }
 
 TryAgain account_not_serving() { return TryAgain("NO_LEADER: the account is starting or stopping. Try again"); }
+
+// Another leader, or an earlier release, may have accepted the request. No console sees a refusal here, so the node audits it.
+void check_approved_api_change(const Bundle& base, const Bundle& next, const BundleLog& log, const DataDirectory& data) {
+  try {
+    check_api_change(base, next, log, data);
+  } catch (const Failure& error) {
+    const BundleRecorded& request = log.requested()->record;
+    UserRecord refusal;
+    refusal.at = wall_time();
+    refusal.event = AuditEvent::change_rejected;
+    refusal.user = refusal.by = request.by.text();
+    refusal.node = cluster_node_name(data);
+    refusal.text = as_utf8(fmt::format("Configuration version {} by {} was refused after its approval. {}.", request.version,
+                                       refusal.by, error.what()));
+    UserLog(data).append(refusal.at, [&](const UserLog::Contents&) { return std::vector{refusal}; });
+    throw;
+  }
+}
 
 }  // namespace
 
@@ -88,11 +108,12 @@ ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
                     other->record.version, other->record.transfer));
   const CheckedBundle next = checked(std::move(bundle), base);
   check_open_positions(base, next, log, *ports_.journal);
-  start_changed_programs(next, log);
+  const bool dry_run = request.at("dry_run").as_bool();
+  if (!dry_run || record.origin != BundleOrigin::api) start_changed_programs(next, log);  // a dry run leaves no record
 
   lock.lock();
   if (!serves_ || log_.version() != version) throw account_not_serving();
-  waiting_ = std::packaged_task<ConfigResult()>([&] { return commit(next, record, request.at("dry_run").as_bool()); });
+  waiting_ = std::packaged_task<ConfigResult()>([&] { return commit(next, record, dry_run); });
   std::future<ConfigResult> result = waiting_.get_future();
   lock.unlock();
   if (ports_.wake)
@@ -220,8 +241,7 @@ void AccountConfiguration::conclude_request() {
   try {
     if (log.approval == TransferStatus::approved) {
       Bundle bundle = load_bundle(*ports_.journal, ports_.account, log, record.files);
-      // Another leader, or an earlier release, may have accepted the request.
-      if (record.origin == BundleOrigin::api) check_api_change(base, bundle, log, ports_.data);
+      if (record.origin == BundleOrigin::api) check_approved_api_change(base, bundle, log, ports_.data);
       const CheckedBundle next = checked(std::move(bundle), base);
       check_open_positions(base, next, log, *ports_.journal);
       if (command_to_approve(next.profile, record)) throw Denied("the approved terms have been changed since");

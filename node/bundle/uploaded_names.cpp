@@ -4,6 +4,8 @@
 #include <climits>
 #include <set>
 
+#include "persistence/atomic_file.hpp"
+
 namespace tally {
 namespace {
 
@@ -31,17 +33,34 @@ bool records_addition(const BundleVersion* version, const std::string& name) {
   return version && std::ranges::any_of(version->record.changes, adds);
 }
 
+// Whether a path, relative to a data directory, is reserved for the node's own state or secrets.
+bool is_reserved_name(const std::filesystem::path& name) {
+  static const std::set<std::string> reserved{"accounts",     "authority", "broker.yaml",  "certificates",
+                                              "cluster.json", "console",   "cursors.json", "feed.yaml",
+                                              "journal",      "log",       "members.json", "service"};
+  return !name.empty() && reserved.contains(name.begin()->string());
+}
+
+bool is_copy_of_upload(const std::filesystem::path& path, const BundleFile& upload) {
+  try {
+    return std::filesystem::file_size(path) == upload.size && content_hash(read_file(path)) == upload.hash;
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
 }  // namespace
 
 bool has_uploadable_extension(const std::string& name) {
   return name.ends_with(".yaml") || name.ends_with(".yml") || name.ends_with(".json") || name.ends_with(".csv");
 }
 
-bool is_reserved_name(const std::filesystem::path& name) {
-  static const std::set<std::string> reserved{"accounts",     "authority", "broker.yaml",  "certificates",
-                                              "cluster.json", "console",   "cursors.json", "feed.yaml",
-                                              "journal",      "log",       "members.json", "service"};
-  return !name.empty() && reserved.contains(name.begin()->string());
+bool is_offered_file(const std::filesystem::path& root, const std::filesystem::path& file) {
+  auto [unmatched, part] = std::mismatch(root.begin(), root.end(), file.begin(), file.end());
+  if (unmatched != root.end() || file.extension() == ".key") return false;
+  for (DataDirectory folder{root}; part != file.end(); folder.path /= *part++)
+    if ((is_reserved_name(*part) || *part == "config") && folder.has_journal()) return false;
+  return true;
 }
 
 const char* uploaded_name_problem(const std::string& name) {
@@ -57,16 +76,18 @@ const char* uploaded_name_problem(const std::string& name) {
 }
 
 // The console chooses names in its two folders without seeing the node's disk. is_unrelated_to_upload() protects the files there.
-const char* local_name_conflict(const DataDirectory& data, const std::string& name) {
+const char* local_name_conflict(const DataDirectory& data, const BundleFile& upload) {
   namespace fs = std::filesystem;
+  const std::string& name = upload.name;
   const fs::path folder = fs::path(name).parent_path();
   const bool is_console_folder = folder == "prices" || folder == "strategies";
   std::error_code missing;
   for (const fs::path& root : {data.path, fs::path(".")}) {
-    const fs::file_status file = fs::symlink_status(root / name, missing);
-    if (fs::exists(file) && !(is_console_folder && fs::is_regular_file(file))) return "the node has a local file of that name";
     for (fs::path above = folder; above.has_relative_path() && !is_console_folder; above = above.parent_path())
       if (fs::is_symlink(root / above, missing)) return "the name leads through a symbolic link on the node";
+    const fs::file_status file = fs::symlink_status(root / name, missing);
+    if (fs::exists(file) && !(fs::is_regular_file(file) && (is_console_folder || is_copy_of_upload(root / name, upload))))
+      return "the node has another local file of that name";
   }
   return nullptr;
 }

@@ -9,12 +9,12 @@ namespace tally {
 
 // A file with another extension could be imported by a program in the same folder.
 bool has_uploadable_extension(const std::string& name);
-// Whether a path, relative to a data directory, is reserved for the node's own state or secrets.
-bool is_reserved_name(const std::filesystem::path& name);
+// Whether an untrusted backtest may read `file`: it is below `root`, and is no key file or file of a node. Both are canonical.
+bool is_offered_file(const std::filesystem::path& root, const std::filesystem::path& file);
 
-// Both return why the API cannot add a file of this name, or null. The first looks only at the name. The second opens no file.
+// Both return why the API cannot add a file of this name, or null. A local copy of the upload is no conflict.
 const char* uploaded_name_problem(const std::string& name);
-const char* local_name_conflict(const DataDirectory& data, const std::string& name);
+const char* local_name_conflict(const DataDirectory& data, const BundleFile& upload);
 
 // Whether an operator has given a file this name and kind on a node, in any version. The API may then restore it.
 bool was_named_locally(const BundleLog& log, const BundleFile& file);

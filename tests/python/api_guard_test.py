@@ -4,8 +4,10 @@ import base64
 import gzip
 import io
 import json
+import struct
 import zipfile
 
+from config_test import CODE, PROGRAM
 from strategy_loop_test import PROFILE, SLOWER, TREND, Console, new, prices
 from support import ProgramTest, main
 
@@ -32,6 +34,16 @@ def zip_of_blanks(size):
         for _ in range(size // MIB):
             file.write(b" " * MIB)
     return packed.getvalue()
+
+
+def ascii_zip_of_newlines():
+    """The beginning of a zip with over ten million lines. It is valid text, so it fits into a JSON string."""
+    empty_block, block, newline, repeat_99 = "0100000000", "010", "00111010", "0010111000000000"
+    bits = empty_block * 2 + block + newline + repeat_99 * 104_000
+    stream = bytes(int(bits[i:i + 8][::-1], 2) for i in range(0, len(bits), 8))
+    directory = struct.pack("<4s6xH8xI22x", b"PK\1\2", 8, 1)
+    header, end = struct.pack("<4s24xH", b"PK\3\4", len(directory)), struct.pack("<4s8xII2x", b"PK\5\6", len(directory), 30)
+    return (header + directory + stream + end).decode("ascii")
 
 
 class Guard(Console, ProgramTest):
@@ -65,6 +77,12 @@ class Guard(Console, ProgramTest):
         self.assertEqual((rows[0]["by"], rows[0]["address"], rows[0]["applied"]), ("ada", "127.0.0.1", True))
         self.assertIn(cause, rows[0]["text"])
 
+    def run_backtest(self, bars):
+        config = (f"{{backtest: b, timeframe: 1d, bars: [{{product: SPY, file: {bars}}}], "
+                  "strategies: [{file: s.yaml, bind: {main: SPY}}]}")
+        run = self.response("/runs", {"kind": "backtest", "config": config})[1]["id"]
+        return run, self.eventually(lambda: self.call("/runs/" + run)["run"].get("outcome"))
+
     def test_no_role_or_spelling_hides_a_program(self):
         listed = profile(strategy="x.yaml")
         for text, strategy in ((profile("x.yaml", "x.yaml"), self.program),
@@ -76,6 +94,7 @@ class Guard(Console, ProgramTest):
             for dry_run in (True, False):
                 self.audited("a program", "config", dry_run=dry_run, **self.edit(text, {"x.yaml": strategy}))
         self.refuses("twice", "config", **self.edit(listed, {"x.yaml": self.program + "strategy: again\n"}))
+        self.refuses("lists x.yaml twice", "config", **self.edit(listed.replace("}}]", "}}, {file: x.yaml, bind: {}}]")))
         self.audited("two roles", "config", **self.edit(profile("x.yaml", "x.yaml"), {"x.yaml": TREND}))
         self.call("config", **self.edit(profile("x.yaml"), {"x.yaml": self.program}))
         self.audited("a program", "config", **self.edit(listed))
@@ -148,6 +167,9 @@ class Guard(Console, ProgramTest):
         self.apply_locally(profile(strategy=file))
         self.upload("SPY", prices())
         self.assertGreater(self.backtest({"text": SLOWER + calendar, "replaces": "trend"})["happened"]["fills"], 0)
+        self.apply_locally(profile(str(self.folder / "holidays.csv"), file))
+        climbing = TREND + f"calendar: {{holidays: {'../' * 30}{self.folder}/holidays.csv}}\n"
+        self.audited("calendar.holidays", "config", **self.edit(self.call("config")["profile"], {file: climbing}))
         edited = self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})["version"]
         self.change("deployments", remove="trend")
         self.change("config", rollback=edited)
@@ -164,13 +186,45 @@ class Guard(Console, ProgramTest):
         for name in ("spy.csv", "broker.key"):
             self.write("data/" + name, prices())
         for bars, strategy in (("spy.csv", self.program), ("spy.csv", TREND + f"calendar: {{holidays: {private}}}\n"),
-                               (private, TREND), ("broker.key", TREND), ("console/users.log", TREND)):
+                               (private, TREND), ("broker.key", TREND), ("console/users.log", TREND),
+                               (next(self.folder.glob("data/config/**/profile.yaml")), TREND)):
             self.write("data/s.yaml", strategy)
-            config = (f"{{backtest: b, timeframe: 1d, bars: [{{product: SPY, file: {bars}}}], "
-                      "strategies: [{file: s.yaml, bind: {main: SPY}}]}")
-            run = self.response("/runs", {"kind": "backtest", "config": config})[1]["id"]
-            self.assertIn(FORBIDDEN, self.eventually(lambda: self.call("/runs/" + run)["run"].get("outcome")))
+            run, outcome = self.run_backtest(bars)
+            self.assertIn(FORBIDDEN, outcome)
             self.assertIn(f"Run {run} by ada was refused", self.audit()[0]["text"])
+        self.assertIn("null character", self.run_backtest('"broker.key\\0.csv"')[1])
+        offered = {file["name"].split("/")[0] for file in self.call("/runs/choices")["data_files"]}
+        self.assertEqual(offered & {"spy.csv", "broker.key", "console", "config", "journal"}, {"spy.csv"})
+
+    def test_a_local_copy_does_not_block_an_upload_or_its_rollback(self):
+        self.write("x.yaml", TREND)
+        version = self.call("config", **self.edit(profile(strategy="x.yaml"), {"x.yaml": TREND}))["version"]
+        self.call("config", **self.edit(PROFILE))
+        self.write("x.yaml", SLOWER)
+        self.change("config", rollback=version)
+        self.tally("strategy", "reload", "--data", "data")
+        self.assertEqual(self.stored("x.yaml"), TREND)
+
+    def test_a_dry_run_does_not_start_a_configured_program(self):
+        self.write("mine.py", f"open('{self.folder}/starts', 'a').write('.')\n" + CODE)
+        self.write("x.yaml", PROGRAM)
+        self.apply_locally(profile(strategy="x.yaml"))
+        self.eventually(lambda: self.call("strategies")["rows"][0]["state"] not in ("starting", "catching_up"))
+        starts = (self.folder / "starts").read_text()
+        edit = self.edit(profile(strategy="x.yaml"), {"x.yaml": PROGRAM + "parameters: {n: {default: 1, min: 1, max: 2}}\n"})
+        self.assertEqual(self.call("config", dry_run=True, **edit)["outcome"], "valid")
+        self.assertEqual((self.folder / "starts").read_text(), starts)
+        self.call("config", **edit)
+        self.assertGreater((self.folder / "starts").read_text(), starts)
+
+    def test_an_approved_change_is_checked_again(self):
+        self.tally("user", "add", "bob", "--role", "operator", "--password-file", "password", "--data", "data")
+        self.apply_locally(PROFILE + "transfers: {approvalAbove: 100}")
+        request = self.call("config", **self.edit(profile("p.csv") + "transfers: {approvalAbove: 900}", {"p.csv": prices()}))
+        self.write("p.csv", "private\n")
+        self.tally("transfer", "approve", request["transfer"], "--by", "bob", "--data", "data")
+        self.eventually(lambda: self.call("config/history")["rows"][0]["status"] == "dropped")
+        self.assertIn("by ada was refused after its approval. " + FORBIDDEN, self.audit()[0]["text"])
 
     def test_the_audit_of_refusals_is_bounded(self):
         edit = self.edit(PROFILE + "service: {console: true}")
@@ -185,6 +239,8 @@ class Guard(Console, ProgramTest):
                                (zip_of_blanks(257 * MIB), "256 MiB"), (many_lines, "10 million"),
                                (gzip.compress(b"[[" + b"0," * 10_000_001), "10 million")):
             self.audited(limit, "products/SPY/prices", base="1", base64=base64.b64encode(content).decode())
+        self.audited("10 million", "config", **self.edit(profile("p.csv"), {"p.csv": ascii_zip_of_newlines()}))
+        self.audited("10 million", "opening-balances", csv=ascii_zip_of_newlines())
         (self.folder / "SPY.csv.gz").write_bytes(many_lines)
         result = self.tally("backtest", "--bars", "SPY.csv.gz", "--strategy", self.write("t.yaml", TREND), "--json")
         self.assertEqual(json.loads(result)["happened"]["bars"], 90)
