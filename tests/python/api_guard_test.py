@@ -104,7 +104,7 @@ class Guard(Console, ProgramTest):
         for text in (PROFILE + "service: {console: true}", PROFILE + "console: {names: [other]}", PROFILE + f"feeds: [{feed}]",
                      PROFILE.replace("takerFee: 0.001", "unencrypted: true"),
                      PROFILE.replace("storage: {", "storage: {dataDirectory: other, "),
-                     profile(strategy="x.yaml").replace("main: SPY", "main: {underlying: SPY, right: call, rank: 0, tick: 1, "
+                     profile(strategy="x.yaml").replace("main: SPY", "main: {underlying: SPY, right: call, rank: atm, tick: 1, "
                                                         "multiplier: 1, chain: a.csv, underlyingBars: b.csv}")):
             self.audited("cannot change", "config", dry_run=True, **self.edit(text))
         before = self.audit()

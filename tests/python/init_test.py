@@ -182,7 +182,8 @@ class WithBroker(InitTest):
 
     def test_history_pages_that_barely_advance_end_in_a_warning(self):
         def crawl(params):
-            return {"bars": [], "next": (datetime.fromisoformat(params["from"]) + timedelta(microseconds=1)).isoformat()}
+            later = datetime.fromisoformat(params["from"]) + timedelta(milliseconds=1)
+            return {"bars": [], "next": later.strftime("%Y-%m-%dT%H:%M:%S.%fZ")}
         with mock.patch.object(Connection, "on_history", side_effect=crawl) as history:
             ended = self.run_tally("init", "--yes", "--no-console", *self.options)
         self.assertIn("barely advances", ended.stdout + ended.stderr)
