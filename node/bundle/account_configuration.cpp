@@ -26,6 +26,12 @@ void require_shared_venue(const Profile& profile) {
         "an account in a cluster needs an external venue. Set service.broker (simulated for paper trading) or venue.address");
 }
 
+// Whether the strategies in force were changed elsewhere, so that the file's author may not know that it drops one.
+bool lacks_strategy_changes(const NamedProfile& named, const Bundle& base) {
+  return std::ranges::any_of(yaml_changes(named.last_read.value_or(named.text), base.profile()),
+                             [](const YamlChange& change) { return change.path.front() == "strategies"; });
+}
+
 }  // namespace
 
 AccountConfiguration::AccountConfiguration(Ports ports)
@@ -125,7 +131,12 @@ void AccountConfiguration::start() {
     } else if (!start_with_edits([](const BundleFile&) { return true; }, true)) {
       // An invalid edit of a strategy must not hold back an edit of the profile.
       const bool has_service = read_profile_text(base.profile(), bundled_profile).service != ServiceSettings{};
-      if (!start_with_edits(is_settings_file, in_cluster() || has_service)) activate(base);
+      bool is_checked = in_cluster() || has_service;
+      if (const Lock reading(mutex_); !is_checked) {
+        const auto named = local_.named_profile(base);
+        is_checked = named && lacks_strategy_changes(*named, base) && named_part_at_start(*named) == LocalFiles::NamedPart::whole;
+      }
+      if (!start_with_edits(is_settings_file, is_checked)) activate(base);
     }
     record_start();
     lock.lock();

@@ -203,6 +203,27 @@ class SingleNode(ConfigTest):
         self.assertIn("was not found", self.refusal("config rollback 1"))
         self.assertEqual(self.limits_with("first.yaml"), (258, 2))
 
+    def test_a_named_profile_does_not_drop_a_deployed_strategy_that_has_a_position(self):
+        self.begin()
+        self.apply(PROFILE + WITH_RULES)
+        self.enter("rules")
+        self.edit("first.yaml", "9000", "500")
+        self.assertEqual((self.limits_with("first.yaml"), self.strategies()), ((9000, 2), {"rules": 1}))
+        self.assertRegex(self.read("background.log"), "(?s)POSITION_OPEN.*first.yaml is not in force, because it did not pass")
+        self.assertIn("dailyLossMax", self.eventually(lambda: self.problems().get("CONFIG_EDIT_PENDING")))
+        self.do("config apply")
+        self.assertEqual((self.limits_with("first.yaml"), self.strategies()), ((500, 2), {"rules": 1}))
+
+    def test_a_command_warns_that_it_leaves_the_named_profile_of_a_service_to_the_node(self):
+        self.begin(f"service: {{console: true}}\nconsole: {{listen: '127.0.0.1:{free_port()}'}}\n")
+        self.node.terminate()
+        self.node.wait()
+        self.edit("first.yaml", "9000", "500")
+        finished = self.run_tally("investor", "deposit", "ann", 1, "--data", "data", "--profile", "first.yaml")
+        self.assertIn("cannot check the account's child processes", finished.stderr)
+        self.assertIn("dailyLossMax: 9000", self.do("config show"))
+        self.assertEqual(self.limits_with("first.yaml"), (500, 2))
+
     def test_a_named_profile_can_be_edited_back(self):
         self.begin()
         self.edit("first.yaml", "9000", "500")
