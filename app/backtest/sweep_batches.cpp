@@ -4,7 +4,6 @@
 #include <fstream>
 #include <sstream>
 
-#include "actors/host/live/build_version.hpp"
 #include "files/shortest_text.hpp"
 
 namespace tally::backtest {
@@ -44,7 +43,9 @@ SweepBatch sweep_batch_of(const std::string& text) {
 std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, const std::string& statistic) {
   std::erase_if(inputs, [](const Input& input) { return input.what == "configuration"; });  // it has this machine's paths
   const std::string extra = statistic.empty() || is_in_every_trial(statistic) ? "" : ' ' + statistic;
-  return std::string(build_version) + ' ' + run_id_of(config, inputs) + extra;
+  // The oldest version that computes the same results. Raise it when they change, so that older batches no longer merge.
+  const std::string results_version = "0.1.0";
+  return results_version + ' ' + run_id_of(config, inputs) + extra;
 }
 
 std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint) {

@@ -65,6 +65,12 @@ class Sweep(ProgramTest):
         self.assertEqual(self.run_tally(*command, "BTC-USD=generate:9", "--merge", "batches").returncode, 8)
         self.assertIn("other inputs", self.run_tally(*command, "BTC-USD=generate:8", "--merge", "batches").stderr)
 
+    def test_a_batch_of_version_0_1_is_merged(self):
+        command = ["backtest", "--strategy", "crossing", "--sweep", "fast=10:20:10", "--bars", "BTC-USD=generate:9"]
+        batch = json.loads(self.tally(*command, "--batch", "1/1"))
+        self.write("batches", json.dumps({**batch, "fingerprint": "0.1.0 " + batch["fingerprint"].split()[1]}))
+        self.assertEqual(len(json.loads(self.tally(*command, "--merge", "batches", "--json"))["rows"]), 2)
+
     def test_a_statistic_outside_the_table_is_computed_on_request_and_must_be_in_the_batches(self):
         single = ["backtest", "--strategy", "crossing", "--bars", "BTC-USD=generate:4500", "--json"]
         expected = json.loads(self.tally(*single, "--param", "fast=10"))["statistics"]
