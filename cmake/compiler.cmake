@@ -25,6 +25,11 @@ endif()
 if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
   add_compile_options(-fno-tree-slp-vectorize -mno-stv -mstringop-strategy=libcall)
 endif()
+# g++ sometimes splits an empty cold part off a function. mold 1.10 may then use that part's unwind entry for the next function, and an
+# exception that passes there ends the test program.
+if(CMAKE_UNITY_BUILD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  add_compile_options(-fno-reorder-blocks-and-partition)
+endif()
 if(TALLY_WERROR AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
   add_compile_options(-Werror)
 endif()
