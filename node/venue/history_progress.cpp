@@ -16,12 +16,14 @@ std::optional<std::string> HistoryProgress::count_page(Time from, std::optional<
   has_bars_ = has_bars_ || has_bars;
   if (++pages_ < group_pages) return std::nullopt;
   const HistoryProgress group = std::exchange(*this, {});
-  const int needed = group.has_bars_ ? intervals_min : empty_intervals_min;
-  if (group.intervals_ >= needed) return std::nullopt;
+  if (!group.has_bars_ && group.intervals_ < empty_intervals_min) empty_groups_ = group.empty_groups_ + 1;
+  const bool crawls = group.intervals_ < intervals_min;
+  if (!crawls && empty_groups_ < empty_groups_max) return std::nullopt;
+  empty_groups_ = 0;
   return fmt::format(
       "the broker's history barely advances: {} pages in a row covered less than the limit of {} bar intervals. "
       "Correct `next` in the adapter's `history` response",
-      group_pages, needed);
+      crawls ? group_pages : group_pages * empty_groups_max, crawls ? intervals_min : empty_intervals_min * empty_groups_max);
 }
 
 }  // namespace tally

@@ -15,12 +15,14 @@ class HistoryProgress {
   static constexpr int group_pages = 20;
   static constexpr int intervals_min = 10;         // that a group must cover
   static constexpr int empty_intervals_min = 100;  // if it has no bar
+  static constexpr int empty_groups_max = 25;      // in a row below that, so that small pages can cross a weekend
 
   // Counts a page that was requested at `from`. Returns the reason if the download must end.
   std::optional<std::string> count_page(Time from, std::optional<Time> next, bool has_bars, std::int64_t interval_ns);
 
  private:
   int pages_ = 0;
+  int empty_groups_ = 0;
   double intervals_ = 0;
   bool has_bars_ = false;
 };

@@ -89,7 +89,7 @@ class DownloadTest(ProgramTest):
         self.assertEqual(self.added("BTC/USDT --until 2024-03-01"), [0])
 
     def test_pages_that_barely_advance_end_the_download(self):
-        for seconds, cause, pages in ((1, "barely advances", 20), (3600, "barely advances", 20), (86400, "has no 1h bars", 31)):
+        for seconds, cause, pages in ((1, "barely advances", 20), (3600, "barely advances", 500), (86400, "has no 1h bars", 31)):
             finished = self.download(f"CRAWL{seconds} --from 2024-01-01 --until 2024-02-01")
             self.assertNotEqual(finished.returncode, 0)
             self.assertIn(cause, finished.stderr)
