@@ -44,13 +44,17 @@ function(discover_tests target prefix label slots)
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${CMAKE_CURRENT_BINARY_DIR}/${target}_include.cmake)
 endfunction()
 
-# tally_fixture(NAME PATTERN... LIBRARIES LIBRARY...): the library test_fixture_NAME, for sources that several folders use.
+# tally_fixture(NAME PATTERN... [COMPUTES] LIBRARIES LIBRARY...): the library test_fixture_NAME, for sources that several folders use.
 function(tally_fixture name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" LIBRARIES)
+  cmake_parse_arguments(PARSE_ARGV 1 arg COMPUTES "" LIBRARIES)
   glob_sources(sources ${arg_UNPARSED_ARGUMENTS})
   add_library(test_fixture_${name} STATIC)
   add_unit(test_fixture_${name} all "${sources}" "")
-  compile_quickly(test_fixture_${name})
+  if(arg_COMPUTES)
+    target_compile_options(test_fixture_${name} PRIVATE "$<$<CONFIG:Release>:-Og>")
+  else()
+    compile_quickly(test_fixture_${name})
+  endif()
   target_link_libraries(test_fixture_${name} PUBLIC ${arg_LIBRARIES})
   set(shared_fixture_sources ${shared_fixture_sources} ${sources} PARENT_SCOPE)
 endfunction()
@@ -64,11 +68,12 @@ endfunction()
 #   PURE         the tests need neither CAF nor the programs (ctest label `pure`). They use no real time, so they run at a low priority
 #   SLOTS        each test counts as this many in ctest's limit on parallel tests, because it runs a cluster under load
 #   PROGRAMS     the tests run tally or tallyd
+#   COMPUTES     the tests' own code is too slow at -O0, so it gets -Og
 #   OPTIMIZED    the tests compute for long, so they get the product's optimization level
 #   NODE         the tests include the headers of a node, so these are precompiled too
 #   NO_MESSAGES  the tests do not use messages/, or reuse its names, so they get no precompiled header
 function(tally_test folder)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;OPTIMIZED;NODE;NO_MESSAGES" SLOTS "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;COMPUTES;OPTIMIZED;NODE;NO_MESSAGES" SLOTS "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
   set(target test_${folder})
   list(TRANSFORM arg_SEPARATE PREPEND ${folder}/)
   glob_sources(separate ${arg_SEPARATE})
@@ -84,7 +89,9 @@ function(tally_test folder)
   add_executable(${target} ${sources} ${separate})
   target_link_libraries(${target} PRIVATE test_main ${arg_LIBRARIES})
   target_compile_definitions(${target} PRIVATE ${arg_DEFINITIONS})
-  if(NOT arg_OPTIMIZED)
+  if(arg_COMPUTES AND CMAKE_BUILD_TYPE STREQUAL "Release")
+    target_compile_options(${target} PRIVATE -Og)
+  elseif(NOT arg_OPTIMIZED)
     compile_quickly(${target})
     if(arg_NODE)
       target_precompile_headers(${target} REUSE_FROM test_node_headers)
