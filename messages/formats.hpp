@@ -10,11 +10,13 @@
 // while nothing newer is taken in. `tally replay --verify` holds entities to it: they decide what they decided before.
 #pragma once
 
+#include <algorithm>
+
 #include "messages/entry.hpp"
 
 namespace tally {
 
-inline constexpr std::uint16_t newest_format = 7;
+inline constexpr std::uint16_t newest_format = 8;
 
 // The rules by which entities decide, as one number. It is raised where the same inputs lead to other decisions than before, or to
 // messages of a newer format. They hold from a recorded input on: ShardStarted says which, and a host says the newest that fits the
@@ -26,9 +28,10 @@ inline constexpr std::uint16_t newest_format = 7;
 //   5  format 4: what a venue tells twice, late or in part; what waits at a stop; sales for a withdrawal; shared keys
 //   6  format 6: payouts cleared by the treasury, ceilings, loss limits, missing cash, reworded reasons (actors/wording.hpp)
 //   7  format 7: pending entries, order deadlines, market hours, closing marks, rounded fills
-inline constexpr std::uint16_t newest_rules = 7;
+//   8  format 8: limits as fractions of equity, entries capped by cash, typed causes, exits held back for unassigned trades
+inline constexpr std::uint16_t newest_rules = 8;
 constexpr std::uint16_t rules_of_format(std::uint16_t format) {
-  return format >= 7 ? 7 : format == 6 ? 6 : format >= 4 ? 5 : format == 3 ? 3 : 1;
+  return format >= 6 ? std::min(format, newest_rules) : format >= 4 ? 5 : format == 3 ? 3 : 1;
 }
 static_assert(rules_of_format(newest_format) == newest_rules);
 // Entities still decide by these, and by those between, where a recorded start says so.
