@@ -6,6 +6,7 @@
 #include "tests/account/history.hpp"
 #include "tests/account/laws.hpp"
 #include "tests/catch.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::account;
@@ -35,6 +36,7 @@ void run_histories(std::uint64_t first, std::uint64_t count, int steps, HistoryO
     count = 1;
   }
   for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    if (!seed_rotation::includes(seed)) continue;
     const auto where = [&](int step) { return "TALLY_SEED=" + std::to_string(seed) + ", step " + std::to_string(step) + ": "; };
     int step = 0;
     History history(seed, options);
@@ -71,10 +73,10 @@ TEST_CASE("Over random lives of an account every unit stays in one place, every 
   Totals totals;
   run_histories(1, 1'000, 500, {}, totals);
   INFO(totals.fills << " fills, " << totals.crosses << " crosses, " << totals.entries << " entries");
-  CHECK(totals.fills > 20'000);
-  CHECK(totals.crosses > 700);
-  CHECK(totals.corrections > 300);
-  CHECK(totals.entries > 900'000);
+  CHECK(totals.fills > 20'000 / seed_rotation::shares());
+  CHECK(totals.crosses > 700 / seed_rotation::shares());
+  CHECK(totals.corrections > 300 / seed_rotation::shares());
+  CHECK(totals.entries > 900'000 / seed_rotation::shares());
 }
 
 TEST_CASE("Whatever the provider does that nobody ordered has an owner or is drift, at every step") {
@@ -82,7 +84,7 @@ TEST_CASE("Whatever the provider does that nobody ordered has an owner or is dri
   HistoryOptions options;
   options.odd_facts = true;
   run_histories(200'001, 250, 500, options, totals);
-  CHECK(totals.fills > 3'000);
+  CHECK(totals.fills > 3'000 / seed_rotation::shares());
 }
 
 TEST_CASE("A venue that keeps parts of what is bought, and orders that wait, leave every unit with its owner") {
@@ -90,7 +92,7 @@ TEST_CASE("A venue that keeps parts of what is bought, and orders that wait, lea
   HistoryOptions options;
   options.spot = true;
   run_histories(500'001, 300, 500, options, totals);
-  CHECK(totals.fills > 4'000);
+  CHECK(totals.fills > 4'000 / seed_rotation::shares());
   options.entity_failures = true;
   run_histories(600'001, 60, 500, options, totals);
 }
@@ -100,7 +102,7 @@ TEST_CASE("The same holds where entities stop, and go on without what they faile
   HistoryOptions options;
   options.odd_facts = options.stops = true;
   run_histories(300'001, 150, 400, options, totals);
-  CHECK(totals.fills > 1'000);
+  CHECK(totals.fills > 1'000 / seed_rotation::shares());
 }
 
 TEST_CASE("An account that goes on from a copy without its end finds what it lost as drift") {
@@ -129,5 +131,5 @@ TEST_CASE("The same holds while entities fail and are rebuilt in the middle of i
   HistoryOptions options;
   options.entity_failures = true;
   run_histories(100'001, 300, 500, options, totals);
-  CHECK(totals.fills > 6'000);
+  CHECK(totals.fills > 6'000 / seed_rotation::shares());
 }

@@ -8,6 +8,7 @@
 #include "messages/stored_codec.hpp"
 #include "tests/catch.hpp"
 #include "tests/netting_book/world.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 
@@ -118,6 +119,7 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging") {
   std::int64_t fills = 0;
   std::map<std::string, std::int64_t> decided;
   for_each_seed(48'000, "Over random histories*", [&](std::uint64_t seed) {
+    if (!seed_rotation::includes(seed)) return;
     Runner book;
     const World world = run(seed, book, [&](const World::Step& step) {
       std::vector<Event> events = book.take(step);
@@ -133,12 +135,12 @@ TEST_CASE("Over random histories nothing is created, lost or left hanging") {
   });
   if (!Seeds::complete()) return;
   // The histories reach everything that a book can decide, often.
-  CHECK(fills > 1'000'000);
+  CHECK(fills > 1'000'000 / seed_rotation::shares());
   for (const char* what : {"NettingBatchFormed", "InternalNettingSettled", "NetOrderRequested", "CancelRequested", "FillSplit",
                            "IntentsReturned", "DeadlineSet", "AlertTriggered", "FILLED", "CANCELLED", "ORDER_REJECTED",
                            "ORDER_CANCELED", "ORDER_EXPIRED", "MID_UNAVAILABLE", "BELOW_MIN_LOT"}) {
     INFO(what);
-    CHECK(decided[what] > 100);
+    CHECK(decided[what] > 100 / seed_rotation::shares());
   }
 }
 

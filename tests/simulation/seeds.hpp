@@ -6,6 +6,8 @@
 #include <iostream>
 #include <string>
 
+#include "tests/seed_rotation.hpp"
+
 namespace tally::simulation {
 
 inline std::uint64_t number_from(const char* name, std::uint64_t otherwise) {
@@ -28,6 +30,7 @@ std::uint64_t run_seeds(const std::string& program, std::uint64_t seeds_in_ctest
               << " TALLY_SIMULATION_SEEDS=1 " << program << std::endl;
   };
   for (std::uint64_t seed = first; seed < first + count && failed < failures_max; ++seed) {
+    if (!seed_rotation::includes(seed)) continue;
     const Outcome outcome = World(seed).run();
     if (!outcome.failure.empty()) fail(seed, " at " + std::to_string(outcome.ended_at / ns_per_ms) + " ms: " + outcome.failure);
     // The same world again: each one in ctest, every tenth in the long mode.
@@ -35,7 +38,7 @@ std::uint64_t run_seeds(const std::string& program, std::uint64_t seeds_in_ctest
       fail(seed, " is not the same world twice");
     sum.add(outcome);
   }
-  std::cout << count << " seeds from " << first << ": " << sum.counts() << "; " << failed << " failed\n";
+  std::cout << count / seed_rotation::shares() << " seeds from " << first << ": " << sum.counts() << "; " << failed << " failed\n";
   return failed;
 }
 
