@@ -6,12 +6,17 @@
 namespace tally {
 namespace {
 
+constexpr std::uint16_t oldest_peer_format = 6;
+
 void remove_unused_version(const Message& message, boost::json::object& body) {
-  if (format_of(message) >= newest_format) return;
+  const std::uint16_t format = std::max(format_of(message), oldest_peer_format);
+  if (format >= newest_format) return;
   const CatalogRow& row = row_of(message);
-  if (row.about.since != newest_format || row.about.version == 1) return;
-  body["schema_version"] = row.about.version - 1;
-  const std::size_t earlier_fields = row.about.earlier[row.about.version - 2].fields;
+  std::uint16_t version = row.about.version;
+  while (format_of(row.about.number, version) > format) --version;
+  if (version == row.about.version) return;
+  body["schema_version"] = version;
+  const std::size_t earlier_fields = row.about.earlier[version - 1].fields;
   for (const std::string_view name : type_table::type_of(row).names.subspan(earlier_fields)) body.erase(name);
 }
 

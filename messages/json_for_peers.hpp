@@ -1,4 +1,4 @@
-// JSON for another Tallystick program, which may be of the previous release during an upgrade.
+// JSON for another Tallystick program, which may be of an earlier release during an upgrade.
 //
 // Such a program refuses a version or a field that it does not know. So a message that its format can express is written exactly
 // as that release wrote it.
