@@ -11,7 +11,14 @@ std::int64_t EntryObstacle::delay_ns(std::uint32_t failures) const {
   return std::min(std::int64_t{1} << std::min(failures, 30U), delay_max_s) * ns_per_s;
 }
 
-const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason) {
+std::optional<ProductId> product_to_quote(const Message& input) {
+  if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value != 0) return signal->product;
+  const auto* deadline = std::get_if<DeadlineReached>(&input);
+  if (deadline && deadline->target.kind == EntityKind::signal) return ProductId(deadline->target.key);
+  return std::nullopt;
+}
+
+const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason, OrderCause cause) {
   using enum EntryObstacle::Awaits;
   // The longest delay is short if the obstacle can end without an event.
   static constexpr auto obstacles = std::to_array<EntryObstacle>({
@@ -26,9 +33,12 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
       {order_obstacle::not_at_venue, nothing, 300, "the order did not reach the broker"},
       {order_obstacle::rate_limited, nothing, 60, "the broker's rate limit is reached"},
       {split_code, nothing, 60, "the broker cancelled the order for a stock split"},
+      {quote_missing_code, nothing, 2, "the entry waits for a current quote"},
+      {order_obstacle::insufficient_funds, nothing, 60, "the broker reported insufficient funds"},
+      {daily_loss_pause_code, nothing, 3'600, "the daily loss limit pauses entries until midnight UTC"},
       {exit_open_code, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
   });
-  const RuleId of_order = order_obstacle::of(rule, reason);
+  const RuleId of_order = order_obstacle::of(rule, reason, cause);
   if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted it
   const auto found = std::ranges::find(obstacles, (of_order.empty() ? rule : of_order).text(), &EntryObstacle::code);
   return found == obstacles.end() ? nullptr : &*found;

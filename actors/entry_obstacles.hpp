@@ -3,7 +3,8 @@
 
 #include <string_view>
 
-#include "messages/pending_entries.hpp"
+#include "messages/message.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 
@@ -28,10 +29,19 @@ inline constexpr std::string_view split_code = "STOCK_SPLIT";
 // The rule of an intent whose order was cancelled. It is no obstacle.
 inline constexpr std::string_view order_cancelled_code = "ORDER_CANCELED";
 
+// The entry needs nearly all of the cash, and waits for the quote that caps it.
+inline constexpr std::string_view quote_missing_code = "QUOTE_MISSING";
+
+// For hosts: the product whose QuoteCaptured this input needs. EnterLate names no product, so it needs them all.
+std::optional<ProductId> product_to_quote(const Message& input);
+inline bool needs_new_quote(const EntryDeferred& deferred) {
+  return deferred.obstacle.text() == quote_missing_code || deferred.obstacle.text() == order_obstacle::insufficient_funds;
+}
+
 // An exit that meets such an obstacle shares the entries' timer. It never expires, and its deferral names no signal.
 inline bool is_for_exit(const EntryDeferred& deferred) { return deferred.signal.empty(); }
 
-// The obstacle behind the rule and the reason of a denial, a rejection or a returned intent. Null if the refusal is final.
-const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason = {});
+// The obstacle behind a denial, a rejection or a returned intent. Null if the refusal is final.
+const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view reason = {}, OrderCause cause = {});
 
 }  // namespace tally

@@ -41,6 +41,13 @@ struct RecentSplit {
 };
 BOOST_DESCRIBE_STRUCT(RecentSplit, (), (product, effective_at, new_shares, old_shares))
 
+// A bound on gross worth / (cash + worth).
+struct LeverageBound {
+  Ratio most{};
+  Money cash{};
+  bool operator==(const LeverageBound&) const = default;
+};
+
 // A new member must also be compared in same_but_for_marks() (host/shard/price_watches.cpp).
 // Bounds are of what is held: its worth is the sum of price x quantity x multiplier, its gross worth that of the sizes. Each is
 // within them where it equals one.
@@ -51,9 +58,10 @@ struct PriceWatch {
   std::optional<Money> gross_most;
   std::optional<Ratio> leverage_most;  // gross worth / (cash + worth)
   Money cash;
-  std::optional<Money> stale_most;    // it judges others by this worth: so far its marks may be off when it does
-  std::vector<RecentSplit> splits{};  // only the risk authority lists them
-  std::optional<Time> newest_at{};    // any later price of the first product is beyond the bounds
+  std::optional<Money> stale_most;                     // it judges others by this worth: so far its marks may be off when it does
+  std::vector<RecentSplit> splits{};                   // only the risk authority lists them
+  std::optional<Time> newest_at{};                     // any later price of the first product is beyond the bounds
+  std::optional<LeverageBound> gross_fraction_most{};  // like `leverage_most`, but with other cash
   bool operator==(const PriceWatch&) const = default;
 };
 

@@ -3,6 +3,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "app/commands/account_notice.hpp"
 #include "app/commands/advice_commands.hpp"
 #include "app/commands/alert_commands.hpp"
 #include "app/commands/allocate_command.hpp"
@@ -92,6 +93,7 @@ int main(int argc, char** argv) {
   CommandLine line;
   line.by = user();
   line.where.on_stale = [&line](const std::vector<StaleRead>& reads) { report_stale_reads(reads, line.json); };
+  parser.before_commands_with("--profile", [&line](const std::string& command) { announce_account(command, line.where); });
   add_init_command(app, line);
   add_config_commands(app, line);
   add_job_commands(app, line);

@@ -15,6 +15,7 @@
 #include "actors/host/live/shifted_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "app/cluster/conversion.hpp"
+#include "app/commands/account_notice.hpp"
 #include "app/commands/command.hpp"
 #include "app/service/service.hpp"
 #include "gateway/metrics/led_accounts.hpp"
@@ -157,9 +158,6 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   if (!console_settings.listen.empty())
     throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
-  if (!data.has_journal() && !where.profile && !std::filesystem::exists(data.profile()))
-    spdlog::warn("starting a demo account without a broker. For your own account, run `tally init` or `tally cluster join`"
-                 " on an empty directory first");
   const sigset_t signals = block_signals();
   Service service(data);
   const auto stop = [self = pthread_self()] { pthread_kill(self, SIGTERM); };
@@ -173,6 +171,7 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
                                            [account] { return std::vector{account}; }, [](Symbol) { return true; }, operations});
   spdlog::info("account {} runs in {} (venue shard {}, socket {})", account.text(), data.path.string(),
                node.account().venue().text(), data.socket().string());
+  if (const std::string demo = where.profile ? "" : demo_account_warning(data); !demo.empty()) spdlog::warn("{}", demo);
   const timespec interval{0, 100 * ns_per_ms};
   int signal = 0;
   while ((signal = sigtimedwait(&signals, nullptr, &interval)) < 0) node.configuration().serve();

@@ -98,6 +98,8 @@ using AnyMessage = std::variant<
     PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, ReverseBooking, BookingReversed, BookingHeld, BookingReleased,
     // opening balances and closed investors
     ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
+    // capped entries and stalled orders
+    QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled,
     // configuration
     BundleContentStored, BundleRecorded,
     // venues

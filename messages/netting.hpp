@@ -2,6 +2,7 @@
 #pragma once
 
 #include "messages/ledger.hpp"
+#include "messages/order_cause.hpp"
 
 namespace tally {
 
@@ -166,13 +167,14 @@ struct ReturnedRow {
 BOOST_DESCRIBE_STRUCT(ReturnedRow, (), (intent, unfilled))
 
 struct IntentsReturned {
-  static constexpr About about{73, 1, Layer::execution, "strategy.batch", "batch number"};
+  static constexpr About about{73, 2, Layer::execution, "strategy.batch", "batch number", 5, Speaker::shard, 8, {{{1, 5}}}};
   BatchId batch;           // number 0: never part of a batch
   RuleId rule;             // FILLED, CANCELLED, ORDER_REJECTED, ORDER_CANCELED, ORDER_EXPIRED, MID_UNAVAILABLE, BELOW_MIN_LOT
   std::string reason;
   std::vector<ReturnedRow> rows;  // ascending by intent
   std::uint64_t number = 0;       // the n-th of its book and kind
+  OrderCause cause{};
 };
-BOOST_DESCRIBE_STRUCT(IntentsReturned, (), (batch, rule, reason, rows, number))
+BOOST_DESCRIBE_STRUCT(IntentsReturned, (), (batch, rule, reason, rows, number, cause))
 
 }  // namespace tally

@@ -1,13 +1,16 @@
 // The temporary obstacles for which an order can end unfilled. Its remaining quantity then certainly cannot fill.
 //
-// A broker process starts the text of such a report with the obstacle's code. The events that follow keep their rules, and put
-// them in front of that text, as in "VENUE_REJECTED: RATE_LIMITED: too many requests".
+// ExecutionReported is nested in stored messages and cannot gain a field. So a broker process starts its text with the obstacle's
+// code, as in "RATE_LIMITED: too many requests". The broker session decodes that once, and later events carry an OrderCause.
 #pragma once
 
+#include <array>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "messages/ids.hpp"
+#include "messages/order_cause.hpp"
 
 namespace tally::order_obstacle {
 
@@ -15,12 +18,51 @@ inline constexpr std::string_view broker_unavailable = "BROKER_UNAVAILABLE";
 inline constexpr std::string_view rate_limited = "RATE_LIMITED";
 inline constexpr std::string_view market_closed = "MARKET_CLOSED";
 inline constexpr std::string_view not_at_venue = "NOT_AT_VENUE";
+inline constexpr std::string_view insufficient_funds = "INSUFFICIENT_FUNDS";
+inline constexpr std::string_view order_too_large = "ORDER_TOO_LARGE";
+
+// A cause is written as its first code.
+inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_view>>({
+    {OrderCause::broker_unavailable, broker_unavailable},
+    {OrderCause::broker_unavailable, "NOT_CONNECTED"},
+    {OrderCause::rate_limited, rate_limited},
+    {OrderCause::market_closed, market_closed},
+    {OrderCause::market_closed, "NOT_TRADING"},
+    {OrderCause::not_at_venue, not_at_venue},
+    {OrderCause::insufficient_funds, insufficient_funds},
+    {OrderCause::order_too_large, order_too_large},
+});
+
+// Empty if the cause is no obstacle.
+constexpr std::string_view code_of(OrderCause cause) {
+  for (const auto& [listed, code] : codes)
+    if (listed == cause) return code;
+  return {};
+}
+
+// Decodes the text of a broker process's report.
+constexpr OrderCause cause_in(std::string_view report) {
+  for (const auto& [cause, code] : codes)
+    if (report.substr(0, report.find(": ")) == code) return cause;
+  return OrderCause::other;
+}
+
+// Decodes the text of an OrderSendReported. Only a dry run refuses an order for good.
+constexpr OrderCause cause_of_unsent(std::string_view report) {
+  return report.find("DRY_RUN") == std::string_view::npos ? OrderCause::broker_unavailable : OrderCause::other;
+}
 
 inline constexpr const char* accepted_order_missing = "the broker accepted the order but no longer lists it";
 
 inline std::string text(std::string_view code, std::string_view detail) { return std::string(code).append(": ").append(detail); }
 
-// The obstacle behind the rule and the reason of an OrderRejected or an IntentsReturned. Empty if the refusal is final.
+// Encodes a cause. A broker's own words never count as a code.
+inline std::string text(OrderCause cause, std::string_view words) {
+  if (!code_of(cause).empty()) return text(code_of(cause), words);
+  return cause_in(words) == OrderCause::other ? std::string(words) : text("REJECTED", words);
+}
+
+// The obstacle of an event that states no cause, as in a journal from before rules 8. Empty if the refusal is final.
 inline RuleId of(const RuleId& rule, std::string_view reason) {
   std::string_view code = rule.text();
   while (code == "ORDER_REJECTED" || code == "ORDER_DENIED" || code == "ORDER_CANCELED" || code == "VENUE_REJECTED") {
@@ -28,11 +70,16 @@ inline RuleId of(const RuleId& rule, std::string_view reason) {
     code = reason.substr(0, end);
     reason = end == std::string_view::npos ? std::string_view() : reason.substr(end + 2);
   }
-  if (code == "SEND_REFUSED") return reason.find("DRY_RUN") == std::string_view::npos ? RuleId(broker_unavailable) : RuleId();
+  if (code == "SEND_REFUSED") return cause_of_unsent(reason) == OrderCause::other ? RuleId() : RuleId(broker_unavailable);
   if (code == "NOT_CONNECTED") return RuleId(broker_unavailable);
   if (code == "NOT_TRADING") return RuleId(market_closed);
   if (code == not_at_venue) return reason == accepted_order_missing ? RuleId() : RuleId(code);
   return code == broker_unavailable || code == rate_limited || code == market_closed ? RuleId(code) : RuleId();
+}
+
+inline RuleId of(const RuleId& rule, std::string_view reason, OrderCause cause) {
+  if (cause == OrderCause::unstated) return of(rule, reason);
+  return code_of(cause).empty() ? RuleId() : RuleId(code_of(cause));
 }
 
 }  // namespace tally::order_obstacle

@@ -1,6 +1,8 @@
 // The Execution layer: one net order's life, what the venue said of it, and the comparison with the venue's records.
 #pragma once
 
+#include "messages/order_cause.hpp"
+#include "messages/boxed.hpp"
 #include "messages/risk.hpp"
 
 namespace tally {
@@ -158,7 +160,7 @@ BOOST_DESCRIBE_STRUCT(OrderChangeReported, (), (order, number, changed, text, at
 
 // What a venue says of a product: at the start, daily, and when it changes. What an order must keep to, zero being no bound.
 struct InstrumentReported {
-  static constexpr About about{138, 1, Layer::command, "system.product", "product at", all_fields, Speaker::venue, 4};
+  static constexpr About about{138, 2, Layer::command, "system.product", "product at", 10, Speaker::venue, 8, {{{4, 10}}}};
   ProductId product;
   AccountId account;
   Quantity lot;
@@ -169,9 +171,10 @@ struct InstrumentReported {
   bool trades = true;          // false: it takes no orders now
   std::string status;          // the venue's word, e.g. "BREAK", "closed until 14:30"
   Time at;
+  Money notional_max{};        // of a market order
 };
 BOOST_DESCRIBE_STRUCT(InstrumentReported, (),
-                      (product, account, lot, tick, quantity_min, quantity_max, notional_min, trades, status, at))
+                      (product, account, lot, tick, quantity_min, quantity_max, notional_min, trades, status, at, notional_max))
 
 // What happened at the provider without being an execution of an order: a liquidation, a fee in another currency, a transfer. It
 // is never refused: what nobody here asked for is the account's drift until somebody owns it.
@@ -208,14 +211,15 @@ BOOST_DESCRIBE_STRUCT(OrderAccepted, (), (order, batch, venue_order))
 
 // The venue's word, or proof that the order never left.
 struct OrderRejected {
-  static constexpr About about{122, 1, Layer::execution, "order.rejected", "order"};
+  static constexpr About about{122, 2, Layer::execution, "order.rejected", "order", 5, Speaker::shard, 8, {{{1, 5}}}};
   ClientOrderId order;
   BatchId batch;
   Quantity unfilled;     // > 0
   RuleId rule;
   std::string reason;
+  OrderCause cause{};
 };
-BOOST_DESCRIBE_STRUCT(OrderRejected, (), (order, batch, unfilled, rule, reason))
+BOOST_DESCRIBE_STRUCT(OrderRejected, (), (order, batch, unfilled, rule, reason, cause))
 
 struct OrderFilled {
   static constexpr About about{123, 3, Layer::execution, "order.fill", "order execution", 10, Speaker::shard, 6,
@@ -243,15 +247,16 @@ BOOST_DESCRIBE_STRUCT(OrderFilled, (),
 
 // Closed by the venue with leaves: cancelled or expired.
 struct OrderCanceled {
-  static constexpr About about{124, 1, Layer::execution, "order.canceled", "order"};
+  static constexpr About about{124, 2, Layer::execution, "order.canceled", "order", 6, Speaker::shard, 8, {{{1, 6}}}};
   ClientOrderId order;
   BatchId batch;
   Quantity cumulative_quantity;
   Quantity unfilled;     // >= 0
   bool expired = false;
   std::string reason;
+  OrderCause cause{};
 };
-BOOST_DESCRIBE_STRUCT(OrderCanceled, (), (order, batch, cumulative_quantity, unfilled, expired, reason))
+BOOST_DESCRIBE_STRUCT(OrderCanceled, (), (order, batch, cumulative_quantity, unfilled, expired, reason, cause))
 
 // A sent order that the venue does not know may still be on its way for this long.
 inline constexpr std::int64_t order_in_flight_ns = 5 * ns_per_s;
@@ -264,6 +269,18 @@ struct OrderInDoubt {
   std::string reason;
 };
 BOOST_DESCRIBE_STRUCT(OrderInDoubt, (), (order, batch, reason))
+
+// A broker has this long to fill a market order, or to carry out a cancel or a change.
+inline constexpr std::int64_t order_stall_ns = 15 * ns_per_s;
+
+// An order is in doubt, or is still open long after it should have ended. Other subscriptions' exits no longer wait for it.
+struct OrderStalled {
+  static constexpr About about{520, 1, Layer::execution, "order.stalled", "order", all_fields, Speaker::shard, 8};
+  ClientOrderId order{};
+  BatchId batch{};
+  bool in_doubt = false;
+};
+BOOST_DESCRIBE_STRUCT(OrderStalled, (), (order, batch, in_doubt))
 
 // A report that fits no order of ours, or contradicts one. What it says of positions and money stands here, so that it becomes the
 // account's drift at once.
@@ -347,11 +364,19 @@ struct ReferencePrice {
 };
 BOOST_DESCRIBE_STRUCT(ReferencePrice, (), (product, price))
 
+// Ordinary reasons for which the broker's balances may differ from the books.
+struct BalanceNotes {
+  Money accrued_fees;            // >= 0, not charged yet. The cash balance may or may not lack them
+  std::vector<ProductId> coins;  // the products whose base asset is a coin
+  bool operator==(const BalanceNotes&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(BalanceNotes, (), (accrued_fees, coins))
+
 // The venue's own records: every execution of this account that was asked for (newest last),
 // its open orders as `status` reports, and its positions. `complete` is false where the venue could not be asked.
 struct VenueStateReported {
-  static constexpr About about{132, 3, Layer::command, "system.reconciliation", "request", 8, Speaker::venue, 6,
-                               {{{1, 8}, {4, 9}}}};
+  static constexpr About about{132, 4, Layer::command, "system.reconciliation", "request", 8, Speaker::venue, 8,
+                               {{{1, 8}, {4, 9}, {6, 12}}}};
   std::uint64_t request = 0;
   bool complete = false;
   std::vector<ExecutionReported> executions;
@@ -364,15 +389,16 @@ struct VenueStateReported {
   std::vector<VenueBalance> foreign_cash{};        // a currency that is not listed is not compared
   std::vector<ReferencePrice> reference_prices{};  // without one for each margined position, its currency is not compared
   bool unverified = false;                         // the broker did not report positions, so `positions` proves nothing
+  Boxed<BalanceNotes> notes{};
 };
 BOOST_DESCRIBE_STRUCT(VenueStateReported, (),
                       (request, complete, executions, open_orders, positions, at, account, since, cash, foreign_cash,
-                       reference_prices, unverified))
+                       reference_prices, unverified, notes))
 
 // The session has folded every execution of that report, so positions may now be compared.
 struct VenueStateFolded {
-  static constexpr About about{133, 3, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 6,
-                               {{{1, 3}, {4, 4}}}};
+  static constexpr About about{133, 4, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 8,
+                               {{{1, 3}, {4, 4}, {6, 7}}}};
   std::uint64_t request = 0;
   bool complete = false;
   std::vector<VenuePosition> positions;
@@ -380,8 +406,10 @@ struct VenueStateFolded {
   std::vector<VenueBalance> foreign_cash{};
   std::vector<ReferencePrice> reference_prices{};
   bool unverified = false;
+  Boxed<BalanceNotes> notes{};
 };
-BOOST_DESCRIBE_STRUCT(VenueStateFolded, (), (request, complete, positions, cash, foreign_cash, reference_prices, unverified))
+BOOST_DESCRIBE_STRUCT(VenueStateFolded, (),
+                      (request, complete, positions, cash, foreign_cash, reference_prices, unverified, notes))
 
 // The part of a broker's report that the treasury cannot book. It becomes a drift.
 struct FactMismatched {
@@ -512,15 +540,27 @@ struct CashCheck {
 };
 BOOST_DESCRIBE_STRUCT(CashCheck, (), (missing, awaited, surplus, deposits, withdrawals, depositors))
 
+// A small difference from the broker's balances, which the treasury books to its owners.
+struct Remainder {
+  ProductId product;  // of `quantity`; empty: it is cash
+  Quantity quantity;
+  Money amount;
+  std::optional<Time> fills_from;  // set if the amount is the rounding of the fills since then; otherwise it is a reward
+  bool operator==(const Remainder&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(Remainder, (), (product, quantity, amount, fills_from))
+
 // A comparison is finished. The first clean one after a start arms openings.
 struct ReconciliationCompleted {
-  static constexpr About about{137, 2, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 6, {{{1, 3}}}};
+  static constexpr About about{137, 3, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 8,
+                               {{{1, 3}, {6, 5}}}};
   std::uint64_t request = 0;
   bool clean = false;
   std::uint64_t differences = 0;
   std::optional<CashCheck> cash{};  // none: the balance was not compared, and the last result stands
   bool unverified = false;          // the broker did not report positions, so `clean` only means that no break is known
+  std::vector<Remainder> remainders{};
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified))
+BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified, remainders))
 
 }  // namespace tally

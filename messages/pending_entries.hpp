@@ -12,6 +12,44 @@ namespace tally {
 inline constexpr std::int64_t late_entry_wait_ms_default = 3'600'000;
 inline constexpr std::int64_t entry_wait_ms_max = 30 * (ns_per_day / ns_per_ms);
 
+// What the host knows about the price that an entry would pay at the broker.
+enum class QuoteStatus : std::uint8_t {
+  current,
+  missing,         // the request has failed or is under way, or the quote precedes the open
+  closed,          // the market is closed, and the broker refuses orders
+  queueing,        // the market is closed, and the broker holds orders for the open
+  none,            // the broker has no quotes
+  none_with_gaps,  // the same, in a market with sessions
+};
+BOOST_DESCRIBE_ENUM(QuoteStatus, current, missing, closed, queueing, none, none_with_gaps)
+
+struct BrokerQuote {
+  QuoteStatus status = QuoteStatus::none;
+  Price price{};                    // the ask if there is one; zero: unknown
+  std::optional<Ratio> fee_rate{};  // of a market order; none: the broker does not report it
+  Time opens_at{};                  // of a closed market
+};
+BOOST_DESCRIBE_STRUCT(BrokerQuote, (), (status, price, fee_rate, opens_at))
+
+// Recorded at a broker with each input that may size an entry. Without it, entries are not capped by cash.
+struct QuoteCaptured {
+  static constexpr About about{510, 1, Layer::market, "md.tick", "product", all_fields, Speaker::shard, 8};
+  ProductId product{};
+  BrokerQuote quote{};
+};
+BOOST_DESCRIBE_STRUCT(QuoteCaptured, (), (product, quote))
+
+// The captured quote, for the subscriptions of the signal or the retry that follows.
+struct QuoteApplied {
+  static constexpr About about{511, 1, Layer::intent, "strategy.intent", "product at", all_fields, Speaker::shard, 8};
+  ProductId product;
+  BrokerQuote quote;
+  Price tick;
+  std::vector<SubscriptionId> subscriptions;  // ascending
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(QuoteApplied, (), (product, quote, tick, subscriptions, at))
+
 // An entry waits for another attempt. Without `signal` it is an exit, which shares the timer and never expires.
 struct EntryDeferred {
   static constexpr About about{360, 1, Layer::intent, "strategy.intent", "subscription number", all_fields, Speaker::shard, 7};
@@ -78,15 +116,28 @@ struct EntryExpired {
 };
 BOOST_DESCRIBE_STRUCT(EntryExpired, (), (subscription, product, signal, obstacle))
 
-// Makes a subscription enter in its source's current direction. The entry is sized at the current price and checked as usual.
+// Makes a subscription enter in its source's current direction, or complete a partial entry. The entry is sized at the current
+// price and checked as usual.
 struct EnterLate {
-  static constexpr About about{365, 1, Layer::command, "system.subscription", "subscription key", 3, Speaker::person, 7};
+  static constexpr About about{365, 2,         Layer::command, "system.subscription", "subscription key", 3, Speaker::person,
+                               8,   {{{7, 4}}}};
   IdempotencyKey key;
   OperatorId by;
   SubscriptionId subscription;
   std::int64_t wait_ms = late_entry_wait_ms_default;  // how long the entry may be pending
+  bool accept = false;                                // accepts the missed or partial entry instead, and trades nothing
 };
-BOOST_DESCRIBE_STRUCT(EnterLate, (), (key, by, subscription, wait_ms))
+BOOST_DESCRIBE_STRUCT(EnterLate, (), (key, by, subscription, wait_ms, accept))
+
+// An operator has accepted that the subscription stays without its entry, or without the rest of it.
+struct MissedEntryAccepted {
+  static constexpr About about{512, 1, Layer::intent, "strategy.intent", "subscription key", all_fields, Speaker::shard, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  SubscriptionId subscription;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(MissedEntryAccepted, (), (key, by, subscription, at))
 
 // The subscription requests its source's last signal.
 struct LateEntryRequested {

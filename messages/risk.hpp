@@ -5,16 +5,33 @@
 
 namespace tally {
 
+// Limits that follow the account. A fraction stands in for the amount of the same name in RiskLimits. If both are set, the lower
+// one applies.
+struct EquityLimits {
+  static constexpr std::size_t required = 0;           // in JSON
+  std::optional<Ratio> order_notional_fraction_max{};  // of the current equity, like the next
+  std::optional<Ratio> gross_notional_fraction_max{};
+  std::optional<Ratio> daily_loss_fraction_max{};  // of the equity at the start of the UTC day
+  bool daily_loss_halt_ends = false;               // with its day, and entries wait for that
+  bool operator==(const EquityLimits&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(EquityLimits, (),
+                      (order_notional_fraction_max, gross_notional_fraction_max, daily_loss_fraction_max, daily_loss_halt_ends))
+
+// The rule of a daily-loss halt that ends with its day, and of that halt's alert and denials.
+inline constexpr std::string_view daily_loss_pause_code = "DAILY_LOSS_PAUSE";
+
 // ---- commands ----
 struct ChangeLimits {
-  static constexpr About about{90, 3, Layer::command, "risk.limits", "key", 3, Speaker::person, 6, {{{1, 3}, {2, 4}}}};
+  static constexpr About about{90, 4, Layer::command, "risk.limits", "key", 3, Speaker::person, 8, {{{1, 3}, {2, 4}, {6, 5}}}};
   IdempotencyKey key;
   OperatorId by;
   RiskLimits limits;
   std::optional<PickerKey> picker_key{};   // none: as it is
   std::vector<std::string> only{};         // fields to change, such as "position_max" or "picker_key"; empty: all limits
+  EquityLimits equity_limits{};
 };
-BOOST_DESCRIBE_STRUCT(ChangeLimits, (), (key, by, limits, picker_key, only))
+BOOST_DESCRIBE_STRUCT(ChangeLimits, (), (key, by, limits, picker_key, only, equity_limits))
 
 // Whose openings a halt stops: everybody's, or those of one source (a strategy is one), investor or subscription.
 enum class ScopeKind : std::uint8_t { account, source, investor, subscription };
@@ -39,13 +56,14 @@ BOOST_DESCRIBE_STRUCT(HaltTrading, (), (key, by, reason, scope))
 
 // Re-arming takes two steps: a request, then its confirmation with the code that the request answered with.
 struct RequestRearm {
-  static constexpr About about{92, 2, Layer::command, "risk.halt", "key", 3, Speaker::person, 3, {{{1, 3}}}};
+  static constexpr About about{92, 3, Layer::command, "risk.halt", "key", 3, Speaker::person, 8, {{{1, 3}, {3, 4}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;
   TradingScope scope{};
+  bool reset_peak = false;  // after a drawdown halt: the equity at the confirmation becomes the peak
 };
-BOOST_DESCRIBE_STRUCT(RequestRearm, (), (key, by, reason, scope))
+BOOST_DESCRIBE_STRUCT(RequestRearm, (), (key, by, reason, scope, reset_peak))
 
 struct ConfirmRearm {
   static constexpr About about{93, 1, Layer::command, "risk.halt", "key", all_fields, Speaker::person};
@@ -120,7 +138,7 @@ struct ReservationReleased {
 BOOST_DESCRIBE_STRUCT(ReservationReleased, (), (batch, rule, quantity))
 
 struct LimitsChanged {
-  static constexpr About about{98, 2, Layer::risk, "risk.limits", "version", 4, Speaker::shard, 2, {{{1, 4}}}};
+  static constexpr About about{98, 3, Layer::risk, "risk.limits", "version", 4, Speaker::shard, 8, {{{1, 4}, {2, 7}}}};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t version = 0;
@@ -128,38 +146,42 @@ struct LimitsChanged {
   PickerKey picker_key = PickerKey::account;
   bool budgets_on = false;
   std::vector<SourceBudget> budgets{};     // ascending by source
+  EquityLimits equity_limits{};
 };
-BOOST_DESCRIBE_STRUCT(LimitsChanged, (), (key, by, version, limits, picker_key, budgets_on, budgets))
+BOOST_DESCRIBE_STRUCT(LimitsChanged, (), (key, by, version, limits, picker_key, budgets_on, budgets, equity_limits))
 
 // Openings stop; closings go on.
 struct TradingHalted {
-  static constexpr About about{99, 2, Layer::risk, "risk.halt", "key", 4, Speaker::shard, 3, {{{1, 4}}}};
+  static constexpr About about{99, 3, Layer::risk, "risk.halt", "key", 4, Speaker::shard, 8, {{{1, 4}, {3, 5}}}};
   IdempotencyKey key;
   OperatorId by;
   RuleId rule;
   std::string reason;
   TradingScope scope{};
+  std::optional<Time> until{};  // it ends then without another event; in the past if the day's last price came late
 };
-BOOST_DESCRIBE_STRUCT(TradingHalted, (), (key, by, rule, reason, scope))
+BOOST_DESCRIBE_STRUCT(TradingHalted, (), (key, by, rule, reason, scope, until))
 
 struct RearmRequested {
-  static constexpr About about{100, 2, Layer::risk, "risk.halt", "request", 4, Speaker::shard, 3, {{{1, 4}}}};
+  static constexpr About about{100, 3, Layer::risk, "risk.halt", "request", 4, Speaker::shard, 8, {{{1, 4}, {3, 5}}}};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t request = 0;
   std::string reason;
   TradingScope scope{};
+  bool reset_peak = false;
 };
-BOOST_DESCRIBE_STRUCT(RearmRequested, (), (key, by, request, reason, scope))
+BOOST_DESCRIBE_STRUCT(RearmRequested, (), (key, by, request, reason, scope, reset_peak))
 
 struct TradingRearmed {
-  static constexpr About about{101, 2, Layer::risk, "risk.halt", "request", 3, Speaker::shard, 3, {{{1, 3}}}};
+  static constexpr About about{101, 3, Layer::risk, "risk.halt", "request", 3, Speaker::shard, 8, {{{1, 3}, {3, 4}}}};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t request = 0;
   TradingScope scope{};
+  std::optional<Money> peak{};  // the new peak equity, if the request reset it
 };
-BOOST_DESCRIBE_STRUCT(TradingRearmed, (), (key, by, request, scope))
+BOOST_DESCRIBE_STRUCT(TradingRearmed, (), (key, by, request, scope, peak))
 
 // Nobody in this scope wants what its working intents on a product open: the book takes them back as far as the venue lets it.
 struct OpeningsCancelRequested {

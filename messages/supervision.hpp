@@ -66,14 +66,15 @@ BOOST_DESCRIBE_STRUCT(PriceReached, (), (target, product, price, source, at, rat
 
 // A host began to run the shard. What was in flight before is in doubt; openings are disarmed.
 struct ShardStarted {
-  static constexpr About about{152, 3, Layer::system, "system.shard", "node at", 3, Speaker::shard, 3, {{{1, 3}, {2, 4}}}};
+  static constexpr About about{152, 4, Layer::system, "system.shard", "node at", 3, Speaker::shard, 8, {{{1, 3}, {2, 4}, {3, 5}}}};
   std::string node;
   std::string build;
   Time at;
   std::uint64_t generation = 0;   // of a log that goes on from a backup, or without its majority; 0: as it was founded
   std::uint16_t rules = 1;        // by which entities decide from here on (messages/formats.hpp)
+  bool live_clock = false;        // an account that trades in real time; recorded from rules 8 on
 };
-BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules))
+BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules, live_clock))
 
 // An entity threw, was rebuilt from the journal and goes on.
 struct EntityRestarted {

@@ -138,6 +138,8 @@ class BrokerDesk {
   virtual std::vector<BarObserved> newest_bars() const { return {}; }  // one for each product
   virtual void request_reconciliation() {}                             // after positions changed without an order
   virtual void report_catch_up(const CatchUpStep&) {}
+  // The position of the last complete state, plus the fills that were recorded since.
+  virtual std::optional<Quantity> expected_position(ProductId) const { return std::nullopt; }
 };
 
 // One line of `tally broker check`.

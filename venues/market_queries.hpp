@@ -28,10 +28,10 @@ BOOST_DESCRIBE_STRUCT(BarQuery, (), (product, interval, from, to, adjusted))
 // One page of history.
 struct HistoryReply {
   QueryStatus status = QueryStatus::unsupported;
-  std::string error = "the venue has no price history";
-  std::int64_t retry_after_ms = 0;  // set if the broker's rate limit was reached
-  std::vector<BarObserved> bars{};  // ascending
-  std::optional<Time> next{};       // the `from` of the next page
+  std::string error = "the venue has no price history";  // with the status ok, the bars that were repaired or skipped
+  std::int64_t retry_after_ms = 0;                       // set if the broker's rate limit was reached
+  std::vector<BarObserved> bars{};                       // ascending
+  std::optional<Time> next{};                            // the `from` of the next page
   bool adjusted = false;
 };
 BOOST_DESCRIBE_STRUCT(HistoryReply, (), (status, error, retry_after_ms, bars, next, adjusted))
@@ -57,13 +57,22 @@ struct MarketSession {
 };
 BOOST_DESCRIBE_STRUCT(MarketSession, (), (product, open, next_change, last_open, last_close))
 
+// The broker's terms for an entry in a product.
+struct TradingTerms {
+  ProductId product{};
+  std::optional<Ratio> fee_rate{};  // of a market order
+  bool queues_orders = false;       // the market is closed, but the broker accepts orders
+};
+BOOST_DESCRIBE_STRUCT(TradingTerms, (), (product, fee_rate, queues_orders))
+
 struct HoursReply {
   QueryStatus status = QueryStatus::unsupported;
   std::string error = "the venue does not report market hours";
   std::int64_t retry_after_ms = 0;
   std::vector<MarketSession> sessions{};
+  std::optional<std::vector<TradingTerms>> terms{};  // older nodes would refuse new fields within `sessions`
 };
-BOOST_DESCRIBE_STRUCT(HoursReply, (), (status, error, retry_after_ms, sessions))
+BOOST_DESCRIBE_STRUCT(HoursReply, (), (status, error, retry_after_ms, sessions, terms))
 
 // A product whose missing bars cannot be fetched. Time steps go on without it.
 struct StuckProduct {

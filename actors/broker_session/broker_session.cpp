@@ -5,6 +5,7 @@
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "messages/assert.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 
@@ -16,7 +17,8 @@ constexpr const char* watch = "orders";
 constexpr std::uint32_t cancels_before_alert = 3;
 
 // Not while the venue has a cancel of it and has not answered: it is said again by the watch alone.
-bool cancellable(const Order& order) {
+bool cancellable(const Order& order, std::uint16_t rules) {
+  if (withdraws_doubtful(order, rules)) return true;
   const bool under_way = order.cancel_sent && order.standing.status == OrderStatus::pending_cancel;
   return !under_way && order.allows(OrderChange::ask_cancel);
 }
@@ -40,6 +42,10 @@ void repeat_change(const ClientOrderId& id, const Order& order, const Moment& mo
 }
 
 void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
+  if (order.stalls_at != Time{} && order.stalls_at <= moment.now) {
+    out(OrderStalled{id, order.batch, !order.answered || order.lacks_fills()});
+    if (const Time due = next_follow_up(order); due == Time{} || due > moment.now) return;
+  }
   if (order.answered && order.cancels == 0) return repeat_change(id, order, moment, out);
   if (order.answered) return repeat_cancel(id, order, moment, out);
   if (order.standing.status != OrderStatus::unknown)
@@ -69,7 +75,7 @@ const Order* BrokerSessionState::find(const ClientOrderId& order) const {
 void BrokerSession::decide(const State& state, const NetOrderRequested& ask, const Moment& moment, Out<Events>& out) {
   const ClientOrderId id = client_order_id(moment.self, ask.batch, ask.attempt, state.generation);
   const auto deny = [&](std::string reason) {
-    out(OrderRejected{id, ask.batch, ask.quantity, rule::not_approved, std::move(reason)});
+    out(OrderRejected{id, ask.batch, ask.quantity, rule::not_approved, std::move(reason), stated_cause(OrderCause::other, state.rules)});
   };
   if (const Order* known = state.find(id)) {
     TALLY_ASSERT(known->batch == ask.batch);  // two batches under one id
@@ -119,7 +125,7 @@ void BrokerSession::decide(const State& state, const PlacementRequested& request
 
 void BrokerSession::decide(const State& state, const CancelRequested& request, const Moment& moment, Out<Events>& out) {
   for (const auto& [id, order] : state.open)
-    if (order.batch == request.batch && cancellable(order)) out(cancel_command(id, order, moment));
+    if (order.batch == request.batch && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
 }
 
 // What the venue does not know yet is changed once it does (judgement.cpp).
@@ -157,7 +163,7 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
 void BrokerSession::decide(const State& state, const HaltTrading& halt, const Moment& moment, Out<Events>& out) {
   if (!stops_all(halt)) return;
   for (const auto& [id, order] : state.open)
-    if (order.opens && cancellable(order)) out(cancel_command(id, order, moment));
+    if (order.opens && cancellable(order, state.rules)) out(cancel_command(id, order, moment));
 }
 
 void BrokerSession::decide(const State& state, const OrderSendReported& report, const Moment& moment, Out<Events>& out) {
@@ -182,7 +188,8 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
             report.order, {}, rule::illegal_transition, Severity::critical,
             worded(state.rules, legacy::reported_as_not_sent, "the order was reported as not sent, but its status is {}",
                    boost::describe::enum_to_string(status, "?")));
-      out(OrderRejected{report.order, order->batch, order->leaves(), rule::send_refused, report.text});
+      out(OrderRejected{report.order, order->batch, order->leaves(), rule::send_refused, report.text,
+ stated_cause(order_obstacle::cause_of_unsent(report.text), state.rules)});
       return;
   }
 }
@@ -215,7 +222,7 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
     judge_absence(id, order, report, draft);
   }
   out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices,
-                       report.unverified});
+                       report.unverified, report.notes});
 }
 
 void BrokerSession::decide(const State& state, const ShardStarted&, const Moment&, Out<Events>& out) {

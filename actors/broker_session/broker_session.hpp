@@ -108,7 +108,7 @@ BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;
@@ -123,7 +123,7 @@ struct BrokerSession {
   using Events =
       events<OrderCommanded, OrderCancelCommanded, OrderSubmitted, OrderAccepted, OrderRejected, OrderFilled, OrderCanceled,
              OrderCancelRejected, OrderInDoubt, ReportMismatched, VenueStateFolded, AlertTriggered, DeadlineSet, OrderChangeCommanded,
-             OrderChanged, PlacementDecided>;
+             OrderChanged, PlacementDecided, OrderStalled>;
   using State = BrokerSessionState;
 
   static void decide(const State&, const NetOrderRequested&, const Moment&, Out<Events>&);
@@ -174,6 +174,7 @@ struct BrokerSession {
   static void evolve(State&, const OrderChangeCommanded&);
   static void evolve(State&, const OrderChanged&);
   static void evolve(State&, const PlacementDecided&);
+  static void evolve(State&, const OrderStalled&);
 };
 
 }  // namespace tally

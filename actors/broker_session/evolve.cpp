@@ -60,6 +60,17 @@ void note_dispute(State& state, const Dispute& dispute) {
   state.disputes_in_order.pop_front();
 }
 
+void expect_end(State& state, const ClientOrderId& id, Order& order, Time by) {
+  if (state.rules < 8 || order.stalled || order.closed()) return;
+  order.stalls_at = order.stalls_at == Time{} ? by : std::min(order.stalls_at, by);
+  look_again(state, id, order);
+}
+
+// Only a broker on a live clock has placements. A simulated venue may need a whole bar.
+void expect_end_after(State& state, const ClientOrderId& id, Time request) {
+  if (Order* order = find(state, id); order && !order->placements.empty()) expect_end(state, id, *order, request + order_stall_ns);
+}
+
 template <class E>
 void note(State& state, const E& event) {
   const auto open = state.open.find(event.order);
@@ -160,6 +171,7 @@ void BrokerSession::evolve(State& state, const ShardStarted& started) {
     order.cancel_sent = false;
     if (order.change) order.change->tries = 0;
     if (boundary::is_future(order.commanded_at, started.at)) order.commanded_at = started.at;  // else it were on its way for ever
+    if (order.standing.status == OrderStatus::unknown) expect_end(state, id, order, started.at);  // its doubt may predate rules 8
   }
 }
 
@@ -190,20 +202,41 @@ void BrokerSession::evolve(State& state, const OrderRejected& event) {
   if (state.closed.emplace(event.order, denied(event)).second) keep_closed(state, event.order);
 }
 
-void BrokerSession::evolve(State& state, const OrderCancelCommanded& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderSubmitted& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderAccepted& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderFilled& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderCanceled& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderCancelRejected& event) { note(state, event); }
-void BrokerSession::evolve(State& state, const OrderInDoubt& event) { note(state, event); }
-void BrokerSession::evolve(State& state, const OrderChangeCommanded& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderChanged& event) { note(state, event); }
+
+void BrokerSession::evolve(State& state, const OrderCancelCommanded& event) {
+  note(state, event);
+  expect_end_after(state, event.order, event.commanded_at);
+}
+
+void BrokerSession::evolve(State& state, const OrderChangeCommanded& event) {
+  note(state, event);
+  expect_end_after(state, event.order, event.commanded_at);
+}
+
+void BrokerSession::evolve(State& state, const OrderInDoubt& event) {
+  note(state, event);
+  Order& order = *find(state, event.order);
+  expect_end(state, event.order, order, order.commanded_at + answer_wait_ns);
+}
+
+void BrokerSession::evolve(State& state, const OrderStalled& event) {
+  Order& order = state.open.at(event.order);
+  order.stalled = true;
+  order.stalls_at = {};
+  look_again(state, event.order, order);
+}
 
 void BrokerSession::evolve(State& state, const PlacementDecided& decided) {
   Order* order = find(state, decided.order);
   if (order && decided.number == order->placements.size() + 1 && decided.number <= placements_max)
     order->placements.push_back(decided.placement);
+  if (order && order->type == OrderType::market) expect_end_after(state, decided.order, order->commanded_at);
 }
 
 void BrokerSession::evolve(State& state, const ReportMismatched& event) {

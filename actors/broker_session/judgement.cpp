@@ -235,7 +235,8 @@ void judge_rejection(const Order& order, const ExecutionReported& report, Draft&
   if (!order.allows(OrderChange::reject) || order.cumulative > Quantity{})
     return illegal(report, order, Severity::warning, draft);
   note_submission(order, report, draft);
-  draft(OrderRejected{report.order, order.batch, order.leaves(), rule::venue_rejected, report.text});
+  draft(OrderRejected{report.order, order.batch, order.leaves(), rule::venue_rejected, report.text,
+ stated_cause(order_obstacle::cause_in(report.text), draft.rules())});
 }
 
 // By older rules one that was accepted, and is not to be cancelled, ends at once, and so does one that is in doubt.
@@ -260,7 +261,8 @@ void judge_close(const Order& order, const ExecutionReported& report, Draft& dra
     return draft(std::move(doubt));
   }
   note_submission(order, report, draft);
-  draft(OrderCanceled{report.order, order.batch, order.cumulative, order.leaves(), expired, report.text});
+  const OrderCause cause = expired ? OrderCause::other : order_obstacle::cause_in(report.text);
+  draft(OrderCanceled{report.order, order.batch, order.cumulative, order.leaves(), expired, report.text, stated_cause(cause, draft.rules())});
 }
 
 // Where the order closed meanwhile the refusal is what one expects of a race.
@@ -270,6 +272,11 @@ void judge_cancel_rejection(const Order& order, const ExecutionReported& report,
 }
 
 }  // namespace
+
+bool withdraws_doubtful(const Order& order, std::uint16_t rules) {
+  return rules >= 8 && order.cancel_wanted && !order.answered && order.standing.status == OrderStatus::unknown &&
+         !order.placements.empty();
+}
 
 bool change_is_due(const Order& order) { return order.change_can_be_told() && order.change->tries == 0; }
 
@@ -372,12 +379,15 @@ bool lookup_is_pending(const Order& order, Time now) {
 
 void judge_absence(const ClientOrderId& id, const Order& order, const VenueStateReported& report, Draft& draft) {
   const auto reject = [&](std::string reason) {
-    draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason)});
+    const OrderCause cause = order.answered ? OrderCause::other : OrderCause::not_at_venue;
+    draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason), stated_cause(cause, draft.rules())});
   };
   if (doubts_unlisted_orders(draft.rules()) && std::max(order.commanded_at, order.listed_at) < report.since) {
+    if (withdraws_doubtful(order, draft.rules())) draft(cancel_command(id, order, draft.moment()));
     if (lookup_is_pending(order, draft.moment().now)) return;
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
-                                "The broker's records do not show how this order ended, so further orders in " +
+                                "The broker's records do not show how this order ended, so further " +
+                                    std::string(draft.rules() >= 8 ? "entries in " : "orders in ") +
                                     std::string(order.batch.product.text()) +
                                     " wait. See docs/reference/brokers.md#an-order-that-stays-unknown",
                                 draft.moment().now});

@@ -34,4 +34,9 @@ OrderChangeCommanded change_command(const ClientOrderId& id, const Order& order,
 // Whether the venue has not been told of it, and may be.
 bool change_is_due(const Order& order);
 
+// Whether a broker process has to learn that an order in doubt is no longer wanted, so that it can end the order.
+bool withdraws_doubtful(const Order& order, std::uint16_t rules);
+
+constexpr OrderCause stated_cause(OrderCause cause, std::uint16_t rules) { return rules >= 8 ? cause : OrderCause::unstated; }
+
 }  // namespace tally

@@ -1,5 +1,6 @@
 #include "actors/broker_session/order.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "actors/broker_session/rules.hpp"
@@ -25,6 +26,12 @@ std::int64_t cancel_pause_ns(std::uint32_t cancels) {
 bool stops_all(const HaltTrading& halt) { return halt.scope.kind == ScopeKind::account && !halt.by.empty(); }
 
 Time next_look(const Order& order) {
+  const Time follow_up = next_follow_up(order);
+  if (order.stalls_at == Time{} || order.closed()) return follow_up;
+  return follow_up == Time{} ? order.stalls_at : std::min(follow_up, order.stalls_at);
+}
+
+Time next_follow_up(const Order& order) {
   if (order.closed()) return {};
   if (order.answered) {
     if (order.cancels > 0)
@@ -98,6 +105,7 @@ void record(Order& order, const OrderCanceled& event) {
 void record(Order& order, const OrderInDoubt&) { move_on(order, OrderChange::doubt); }
 
 void record(Order& order, const OrderCancelCommanded& event) {
+  if (order.standing.status == OrderStatus::unknown) return;  // the cancel is sent again if the order turns up
   move_on(order, OrderChange::ask_cancel);
   order.cancel_wanted = true;
   order.cancel_sent = true;

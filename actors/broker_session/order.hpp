@@ -71,6 +71,8 @@ struct Order {
   TimeInForce time_in_force = TimeInForce::until_cancelled;
   Time listed_at{};                     // of the newest report that lists it as open
   std::vector<Placement> placements{};  // empty unless a broker process has declared an order window
+  Time stalls_at{};                     // if it is still open then; ns 0: never
+  bool stalled = false;
 
   Quantity leaves() const { return quantity - cumulative; }
   bool closed() const { return is_closed(standing.status); }
@@ -91,7 +93,7 @@ struct Order {
 BOOST_DESCRIBE_STRUCT(Order, (),
                       (batch, side, type, quantity, lot, multiplier, odd, cumulative, standing, opens, submitted, answered, told, cancel_wanted,
                        cancel_sent, cancels, cancel_at, ended_with, asked, commanded_at, look_at, venue_order, executions, changes, change,
-                       limit, stop, time_in_force, listed_at, placements))
+                       limit, stop, time_in_force, listed_at, placements, stalls_at, stalled))
 
 // A cancel that changed nothing is said again after a pause that doubles, until the order has ended.
 inline constexpr std::int64_t cancel_pause_min_ns = ns_per_s;
@@ -108,6 +110,7 @@ bool stops_all(const HaltTrading& halt);
 
 // When somebody has to see to an order that nothing is heard of; ns 0 where nobody has.
 Time next_look(const Order& order);
+Time next_follow_up(const Order& order);  // the same without Order::stalls_at
 
 Order commanded(const OrderCommanded& command);
 Order denied(const OrderRejected& denial);

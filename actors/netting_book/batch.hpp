@@ -28,11 +28,12 @@ struct Member {
   bool stopped = false;        // nobody wants what it opens any more
   bool report_end = false;     // its subscription is told when it is over, even if it was filled completely
   Time expires_at{};           // of its entry, while it waits for a batch; ns 0: never
+  std::uint64_t age = 0;       // the number of its exit in the book, which a retry keeps
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
-BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at))
+BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age))
 
 // The totals of an order's fills so far, or one member's part of them.
 struct FilledCost {
@@ -75,14 +76,18 @@ struct Batch {
   bool paid_in_asset = false;           // a fill's fee was in a third asset, so the sum is not the whole commission
   bool voided = false;                  // the product was converted or settled after the batch formed
   Money cash_rounding{};                // as in BrokerTermsReported
+  bool stalled = false;                 // these two as in OrderStalled
+  bool in_doubt = false;
+  bool bypasses = false;                // it holds exits that waited behind a stalled order
 
+  bool is_withdrawal() const { return id.kind == BatchKind::withdrawal && !bypasses; }
   std::int64_t given() const { return crossed + filled; }
   std::int64_t leaves() const { return weight - given(); }
 };
 BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
-                       patience_over, costs, cost, paid_in_asset, voided, cash_rounding))
+                       patience_over, costs, cost, paid_in_asset, voided, cash_rounding, stalled, in_doubt, bypasses))
 
 // The lots that stand on each side.
 struct SideLots {

@@ -20,6 +20,8 @@ bool voids_intents(const PositionsConverted& converted, Row row) {
 void void_batches(NettingBook::State& state) {
   for (Batch& batch : state.open) batch.voided = true;
   for (Batch& batch : state.ended) batch.voided = true;
+  state.returned_exits.clear();
+  state.order_cap = {};
 }
 
 // A batch that risk is checking is returned with its approval, and one with an order when the order has ended.

@@ -5,6 +5,9 @@
 #include "actors/netting_book/commission.hpp"
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
+#include "actors/netting_book/held_exits.hpp"
+#include "actors/netting_book/stalled_orders.hpp"
+#include "actors/netting_book/venue_bounds.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -74,14 +77,27 @@ std::vector<Member> taken_by(const NettingBatchFormed& formed, std::vector<Membe
   return taken;
 }
 
-void take_back_waiting(Lane& lane, const IntentsReturned& returned) {
+void take_back_waiting(State& state, Lane& lane, const IntentsReturned& returned) {
+  const bool held = returned.cause == OrderCause::unassigned_trade;
   std::erase_if(lane.waiting, [&](Member& member) {
     const auto row = row_of(returned.rows, member.wish.intent);
     if (row == returned.rows.end()) return false;
+    if (held) netting::record_returned_exit(state, member, row->unfilled, std::nullopt);
     if (row->unfilled == member.wanted()) return true;
+    if (held) {
+      member.wish.close = member.wanted() - row->unfilled;
+      member.report_end = true;  // so that the held part is retried
+    }
     member.wish.open = {};
     return false;
   });
+}
+
+void record_returned_exits(State& state, const Batch& batch, const IntentsReturned& returned) {
+  if (batch.voided || given_back::is_dust(returned.rule)) return;
+  for (const ReturnedRow& row : returned.rows)
+    if (const std::size_t place = place_of(batch, row.intent); place < batch.members.size())
+      netting::record_returned_exit(state, batch.members[place], row.unfilled, batch.formed_at);
 }
 
 void take_back_before_execution(State& state, Batch& batch, const IntentsReturned& returned) {
@@ -184,6 +200,7 @@ void NettingBook::evolve(State& state, const IntentCreated& created) {
   member.wish = {created.intent, created.investor, created.source, created.close, created.open};
   member.entry = entry;
   member.report_end = created.report_end;
+  netting::record_exit_age(state, member);
   if (created.expires_at != Time{})
     member.expires_at = created.expires_at + (state.netting_window_ms * ns_per_ms + batch_forming_ns_max);
 }
@@ -231,7 +248,17 @@ void NettingBook::evolve(State& state, const RiskRejected& rejected) {
 void NettingBook::evolve(State& state, const OrderFilled& fill) { state.undivided.push_back(fill); }
 
 void NettingBook::evolve(State& state, const OrderRejected& rejected) {
-  if (Batch* batch = find_open(state, rejected.batch)) batch->over = true;
+  Batch* batch = find_open(state, rejected.batch);
+  if (!batch) return;
+  batch->over = true;
+  if (rejected.cause == OrderCause::order_too_large) netting::halve_order_cap(state, *batch);
+}
+
+void NettingBook::evolve(State& state, const OrderStalled& stalled) {
+  Batch* batch = find_open(state, stalled.batch);
+  if (!batch) return;
+  batch->stalled = true;
+  batch->in_doubt = stalled.in_doubt;
 }
 
 void NettingBook::evolve(State& state, const OrderCanceled& canceled) {
@@ -239,7 +266,10 @@ void NettingBook::evolve(State& state, const OrderCanceled& canceled) {
 }
 
 void NettingBook::evolve(State& state, const DriftDetected& drift) {
-  if (drift.kind == DriftKind::position) state.drift = drift.difference;
+  if (drift.kind != DriftKind::position) return;
+  state.drift = drift.difference;
+  state.drift_number = drift.drift;
+  state.drift_cash = drift.origin ? drift.origin->cash : std::nullopt;
 }
 
 void NettingBook::evolve(State& state, const OpeningsCancelRequested& stop) {
@@ -258,6 +288,9 @@ void NettingBook::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.kind != DriftKind::position) return;
   state.drift = {};
   if (resolved.resolution == DriftResolution::assigned) state.position += resolved.quantity;
+  if (resolved.resolution == DriftResolution::superseded) return;
+  if (resolved.subscription) state.returned_exits.erase(*resolved.subscription);
+  for (auto& [subscription, exit] : state.returned_exits) exit.held = false;
 }
 
 void NettingBook::evolve(State& state, const InstrumentReported& bounds) { state.bounds = bounds; }
@@ -289,14 +322,16 @@ void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   batch.cash_rounding = state.cash_rounding;
   batch.formed_at = formed.formed_at;
   for (const BatchRow& row : formed.rows) batch.sources.insert(row.source);
-  batch.members = taken_by(formed, lane.waiting);
+  const auto is_first_row = [&](const Member& member) { return member.wish.intent == formed.rows.front().intent; };
+  batch.bypasses = formed.batch.kind == BatchKind::withdrawal && std::ranges::none_of(lane.waiting, is_first_row);
+  batch.members = taken_by(formed, batch.bypasses ? state.shared.waiting : lane.waiting);
   sort_by_intent(batch.members);
   batch.some_stopped = std::ranges::any_of(batch.members, &Member::stopped);
   for (Member& member : batch.members) {
     member.lots = whole_lots(member.wanted(), batch.lot);
     member.source = static_cast<std::uint32_t>(batch.sources.index_of(batch.sources.find(member.wish.source)));
   }
-  if (formed.batch.kind == BatchKind::shared) state.window.reset();
+  if (formed.batch.kind == BatchKind::shared || (batch.bypasses && state.shared.waiting.empty())) state.window.reset();
 }
 
 void NettingBook::evolve(State& state, const InternalNettingSettled& settled) {
@@ -354,19 +389,25 @@ void NettingBook::evolve(State& state, const IntentsReturned& returned) {
   lane.returns = returned.number;
   if (returned.rule == given_back::signals_stopped) return;
   if (returned.batch.number == 0) {
-    take_back_waiting(lane, returned);
+    take_back_waiting(state, lane, returned);
     if (returned.batch.kind == BatchKind::shared && lane.waiting.empty()) state.window.reset();
     return;
   }
   Batch* batch = find_open(state, returned.batch);
   if (!batch) return;  // executed whole, and gone with its last fill
+  record_returned_exits(state, *batch, returned);
   if (batch->phase != BatchPhase::ordered) return take_back_before_execution(state, *batch, returned);
   if (returned.rule == order_rejected_rule() || returned.rule == order_denied_rule()) return drop_open(state, returned.batch);
   if (returned.rule != cancelled_rule()) return end(state, *batch);
   for (const ReturnedRow& row : returned.rows) batch->members[place_of(*batch, row.intent)].answered = true;
 }
 
+void NettingBook::evolve(State& state, const AlertTriggered& alert) {
+  if (alert.rule == netting::exit_held) state.alerted_drift = state.drift_number;
+}
+
 void NettingBook::evolve(State& state, const DeadlineSet& set) {
+  if (set.name == netting::stall_deadline) state.stall_check_at = set.at;
   if (set.name == entry_expiry_deadline) state.expiry_check_at = set.at;
   if (set.name == window_deadline(state.windows + 1)) {
     state.window = Window{++state.windows, false};

@@ -6,6 +6,7 @@
 #include "market/market_data/market_hours.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/entry.hpp"
+#include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
@@ -30,10 +31,12 @@ std::string why_unusable(const State& state, const Moment& moment) {
 
 // How many of `lots` on `side` stay back: what is missing at the provider and could not be borne by what is held beside them.
 // Sent all the same, they would open a position on the other side.
-std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots) {
+std::int64_t held_back(const State& state, const Batch& batch, Side side, std::int64_t lots, std::uint16_t rules) {
   const auto towards = [&](Quantity quantity) { return side == Side::sell ? quantity : -quantity; };
-  const Quantity missing = -towards(state.drift);
+  Quantity missing = -towards(state.drift);
   if (missing <= Quantity{} || !state.base_currency.empty()) return 0;
+  if (holds_back_exits(rules))
+    for (const HeldExit& exit : held_exits(state, batch.formed_at)) missing -= abs(exit.quantity);
   Quantity beside = towards(state.position) - quantity_of(lots, batch.lot);
   for (const Batch& other : state.open)
     if (other.phase == BatchPhase::ordered && other.side == side) beside -= quantity_of(other.ordered - other.filled, other.lot);
@@ -45,9 +48,23 @@ std::int64_t held_back(const State& state, const Batch& batch, Side side, std::i
 
 // What may be ordered of `rest` lots now.
 Orderable orderable_now(const State& state, const Batch& batch, Side side, std::int64_t rest, std::uint16_t rules) {
-  const std::int64_t there = rest - held_back(state, batch, side, rest);
+  const std::int64_t there = rest - held_back(state, batch, side, rest, rules);
   if (there == 0) return {0, why_held_back(state, rules).first, why_held_back(state, rules).second};
-  return orderable(state, batch, there, rules);
+  Orderable allowed = orderable(state, batch, there, rules);
+  const auto is_partly_held = [&](const Member& member) {
+    const auto exit = state.returned_exits.find(member.wish.intent.subscription);
+    return exit != state.returned_exits.end() && exit->second.held;
+  };
+  // Otherwise the subscription would take its whole position for dust.
+  if (given_back::is_dust(allowed.why) && std::ranges::any_of(batch.members, is_partly_held)) allowed.why = drift_open;
+  return allowed;
+}
+
+// The trade was reported after the batch formed. Its exits are retried, and are then held back one by one.
+bool give_back_if_held(const State& state, const Batch& batch, const Moment& moment, Returns& back) {
+  if (!contains_held_exit(state, batch, moment)) return false;
+  back(batch.id, drift_open, "the broker reported an unassigned trade", rows_at_end(batch, false), OrderCause::unassigned_trade);
+  return true;
 }
 
 // Whether nobody on `side`, of whom each has `got` lots, wants the rest any more. Only openings can be cancelled.
@@ -103,6 +120,7 @@ bool opens_for_stopped(const Batch& ordered) {
 }
 
 bool cross_and_order(const State& state, const Batch& batch, const Moment& moment, Returns& back, Output& out) {
+  if (give_back_if_held(state, batch, moment, back)) return true;
   const SideLots sides = lots_by_side(batch);
   InternalNettingSettled settled;
   if (sides.two_sided()) settled = settle_cross(batch, *state.mid);
@@ -136,6 +154,7 @@ void ask_for_mid(const Batch& batch, Time at, const Moment& moment, Output& out)
 }
 
 void execute_without_mid(const State& state, const Batch& batch, const Moment& moment, Output& out) {
+  if (Returns back(state, moment, out); give_back_if_held(state, batch, moment, back)) return;
   const std::string why = worded(moment.rules, legacy::mid_unavailable, "no mid price is available for the internal cross: {}",
                                  why_unusable(state, moment));
   out(AlertTriggered{mid_unavailable, Severity::warning, text_of(batch.id), why, moment.now});

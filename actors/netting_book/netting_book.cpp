@@ -9,8 +9,10 @@
 #include "actors/netting_book/departure.hpp"
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/execution.hpp"
+#include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
+#include "actors/netting_book/stalled_orders.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -161,11 +163,23 @@ std::vector<Member> take_waiting(const State& state, BatchKind kind, const Momen
   return whole;
 }
 
-void form_withdrawals(const State& state, const Moment& moment, Returns& back, Output& out) {
-  if (state.withdrawals.waiting.empty()) return;
+// Returns the number of the last such batch.
+std::uint64_t form_withdrawals(const State& state, const Moment& moment, Returns& back, Output& out) {
   std::uint64_t number = state.withdrawals.formed;
+  if (state.withdrawals.waiting.empty()) return number;
   for (const Member& member : take_waiting(state, BatchKind::withdrawal, moment, back))
     form(state, {ProductId(moment.self), BatchKind::withdrawal, ++number}, {member}, moment, out);
+  return number;
+}
+
+// The oldest exit decides the side. A reversal's entry goes with its exit.
+void form_bypass(const State& state, std::uint64_t number, const Moment& moment, Returns& back, Output& out) {
+  std::vector<Member> exits = take_waiting(state, BatchKind::shared, moment, back);
+  std::erase_if(exits, [](const Member& member) { return member.wish.close == Quantity{}; });
+  if (exits.empty()) return;
+  const auto side = sign(std::ranges::min(exits, {}, &Member::age).wish.close);
+  std::erase_if(exits, [&](const Member& member) { return sign(member.wish.close) != side; });
+  form(state, {ProductId(moment.self), BatchKind::withdrawal, number}, std::move(exits), moment, out);
 }
 
 void form_shared(const State& state, const Moment& moment, Returns& back, Output& out) {
@@ -366,10 +380,12 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
 }
 
 void NettingBook::decide(const State& state, const OrderRejected& rejected, const Moment&, Out<Events>& out) {
-  const std::string cause = std::string(rejected.rule.text()) + (rejected.reason.empty() ? "" : ": " + rejected.reason);
+  const std::string reason = std::string(rejected.rule.text()) + (rejected.reason.empty() ? "" : ": " + rejected.reason);
   const Batch* batch = open_batch(state, rejected.batch);
+  if (rejected.cause == OrderCause::order_too_large && state.order_cap != Quantity{} && batch && !holds_stopped_opening(*batch))
+    return finish_short(state, rejected.batch, given_back::ask_again, reason, out);
   const bool denied = batch && batch->rules >= 5 && rejected.rule != rule::venue_rejected;
-  finish_short(state, rejected.batch, denied ? order_denied_rule() : order_rejected_rule(), cause, out);
+  finish_short(state, rejected.batch, denied ? order_denied_rule() : order_rejected_rule(), reason, rejected.cause, out);
 }
 
 void NettingBook::decide(const State& state, const OrderCanceled& canceled, const Moment& moment, Out<Events>& out) {
@@ -385,7 +401,10 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
   }
   if (const auto why = batch ? given_up(*batch, moment.rules) : std::nullopt)
     return finish_short(state, canceled.batch, why->rule, why->reason, out);
-  finish_short(state, canceled.batch, canceled.expired ? rule::order_expired : rule::order_canceled, canceled.reason, out);
+  if (batch && has_expired_in_doubt(*batch, moment.now))
+    return finish_short(state, canceled.batch, rule::entry_expired, "the entry expired while its order was in doubt", out);
+  const OrderCause cause = batch && contains_held_exit(state, *batch, moment) ? OrderCause::unassigned_trade : canceled.cause;
+  finish_short(state, canceled.batch, canceled.expired ? rule::order_expired : rule::order_canceled, canceled.reason, cause, out);
 }
 
 void NettingBook::decide(const State& state, const IntentCancelRequested& asked, const Moment& moment, Out<Events>& out) {
@@ -440,10 +459,14 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
   out(with_currencies(state, std::move(corrected)));
 }
 
-void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {
+namespace {
+
+void advance_batches(const State& state, const Moment& moment, Output& out) {
   for (const Batch& ordered : state.open) {
     if (ordered.phase != BatchPhase::ordered || ordered.cancel_requested) continue;
-    if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered)) out(CancelRequested{ordered.id});
+    if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered) ||
+        has_expired_in_doubt(ordered, moment.now) || contains_held_exit(state, ordered, moment))
+      out(CancelRequested{ordered.id});
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
   }
   const Batch* batch = shared_batch(state);
@@ -451,14 +474,24 @@ void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>
   end_what_was_set_aside(state, moment, back, out);
   bool free = batch == nullptr;
   if (batch && can_go_on(state, *batch, moment.now)) free = cross_and_order(state, *batch, moment, back, out);
-  form_withdrawals(state, moment, back, out);
+  const std::uint64_t unshared = form_withdrawals(state, moment, back, out);
+  watch_stalled_orders(state, moment, out);
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
   else give_back_expired(state, moment, back);
   if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
   if (gathered && free) return form_shared(state, moment, back, out);
+  if (gathered && exits_may_bypass(state, moment.now)) return form_bypass(state, unshared + 1, moment, back, out);
   if (!gathered && !state.window) open_window(state, moment, out);
+}
+
+}  // namespace
+
+void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {
+  if (state.drift != Quantity{})
+    if (const std::optional<State> rest = hold_back_exits(state, moment, out)) return advance_batches(*rest, moment, out);
+  advance_batches(state, moment, out);
 }
 
 }  // namespace tally

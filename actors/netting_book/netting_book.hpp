@@ -3,7 +3,8 @@
 //
 // Laws
 //   one at a time   one shared batch executes; what arrives meanwhile forms the next. A withdrawal's intent is a batch of
-//                   its own, with its own numbers, beside the shared one: never netted, never crossed
+//                   its own, with its own numbers, beside the shared one: never netted, never crossed. Exits do not wait for a
+//                   stalled order (stalled_orders.hpp)
 //   risk first      nothing is crossed or ordered before RiskApproved of the whole batch
 //   exact           the rows of every split add up to it, in lots, money, fee and residual (split.hpp, settlement.hpp)
 //   one sequence    the crossed part and the fills of a batch are one sequence: after each, everybody on the heavier side
@@ -30,6 +31,7 @@
 //                   order (the sellers where both close the same), the other side waits and joins the next batch
 //   no more than is there   where the provider holds less than the books, as much of a closing order stays back as nobody else
 //                   could bear: it is given back as DRIFT_OPEN until the drift has an owner. No flat opens the other side
+//   sold once       an exit that may have been made by hand is held back before it is netted (held_exits.hpp)
 //   nobody's        a fill that fits no batch, or whose batch is forgotten, cannot be divided: it becomes the account's drift
 //   set aside       what an operator kept from being decided ends here, too: the batch that waits for it gives everything back, a
 //                   fill becomes drift. So does a batch that risk has not judged for judging_ns_max
@@ -59,14 +61,14 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
-                        PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported>;
+                        PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
 
@@ -88,6 +90,14 @@ struct NettingBook {
     std::vector<Member> waiting;   // intents that no batch has yet, in order of arrival
     std::uint64_t formed = 0;      // number of the last batch
     std::uint64_t returns = 0;     // number of the last IntentsReturned
+  };
+
+  // An exit that was returned unfilled, until its subscription's next intent.
+  struct ReturnedExit {
+    std::uint64_t age = 0;  // as in Member
+    Quantity quantity{};    // signed
+    Time tried_at{};
+    bool held = false;      // for the open drift
   };
 
   struct State {
@@ -125,6 +135,14 @@ struct NettingBook {
     bool product_ended = false;                // no position can be opened any more
     Money cash_rounding{};                     // as in BrokerTermsReported
     Time expiry_check_at{};                    // the last deadline that was set for the expiry of a waiting entry
+    Time stall_check_at{};                     // the same for a stalled order
+    std::uint64_t exits = 0;                   // so far
+    std::map<SubscriptionId, ReturnedExit> returned_exits{};
+    std::uint64_t drift_number = 0;
+    std::optional<Money> drift_cash{};         // as in DriftOrigin
+    std::uint64_t alerted_drift = 0;           // the last one for which EXIT_HELD was raised
+    Quantity order_cap{};                      // half of an order that the broker rejected as too large; 0: none
+    Time order_cap_until{};
   };
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
@@ -153,6 +171,7 @@ struct NettingBook {
   static void evolve(State&, const OrderFilled&);
   static void evolve(State&, const OrderRejected&);
   static void evolve(State&, const OrderCanceled&);
+  static void evolve(State&, const OrderStalled&);
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const OpeningsCancelRequested&);
   static void evolve(State&, const DriftResolved&);
@@ -171,18 +190,20 @@ struct NettingBook {
   static void evolve(State&, const IntentsReturned&);
   static void evolve(State&, const DeadlineSet&);
   static void evolve(State&, const CommandDenied&) {}
-  static void evolve(State&, const AlertTriggered&) {}
+  static void evolve(State&, const AlertTriggered&);
   static void evolve(State&, const OrderChangeRequested&);
   static void evolve(State&, const ReportMismatched&);
 };
 BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
+BOOST_DESCRIBE_STRUCT(NettingBook::ReturnedExit, (), (age, quantity, tried_at, held))
 BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                       (lot, multiplier, negative_prices, minimum_unit, netting_window_ms, mid_wait_ms, mid_age_ms_max, mark,
                        mark_at, mid, closure,
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
-                       product_ended, cash_rounding, expiry_check_at))
+                       product_ended, cash_rounding, expiry_check_at, stall_check_at, exits, returned_exits, drift_number,
+                       drift_cash, alerted_drift, order_cap, order_cap_until))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);

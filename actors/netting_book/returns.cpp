@@ -11,20 +11,25 @@ namespace {
 
 // Whether a withdrawal still wants what of its reduction comes back: what the venue keeps or never takes it cannot have.
 bool still_to_reduce(const Batch& batch, const RuleId& why, const std::vector<ReturnedRow>& rows) {
-  return batch.id.kind == BatchKind::withdrawal && why != given_back::kept_as_fee && !given_back::is_dust(why) &&
+  return batch.is_withdrawal() && why != given_back::kept_as_fee && !given_back::is_dust(why) &&
          whole_lots(rows.front().unfilled, batch.lot) != 0;
 }
 
 }  // namespace
 
 void Returns::operator()(const BatchId& id, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows) {
+  (*this)(id, why, std::move(reason), std::move(rows), OrderCause::unstated);
+}
+
+void Returns::operator()(const BatchId& id, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows,
+                         OrderCause cause) {
   if (rows.empty()) return;
   std::uint64_t& last = id.kind == BatchKind::shared ? shared_ : withdrawals_;
   const Batch* batch = open_batch(state_, id);
   if (batch && batch->rules >= 5 && still_to_reduce(*batch, why, rows))
     return out_(
         IntentsReturned{id, given_back::order_unfilled, std::string(why.text()) + ": " + reason, std::move(rows), ++last});
-  out_(IntentsReturned{id, why, std::move(reason), std::move(rows), ++last});
+  out_(IntentsReturned{id, why, std::move(reason), std::move(rows), ++last, cause});
 }
 
 std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
@@ -34,7 +39,7 @@ std::vector<ReturnedRow> rows_at_end(const Batch& batch, bool executed_whole) {
     const Quantity left = executed_whole ? member.wanted() - quantity_of(member.lots, batch.lot) : unfilled(batch, i);
     // An exit in old shares may be filled completely and still leave a position.
     const bool converted_exit = executed_whole && batch.voided && retries_exits(batch.rules) && member.wish.close != Quantity{};
-    const bool waits = member.cancel_asked || member.report_end || converted_exit || batch.id.kind == BatchKind::withdrawal;
+    const bool waits = member.cancel_asked || member.report_end || converted_exit || batch.is_withdrawal();
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }
   return rows;
@@ -46,9 +51,14 @@ void finish_whole(const Batch& batch, Returns& back) {
 }
 
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, Output& out) {
+  finish_short(state, id, why, std::move(reason), OrderCause::unstated, out);
+}
+
+void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, OrderCause cause,
+                  Output& out) {
   const Batch* batch = open_batch(state, id);
   if (!batch || batch->phase != BatchPhase::ordered) return;  // nothing of it waits for word
-  Returns(state, out)(id, why, std::move(reason), rows_at_end(*batch, false));
+  Returns(state, out)(id, why, std::move(reason), rows_at_end(*batch, false), cause);
 }
 
 std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitRow>& traded) {
@@ -59,7 +69,7 @@ std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitR
     while (row != traded.end() && row->intent < member.wish.intent) ++row;
     const bool has_row = row != traded.end() && row->intent == member.wish.intent;
     const Quantity left = unfilled(batch, i) - (has_row ? row->quantity : Quantity{});
-    const bool waits = member.cancel_asked || member.report_end || batch.id.kind == BatchKind::withdrawal;
+    const bool waits = member.cancel_asked || member.report_end || batch.is_withdrawal();
     if (!member.answered && (left != Quantity{} || waits)) rows.push_back({member.wish.intent, left});
   }
   return rows;

@@ -21,6 +21,7 @@ class Returns {
   std::uint16_t rules() const { return rules_; }
 
   void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows);
+  void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows, OrderCause cause);
 
  private:
   const NettingBook::State& state_;
@@ -37,6 +38,8 @@ std::vector<ReturnedRow> rows_after(const Batch& batch, const std::vector<SplitR
 
 void finish_whole(const Batch& batch, Returns& back);
 void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, Output& out);
+void finish_short(const NettingBook::State& state, const BatchId& id, const RuleId& why, std::string reason, OrderCause cause,
+                  Output& out);
 
 // Gives back all that a batch has not traded: to those whom `opening` names for that reason, to the others to be asked for again.
 void give_back(const Batch& batch, const RuleId& why, std::string reason, const std::function<bool(const Member&)>& opening,

@@ -1,5 +1,7 @@
 #include "actors/netting_book/venue_bounds.hpp"
 
+#include <algorithm>
+
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 
@@ -9,9 +11,21 @@ namespace {
 const RuleId not_trading{"NOT_TRADING"};
 const RuleId lot_not_of_venue{"LOT_NOT_OF_VENUE"};
 
-}  // namespace
+constexpr std::int64_t order_cap_ns = 3'600 * ns_per_s;
+constexpr std::int64_t halved_parts_max = 16;
 
-Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
+// The venue values an order at its own price, so a tenth of the maximum is left for a move since the mark.
+std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
+  Int128 most = lots;
+  if (state.order_cap > Quantity{} && batch.formed_at < state.order_cap_until)
+    most = std::min<Int128>(most, whole_lots(state.order_cap, batch.lot));
+  if (state.bounds && state.bounds->notional_max > Money{})
+    if (const Money per_lot = abs(notional(state.mark, batch.lot, batch.multiplier)); per_lot != Money{})
+      most = std::min(most, state.bounds->notional_max.units() / 10 * 9 / per_lot.units());
+  return std::max<std::int64_t>(static_cast<std::int64_t>(most), 1);
+}
+
+Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
   if (!state.bounds || lots == 0) return {lots};
   const InstrumentReported& venue = *state.bounds;
   if (!venue.trades)
@@ -34,6 +48,24 @@ Orderable orderable(const NettingBook::State& state, const Batch& batch, std::in
             worded(rules, legacy::quantity_above_maximum, "the quantity exceeds the venue's maximum of {} per order",
                    venue.quantity_max)};
   return {lots};
+}
+
+}  // namespace
+
+Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
+  Orderable allowed = within_bounds(state, batch, lots, rules);
+  const std::int64_t most = lots_per_order_max(state, batch, allowed.lots);
+  if (allowed.lots <= most) return allowed;
+  const std::int64_t orders = (lots - 1) / most + 1;  // of equal size, so that the last one is no dust
+  return {(lots - 1) / orders + 1, given_back::ask_again, "the order exceeds the venue's maximum value"};
+}
+
+void halve_order_cap(NettingBook::State& state, const Batch& rejected) {
+  const std::int64_t half = rejected.ordered - rejected.ordered / 2;
+  const bool helps = half < rejected.ordered && half >= rejected.leaves() / halved_parts_max &&
+                     within_bounds(state, rejected, rejected.ordered / 2, rejected.rules).lots > 0;
+  state.order_cap = helps ? quantity_of(half, rejected.lot) : Quantity{};
+  state.order_cap_until = rejected.formed_at + order_cap_ns;
 }
 
 }  // namespace tally::netting

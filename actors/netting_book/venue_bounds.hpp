@@ -17,4 +17,8 @@ inline Orderable orderable(const NettingBook::State& state, const Batch& batch, 
   return orderable(state, batch, lots, newest_rules);
 }
 
+// Caps the next orders at half of the batch's, which the broker rejected as too large. If halving cannot help, the cap is
+// removed.
+void halve_order_cap(NettingBook::State& state, const Batch& rejected);
+
 }  // namespace tally::netting

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "market/boundary/possible.hpp"
 
@@ -31,10 +32,6 @@ bool may_lack_a_part(const ReconciliationState& state) {
   const auto unnamed = state.positions.find(ProductId{});
   return state.rules >= 5 && unnamed != state.positions.end() && unnamed->second.moved &&
          state.request->cause != once_more(state);
-}
-
-bool has_moved(const ReconciliationState& state) {
-  return std::ranges::any_of(state.positions, [](const auto& line) { return line.second.moved; });
 }
 
 // Where the last comparison left the balance aside, and this one cannot use it: once more, too.
@@ -93,23 +90,21 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
 std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
   if (has_moved(state)) return std::nullopt;
   compare_foreign_balances(state, numbered_up, now, out);
-  const std::optional<Money> known = state.balance ? expected_balance(state, {}, state.cash) : std::nullopt;
-  if (!known) return std::nullopt;
+  const std::optional<CashDifference> difference = cash_difference(state);
+  if (!difference) return std::nullopt;
   const NumberedDrift* open = cash_drift_of(state, {}, {});
-  const Money unbooked = *state.balance - *known;
-  const Money before = open ? unexplained_in(open->second) : Money{};
-  Money found = unbooked - state.open_transfers.explained(unbooked + before);
-  if (abs(found + before) < state.balance_rounding)
+  auto [found, before] = *difference;
+  const Money ignored = state.rules >= 8 ? cash_tolerance(state) : state.balance_rounding;
+  if (abs(found + before) < ignored)
     found = -before;
-  else if (abs(found) < state.balance_rounding)
+  else if (abs(found) < ignored)
     found = {};
   take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
   if (state.rules < 6) return std::nullopt;
 
   const bool agrees = open && open->second.amount + found == Money{};
   const Money unexplained = agrees ? Money{} : found + before;
-  const Money tolerance = std::max(state.minimum_unit, state.balance_rounding);
-  CashCheck check = check_cash(state.transit, unexplained, tolerance, state.transit_ms, now);
+  CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
   if (check.missing > state.transit.missing)
     out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
                        "The broker's cash balance is " + recorded_money_text(check.missing) +
@@ -159,11 +154,27 @@ bool compare(const ReconciliationState& state, bool unverified, const Moment& mo
   else
     set_balance_aside(state, numbered_up, moment.now, out);
   if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
-  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified});
+  std::vector<Remainder> due;
+  if (state.rules >= 8 && cash && differences == 0) due = due_remainders(state);
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified, std::move(due)});
   return positions_agree;
 }
 
 }  // namespace
+
+bool has_moved(const ReconciliationState& state) {
+  return std::ranges::any_of(state.positions, [](const auto& line) { return line.second.moved; });
+}
+
+std::optional<CashDifference> cash_difference(const ReconciliationState& state) {
+  const auto known = state.balance ? expected_balance(state, {}, state.cash + state.remainder.total()) : std::nullopt;
+  if (!known) return std::nullopt;
+  const NumberedDrift* open = cash_drift_of(state, {}, {});
+  const Money unbooked = *state.balance - *known;
+  const Money before = open ? unexplained_in(open->second) : Money{};
+  return CashDifference{unbooked - state.open_transfers.explained(unbooked + before), before};
+}
+
 }  // namespace reconciling
 
 void Reconciliation::decide(const State& state, const VenueStateFolded& report, const Moment& moment, Out<Events>& out) {

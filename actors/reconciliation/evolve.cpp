@@ -4,6 +4,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 
 namespace tally {
@@ -61,9 +62,15 @@ void adjust_position(ReconciliationState& state, ProductId product, Quantity cha
   position.moved = true;
 }
 
+// The amount may be one that is carried as a reward.
+void note_credit(ReconciliationState& state, Money amount) {
+  if (state.remainder.reward > Money{} && amount > Money{}) state.remainder.credited += amount;
+}
+
 void book_broker_cash(ReconciliationState& state, const std::string& currency, Money amount) {
   if (amount == Money{}) return;
   cash_in(state, currency) += amount;
+  if (currency.empty()) note_credit(state, amount);
   note_cash_moved(state);
 }
 
@@ -79,13 +86,6 @@ void note_balances(ReconciliationState& state, const VenueStateFolded& report) {
   for (const ReferencePrice& reference : report.reference_prices)
     if (const auto held = state.positions.find(reference.product); held != state.positions.end())
       held->second.reference = reference.price;
-}
-
-// On a spot market a position is a balance, and a fee in the asset can give it more decimals than the broker shows.
-void undo_rounding(ComparedPosition& position, Money rounding) {
-  const Int128 unit = rounding.units() / Multiplier::ratio_one;
-  if (unit > 0 && position.reported.units() % unit == 0 && abs(position.reported - position.ours).units() < unit)
-    position.reported = position.ours;
 }
 
 bool awaits(const ReconciliationState& state, const VenueStateFolded& report) {
@@ -122,6 +122,7 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   state.investors.insert(moved.investor);
   if (moved.reason != LedgerReason::deposit && moved.reason != LedgerReason::withdrawal) return;
   state.cash += moved.amount;
+  note_credit(state, moved.amount);
   note_transfer(state.transit, moved, state.transit_ms);
   note_cash_moved(state);
 }
@@ -147,8 +148,8 @@ void Reconciliation::evolve(State& state, const VenueStateFolded& report) {
   if (!report.unverified) state.sends_booked = false;
   for (auto& [product, position] : state.positions) position.reported = {};
   for (const VenuePosition& position : report.positions) state.positions[position.product].reported += position.quantity;
-  for (auto& [product, position] : state.positions) undo_rounding(position, state.balance_rounding);
   note_balances(state, report);
+  reconciling::carry_remainders(state, report);
 }
 
 void Reconciliation::evolve(State& state, const BrokerTermsReported& terms) {
@@ -185,7 +186,9 @@ void Reconciliation::evolve(State& state, const OrderCancelRejected& rejected) {
 void Reconciliation::evolve(State& state, const OrderFilled& fill) {
   ComparedPosition& position = state.positions[fill.batch.product];
   change_position(state, position, fill.change());
-  cash_in(state, position.currency) -= notional(fill.last_price, fill.change(), position.multiplier) + fill.fee;
+  const Money cash = -notional(fill.last_price, fill.change(), position.multiplier) - fill.fee;
+  cash_in(state, position.currency) += cash;
+  reconciling::count_fill(state, position, fill, cash);
   position.last_fill = abs(notional(fill.last_price, fill.last_quantity, position.multiplier));
   position.moved = true;
   fill_order(state, fill);
@@ -215,6 +218,7 @@ void Reconciliation::evolve(State& state, const FillCorrected& corrected) {
 void Reconciliation::evolve(State& state, const ReportMismatched& report) {
   const bool in_part = state.rules >= 5 && told_in_part(report);
   if (report.quantity != Quantity{} || in_part) state.positions[in_part ? ProductId{} : report.product].moved = true;
+  if (reconciling::is_outside_books(state, report.currency)) state.outside_fees[report.currency].total += report.fee;
 }
 
 void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
@@ -225,6 +229,9 @@ void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
 
 void Reconciliation::evolve(State& state, const CashAttributed& attributed) {
   book_broker_cash(state, attributed.currency, attributed.broker_cash);
+  const bool is_charge = attributed.kind == FactKind::account_charge || attributed.kind == FactKind::broker_fee;
+  if (is_charge && attributed.currency.empty())
+    state.remainder.fees -= std::clamp(-attributed.broker_cash, Money{}, state.remainder.fees);
 }
 
 void Reconciliation::evolve(State& state, const PositionsConverted& converted) {
@@ -292,12 +299,14 @@ void Reconciliation::evolve(State& state, const ReconciliationCompleted& complet
   state.clean = completed.clean;
   if (completed.clean) state.clean_to = state.folded_to;
   if (completed.cash) note_check(state.transit, *completed.cash);
+  for (const Remainder& booked : completed.remainders) reconciling::drop_remainder(state, booked);
 }
 
 void Reconciliation::evolve(State&, const CommandDenied&) {}
 
 void Reconciliation::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule.text() == "VENUE_UNREACHABLE") state.request.reset();
+  if (alert.rule == reconciling::fee_outside_books) state.outside_fees[alert.subject].notified_at = alert.at;
   if (alert.rule == venue_fact) state.facts.remember({{}, IdempotencyKey(alert.subject)}, alert.at, {});
 }
 

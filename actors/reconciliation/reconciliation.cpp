@@ -6,6 +6,7 @@
 #include "actors/reconciliation/drifts.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 
 namespace tally {
@@ -24,6 +25,16 @@ DriftFact fee_fact(const ReconciliationState& state, const ReportMismatched& rep
   const Money most = position == state.positions.end() ? Money{} : Money::from_units(position->second.last_fill.units() / 100);
   const bool estimated = !report.currency.empty() && report.currency != state.currency && most > Money{};
   return {report.at, estimated ? std::optional(-most) : std::nullopt, report.execution};
+}
+
+void notify_outside_fees(const ReconciliationState& state, const std::string& coin, Time now, Output& out) {
+  const OutsideFees& fees = state.outside_fees.at(coin);
+  if (fees.notified_at && now - *fees.notified_at < 30 * ns_per_day) return;
+  out(AlertTriggered{fee_outside_books, Severity::info, coin,
+                     "So far the broker has taken fees of " + fees.total.text() + ' ' + coin +
+                         " from coins that are not in the books, so no investor was charged. To charge them, turn off fees in " +
+                         coin + " at the broker, or add the coin as a product and assign it to its owner.",
+                     now});
 }
 
 void restate_residual(const ReconciliationState& state, ProductId product, DriftResolution gone, const char* gone_reason,
@@ -116,8 +127,11 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
   const DriftFact trade = trade_fact(state, report.product, report.quantity, completes_lot ? Price{} : report.price, report.at);
   const std::string named = report.currency.empty() ? currency_of(state, report.product) : report.currency;
   const std::string currency = named == state.currency ? "" : named;
-  take_report(state, {report.product, report.quantity, trade, -report.fee, currency, fee_fact(state, report), report.reason},
-              moment.now, out);
+  const bool outside = is_outside_books(state, report.currency);
+  if (outside) notify_outside_fees(state, report.currency, moment.now, out);
+  const Money cash = outside ? Money{} : -report.fee;
+  take_report(state, {report.product, report.quantity, trade, cash, currency, fee_fact(state, report), report.reason}, moment.now,
+              out);
   const bool unknown = report.rule == unknown_order && !report.product.empty();
   if (unknown) ask_at_once(state, "unknown order", moment, out);
   else if (state.rules >= 5 && told_in_part(report))
@@ -131,6 +145,13 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   std::string what = fact.cause;
   if (fact.quantity != Quantity{})
     what += ": " + fact.quantity.text() + " " + std::string(fact.product.text()) + " at " + fact.price.text();
+  const bool outside = fact.quantity == Quantity{} && is_outside_books(state, currency);
+  if (outside) what += ": " + fact.amount.text() + " " + currency + ", which is not in the books";
+  if (outside || is_small_reward(state, fact)) {
+    out(AlertTriggered{venue_fact, Severity::info, std::string(fact_key(fact).text()), what, moment.now});
+    if (!outside) ask_at_once(state, what, moment, out);
+    return;
+  }
   const DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,

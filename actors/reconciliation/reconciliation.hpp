@@ -10,7 +10,8 @@
 //    drift is open.
 //    This holds for each currency. The broker debits no notional for a margined position, so its value at the broker's reference
 //    price counts as cash. Without that price the balance is not compared.
-//  - A balance agrees if it differs by less than the unit in which the broker shows it. That tolerance never accumulates.
+//  - A balance agrees if it differs by less than the minimum unit, or the unit in which the broker shows it. That tolerance never
+//    accumulates. Rounding, accrued fees and small rewards count like open drifts, but need no operator (remainders.hpp).
 //  - A split, a delivery or a settlement changes our position, and the venue is asked whether it agrees.
 //  - Cash that is missing from that balance, beyond deposits in transit (cash_transit.hpp), fails the reconciliation.
 //  - At every comparison, over the union of both sides' products: our position + open position drift = the venue's.
@@ -46,6 +47,43 @@ struct VenueRequest {
 };
 BOOST_DESCRIBE_STRUCT(VenueRequest, (), (number, cause, attempt, asked))
 
+struct CoinRemainder {
+  bool is_coin = false;
+  Quantity quantity;               // at the broker, and not in the books yet
+  Quantity peak;                   // the largest position so far
+  Price price;                     // of the newest fill
+  std::uint32_t fees_in_kind = 0;  // since the position last agreed, as is the next
+  Quantity bought;                 // by fills that may have been taken for a reward
+};
+BOOST_DESCRIBE_STRUCT(CoinRemainder, (), (is_coin, quantity, peak, price, fees_in_kind, bought))
+
+struct CashRemainder {
+  bool only_coins = false;  // the account has traded nothing else
+  Money rounding;           // of the fills since `fills_from`
+  std::optional<Time> fills_from;
+  Money reward;
+  Money older_reward;  // the part of `reward` that was there at `older_since`
+  Time older_since;
+  Money fees;                       // accrued, and already taken from the balance
+  Money accrued;                    // as last reported
+  Time fees_seen;                   // when a report last covered `fees`
+  Money ignored;                    // the last difference within the tolerance
+  std::uint32_t inexact_fills = 0;  // since the last comparison, with a fraction of the minimum unit
+  Money credited;                   // to the books since the last comparison
+
+  Money total() const { return rounding + reward - fees; }
+};
+BOOST_DESCRIBE_STRUCT(CashRemainder, (),
+                      (only_coins, rounding, fills_from, reward, older_reward, older_since, fees, accrued, fees_seen, ignored,
+                       inexact_fills, credited))
+
+// The fees that were paid in a coin in which the books keep no balance.
+struct OutsideFees {
+  Money total;
+  std::optional<Time> notified_at;
+};
+BOOST_DESCRIBE_STRUCT(OutsideFees, (), (total, notified_at))
+
 struct ComparedPosition {
   Quantity ours;            // from confirmed fills and assigned drift
   Quantity reported;        // in the venue's last complete report
@@ -57,9 +95,11 @@ struct ComparedPosition {
   bool margined = false;
   std::optional<Price> reference{};  // in the venue's last complete report
   std::optional<Quantity> adjusted{};  // the part of `ours` that did not come from trades; none: there never was one
+  CoinRemainder remainder{};
 };
 BOOST_DESCRIBE_STRUCT(ComparedPosition, (),
-                      (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted))
+                      (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted,
+                       remainder))
 
 // The account's cash in a foreign currency.
 struct ComparedBalance {
@@ -131,16 +171,18 @@ struct ReconciliationState {
   Money balance_rounding{};                                          // as in the newest BrokerTermsReported
   Time record_began{};                                               // as in the first one
   Time clean_to{};                                                   // `folded_to` of the last clean comparison
+  CashRemainder remainder{};
+  boost::container::flat_map<std::string, OutsideFees> outside_fees{};  // by coin
 };
 BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
                       (every_ms, overlap_ms, schedule_at, request_count, request, clean, asked_at, folded_to, drift_count,
                        positions, drifts, orders, subscriptions, investors, currency, minimum_unit, facts, rules,
                        answered, cash, balance, transit, transit_ms, foreign, open_transfers, second_approval,
-                       sends_booked, balance_rounding, record_began, clean_to))
+                       sends_booked, balance_rounding, record_began, clean_to, remainder, outside_fees))
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

@@ -6,6 +6,7 @@
 #include "actors/epoch.hpp"
 #include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 #include "actors/rule_changes.hpp"
@@ -42,12 +43,13 @@ void remember_split(RiskState& state, const PositionsConverted& split) {
   std::erase_if(state.splits, [&](const RecentSplit& earlier) { return earlier.product == split.product; });
   state.splits.push_back({split.product, split.effective_at, split.new_shares, split.old_shares});
   convert_overnight_position(state, state.splits.back());
+  convert_price_jump(state, split);
   if (split.reversal) state.splits.back() = {split.product, split.effective_at};  // the host converts no more prices
 }
 
 // If a split is booked after prices of the new shares were seen, the equity was wrong meanwhile. Correcting it is no loss.
 void forget_false_equity(RiskState& state, const PositionsConverted& split, Money before) {
-  const Money after = equity(state);
+  const Money after = equity_without_unconfirmed_gains(state);
   if (after < before && after >= Money{} && state.peak > Money{}) state.peak = scaled(state.peak, after, before);
   if (utc_day_number(split.effective_at) < state.day) state.day_start += after - before;
 }
@@ -78,7 +80,10 @@ void add_pair_cash(RiskState& state, const ProductRisk& product, Quantity quanti
 
 }  // namespace risk_balances
 
-void RiskAuthority::evolve(State& state, const AccountConfigured& account) { state.rate_age_ms_max = account.rate_age_ms_max; }
+void RiskAuthority::evolve(State& state, const AccountConfigured& account) {
+  state.rate_age_ms_max = account.rate_age_ms_max;
+  state.prices.jump_factor = account.price_jump_factor;
+}
 
 // The peak is not raised here: on an ex-date, the mark still includes the dividend.
 void RiskAuthority::evolve(State& state, const CashAttributed& attributed) {

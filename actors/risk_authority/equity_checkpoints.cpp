@@ -5,6 +5,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 
 namespace tally {
 namespace {
@@ -56,7 +57,7 @@ Money peak_after_flow(Money peak, Money equity_before, Money amount) {
 }
 
 EquityCheckpoint equity_checkpoint(const RiskState& state, EquityCause cause, std::uint64_t number, Money amount) {
-  return {cause, number, state.day, equity(state), state.peak, amount};
+  return {cause, number, state.day, equity_without_unconfirmed_gains(state), state.peak, amount};
 }
 
 void keep_checkpoint(RiskState& state, const EquityCheckpoint& before) {
@@ -73,7 +74,7 @@ void keep_checkpoint(RiskState& state, const EquityCheckpoint& before) {
 
 void restore_checkpoint(RiskState& state, const EquityCheckpoint& before) {
   if (!keeps_equity_checkpoints(state.rules)) return;
-  const Money change = equity(state) - before.equity;
+  const Money change = equity_without_unconfirmed_gains(state) - before.equity;
   const auto since = checkpoints_since(state, before);
   // A flow has shifted the day's opening equity already.
   if (before.cause != EquityCause::flow && (since.empty() || since.front().day < state.day)) state.day_start += change;

@@ -9,6 +9,7 @@
 #include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/pending_entries.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -26,7 +27,7 @@ void see(RiskState& state, Time at) {
   state.seen_at = std::max(state.seen_at, at);
 }
 
-void raise_peak(RiskState& state) { state.peak = std::max(state.peak, equity(state)); }
+void raise_peak(RiskState& state) { state.peak = std::max(state.peak, equity_without_unconfirmed_gains(state)); }
 
 // Between two marks, or at another price than the mark, there may seem to be a gain that never was: while something is held the
 // highest equity rises when all marks of a moment are known.
@@ -48,7 +49,7 @@ constexpr std::int64_t day_begin_within_ns = 60 * ns_per_s;
 void begin_day(RiskState& state, Time at) {
   if (state.marked_at - at > day_begin_within_ns) return open_day(state, at);
   // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
-  const bool halted = state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
+  const bool halted = state.pause || state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
   if (state.rules >= 6 && state.day == utc_day_number(at) - 1 && !halted && daily_loss_exceeded(state)) return;
   start_trading_day(state, std::max(state.day, utc_day_number(at)));
   raise_peak(state);
@@ -57,11 +58,18 @@ void begin_day(RiskState& state, Time at) {
 // Money that investors bring or take is no gain and no loss: the highest equity scales with it, so that the
 // drawdown, a share, stays what it was.
 void move_cash(RiskState& state, Money amount) {
-  const Money before = equity(state);
+  const Money before = equity_before_jumps(state);
   state.cash += amount;
   state.day_start += amount;
   state.peak = peak_after_flow(state.peak, before, amount);
   raise_peak(state);
+}
+
+// Withdrawn money takes its share of today's loss with it.
+void withdraw_loss(RiskState& state, Money amount) {
+  const Money before = equity(state), loss = daily_loss(state) - state.withdrawn_loss;
+  if (!state.equity_limits.daily_loss_fraction_max || loss <= Money{} || before <= Money{}) return;
+  state.withdrawn_loss += scaled(loss, std::min(amount, before), before);
 }
 
 void trade(RiskState& state, ProductId id, Quantity quantity, Price price, Money fee) {
@@ -171,6 +179,8 @@ void forget_future(RiskState& state, Time now) {
     if (*deadline != Time{}) *deadline = boundary::woken_instead(now);
   for (Time& at : state.rejections) believe(at);
   for (auto& [name, currency] : state.currencies) believe(currency.rate_at);
+  for (auto& [id, jump] : state.jumps)
+    for (Time* const at : {&jump.from_at, &jump.at, &jump.check_at}) believe(*at);
   state.day = std::min(state.day, utc_day_number(now));
   for (auto& [id, product] : state.products) {
     believe(product.mark_at);
@@ -221,6 +231,7 @@ void RiskAuthority::evolve(State& state, const MarketHoursReported& hours) {
 void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
   open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
   state.marked_at = std::max(state.marked_at, captured.at);
+  check_new_mark(state, captured.product, captured.price, captured.at);
   const ProductRisk& product =
       change_product(state, captured.product,
                      [&](ProductRisk& marked) { mark(marked, captured.price, captured.at, state.rules); });
@@ -245,6 +256,7 @@ void RiskAuthority::evolve(State& state, const ClosingMarksRecorded& closing) {
 void RiskAuthority::evolve(State& state, const NettingBatchFormed& batch) {
   see(state, batch.formed_at);
   open_day(state, batch.formed_at);
+  check_new_mark(state, batch.batch.product, batch.mark, batch.mark_at);
   change_product(state, batch.batch.product, [&](ProductRisk& product) {
     product.multiplier = multiplier_of(batch);
     mark(product, batch.mark, batch.mark_at, state.rules);
@@ -273,6 +285,7 @@ void RiskAuthority::evolve(State& state, const InvestorLedgerUpdated& updated) {
   if (!flows) return;
   const auto booked_at = static_cast<std::uint64_t>(updated.reverses.value_or(updated.at).ns);
   const EquityCheckpoint before = equity_checkpoint(state, EquityCause::flow, booked_at, updated.amount);
+  if (updated.amount < Money{} && !updated.reverses) withdraw_loss(state, -updated.amount);
   move_cash(state, updated.amount);
   (updated.reverses ? restore_checkpoint : keep_checkpoint)(state, before);
   state.idle += updated.amount;
@@ -300,6 +313,7 @@ void RiskAuthority::evolve(State& state, const OrderCommanded& order) {
 void RiskAuthority::evolve(State& state, const OrderFilled& fill) {
   const bool buys = fill.side == Side::buy;
   trade(state, fill.batch.product, fill.change(), fill.last_price, fill.fee);
+  check_mark_against_fill(state, fill.batch.product, fill.last_price);
   change_reservation(state, fill.batch, [&](Reservation& reservation) {
     reduce(buys ? reservation.buy : reservation.sell, fill.last_quantity);
     reservation.undivided += fill.change();
@@ -308,7 +322,7 @@ void RiskAuthority::evolve(State& state, const OrderFilled& fill) {
 
 void RiskAuthority::evolve(State& state, const OrderRejected& rejected) {
   release(state, rejected.batch);
-  if (!is_retried(state, rejected.batch.product, rejected.rule, rejected.reason)) count_rejection(state);
+  if (!is_retried(state, rejected.batch.product, rejected.rule, rejected.reason, rejected.cause)) count_rejection(state);
 }
 
 void RiskAuthority::evolve(State& state, const OrderCanceled& canceled) { release(state, canceled.batch); }
@@ -364,6 +378,7 @@ void RiskAuthority::evolve(State& state, const ShardStarted& started) {
   see(state, started.at);
   state.armed = false;
   state.rules = started.rules;
+  state.prices.live = started.live_clock;
 }
 
 void RiskAuthority::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -383,6 +398,7 @@ void RiskAuthority::evolve(State& state, const FlattenPositions& command) {
 
 void RiskAuthority::evolve(State& state, const ReconciliationCompleted& completed) {
   if (completed.clean) state.armed = true;
+  rule_out_splits(state, completed);
 }
 
 void RiskAuthority::evolve(State& state, const DeadlineReached& reached) {
@@ -390,7 +406,7 @@ void RiskAuthority::evolve(State& state, const DeadlineReached& reached) {
   if (reached.name == deadlines::day_begin) {
     begin_day(state, reached.at);
     state.day_at = {};
-  } else if (reached.at == state.sweep_at) {
+  } else if (reached.at == state.sweep_at && product_of_price_check(reached.name).empty()) {
     state.sweep_at = {};
   }
 }
@@ -423,6 +439,7 @@ void remember(RiskState& state, const IdempotencyKey& key) {
 
 void RiskAuthority::evolve(State& state, const LimitsChanged& changed) {
   state.limits = changed.limits;
+  state.equity_limits = changed.equity_limits;
   state.limits_version = changed.version;
   state.limits_key = changed.key;
   remember(state, changed.key);
@@ -434,13 +451,14 @@ void RiskAuthority::evolve(State& state, const LimitsChanged& changed) {
 }
 
 void RiskAuthority::evolve(State& state, const TradingHalted& halted) {
+  ++state.halt_count;
+  if (halted.until) return start_pause(state, halted);
   const Halt halt{halted.key, halted.by, halted.reason};
   if (halted.scope.kind == ScopeKind::account)
     state.halts[halted.rule] = halt;
   else
     state.scoped_halts[halted.scope] = halt;
   if (state.previous_day && halted.rule.text() == "DAILY_LOSS_EXCEEDED") state.previous_day->loss_max.reset();
-  ++state.halt_count;
   state.rearm_pending = false;
 }
 
@@ -450,13 +468,21 @@ void RiskAuthority::evolve(State& state, const RearmRequested& requested) {
   state.rearm_key = requested.key;
   remember(state, requested.key);
   state.rearm_scope = requested.scope;
+  state.rearm_resets_peak = requested.reset_peak;
 }
 
 void RiskAuthority::evolve(State& state, const TradingRearmed& rearmed) {
-  if (rearmed.scope.kind == ScopeKind::account)
+  if (rearmed.scope.kind == ScopeKind::account) {
     state.halts.clear();
-  else
+    if (!daily_loss_exceeded(state)) state.pause.reset();
+  } else {
     state.scoped_halts.erase(rearmed.scope);
+  }
+  if (rearmed.peak) {
+    state.peak = *rearmed.peak;
+    state.checkpoints.clear();  // a reversal must not bring the old peak back
+  }
+  state.rearm_resets_peak = false;
   state.rearm_pending = false;
   state.rearm_key = rearmed.key;
   remember(state, rearmed.key);
@@ -464,12 +490,16 @@ void RiskAuthority::evolve(State& state, const TradingRearmed& rearmed) {
 
 void RiskAuthority::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule.text() == "REJECT_RATE") state.reject_alert_at = alert.at;
+  if (alert.rule.text() != price_unconfirmed_code) return;
+  if (const auto jump = state.jumps.find(ProductId(alert.subject)); jump != state.jumps.end()) jump->second.reported_at = alert.at;
 }
 
 void RiskAuthority::evolve(State&, const CommandDenied&) {}
 
 void RiskAuthority::evolve(State& state, const DeadlineSet& set) {
-  (set.name == deadlines::day_begin ? state.day_at : state.sweep_at) = set.at;
+  const ProductId checked = product_of_price_check(set.name);
+  if (checked.empty()) (set.name == deadlines::day_begin ? state.day_at : state.sweep_at) = set.at;
+  else if (const auto jump = state.jumps.find(checked); jump != state.jumps.end()) jump->second.check_at = set.at;
 }
 
 void RiskAuthority::evolve(State& state, const LimitViolated& violated) { state.violated[violated.rule] = state.day; }

@@ -146,10 +146,32 @@ SourceTotals unattributed_of(const ProductRisk& product) {
   return totals;
 }
 
+std::optional<Money> lower_limit(const std::optional<Money>& amount, const std::optional<Ratio>& fraction, Money equity) {
+  if (!fraction) return amount;
+  return std::min(amount.value_or(largest), share_of(std::max(equity, Money{}), *fraction));
+}
+
+std::optional<Money> order_limit(const RiskState& state) {
+  return lower_limit(state.limits.order_notional_max, state.equity_limits.order_notional_fraction_max, equity(state));
+}
+
+std::optional<Money> gross_limit(const RiskState& state) {
+  return lower_limit(state.limits.gross_notional_max, state.equity_limits.gross_notional_fraction_max, equity(state));
+}
+
+// The fraction applies to the loss of the money that has stayed, so a withdrawal cannot cause a breach.
+std::optional<Money> daily_loss_limit(const RiskState& state) {
+  const auto& fraction = state.equity_limits.daily_loss_fraction_max;
+  if (!fraction) return state.limits.daily_loss_max;
+  const Money allowed = share_of(std::max(state.day_start - state.withdrawn_loss, Money{}), *fraction) + state.withdrawn_loss;
+  return std::min(allowed, state.limits.daily_loss_max.value_or(largest));
+}
+
 std::optional<Money> budget_of(const RiskState& state, SignalSourceId source) {
   const auto weight = state.budgets.find(source);
-  if (weight == state.budgets.end() || !state.limits.gross_notional_max) return std::nullopt;
-  return share_of(*state.limits.gross_notional_max, weight->second);
+  const std::optional<Money> limit = gross_limit(state);
+  if (weight == state.budgets.end() || !limit) return std::nullopt;
+  return share_of(*limit, weight->second);
 }
 
 SourceContributions contributions_by_source(const ProductRisk& product) {
@@ -224,7 +246,8 @@ bool drawdown_exceeded(const RiskState& state) {
 }
 
 bool daily_loss_exceeded(const RiskState& state) {
-  return state.limits.daily_loss_max && daily_loss(state) > *state.limits.daily_loss_max;
+  const std::optional<Money> limit = daily_loss_limit(state);
+  return limit && daily_loss(state) > *limit;
 }
 
 AccountTotals contribution(const ProductRisk& product) {

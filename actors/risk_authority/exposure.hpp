@@ -54,7 +54,14 @@ Money exposed_of(const RiskState& state, SignalSourceId source);
 // What the product adds to RiskState::unattributed.
 SourceTotals unattributed_of(const ProductRisk& product);
 
-// weight x gross_notional_max, rounded down; nothing where either is not set.
+// The lower of a fixed amount and a fraction of the equity; nothing if neither is set.
+std::optional<Money> lower_limit(const std::optional<Money>& amount, const std::optional<Ratio>& fraction, Money equity);
+// The limits in force, as amounts.
+std::optional<Money> order_limit(const RiskState& state);
+std::optional<Money> gross_limit(const RiskState& state);
+std::optional<Money> daily_loss_limit(const RiskState& state);
+
+// weight x gross_limit(), rounded down; nothing where either is not set.
 std::optional<Money> budget_of(const RiskState& state, SignalSourceId source);
 
 Money equity(const RiskState& state);

@@ -4,6 +4,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/risk_authority/legacy_wording.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 
@@ -46,6 +47,20 @@ Money watch_positions(const RiskState& state, PriceWatch& out) {
   return cash;
 }
 
+Violation daily_loss_violation(const RiskState& state, std::int64_t day, Money loss, Money limit) {
+  if (!state.equity_limits.daily_loss_halt_ends)
+    return {daily_loss_rule.text(), true, loss, limit,
+            worded(state.rules, legacy::daily_loss_halt,
+                   "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)};
+  std::string reason = "Equity fell by " + recorded_money_text(loss) + " within one UTC day, above the daily loss limit of " +
+                       recorded_money_text(limit) + ". Entries wait until that day has ended. No action is needed.";
+  return {daily_loss_pause_code, true, loss, limit, std::move(reason), Time{(day + 1) * ns_per_day}};
+}
+
+bool awaits_second_price(const RiskState& state) {
+  return std::ranges::any_of(state.jumps, [](const auto& jump) { return !jump.second.price_agrees; });
+}
+
 }  // namespace
 
 std::vector<Violation> violations_of(const RiskState& state) {
@@ -56,29 +71,26 @@ std::vector<Violation> violations_of(const RiskState& state) {
          worded(state.rules, legacy::drawdown_halt,
                 "Equity fell by {} from its peak of {}, above the drawdown limit of {} times the peak. Entries are halted.",
                 drawdown(state), state.peak, *state.limits.drawdown_max)});
-  const bool by_late_close = previous_day_loss_exceeded(state);
-  if ((by_late_close || daily_loss_exceeded(state)) && !state.halts.contains(daily_loss_rule)) {
-    const Money loss = by_late_close ? state.previous_day->loss : daily_loss(state);
-    const Money limit = by_late_close ? *state.previous_day->loss_max : *state.limits.daily_loss_max;
-    all.push_back(
-        {daily_loss_rule.text(), true, loss, limit,
-         worded(state.rules, legacy::daily_loss_halt,
-                "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)});
+  if (!state.halts.contains(daily_loss_rule)) {
+    const bool by_late_close = previous_day_loss_exceeded(state);
+    if (const auto& previous = state.previous_day; by_late_close)
+      all.push_back(daily_loss_violation(state, previous->day, previous->loss, *previous->loss_max));
+    if (daily_loss_exceeded(state) && (state.equity_limits.daily_loss_halt_ends ? !state.pause : !by_late_close))
+      all.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
   }
   if (state.rules < 2 || state.totals.open == 0) return all;
   // The exposure counts pending orders, too, so it is no less than what is held: the products are walked only where it may be
   // true.
   const RiskLimits& limits = state.limits;
-  const bool gross =
-      limits.gross_notional_max && state.totals.exposed > *limits.gross_notional_max && !said_today(state, gross_rule);
+  const std::optional<Money> gross_max = gross_limit(state);
+  const bool gross = gross_max && state.totals.exposed > *gross_max && !said_today(state, gross_rule);
   const bool leverage = limits.leverage_max && state.totals.exposed > carried_by(state) && !said_today(state, leverage_rule);
   if (!gross && !leverage) return all;
   const Money held = gross_notional(state);
-  if (gross && held > *limits.gross_notional_max)
-    all.push_back({gross_rule.text(), false, held, *limits.gross_notional_max,
+  if (gross && held > *gross_max)
+    all.push_back({gross_rule.text(), false, held, *gross_max,
                    worded(state.rules, legacy::gross_notional_alert,
-                          "Price moves raised the account's gross exposure to {}, above the limit of {}.", held,
-                          *limits.gross_notional_max)});
+                          "Price moves raised the account's gross exposure to {}, above the limit of {}.", held, *gross_max)});
   if (leverage && held > Money{} && held > carried_by(state))
     all.push_back({leverage_rule.text(), false, held, carried_by(state),
                    worded(state.rules, legacy::leverage_alert,
@@ -95,11 +107,17 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
   const RiskLimits& limits = state.limits;
   const auto at_least = [&](Money equity) { out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash); };
   if (limits.drawdown_max && !state.halts.contains(drawdown_rule)) at_least(state.peak - drawdown_allowed(state));
-  if (limits.daily_loss_max && !state.halts.contains(daily_loss_rule)) at_least(state.day_start - *limits.daily_loss_max);
+  if (const auto loss_max = daily_loss_limit(state); loss_max && !state.pause && !state.halts.contains(daily_loss_rule))
+    at_least(state.day_start - *loss_max);
   const Money whole = state.peak > Money{} ? state.peak : state.totals.exposed;
   out.stale_most = Money::from_units(whole.units() / peak_parts);
   out.worth_most = state.peak - cash + *out.stale_most;
-  if (limits.gross_notional_max && !said_today(state, gross_rule)) out.gross_most = limits.gross_notional_max;
+  if (!state.jumps.empty()) out.worth_most = std::max(*out.worth_most, equity(state) - cash + *out.stale_most);
+  if (awaits_second_price(state)) out.worth_least = out.worth_most = equity(state) - cash;
+  if (!said_today(state, gross_rule)) {
+    out.gross_most = limits.gross_notional_max;
+    if (const auto& fraction = state.equity_limits.gross_notional_fraction_max) out.gross_fraction_most = {*fraction, cash};
+  }
   if (limits.leverage_max && !said_today(state, leverage_rule)) out.leverage_most = limits.leverage_max;
   out.cash = cash - state.idle;
 }
@@ -108,6 +126,7 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
 std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
   Int128 violated = 0;
   for (const auto& [rule, day] : state.violated) violated = violated * 1'000'003 + day;
+  const Int128 doubts = Int128(state.jumps.size()) * 4 + (awaits_second_price(state) ? 2 : 0) + (state.pause ? 1 : 0);
   return {state.cash.units(),
           state.totals.marked.units(),
           state.peak.units(),
@@ -116,7 +135,7 @@ std::array<Int128, 12> RiskAuthority::watch_basis(const State& state) {
           state.day,
           Int128(state.limits_version),
           Int128(state.halt_count),
-          Int128(state.halts.size() * 8 + state.rules),
+          (doubts << 32) + Int128(state.halts.size() << 16) + state.rules,
           violated,
           state.foreign_value.units(),
           Int128(state.conversions)};

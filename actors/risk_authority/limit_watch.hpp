@@ -14,7 +14,8 @@ struct Violation {
   bool halts = false;  // openings, until they are re-armed
   Money measured;
   Money allowed;
-  std::string reason;  // English, for a person
+  std::string reason;           // English, for a person
+  std::optional<Time> until{};  // of a halt that ends by itself
 };
 
 // Those of which nothing was said yet: losses whose halt does not stand, sizes that were not said today.

@@ -14,5 +14,6 @@ std::optional<std::string> unknown_limit_field(const ChangeLimits& change);
 
 // The limits after `change`.
 RiskLimits merged_limits(RiskLimits in_force, const ChangeLimits& change);
+EquityLimits merged_equity_limits(EquityLimits in_force, const ChangeLimits& change);
 
 }  // namespace tally

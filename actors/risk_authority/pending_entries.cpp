@@ -42,9 +42,14 @@ void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Ev
   unblock_entries(state, &RetriedProduct::awaits_price, out);
 }
 
-bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason) {
+void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& out) {
+  unblock_entries(state, &RetriedProduct::awaits_pause_end, out);
+}
+
+bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason, OrderCause cause) {
+  if (rule.text() == daily_loss_pause_code) return true;
   const auto retried = state.retried.find(product);
-  return retried != state.retried.end() && state.seen_at <= retried->second.until && temporary_obstacle(rule, reason);
+  return retried != state.retried.end() && state.seen_at <= retried->second.until && temporary_obstacle(rule, reason, cause);
 }
 
 void RiskAuthority::decide(const State& state, const ReconciliationCompleted& completed, const Moment&, Out<Events>& out) {
@@ -81,12 +86,17 @@ void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {
   const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
   if (obstacle && obstacle->awaits == EntryObstacle::Awaits::price) retried.awaits_price = true;
   if (obstacle && obstacle->awaits == EntryObstacle::Awaits::reconciliation) retried.awaits_reconciliation = true;
+  if (deferred.obstacle.text() != daily_loss_pause_code) return;
+  retried.awaits_pause_end = true;
+  // A clock of bars knows no market hours. If no bar comes until the retry, the market was closed, and the price is not stale.
+  if (ProductRisk& product = state.products[deferred.product]; !state.prices.live && product.closure.opens_at < deferred.retry_at)
+    product.closure = {product.mark_at, deferred.retry_at};
 }
 
 void RiskAuthority::evolve(State& state, const EntriesUnblocked& unblocked) {
   state.unblocked = unblocked.number;
   RetriedProduct& retried = state.retried[unblocked.product];
-  retried.awaits_price = retried.awaits_reconciliation = false;
+  retried.awaits_price = retried.awaits_reconciliation = retried.awaits_pause_end = false;
 }
 
 }  // namespace tally

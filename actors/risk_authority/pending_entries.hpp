@@ -12,7 +12,10 @@ void cancel_pending_entries(const RiskState& state, const IdempotencyKey& key, c
 // To be called when the limits change, since they include the maximum age of a price.
 void unblock_entries_without_price(const RiskState& state, Out<RiskAuthority::Events>& out);
 
+void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& out);
+
 // Whether this denial or rejection is a temporary obstacle in a product whose entries are being retried.
-bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason = {});
+bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason = {},
+                OrderCause cause = {});
 
 }  // namespace tally

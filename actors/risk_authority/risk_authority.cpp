@@ -12,6 +12,7 @@
 #include "actors/risk_authority/limit_watch.hpp"
 #include "actors/risk_authority/partial_limits.hpp"
 #include "actors/risk_authority/pending_entries.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "messages/shape.hpp"
@@ -156,17 +157,30 @@ void halt_for(const RiskState& state, std::string_view rule, std::string reason,
   cancel_openings(state, key, {}, out);
 }
 
+// The subscriptions cancel only their resting entry orders, and enter again afterwards.
+void pause_for(const RiskState& state, const Violation& loss, std::uint64_t count, const Moment& moment, Output& out) {
+  const RuleId rule(loss.rule);
+  const IdempotencyKey key(std::string(loss.rule) + ":" + std::to_string(state.halt_count + count));
+  out(AlertTriggered{rule, Severity::warning, std::string(moment.self.text()), loss.reason, moment.now});
+  out(TradingHalted{key, OperatorId{}, rule, loss.reason, {}, loss.until});
+  if (*loss.until > moment.now && !products_opening(state, {}).empty()) cancel_pending_entries(state, key, rule, {}, out);
+  if (state.totals.open + state.totals.pending == 0) await_day(state, moment, out);  // otherwise it is awaited anyway
+}
+
 // What the account went beyond since it was looked at last. Losses halt; sizes are said.
 void watch_limits(const RiskState& state, const Moment& moment, Output& out) {
+  report_price_jumps(state, moment, out);
   std::uint64_t count = 0;
   for (Violation& violation : violations_of(state)) {
     const RuleId rule(violation.rule);
     if (state.rules >= 2)
       out(LimitViolated{rule, std::string(moment.self.text()), violation.measured, violation.allowed, violation.reason,
                         moment.now});
-    if (violation.halts) halt_for(state, violation.rule, std::move(violation.reason), ++count, moment, out);
+    if (violation.until) pause_for(state, violation, ++count, moment, out);
+    else if (violation.halts) halt_for(state, violation.rule, std::move(violation.reason), ++count, moment, out);
     else out(AlertTriggered{rule, Severity::warning, std::string(moment.self.text()), std::move(violation.reason), moment.now});
   }
+  if (count == 0 && !state.pause) unblock_paused_entries(state, out);
 }
 
 // `unrecorded`: rejections decided just now, which the state does not hold yet.
@@ -187,7 +201,7 @@ bool stands(const RiskState& state, const LimitsChanged& changed) {
     return budget.first == row.source && budget.second == row.weight;
   };
   bool all = state.picker_key == changed.picker_key && state.budgets_on == changed.budgets_on &&
-             std::ranges::equal(state.budgets, changed.budgets, same);
+             state.equity_limits == changed.equity_limits && std::ranges::equal(state.budgets, changed.budgets, same);
   shape::for_each_member<RiskLimits>(
       [&](auto member) { all = all && state.limits.*member.pointer == changed.limits.*member.pointer; });
   return all;
@@ -219,10 +233,39 @@ void refuse_anonymous(const IdempotencyKey& key, Output& out) {
 
 // Names the limit that is exceeded: the drawdown limit, if both are.
 std::string loss_still_exceeded_reason(const RiskState& state) {
-  const char* pattern = drawdown_exceeded(state)
+  const bool by_drawdown = drawdown_exceeded(state) && !state.rearm_resets_peak;
+  if (by_drawdown && state.rules >= 8)
+    return "The drawdown of " + recorded_money_text(drawdown(state)) +
+           " still exceeds its limit. Raise the limit, or accept the loss with `tally risk resume --reset-peak --reason TEXT`.";
+  const char* pattern = by_drawdown
                             ? "The drawdown of {0} still exceeds its limit. Raise the limit before you resume."
                             : "Today's loss of {1} still exceeds its limit. Raise the limit or wait for the next UTC day.";
   return worded(state.rules, legacy::loss_still_exceeded, pattern, drawdown(state), daily_loss(state));
+}
+
+// A pause goes on by itself, so it does not prevent the end of another halt.
+bool loss_prevents_resume(const RiskState& state) {
+  if (drawdown_exceeded(state) && !state.rearm_resets_peak) return true;
+  return daily_loss_exceeded(state) && (!state.equity_limits.daily_loss_halt_ends || state.halts.empty());
+}
+
+// Null if the request may reset the peak.
+const char* obstacle_to_peak_reset(const RiskState& state, const RequestRearm& request) {
+  if (request.scope.kind != ScopeKind::account) return "The peak belongs to the whole account. Omit the scope to reset it.";
+  if (!state.halts.contains(RuleId("DRAWDOWN_EXCEEDED"))) return "There is no drawdown halt. Resume without resetting the peak.";
+  if (request.reason.find_first_not_of(" \t\r\n") == std::string::npos) return "A reset of the peak needs a reason. Pass --reason.";
+  return nullptr;
+}
+
+// Whether the limits in units are so wide that only the limit on exposure matters, even after the account has grown.
+bool unit_limits_are_moot(const RiskState& state, const ProductRisk& product) {
+  if (!state.equity_limits.gross_notional_fraction_max) return false;
+  const Quantity units = std::min(*state.limits.position_max, *state.limits.order_quantity_max);
+  try {
+    return counted_value(product, units) > share_of(*gross_limit(state), Ratio::whole(100));
+  } catch (const DecimalError&) {
+    return true;
+  }
 }
 
 }  // namespace
@@ -275,6 +318,7 @@ void RiskAuthority::decide(const State& state, const DeadlineReached& reached, c
     watch_limits(state, moment, out);
     if (state.totals.open + state.totals.pending > 0) await_day(state, moment, out);
   }
+  if (!product_of_price_check(reached.name).empty()) watch_limits(state, moment, out);
   if (reached.name != deadlines::sweep || state.sweep_at != Time{}) return;  // not ours, or a later one is set
   Time next;
   for (const auto& [id, product] : state.products)
@@ -317,9 +361,11 @@ void RiskAuthority::decide(const State& state, const ChangeLimits& change, const
   if (const auto name = unknown_limit_field(change))
     return deny(change.key, "LIMIT_INVALID", "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.", out);
   const RiskLimits limits = merged_limits(state.limits, change);
-  if (const auto wrong = invalid_limit(limits))
-    return deny(change.key, "LIMIT_INVALID", std::string(wrong->field) + " " + wrong->why + ".", out);
+  const EquityLimits equity_limits = merged_equity_limits(state.equity_limits, change);
+  for (const auto& wrong : {invalid_limit(limits), invalid_equity_limit(equity_limits)})
+    if (wrong) return deny(change.key, "LIMIT_INVALID", std::string(wrong->field) + " " + wrong->why + ".", out);
   LimitsChanged changed{change.key, change.by, state.limits_version + 1, limits};
+  changed.equity_limits = equity_limits;
   changed.picker_key = change.picker_key.value_or(state.picker_key);
   changed.budgets_on = state.budgets_on;
   for (const auto& [source, weight] : state.budgets) changed.budgets.push_back({source, weight});
@@ -330,6 +376,7 @@ void RiskAuthority::decide(const State& state, const ChangeBudgets& change, cons
   if (state.rules < 5 && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   LimitsChanged changed{change.key, change.by, state.limits_version + 1, state.limits};
+  changed.equity_limits = state.equity_limits;
   changed.picker_key = state.picker_key;
   changed.budgets_on = change.on.value_or(state.budgets_on);
   try {
@@ -383,6 +430,7 @@ void RiskAuthority::decide(const State& state, const PositionsConverted& convert
   if (state.totals.open > 0) await_day(state, moment, out);
   if (converted.kind != FactKind::split || converted.new_shares == converted.old_shares) return;
   if (!state.limits.position_max || !state.limits.order_quantity_max) return;
+  if (unit_limits_are_moot(state, state.products.at(converted.product))) return;
   out(AlertTriggered{RuleId("LIMITS_NOT_SPLIT"), Severity::info, std::string(converted.product.text()),
                      fill_placeholders("The product split {} for {}. The limits in shares are unchanged: positionMax is {} and "
                                        "orderQuantityMax is {}. Check that they still fit.",
@@ -394,7 +442,10 @@ void RiskAuthority::decide(const State& state, const PositionsConverted& convert
 void RiskAuthority::decide(const State& state, const RequestRearm& request, const Moment&, Out<Events>& out) {
   if ((state.rearm_pending && request.key == state.rearm_key) || is_known(state, request.key)) return;
   if (request.by.empty()) return refuse_anonymous(request.key, out);
-  const bool halted = request.scope.kind == ScopeKind::account ? !state.halts.empty() : halt_of(state, request.scope) != nullptr;
+  if (const char* obstacle = request.reset_peak ? obstacle_to_peak_reset(state, request) : nullptr)
+    return deny(request.key, "PEAK_RESET_INVALID", obstacle, out);
+  const bool halted =
+      request.scope.kind == ScopeKind::account ? !state.halts.empty() || state.pause : halt_of(state, request.scope) != nullptr;
   if (!halted)
     return deny(request.key, "NOT_HALTED",
                 request.scope.kind == ScopeKind::account
@@ -402,7 +453,7 @@ void RiskAuthority::decide(const State& state, const RequestRearm& request, cons
                              "The account as a whole is not halted. To resume a source, investor or subscription, specify it.")
                     : worded(state.rules, legacy::scope_not_halted, "There is no halt specific to {}.", text_of(request.scope)),
                 out);
-  out(RearmRequested{request.key, request.by, state.rearm_count + 1, request.reason, request.scope});
+  out(RearmRequested{request.key, request.by, state.rearm_count + 1, request.reason, request.scope, request.reset_peak});
 }
 
 void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, const Moment&, Out<Events>& out) {
@@ -419,9 +470,12 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
                        state.rearm_count, confirm.request),
                 out);
   const bool of_account = state.rearm_scope.kind == ScopeKind::account;
-  if (of_account && (drawdown_exceeded(state) || daily_loss_exceeded(state)))
+  if (of_account && loss_prevents_resume(state))
     return deny(confirm.key, "LOSS_STILL_EXCEEDED", loss_still_exceeded_reason(state), out);
-  out(TradingRearmed{confirm.key, confirm.by, confirm.request, state.rearm_scope});
+  TradingRearmed rearmed{confirm.key, confirm.by, confirm.request, state.rearm_scope};
+  if (state.rearm_resets_peak) rearmed.peak = equity_without_unconfirmed_gains(state);
+  out(std::move(rearmed));
+  if (of_account && state.halts.empty()) return unblock_paused_entries(state, out);  // it was only a pause
   if (state.rules >= 5) cancel_openings(state, confirm.key, state.rearm_scope, out);  // wished while it was halted, and not judged
 }
 

@@ -14,6 +14,7 @@
 //  - A halt stops openings only, outlives restarts, and ends by two commands: RequestRearm answers with a number,
 //    ConfirmRearm repeats it. One operator may do both; they are two commands, so never one entry. A halt in between
 //    voids the request, and while a loss is beyond its limit the confirmation is denied.
+//  - A pause is a daily-loss halt that ends with its UTC day. It cancels no signal: the entries that it denies wait for its end.
 //  - A stop also takes back what works: every halt asks the books of products on which openings may be under way to cancel them,
 //    and so do a strategy that is switched off, a subscription that is made inactive, and FlattenPositions.
 //  - A halt of less than the account denies its own openings, intent by intent and before all rules, and ends by itself.
@@ -41,7 +42,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,

@@ -15,7 +15,8 @@ constexpr auto command_denials = std::to_array<NamedRule>({
     {"NOT_HALTED", "The scope to resume is not halted."},
     {"REARM_NOT_REQUESTED", "No resume request is pending, or a later halt cancelled it."},
     {"REARM_REQUEST_DIFFERS", "The confirmed number is not that of the pending resume request."},
-    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Raise the limit or wait, then resume."},
+    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Reset the peak, raise the limit or wait."},
+    {"PEAK_RESET_INVALID", "A reset of the peak gives no reason, names a scope, or finds no drawdown halt."},
 });
 
 constexpr auto scoped_halts = std::to_array<NamedRule>({
@@ -28,6 +29,8 @@ constexpr auto scoped_halts = std::to_array<NamedRule>({
 constexpr auto risk_alerts = std::to_array<NamedRule>({
     {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
     {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
+    {daily_loss_pause_code, "The daily loss limit was breached, and entries wait until the UTC day ends. It needs no operator."},
+    {"PRICE_UNCONFIRMED", "On the live clock, the price of a held product jumped. It does not count for the peak equity yet."},
     {"GROSS_NOTIONAL_EXCEEDED",
      "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},
     {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
@@ -58,6 +61,8 @@ std::string rules_page() {
       "Exits pass every rule. Open orders of approved batches count toward every exposure of the account and of a source.\n"
       "Amounts are converted to the account's currency. A written put counts by its strike, and a written call by its strike\n"
       "plus its premium. A currency conversion adds no exposure, and passes like an exit.\n\n"
+      "`order_notional_max`, `gross_notional_max` and `daily_loss_max` stand for the amounts in force, which may be\n"
+      "[fractions of equity](../configuration.md#limits-that-follow-the-equity).\n\n"
       "| # | rule | an entry is denied if |\n|---|---|---|\n";
   for (std::size_t i = 0; i < table.size(); ++i)
     page += "| " + std::to_string(i + 1) + " | `" + std::string(table[i].id) + "` | " + std::string(table[i].meaning) + " |\n";

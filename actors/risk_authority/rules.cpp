@@ -67,10 +67,11 @@ string drifting_reason(const BatchCase& asked) {
                 named(asked), asked.product.drift);
 }
 
-Sides limit_missing(const BatchCase& asked) { return if_so(!missing_limits(asked.state.limits).empty()); }
+string unset_limits_of(const RiskState& state) { return missing_limits(limits_at_equity(state.limits, state.equity_limits)); }
+Sides limit_missing(const BatchCase& asked) { return if_so(!unset_limits_of(asked.state).empty()); }
 string limit_missing_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::limits_missing, "Entry orders require all risk limits to be set. Missing: {}.",
-                missing_limits(asked.state.limits));
+                unset_limits_of(asked.state));
 }
 
 // ---- the price and the age ----
@@ -170,12 +171,12 @@ Money order_notional(const BatchCase& asked) {
   return counted_value(asked.product, writes ? asked.net() : abs(asked.net()));
 }
 Sides notional_beyond(const BatchCase& asked) {
-  return net_side(asked, order_notional(asked) > *asked.state.limits.order_notional_max);
+  return net_side(asked, order_notional(asked) > *order_limit(asked.state));
 }
 string notional_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::order_notional_exceeded,
                 "The notional of the net order in {} would be {}. The limit is {}.", named(asked), order_notional(asked),
-                *asked.state.limits.order_notional_max);
+                *order_limit(asked.state));
 }
 
 // The furthest position in the net order's own direction: a reduction of the other side is no offence.
@@ -197,12 +198,12 @@ Money exposed_after(const BatchCase& asked) {
 }
 
 Sides gross_beyond(const BatchCase& asked) {
-  return net_side(asked, exposed_after(asked) > std::max(asked.state.totals.exposed, *asked.state.limits.gross_notional_max));
+  return net_side(asked, exposed_after(asked) > std::max(asked.state.totals.exposed, *gross_limit(asked.state)));
 }
 string gross_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::gross_notional_exceeded,
                 "The account's gross exposure, including open orders, would be {}. The limit is {}.", exposed_after(asked),
-                *asked.state.limits.gross_notional_max);
+                *gross_limit(asked.state));
 }
 
 Sides leverage_beyond(const BatchCase& asked) {
@@ -231,15 +232,22 @@ string drawdown_reason(const BatchCase& asked) {
 }
 
 Sides daily_loss_beyond(const BatchCase& asked) {
-  return if_so(asked.state.halts.contains(daily_loss_halt) || daily_loss_exceeded(asked.state));
+  const RiskState& state = asked.state;
+  return if_so(state.halts.contains(daily_loss_halt) || (!state.equity_limits.daily_loss_halt_ends && daily_loss_exceeded(state)));
 }
 string daily_loss_reason(const BatchCase& asked) {
   if (cites_halt(asked, daily_loss_halt)) return standing_halt_reason(asked, daily_loss_halt);
   return worded(asked.state.rules, legacy::daily_loss_exceeded,
                 "The account has lost {} today (UTC), above the daily loss limit of {}. Entries stay halted until you run `tally "
                 "risk resume`.",
-                daily_loss(asked.state), *asked.state.limits.daily_loss_max);
+                daily_loss(asked.state), *daily_loss_limit(asked.state));
 }
+
+// It comes after the other rules, so that an entry waits only if nothing else denies it.
+Sides paused(const BatchCase& asked) {
+  return if_so(asked.state.pause || (asked.state.equity_limits.daily_loss_halt_ends && daily_loss_exceeded(asked.state)));
+}
+string paused_reason(const BatchCase&) { return "The daily loss limit was exceeded today. The entry waits until 00:00 UTC."; }
 
 // ---- the trade picker: keyed by account ----
 bool keyed_by_source(const BatchCase& asked) { return asked.state.picker_key == PickerKey::account_and_source; }
@@ -379,6 +387,9 @@ constexpr auto table = std::to_array<OpeningRule>({
      "`allow_short` is false, and a subscription would go short while a position is open: its own long, which is still closed, "
      "or that of another subscription.",
      short_entry, short_entry_reason},
+    {daily_loss_pause_code,
+     "The daily loss limit was exceeded today, and `daily_loss_halt_ends` is set. The entry is tried again at 00:00 UTC.", paused,
+     paused_reason},
     {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 

@@ -117,6 +117,8 @@ std::span<const NamedRule> alert_rules();
 
 // The names of the limits that are not set, joined by ", ".
 std::string missing_limits(const RiskLimits& limits);
+// The limits with each fraction converted to an amount at this equity. A limit is missing only if it is not set here.
+RiskLimits limits_at_equity(RiskLimits limits, const EquityLimits& fractions, Money equity = {});
 
 // A limit that cannot be meant: a field of RiskLimits, and what is wrong with it.
 struct InvalidLimit {
@@ -125,6 +127,7 @@ struct InvalidLimit {
 };
 // The first one; none where all make sense.
 std::optional<InvalidLimit> invalid_limit(const RiskLimits& limits);
+std::optional<InvalidLimit> invalid_equity_limit(const EquityLimits& limits);
 
 // What the budgets would be after a change; throws std::invalid_argument with what makes no sense.
 std::vector<SourceBudget> changed_budgets(const RiskState& state, const ChangeBudgets& change);

@@ -109,8 +109,9 @@ struct RetriedProduct {
   Time until;
   bool awaits_reconciliation = false;
   bool awaits_price = false;
+  bool awaits_pause_end = false;
 };
-BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price))
+BOOST_DESCRIBE_STRUCT(RetriedProduct, (), (until, awaits_reconciliation, awaits_price, awaits_pause_end))
 
 // A position at the start of the current day, and the price at which that day's first equity counts it.
 struct OvernightPosition {
@@ -143,6 +144,26 @@ struct EquityCheckpoint {
 };
 BOOST_DESCRIBE_STRUCT(EquityCheckpoint, (), (cause, number, day, equity, peak, amount))
 
+// A price that may be wrong, or in new shares (price_jumps.hpp).
+struct UnconfirmedJump {
+  Price from{};  // the last price that counts
+  Time from_at{};
+  Price to{};
+  Time at{};
+  bool price_agrees = false;
+  bool split_ruled_out = false;
+  std::optional<Time> reported_at{};
+  Time check_at{};  // when the newest price is recorded next
+};
+BOOST_DESCRIBE_STRUCT(UnconfirmedJump, (), (from, from_at, to, at, price_agrees, split_ruled_out, reported_at, check_at))
+
+struct PriceSettings {
+  bool live = false;  // the account runs on the live clock
+  Ratio jump_factor = default_price_jump_factor;
+};
+BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor))
+
+// Boost.Describe takes at most 52 members, so further ones must be grouped.
 struct RiskState {
   RiskLimits limits;
   std::uint64_t limits_version = 0;  // 0: never set
@@ -196,13 +217,21 @@ struct RiskState {
   std::map<InvestorId, IdempotencyKey> withdrawing{};  // immediate withdrawals that the treasury has not accepted yet
   std::optional<PreviousDay> previous_day{};           // only on the live clock
   std::vector<EquityCheckpoint> checkpoints{};         // oldest first
+
+  EquityLimits equity_limits{};
+  Money withdrawn_loss{};       // the part of today's loss that belongs to money that was withdrawn since
+  std::optional<Halt> pause{};  // a daily-loss halt that ends with `day`. It needs no operator, so it is not among `halts`
+  bool rearm_resets_peak = false;
+  PriceSettings prices{};
+  boost::container::flat_map<ProductId, UnconfirmedJump> jumps{};
 };
 BOOST_DESCRIBE_STRUCT(RiskState, (),
                       (limits, limits_version, limits_key, picker_key, budgets_on, budgets, armed, halts, halt_count, rearm_count,
                        rearm_pending, rearm_key, rearm_scope, keys, scoped_halts, switched_off, back_on, subscribers, cash, peak, day, day_start,
                        seen_at, rules, idle, marked_at, day_at, violated, products, totals, sources, unattributed, sweep_at,
                        rejections, reject_alert_at, flatten_is_retry, currencies, foreign_value, rate_age_ms_max, splits,
-                       conversions, retried, unblocked, withdrawing, previous_day, checkpoints))
+                       conversions, retried, unblocked, withdrawing, previous_day, checkpoints, equity_limits, withdrawn_loss,
+                       pause, rearm_resets_peak, prices, jumps))
 
 // Whether a rule asks by source, or may soon: budgets that are not on yet are watched already.
 inline bool asks_by_source(const RiskState& state) {

@@ -3,6 +3,8 @@
 #include "actors/capital.hpp"
 #include "actors/epoch.hpp"
 #include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
+#include "actors/treasury/books.hpp"
 #include "messages/accounting.hpp"
 
 namespace tally {
@@ -10,14 +12,29 @@ namespace tally {
 void start_trading_day(RiskState& state, std::int64_t day) {
   if (auto& previous = state.previous_day) {
     if (day > state.day)
-      *previous = {state.day, daily_loss(state), daily_loss_exceeded(state) ? std::nullopt : state.limits.daily_loss_max};
+      *previous = {state.day, daily_loss(state),
+                   state.pause || daily_loss_exceeded(state) ? std::nullopt : daily_loss_limit(state)};
     previous->positions.clear();
     for (const auto& [id, product] : state.products)
       if (product.position != Quantity{} && !product.is_pair())
         previous->positions[id] = {product.position, product.mark, product.mark_at};
+    for (const auto& [id, jump] : state.jumps)
+      if (const ProductRisk& product = state.products.at(id); gains_by_jump(state, product, jump.from, product.mark))
+        previous->positions[id] = {product.position, jump.from, jump.from_at};
   }
+  if (day > state.day) state.pause.reset();
   state.day = day;
-  state.day_start = equity(state);
+  state.day_start = equity_without_unconfirmed_gains(state);
+  state.withdrawn_loss = {};
+}
+
+void start_pause(RiskState& state, const TradingHalted& halted) {
+  if (utc_day_number(*halted.until) <= state.day) {  // a late close has caused it
+    if (state.previous_day) state.previous_day->loss_max.reset();
+    return;
+  }
+  state.pause = Halt{halted.key, halted.by, halted.reason};
+  if (*halted.until <= state.seen_at) start_trading_day(state, state.day + 1);
 }
 
 void take_late_close(RiskState& state, ProductId product, Price price, Time at) {
@@ -28,15 +45,22 @@ void take_late_close(RiskState& state, ProductId product, Price price, Time at) 
   if (found == previous.positions.end() || at <= found->second.mark_at) return;
   OvernightPosition& held = found->second;
   const ProductRisk& terms = state.products.at(product);
+  const bool in_doubt = state.jumps.contains(product) || is_price_jump(price, terms.mark, state.prices.jump_factor);
+  if (in_doubt && gains_by_jump(state, terms, held.mark, price)) return;
   const Money move = notional(price - held.mark, held.position, terms.multiplier);
   const Money gain = terms.currency.empty() ? move : in_account_currency(move, terms.rate);
   held.mark = price;
   held.mark_at = at;
-  state.day_start += gain;
   if (day > previous.day && !previous_day_loss_exceeded(state)) {  // the days of an outage arrive one by one
     previous.day = day;
     previous.loss = {};
-    previous.loss_max = state.limits.daily_loss_max;
+    previous.loss_max = daily_loss_limit(state);
+  }
+  const bool was_exceeded = at < terms.mark_at && daily_loss_exceeded(state);
+  state.day_start += gain;
+  if (state.pause && was_exceeded && !daily_loss_exceeded(state)) {  // the loss was not today's, and has been reported
+    state.pause.reset();
+    previous.loss_max.reset();
   }
   if (day == previous.day) previous.loss -= gain;
   if (state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"))) previous.loss_max.reset();

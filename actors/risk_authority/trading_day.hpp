@@ -14,6 +14,9 @@ void start_trading_day(RiskState& state, std::int64_t day);
 // Does nothing unless the price is from before the current day, and newer than the one that the day began with.
 void take_late_close(RiskState& state, ProductId product, Price price, Time at);
 
+// Records a daily-loss halt that ends at `halted.until`.
+void start_pause(RiskState& state, const TradingHalted& halted);
+
 void convert_overnight_position(RiskState& state, const RecentSplit& split);
 
 bool previous_day_loss_exceeded(const RiskState& state);

@@ -80,6 +80,7 @@ void Signal::decide(const State& state, const DeadlineReached& deadline, const M
                  {},
                  moment.now};
   due.subscriptions.assign(retries.waiting.begin(), retries.waiting.end());
+  apply_quote(state, due.subscriptions, moment, out);
   out(std::move(due));
 }
 

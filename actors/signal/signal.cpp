@@ -45,6 +45,11 @@ SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, 
 
 }  // namespace
 
+void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
+                 Out<Signal::Events>& out) {
+  if (moment.rules >= 8 && state.quote) out(QuoteApplied{ProductId(moment.self), *state.quote, state.tick, subscriptions, moment.now});
+}
+
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
   if (moment.rules < 6 || !state.terms || state.owners.empty()) return;
   ProductTermsApplied terms = next_terms(state, product.product);
@@ -80,6 +85,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   SignalReceived received = priced_signal(state, ask, moment);
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
     received.subscriptions.assign(it->second.begin(), it->second.end());
+  if (ask.direction.value != 0) apply_quote(state, received.subscriptions, moment, out);
   out(std::move(received));
 }
 
@@ -99,6 +105,7 @@ void Signal::decide(const State& state, const LateEntryRequested& request, const
   const Time opens_at = std::max(moment.now, state.retries.opens_at.value_or(moment.now));  // the wait begins then
   const EntryWindow window{moment.now, request.expires_at + (opens_at - moment.now)};
   const SendSignal repeated{request.key, request.source, request.product, direction, stop_loss_ratio, false, window};
+  apply_quote(state, {request.subscription}, moment, out);
   out(LateEntryGranted{request.key, request.subscription, priced_signal(state, repeated, moment)});
 }
 
@@ -118,6 +125,7 @@ void Signal::evolve(State& state, const PositionsConverted& converted) {
 
 void Signal::evolve(State& state, const ProductDefined& product) {
   state.lot = product.lot;
+  state.tick = product.tick;
   state.multiplier = multiplier_of(product);
   state.is_pair = !product.base_currency.empty();
   if (state.terms || !product.currency.empty() || product.margin || product.contract) {

@@ -20,12 +20,12 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 4;
+  static constexpr int reducer_version = 5;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
-                        DeadlineReached, LateEntryRequested>;
+                        DeadlineReached, LateEntryRequested, QuoteCaptured>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted>;
+                        LateEntryGranted, QuoteApplied>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -64,6 +64,8 @@ struct Signal {
     bool is_pair = false;
     boost::container::flat_map<SignalSourceId, Said> directions{};  // the last signal of each source that is not flat
     Retries retries{};
+    Price tick{};
+    std::optional<BrokerQuote> quote{};  // captured, and not yet passed on
   };
 
   static void watches(const State& state, PriceWatch& out);
@@ -87,6 +89,8 @@ struct Signal {
   static void evolve(State& state, const SignalReceived& signal);
   static void evolve(State& state, const PositionsConverted& converted);
   static void evolve(State& state, const ProductTermsApplied& applied) { state.terms_applied = applied.number; }
+  static void evolve(State& state, const QuoteCaptured& captured) { state.quote = captured.quote; }
+  static void evolve(State& state, const QuoteApplied&) { state.quote.reset(); }
   static void evolve(State&, const CommandDenied&) {}
   static void evolve(State&, const LateEntryGranted&) {}
   static void evolve(State& state, const EntryDeferred& deferred);
@@ -102,6 +106,10 @@ BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
-                       terms_applied, is_pair, directions, retries))
+                       terms_applied, is_pair, directions, retries, tick, quote))
+
+// Passes the captured quote on, if there is one. It precedes the event that makes these subscriptions size their entries.
+void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
+                 Out<Signal::Events>& out);
 
 }  // namespace tally

@@ -134,6 +134,15 @@ Quantity held(const Subscription::State& state) {
   return below_a_lot || state.position == state.dust ? Quantity{} : state.position;
 }
 
+bool is_incomplete_entry(const Subscription::State& state) {
+  return held(state) != Quantity{} && !unwanted(state) && state.entry_size != Quantity{} &&
+         state.entry_size - abs(state.position) >= state.lot;
+}
+
+bool is_partial_entry(const Subscription::State& state) {
+  return is_incomplete_entry(state) && abs(state.position).units() * 10 < state.entry_size.units() * 9;
+}
+
 bool held_flat(const Subscription::State& state) { return state.heard && state.heard->direction.value == 0; }
 
 bool unwanted(const Subscription::State& state) {

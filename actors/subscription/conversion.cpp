@@ -65,7 +65,7 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
     out(IntentReleased{intent_id(moment, state.conversion->number), returned.batch.product, unfilled, returned.rule,
                        returned.reason});
     const bool for_entry = state.stage == Subscription::Stage::converted && !works(state) && !state.withdrawal;
-    if (for_entry && defer_entry(state, returned.rule, returned.reason, {}, moment, out)) return;
+    if (for_entry && defer_entry(state, returned.rule, returned.reason, {}, moment, out, returned.cause)) return;
     out(AlertTriggered{rules::conversion_failed, Severity::warning, std::string(moment.self.text()),
                        "a conversion of " + abs(unfilled).text() + ' ' + state.currency + " was not filled: " + returned.reason,
                        moment.now});

@@ -1,6 +1,7 @@
 // The size of a subscription's entry, and the reasons for refusing one.
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -12,10 +13,6 @@ Sized refused_entry(RuleId rule, const char* reason) { return {{}, rule, reason}
 
 Ratio entry_leverage(const State& state) {
   return state.allows_credit ? state.terms.leverage_max : std::min(state.terms.leverage_max, Subscription::cash_entry_share);
-}
-
-Money in_product_currency(const State& state, Money amount) {
-  return state.foreign ? in_foreign_currency(amount, state.foreign->rate) : amount;
 }
 
 // The terms with their amounts in the product's currency.
@@ -45,7 +42,22 @@ Opening opening_of(const State& state, Price price, Money capital) {
 Quantity within_split_size(const State& state, Quantity size) {
   const Subscription::Heard& signal = *state.heard;
   if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
-  return std::min(size, Quantity::from_units(signal.split_size.units() / state.lot.units() * state.lot.units()));
+  return std::min(size, in_whole_lots(state, signal.split_size));
+}
+
+// An entry that waited for a quote keeps its size, as an order that waited at the broker would.
+Quantity attempt_size(const State& state, const Opening& opening, bool will_convert) {
+  const Subscription::Heard& signal = *state.heard;
+  const Quantity size = signal.uncapped_size != Quantity{} ? in_whole_lots(state, signal.uncapped_size)
+                                                           : size_of(opening, sizing_terms(state, will_convert));
+  return signal.funded_size == Quantity{} ? size : std::min(size, in_whole_lots(state, signal.funded_size));
+}
+
+Sized capped_entry(const State& state, const IntentCreated& intent, const Sized& sized) {
+  if (!sized.rule.empty()) return sized;
+  const Quantity quantity = within_cash(state, intent, sized.quantity);
+  if (quantity != Quantity{}) return {quantity, {}};
+  return refused_entry(rules::below_min_lot, "the subscription's cash does not pay for one lot and its fee at the current price");
 }
 
 }  // namespace
@@ -89,7 +101,7 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
     const Opening opening = opening_of(state, price, capital);
     if (opening.margin_per_lot > opening.virtual_capital)
       return refused_entry(rules::margin_insufficient, "the subscription's equity does not cover the margin of one lot");
-    const Quantity size = within_split_size(state, size_of(opening, sizing_terms(state, will_convert)));
+    const Quantity size = within_split_size(state, attempt_size(state, opening, will_convert));
     if (size == Quantity{})
       return refused_entry(rules::below_min_lot,
                            worded(moment.rules, legacy::size_below_lot, "the position size is less than one lot"));
@@ -100,7 +112,15 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   }
 }
 
-void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out) {
+void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped, const Moment& moment, Outlet& out) {
+  const IntentId id = intent.intent;
+  if (const auto wait = quote_wait(state, intent, uncapped.quantity, moment)) {  // the exit of a reversal does not wait
+    const Quantity target = intent.target + uncapped.quantity;
+    out(std::move(intent));
+    out(IntentReleased{id, state.product, {}, wait->obstacle, std::string(temporary_obstacle(wait->obstacle)->text)});
+    return emit_deferral(state, wait->obstacle, target, wait->retry_at, wait->expires_at, moment, out);
+  }
+  const Sized sized = capped_entry(state, intent, uncapped);
   intent.open = sized.quantity;
   intent.target += sized.quantity;
   if (sized.rule.empty()) {
@@ -108,7 +128,6 @@ void emit_entry(const State& state, IntentCreated intent, const Sized& sized, co
     intent.entry = state.entry;
     intent.expires_at = expiry_in_book(state, moment);
   }
-  const IntentId id = intent.intent;
   out(std::move(intent));
   // A refused entry is recorded with its reason. The book ignores an intent of zero.
   if (sized.rule.empty()) return;

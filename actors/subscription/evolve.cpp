@@ -55,6 +55,9 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
   state.multiplier = fill.multiplier;
   state.flat_retries = 0;
   state.rejection.clear();
+  if (const int wanted = state.heard ? state.heard->direction.value : 0;
+      sign(fill.quantity) != wanted || (sign(state.position) == wanted && abs(state.position) >= state.entry_size))
+    state.entry_size = {};
   wishes::note_position(state, before, stop_loss_ratio);
   if (state.pending && sign(held(state)) == state.heard->direction.value && abs(state.position) >= abs(state.pending->target))
     state.pending.reset();  // a late fill completed it
@@ -78,6 +81,8 @@ bool needs_entry(const State& state, Direction direction) {
 std::optional<Time> entry_expiry(const State& state, const SignalReceived& signal) {
   if (signal.direction.value == 0) return std::nullopt;
   if (signal.roll && state.rolled_expiry) return state.rolled_expiry;
+  const bool is_paused = state.pending && state.pending->obstacle.text() == daily_loss_pause_code;
+  if (is_paused && signal.direction == state.heard->direction) return state.heard->expires_at;
   if (state.slot) return (signal.window ? signal.window->from : signal.received_at) + GroupTiming{}.exit_wait_ms * ns_per_ms;
   return signal.window ? std::optional(signal.window->until) : std::nullopt;
 }
@@ -128,6 +133,8 @@ std::string broker_rejection(const IntentReleased& released) {
 void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
   wishes::end_pending_entry(state, why.rule, {});
   state.missed = std::move(why);
+  state.entry_size = {};
+  state.entry_accepted = false;
   state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
   state.flat_retries = 0;
   state.rolling = false;
@@ -147,6 +154,7 @@ void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
   state.source = updated.source;
   state.product = updated.product;
   state.terms = updated.terms;
+  if (state.heard) state.heard->uncapped_size = {};
   state.entry = updated.entry;
   state.loss_limit = updated.loss_limit;
   state.version = updated.version;
@@ -181,14 +189,20 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   else state.rolled_expiry.reset();
   if (state.pending && (!expires_at || signal.direction != state.heard->direction || state.stage != Stage::none))
     state.pending.reset();
-  if (!signal.roll) state.missed.reset();
+  const bool keeps_entry = state.heard && !exits && !needs_entry(state, signal.direction) && signal.direction == state.heard->direction;
+  if (!keeps_entry) {
+    state.entry_size = {};
+    state.entry_accepted = false;
+  }
+  if (!is_incomplete_entry(state)) state.rejection.clear();
+  if (!signal.roll && !is_incomplete_entry(state)) state.missed.reset();
+  if (state.quoted_at < signal.received_at) state.quote.reset();
   state.failures.clear();
   state.heard = Heard{signal.key,         signal.direction, signal.stop_loss_ratio, signal.mark,
                       signal.mark_source, signal.mark_at,   signal.received_at};
   state.heard->while_inactive = !state.terms.active;
   state.heard->expires_at = expires_at;
   state.heard->has_window = signal.window.has_value();
-  state.rejection.clear();
   state.heard->arrived_expired = expires_at && signal.received_at > *expires_at;
   state.flat_retries = 0;
   if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
@@ -209,6 +223,10 @@ void Subscription::evolve(State& state, const FillSplit& split, Row row) {
   const SplitRow& mine = split.rows.at(row.index);
   if (!split.base_currency.empty()) return settle_conversion(state, mine);
   if (!is_whole_lots(state, mine.quantity)) state.pays_in_kind = true;
+  if (state.quote) {
+    state.traded_notional += abs(notional(split.price, mine.quantity, multiplier_of(split)));
+    state.traded_fees += mine.fee;
+  }
   settle(state, mine, split.currency, {mine.quantity, split.price, multiplier_of(split), split.execution, split.at});
   see_price(state, split.price, "fill", split.at);
 }
@@ -226,6 +244,7 @@ void Subscription::evolve(State& state, const WithdrawalRequested& request, Row 
   const WithdrawalRow& mine = request.rows.at(row.index);
   state.withdrawal = Withdrawal{request.key, mine.amount, {}, request.minimum_unit, 0};
   wishes::end_pending_entry(state, rules::withdrawal, rules::withdrawal_text);
+  state.entry_size = {};
   if (held(state) != Quantity{}) state.missed = MissedEntry{rules::withdrawal, rules::withdrawal_text};
   see_price(state, mine.mark, "withdrawal", request.at);
   if (row.index < request.rates.size()) see_rate(state, request.rates[row.index]);
@@ -294,7 +313,10 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
     state.stage = Stage::none;
     if (state.slot) state.slot->granted = false;
   }
-  if (created.open != Quantity{}) state.pending.reset();
+  if (created.open != Quantity{}) {
+    state.pending.reset();
+    if (state.heard && state.heard->funded_size == Quantity{}) state.entry_size = abs(created.target);
+  }
   state.intent = Intent{};
   state.intent->number = created.intent.number;
   state.intent->reason = created.reason;
@@ -308,6 +330,8 @@ void Subscription::evolve(State& state, const IntentReleased& released) {
   if (wishes::is_conversion(state, released.intent)) return;
   const bool unsized = released.quantity == Quantity{};
   if (unsized) state.pending.reset();
+  const bool got_all = released.rule == given_back::kept_as_fee || (unsized && released.rule == rules::below_min_lot);
+  if (got_all && state.heard && state.heard->funded_size == Quantity{}) state.entry_size = {};
   state.rejection = broker_rejection(released);
   const bool is_entry = wishes::opens(*state.intent) && state.heard && sign(state.intent->open) == state.heard->direction.value;
   // A temporary obstacle does not explain why a cancelled entry stays missed.
@@ -332,6 +356,7 @@ void Subscription::evolve(State& state, const IntentCancelRequested& request) {
 void Subscription::evolve(State& state, const CapitalReleased& released) {
   state.cash -= released.amount;
   if (released.investor != state.investor) return;
+  if (state.heard) state.heard->uncapped_size = {};
   if (!state.withdrawal || state.withdrawal->key != released.key) {
     if (!state.slot) state.answered.remember({{}, released.key}, released.at, released.amount);
     return;

@@ -9,6 +9,20 @@ namespace {
 
 ScopedKey late_entry_key(const IdempotencyKey& key) { return {Symbol("enter"), key}; }
 
+void accept_missed_entry(const Subscription::State& state, const EnterLate& command, const Moment& moment, wishes::Outlet& out) {
+  if (unwanted(state) && wishes::closable(state, held(state)))
+    return deny(command.key, "EXIT_INCOMPLETE", "a missed exit cannot be accepted. See its cause with `tally status`", out);
+  if (wishes::works(state))
+    return deny(command.key, "ORDER_OPEN", "the subscription has an open order. Retry when it has ended", out);
+  if (!state.heard || held_flat(state) || (held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state)))
+    return deny(command.key, "NOTHING_MISSED", "the subscription has missed no entry. See `tally subscription mismatches`", out);
+  out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
+}
+
+bool can_complete_entry(const Subscription::State& state, const Moment& moment) {
+  return moment.rules >= 8 && !wishes::works(state) && is_incomplete_entry(state);
+}
+
 }  // namespace
 
 void Subscription::decide(const State& state, const EnterLate& command, const Moment& moment, Out<Events>& out) {
@@ -16,6 +30,7 @@ void Subscription::decide(const State& state, const EnterLate& command, const Mo
   if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
   if (state.investor.empty())
     return deny(command.key, "UNKNOWN_SUBSCRIPTION", "there is no subscription of this name. See `tally subscription list`", out);
+  if (command.accept) return accept_missed_entry(state, command, moment, out);
   if (command.wait_ms < 0 || command.wait_ms > entry_wait_ms_max)
     return deny(command.key, "WAIT_OUT_OF_RANGE", "the wait must be between 0 and 30 days", out);
   if (!state.terms.active)
@@ -26,18 +41,30 @@ void Subscription::decide(const State& state, const EnterLate& command, const Mo
   if (moment.since < moment.now)
     return deny(command.key, "STALE", "the command waited for a stopped entity. Send it again if you still want the entry", out);
 
-  const Quantity expected = wishes::works(state) ? state.position + outstanding(state) : held(state);
+  Quantity expected = wishes::works(state) ? state.position + outstanding(state) : held(state);
+  if (can_complete_entry(state, moment)) expected = {};
   out(LateEntryRequested{command.key, command.subscription, state.source, state.product,
                          Direction{static_cast<std::int8_t>(sign(expected))}, moment.now + command.wait_ms * ns_per_ms});
 }
 
 void Subscription::decide(const State& state, const LateEntryGranted& granted, const Moment& moment, Out<Events>& out) {
-  decide(state, granted.signal, moment, out);
+  if (!can_complete_entry(state, moment)) return decide(state, granted.signal, moment, out);
+  if (!wishes::enforce_loss_limit(state, moment, out)) wishes::retry_entry(state, state.entry_size, moment, out);
 }
 
 void Subscription::evolve(State& state, const LateEntryGranted& granted) {
   state.answered.remember(late_entry_key(granted.key), granted.signal.received_at, Money{});
   evolve(state, granted.signal);
+  state.entry_accepted = false;
+}
+
+void Subscription::evolve(State& state, const MissedEntryAccepted& accepted) {
+  const MissedEntry why{RuleId("ACCEPTED"), "an operator accepted the missed entry"};
+  state.answered.remember(late_entry_key(accepted.key), accepted.at, Money{});
+  wishes::end_pending_entry(state, why.rule, {});
+  state.stage = Stage::none;
+  state.missed = why;
+  state.entry_accepted = true;
 }
 
 }  // namespace tally

@@ -4,11 +4,14 @@
 //
 // Only released quantity is retried, so an order in doubt never is. A group's member keeps its slot and its capital meanwhile.
 #include <algorithm>
+#include <array>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/epoch.hpp"
 #include "actors/resolved_order.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace wishes {
@@ -27,15 +30,43 @@ bool must_wait_for_exit(const State& state) {
   return works(state) || converting(state) || state.withdrawal || exits_first;
 }
 
-void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, Time retry_at, const Moment& moment,
-                   Outlet& out) {
-  const Time expires_at = *state.heard->expires_at;
+// The target of the next attempt after the broker has reported insufficient funds; none if the entry gives up.
+std::optional<Quantity> smaller_target(const State& state, Quantity target) {
+  constexpr std::array percent_kept{98, 95, 90, 75};  // of the rejected quantity
+  const std::uint32_t failures = failures_of(state, order_obstacle::insufficient_funds);
+  if (failures >= percent_kept.size()) return std::nullopt;
+  const Quantity filled = sign(held(state)) == sign(target) ? state.position : Quantity{};
+  const Quantity rest = in_whole_lots(state, Quantity::from_units((target - filled).units() * percent_kept[failures] / 100));
+  return rest == Quantity{} ? std::nullopt : std::optional(filled + rest);
+}
+
+// Keeps the size of an entry that waits for a quote, unless a later obstacle has outdated the price that it was sized with.
+void note_deferred_size(State& state, const EntryDeferred& deferred) {
+  Subscription::Heard& signal = *state.heard;
+  const std::string_view code = deferred.obstacle.text();
+  const bool awaits_open =
+      code == order_obstacle::market_closed && state.quote && state.intent && state.intent->open == Quantity{};
+  if (awaits_open && state.quote->status == QuoteStatus::queueing) signal.awaited_open = deferred.retry_at;
+  if (awaits_open || code == quote_missing_code) signal.uncapped_size = abs(deferred.target);
+  if (code == order_obstacle::insufficient_funds) signal.funded_size = abs(deferred.target);
+  if (code == daily_loss_pause_code || temporary_obstacle(deferred.obstacle)->awaits == EntryObstacle::Awaits::price)
+    signal.uncapped_size = {};
+  if (code != quote_missing_code && failures_of(state, quote_missing_code) >= quote_waits_max)
+    state.failures[RuleId(quote_missing_code)] = quote_waits_max - 1;  // each attempt requests a quote at least once
+}
+
+// follow_up() reports it.
+void note_cancellation(State& state, const RuleId& rule) { state.cancelled = {{{}, state.product, state.heard->key, rule}}; }
+
+}  // namespace
+
+void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, Time retry_at, Time expires_at,
+                   const Moment& moment, Outlet& out) {
   out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, state.heard->key, obstacle, target,
                     std::min(retry_at, expires_at), expires_at, moment.now});
 }
 
-// A part of the entry may have been filled. The position then grows to the smaller of its old and its new size.
-void retry_entry(const State& state, const Moment& moment, Outlet& out) {
+void retry_entry(const State& state, Quantity target, const Moment& moment, Outlet& out) {
   IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
   Sized sized = size_entry(state, state.price, intent.virtual_capital, is_stale(*state.heard, moment), moment);
   if (sign(held(state)) != state.heard->direction.value) {
@@ -44,7 +75,7 @@ void retry_entry(const State& state, const Moment& moment, Outlet& out) {
   }
   intent.target = state.position;
   if (sized.rule.empty()) {
-    const Quantity missing = std::min(abs(sized.quantity), abs(state.pending->target)) - abs(state.position);
+    const Quantity missing = std::min(abs(sized.quantity), abs(target)) - abs(state.position);
     const Int128 lots = missing.units() / state.lot.units();
     sized.quantity = Quantity::from_units(lots * state.lot.units() * sign(state.position));
     if (lots <= 0) sized = {{}, rules::below_min_lot, "the rest of the entry is less than one lot at the current price"};
@@ -52,38 +83,49 @@ void retry_entry(const State& state, const Moment& moment, Outlet& out) {
   emit_entry(state, std::move(intent), sized, moment, out);
 }
 
-// follow_up() reports it.
-void note_cancellation(State& state, const RuleId& rule) { state.cancelled = {{{}, state.product, state.heard->key, rule}}; }
-
-}  // namespace
-
 void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out) {
   out(EntryExpired{SubscriptionId(moment.self), state.product, state.heard->key, obstacle});
 }
 
 bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment,
-                 Outlet& out) {
-  if (!keeps_entries_pending(moment.rules) || !state.heard || !state.heard->expires_at || !state.terms.active || state.ended)
+                 Outlet& out, OrderCause cause) {
+  if (!keeps_entries_pending(moment.rules) || !state.heard || state.heard->is_final || !state.terms.active || state.ended)
     return false;
-  const EntryObstacle* obstacle = temporary_obstacle(rule, reason);
+  const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
   if (!obstacle) return false;
   const RuleId code(obstacle->code);
-  if (moment.now >= *state.heard->expires_at) {
+  Time retry_at = moment.now + obstacle->delay_ns(failures_of(state, obstacle->code));
+  std::optional<Time> expires_at = state.heard->expires_at;
+  if (obstacle->code == daily_loss_pause_code) {  // the market may be closed when the pause ends
+    retry_at = Time{(utc_day_number(moment.now) + 1) * ns_per_day};
+    expires_at = std::max(expires_at, std::optional(retry_at + longest_closure_ns));
+  } else if (obstacle->code == order_obstacle::insufficient_funds) {
+    const std::optional<Quantity> smaller = smaller_target(state, target);
+    if (!smaller) return false;
+    target = *smaller;
+    expires_at = std::max(expires_at, std::optional(moment.now + short_wait_ns));
+  }
+  if (!expires_at) return false;
+  if (moment.now >= *expires_at) {
     expire_entry(state, code, moment, out);
     return false;
   }
-  const auto failed = state.failures.find(code);
-  emit_deferral(state, code, target, moment.now + obstacle->delay_ns(failed == state.failures.end() ? 0 : failed->second), moment,
-                out);
+  emit_deferral(state, code, target, retry_at, *expires_at, moment, out);
   return true;
 }
 
-void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out) {
+void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out,
+                          OrderCause cause) {
   const Subscription::Intent& intent = *state.intent;
-  if (!opens(intent) || intent.cancelling || !state.heard || sign(intent.open) != state.heard->direction.value) return;
+  const bool paused = intent.paused && !intent.newer_signal;
+  if (!opens(intent) || (intent.cancelling && !paused) || !state.heard || sign(intent.open) != state.heard->direction.value)
+    return;
   if (rule == rules::entry_expired && !intent.newer_signal) return expire_entry(state, {}, moment, out);
   const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
-  defer_entry(state, rule, reason, state.position + rest, moment, out);
+  if (paused)
+    defer_entry(state, RuleId(daily_loss_pause_code), {}, state.position + rest, moment, out);
+  else
+    defer_entry(state, rule, reason, state.position + rest, moment, out, cause);
 }
 
 // A renewed order and a group's entry after a holiday are created after the signal's expiry.
@@ -102,7 +144,7 @@ void withdraw_intent(const State& state, const Moment& moment, Outlet& out) {
 bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::PendingEntry& pending = *state.pending;
   if (pending.obstacle.text() != exit_open_code || pending.retry_at <= moment.now || must_wait_for_exit(state)) return false;
-  emit_deferral(state, pending.obstacle, pending.target, moment.now, moment, out);
+  emit_deferral(state, pending.obstacle, pending.target, moment.now, *state.heard->expires_at, moment, out);
   return true;
 }
 
@@ -110,7 +152,11 @@ void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
   if (state.pending || state.rolled_expiry) note_cancellation(state, rule);
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
-  if (state.heard) state.heard->expires_at.reset();
+  if (state.intent) state.intent->paused = false;
+  if (state.heard) {
+    state.heard->expires_at.reset();
+    state.heard->is_final = true;
+  }
   state.rolled_expiry.reset();
   state.pending.reset();
 }
@@ -135,6 +181,12 @@ void note_released_entry(State& state, const IntentReleased& released) {
 
 void convert_waiting_entry(State& state, const PositionsConverted& split) {
   const auto convert = [&](Quantity& size) { size = Quantity::from_units(size.units() * split.new_shares / split.old_shares); };
+  convert(state.entry_size);
+  if (state.heard) {
+    convert(state.heard->uncapped_size);
+    convert(state.heard->funded_size);
+  }
+  if (state.quote) state.quote->price = price_after_split(state.quote->price, split.new_shares, split.old_shares);
   if (state.pending) {
     convert(state.pending->target);
     state.heard->split_size = abs(state.pending->target);
@@ -152,8 +204,7 @@ void renew_entry_after_split(const State& state, const Moment& moment, Outlet& o
   if (moment.now < *signal.expires_at) {
     defer_entry(state, RuleId(split_code), {}, target, moment, out);
   } else if (const Time until = signal.at + longest_closure_ns; moment.now + ns_per_s < until && !state.ended) {
-    out(EntryDeferred{SubscriptionId(moment.self), state.deferrals + 1, state.product, signal.key, RuleId(split_code), target,
-                      moment.now + ns_per_s, until, moment.now});
+    emit_deferral(state, RuleId(split_code), target, moment.now + ns_per_s, until, moment, out);
   }
 }
 
@@ -166,7 +217,7 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
     expire_entry(state, state.pending->obstacle, moment, out);
   } else if (state.pending) {
     if (enforce_loss_limit(state, moment, out)) return;
-    if (!must_wait_for_exit(state)) return retry_entry(state, moment, out);
+    if (!must_wait_for_exit(state)) return retry_entry(state, state.pending->target, moment, out);
     // The book then reports the end of the exit.
     if (defer_entry(state, RuleId(exit_open_code), {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
   }
@@ -176,6 +227,7 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
 // A halt reaches the book directly. follow_up() frees the slot.
 void Subscription::decide(const State& state, const EntriesCancelled& cancelled, const Moment& moment, Out<Events>& out) {
   using namespace wishes;
+  if (works(state) && state.intent->paused) return supersede_intent(state, moment, out);
   if (cancelled.rule == rules::withdrawal && works(state) && opens(*state.intent) && state.heard->has_window)
     withdraw_intent(state, moment, out);
 }
@@ -187,6 +239,7 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
   see_price(state, due.mark, due.mark_source, due.mark_at);
   if (!state.currency_differs) see_rate(state, rate_or_zero(due.rate));
   state.lot = due.lot;
+  if (state.quoted_at < due.at) state.quote.reset();
   if (!stages_entries(state) || closable(state, held(state)) || must_wait_for_exit(state) ||
       has_lapsed(*state.heard, due, due.at))
     return;
@@ -198,7 +251,9 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.deferrals = deferred.number;
   if (is_for_exit(deferred)) return;
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
-  state.heard->renewed = state.heard->renewed || state.heard->expires_at < deferred.expires_at;
+  // A later extension, such as the wait for a quote, replaces the renewal.
+  if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle.text() == split_code;
+  wishes::note_deferred_size(state, deferred);
   state.heard->expires_at = deferred.expires_at;
   state.stage = Stage::none;
   ++state.failures[deferred.obstacle];
@@ -208,6 +263,7 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
 void Subscription::evolve(State& state, const EntryExpired& expired) {
   state.pending.reset();
   state.heard->expires_at.reset();
+  state.heard->is_final = true;
   if (const EntryObstacle* obstacle = temporary_obstacle(expired.obstacle))
     state.missed = MissedEntry{rules::entry_expired, "the entry expired. Last obstacle: " + std::string(obstacle->text)};
   else if (state.missed && state.missed->rule == rules::entry_expired && state.missed->reason.empty())
@@ -215,6 +271,11 @@ void Subscription::evolve(State& state, const EntryExpired& expired) {
 }
 
 void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
+  if (cancelled.rule.text() == daily_loss_pause_code) {
+    const bool rests = state.entry && state.entry->type != OrderType::market;
+    if (rests && wishes::works(state) && wishes::opens(*state.intent) && !state.intent->cancelling) state.intent->paused = true;
+    return;
+  }
   const char* reason = cancelled.rule == rules::withdrawal ? rules::withdrawal_text
                                                            : "a halt, a flatten or a switched-off strategy cancelled the entry";
   if (state.stage != Stage::none || wishes::works(state)) state.missed = MissedEntry{cancelled.rule, reason};

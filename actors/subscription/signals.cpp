@@ -34,9 +34,13 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
                      std::string(moment.self.text()), text, moment.now});
 }
 
-void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, const Moment& moment, Outlet& out) {
-  const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason) : nullptr;
-  alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
+void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
+                      Outlet& out) {
+  const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason, cause) : nullptr;
+  // After a start or a wake, the broker is not connected yet. The status reports an exit that stays open.
+  const bool still_waits = moment.rules >= 8 && obstacle && obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state);
+  if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
+    alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
   const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
@@ -92,6 +96,7 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (moment.rules >= 6) {
     intent.virtual_capital -= released;
     intent.open = affordable_part(state, intent.open, state.position + intent.close, intent.virtual_capital);
+    intent.open = within_cash(state, intent, intent.open);
   }
   intent.target = state.position + intent.close + intent.open;
   if (intent.open != Quantity{}) {
@@ -175,7 +180,8 @@ void retry_exit(const State& state, const Moment& moment, Outlet& out) {
   close_position(state, held_flat(state) ? IntentReason::forced_flat : IntentReason::signal, moment, out);
 }
 
-void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out) {
+void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out,
+                  OrderCause cause) {
   const Subscription::Intent& over = *state.intent;
   const bool again = why == given_back::ask_again;
   const bool by_market = !again && why != given_back::openings_stopped && why != given_back::stale;
@@ -193,7 +199,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
                                                                   : IntentReason::late_fill;
     if (!refused) return close_position(state, reason, moment, out);
     if (state.withdrawal) finish_withdrawal(state, moment, out);  // which does not wait for a market that refuses
-    return retry_flat_later(state, why, text, moment, out);
+    return retry_flat_later(state, why, text, cause, moment, out);
   }
   if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
@@ -255,16 +261,16 @@ void Subscription::decide(const State& state, const IntentsReturned& returned, R
   if (back.unfilled == Quantity{} && working != Quantity{}) {  // what ended it was set aside by an operator
     out(IntentReleased{back.intent, state.product, working, returned.rule,
                        worded(moment.rules, legacy::intent_not_open, "the intent no longer has an open order")});
-    return after_intent(state, returned.rule, returned.reason, moment, out);
+    return after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);
   }
   // A late fill of what comes back may stand in the same entry, and is folded already.
   const Quantity unfilled = abs(back.unfilled) < abs(working) ? back.unfilled : working;
   TALLY_ASSERT(unfilled == Quantity{} || sign(back.unfilled) == sign(working));
   if (unfilled != Quantity{}) {
     out(IntentReleased{back.intent, state.product, unfilled, returned.rule, returned.reason});
-    defer_released_entry(state, returned.rule, returned.reason, moment, out);
+    defer_released_entry(state, returned.rule, returned.reason, moment, out, returned.cause);
   }
-  if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out);
+  if (unfilled == working) after_intent(state, returned.rule, returned.reason, moment, out, returned.cause);
 }
 
 void Subscription::decide(const State& state, const DriftResolved&, const Moment& moment, Out<Events>& out) {

@@ -20,10 +20,14 @@ void emit_staged_entry(const State& state, const Sized& sized, const Moment& mom
 }
 
 // The foreign cash to buy so that the entry borrows none. Shorts and margined products pay no notional.
-Quantity purchase_for_entry(const State& state, Quantity entry) {
+Quantity purchase_for_entry(const State& state, Quantity entry, const Moment& moment) {
   if (entry <= Quantity{} || state.margin) return {};
+  const IntentCreated intent = next_intent(state, moment, IntentReason::signal, state.heard->key);
+  if (quote_wait(state, intent, entry, moment)) return {};
+  entry = within_cash(state, intent, entry, true);
   Money cost = std::max(notional(state.price, entry, state.multiplier), Money{});
   if (!state.allows_credit) cost = scaled(cost, Ratio::whole(1), Subscription::cash_entry_share, Rounding::up);
+  cost = std::max(cost, cost_with_reserve(state, entry));
   return conversion_quantity(state, std::max(cost - state.foreign->cash + state.foreign->payable, Money{}), Rounding::up);
 }
 
@@ -33,7 +37,7 @@ bool advance_entry(const State& state, const Moment& moment, Outlet& out) {
   if (!has_capital && entry_refusal(state, state.price, late, moment).rule.empty()) return false;
   const bool will_convert = state.auto_convert && state.foreign && state.pair && state.stage == Stage::due;
   const Sized sized = size_entry(state, state.price, virtual_capital(state, state.price), late, moment, will_convert);
-  const Quantity purchase = will_convert ? purchase_for_entry(state, sized.quantity) : Quantity{};
+  const Quantity purchase = will_convert ? purchase_for_entry(state, sized.quantity, moment) : Quantity{};
   if (purchase > Quantity{})
     convert(state, purchase, state.heard->key, moment, out);
   else
@@ -52,6 +56,10 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
 // A member keeps only the cash that its position needs without leverage.
 bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
+  // An operator may still complete the entry.
+  if (moment.rules >= 8 && is_partial_entry(state) && !state.entry_accepted && (state.quote || state.heard->has_window) &&
+      !(state.entry && state.entry->gives_up))
+    return false;
   const Money free = free_cash(state, state.position, state.price, std::min(state.terms.leverage_max, Ratio::whole(1)));
   const Money surplus = whole_units(std::min(free, state.cash), state.slot->minimum_unit).whole;
   if (surplus <= Money{}) return false;

@@ -19,6 +19,7 @@
 //                subscription's, and is no position: the next opening begins as from flat
 //   loss limit   equity below the investor's loss limit deactivates it and closes its position at once (loss_limit.cpp)
 //   own means    at a venue without shorts it opens none, and at one without credit it spends and releases only its own cash
+//   cash cap     at a broker, an unleveraged entry and its fee cost at most its own cash at a current quote (cash_cap.cpp)
 //   facts        dividends, splits and settlements change it by their rows. An intent that a split cancels is renewed in new shares
 //   staged       a group's member, or one that converts its cash, exits first. Its entry follows when it has a slot and the
 //                currency, and is sized at the newest price (staged_entry.cpp)
@@ -50,17 +51,19 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
-  // LotsReceived.
+  // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
-                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted>;
+                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted,
+                        QuoteApplied>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
-                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited>;
+                        SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
+                        MissedEntryAccepted>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -86,6 +89,10 @@ struct Subscription {
     Quantity split_size{};  // of its pending entry in new shares, if a split came during the wait
     bool has_window = false;  // the signal itself limited its entry, which happens only on the live clock
     bool renewed = false;     // a split has renewed its entry after the expiry, which holds only until the next price
+    bool is_final = false;    // its entry was cancelled or has expired, so it must not wait again
+    Quantity uncapped_size{};  // of its entry while that waits for a quote; zero: the next attempt is sized again
+    Quantity funded_size{};    // the most that is tried after the broker has reported insufficient funds; zero: no limit
+    std::optional<Time> awaited_open{};  // the open for whose quote it waited last
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -116,6 +123,7 @@ struct Subscription {
     std::int64_t new_shares = 0;           // set if a fact converted the position since; the quantities here are in old shares
     std::int64_t old_shares = 0;
     bool withdrawn = false;                // an immediate withdrawal has cancelled its entry
+    bool paused = false;                   // its resting entry is cancelled for a daily-loss pause, and then waits
   };
 
   // What the investor's withdrawal wants from here.
@@ -168,10 +176,23 @@ struct Subscription {
     std::optional<MissedEntry> missed{};
     std::vector<PendingEntryCancelled> cancelled{};  // folded, and emitted in the same step; at most one
     std::string rejection{};               // the broker's text, if it rejected the last order. Investors must not see it.
+    // The position that the latest entry is to reach, unsigned and within the cash cap. Zero if it is not sized or is complete,
+    // and after the position was reduced.
+    Quantity entry_size{};
+    bool entry_accepted = false;  // an operator has accepted that it is missing or partial
+  };
+
+  // The part of the state that cash_cap.cpp reads.
+  struct EntryCosts {
+    std::optional<BrokerQuote> quote{};  // none: entries are not capped
+    Time quoted_at{};
+    Price tick{};
+    Money traded_notional{};  // these two of its entries at a broker
+    Money traded_fees{};
   };
 
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
-  struct State : Stake, EntryAttempts, LotCheckpoints {
+  struct State : Stake, EntryAttempts, EntryCosts, LotCheckpoints {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
@@ -275,6 +296,7 @@ struct Subscription {
   static void evolve(State&, const EntriesDue&);
   static void evolve(State&, const EntriesCancelled&);
   static void evolve(State&, const LateEntryGranted&);
+  static void evolve(State&, const QuoteApplied&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -291,6 +313,7 @@ struct Subscription {
   static void evolve(State&, const SlotUpdated&);
   static void evolve(State&, const EntryDeferred&);
   static void evolve(State&, const EntryExpired&);
+  static void evolve(State&, const MissedEntryAccepted&);
   static void evolve(State&, const LateEntryRequested&) {}
   static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
@@ -298,21 +321,24 @@ struct Subscription {
 };
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
-                       expires_at, arrived_expired, split_size, has_window, renewed))
+                       expires_at, arrived_expired, split_size, has_window, renewed, is_final, uncapped_size, funded_size,
+                       awaited_open))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
                       (number, reason, close, open, filled, released, stop_loss_ratio, cancelling, newer_signal, new_shares,
-                       old_shares, withdrawn))
+                       old_shares, withdrawn, paused))
 BOOST_DESCRIBE_STRUCT(Subscription::Withdrawal, (), (key, asked, released, minimum_unit, rounds, conversions))
 BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor))
-BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (), (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection))
+BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
+                      (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted))
+BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
 // The macro takes no more fields than these.
-BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, LotCheckpoints),
+BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,
@@ -331,6 +357,11 @@ Quantity outstanding(const Subscription::State& state);
 
 // The position, or zero where what there is of it is dust.
 Quantity held(const Subscription::State& state);
+
+// Whether it holds a part of its latest entry, and lacks at least one lot.
+bool is_incomplete_entry(const Subscription::State& state);
+// The same, if it holds less than 90 % of the entry.
+bool is_partial_entry(const Subscription::State& state);
 
 // Told to be flat by the latest signal it heard, or by an operator since.
 bool held_flat(const Subscription::State& state);

@@ -36,6 +36,21 @@ inline bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
          (heard.while_inactive && moment.rules >= 5);
 }
 
+inline Money in_product_currency(const State& state, Money amount) {
+  return state.foreign ? in_foreign_currency(amount, state.foreign->rate) : amount;
+}
+
+// Rounds towards zero.
+inline Quantity in_whole_lots(const State& state, Quantity quantity) {
+  return Quantity::from_units(quantity.units() / state.lot.units() * state.lot.units());
+}
+
+// How often the latest signal's entry has waited for this obstacle.
+inline std::uint32_t failures_of(const State& state, std::string_view obstacle) {
+  const auto found = state.failures.find(RuleId(obstacle));
+  return found == state.failures.end() ? 0 : found->second;
+}
+
 // ---- folds (evolve.cpp) ----
 void see_price(State& state, Price price, std::string source, Time at);
 // To be called after the position changed. `side_before` is the sign that held() had.
@@ -63,11 +78,32 @@ inline void emit_entry(const State& state, IntentCreated intent, const Sized& si
 // As much of an entry as its leverage and margin allow, at the last price and beside the position that it `keeps`.
 Quantity affordable_part(const State& state, Quantity entry, Quantity keeps, Money equity);
 
+// ---- the cash cap (cash_cap.cpp) ----
+inline constexpr std::uint32_t quote_waits_max = 8;  // about 15 seconds
+struct QuoteWait {
+  RuleId obstacle;
+  Time retry_at;
+  Time expires_at;
+};
+// In these two, `intent` has its price, its capital and its exit, and `entry` is what it would open.
+Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert = false);
+std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment);
+// The cash that the cap requires for a purchase, in the product's currency; zero if there is no cap.
+Money cost_with_reserve(const State& state, Quantity entry);
+
 // ---- pending entries (pending_entry.cpp) ----
+// An entry may always wait this long for a new quote or a smaller retry, even if its signal has no window.
+inline constexpr std::int64_t short_wait_ns = 60 * ns_per_s;
+void emit_deferral(const State& state, const RuleId& obstacle, Quantity target, Time retry_at, Time expires_at,
+                   const Moment& moment, Outlet& out);
+// Sizes the entry again. If a part of it is filled, the position grows to the smaller of `target` and the new size.
+void retry_entry(const State& state, Quantity target, const Moment& moment, Outlet& out);
 // Lets the latest signal's entry wait if this refusal is temporary and the signal allows it. Returns whether it waits.
-bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment, Outlet& out);
+bool defer_entry(const State& state, const RuleId& rule, std::string_view reason, Quantity target, const Moment& moment, Outlet& out,
+                 OrderCause cause = {});
 // The same for the open intent, whose entry is released in this decision.
-void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out);
+void defer_released_entry(const State& state, const RuleId& rule, std::string_view reason, const Moment& moment, Outlet& out,
+                          OrderCause cause = {});
 void expire_entry(const State& state, const RuleId& obstacle, const Moment& moment, Outlet& out);
 // The time at which the book returns an entry that is created now, if it is still waiting for a batch; ns 0: never.
 Time expiry_in_book(const State& state, const Moment& moment);
@@ -119,7 +155,8 @@ void defer_exit(const State& state, const RuleId& cause, Time at, const Moment& 
 void retry_exit(const State& state, const Moment& moment, Outlet& out);
 
 // What to do once the latest intent is over, given back for the reason `why`.
-void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out);
+void after_intent(const State& state, const RuleId& why, std::string_view text, const Moment& moment, Outlet& out,
+                  OrderCause cause = {});
 inline void after_intent(const State& state, const RuleId& why, const Moment& moment, Outlet& out) {  // released signature
   after_intent(state, why, "", moment, out);
 }

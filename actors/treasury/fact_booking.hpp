@@ -37,6 +37,9 @@ void reallocate_after_fill(ProductId product, Time filled_at, const std::vector<
 // Charges a fee that the broker took in a third asset to the rows of its fill.
 void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, TreasuryDraft& draft);
 
+// If the remainder has no owner, it becomes a drift (remainder_booking.cpp).
+void book_remainder(const Remainder& remainder, TreasuryDraft& draft);
+
 // Moves the open accruals of interest or a borrow fee into the record.
 void take_accruals(const OpenAccrual& accrual, FactRecord& record);
 

@@ -211,14 +211,14 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, co
 
 void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
   const bool is_late = !restates_facts(moment.rules) && precedes_a_fact(state, fill.batch.product, fill.at);
-  if (!is_late && fill.fee_quantity == Quantity{})
-    return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
+  const bool has_fee_asset = fill.fee_quantity != Quantity{} && (moment.rules < 8 || !fill.fee_product.empty());
+  if (!is_late && !has_fee_asset) return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
   TreasuryDraft draft(state, moment, out);
   draft.note(fill);
   std::vector<FactHolder> changes;
   for (const SplitRow& row : fill.rows) changes.push_back({row.investor, row.intent.subscription, row.quantity});
   if (is_late) reallocate_after_fill(fill.batch.product, fill.at, changes, draft);
-  if (fill.fee_quantity != Quantity{}) book_fee_asset(fill, std::move(changes), draft);
+  if (has_fee_asset) book_fee_asset(fill, std::move(changes), draft);
   draft.may_cause_shortfall = draft.may_cause_shortfall || !state.flat_debtors.empty();
   draft.review();
 }
@@ -245,8 +245,12 @@ void Treasury::decide(const State& state, const DriftResolved& drift, const Mome
   correct_after_reversal(drift, draft);
 }
 
-void Treasury::decide(const State& state, const ReconciliationCompleted&, const Moment& moment, Out<Events>& out) {
-  review_after_input(state, ReviewScope::reconciled, moment, out);
+void Treasury::decide(const State& state, const ReconciliationCompleted& completed, const Moment& moment, Out<Events>& out) {
+  if (completed.remainders.empty()) return review_after_input(state, ReviewScope::reconciled, moment, out);
+  TreasuryDraft draft(state, moment, out);
+  for (const Remainder& remainder : completed.remainders) book_remainder(remainder, draft);
+  restate_dependents(draft);
+  review_account(draft.state(), ReviewScope::reconciled, moment, draft);
 }
 
 void Treasury::decide(const State& state, const EntityResumed&, const Moment& moment, Out<Events>& out) {

@@ -10,7 +10,6 @@
 #include "app/backtest/chart.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/exit_code.hpp"
-#include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "node/models/model_files.hpp"
 
@@ -20,8 +19,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t bars_at_once = 4'096;
-constexpr const char* compared[] = {"total_return", "sharpe",         "max_drawdown_daily_close",
-                                    "trades",       "trade_win_rate", "trade_profit_factor"};
 
 ModelOfRun model_of(const std::string& text, const std::filesystem::path& directory) {
   const std::size_t equals = text.find('=');
@@ -87,11 +84,6 @@ void refuse_seen(const ModelOfRun& of, const BarObserved& bar) {
                                        iso_time(facts.seen_until) + ". Pass --from " + iso_time(facts.seen_until));
 }
 
-std::string text_of_figure(const std::vector<Figure>& figures, const char* name) {
-  const auto found = std::ranges::find(figures, name, &Figure::name);
-  return found == figures.end() ? "-" : text_of(*found);
-}
-
 std::string in_cents(Money money) { return grouped(number_of(money), 2); }
 
 }  // namespace
@@ -125,32 +117,19 @@ std::vector<StepBack> be_advised(Config& config, const std::vector<std::string>&
   return steps_back;
 }
 
-Comparison::Side Comparison::side_of(Run& run) {
-  run.finish();
-  const auto mark = [&](ProductId product) { return run.mark(product); };
-  return {run.record().equity(mark) - run.record().initial(), run.record().fees(), run.figures(run.record().equity_report())};
-}
-
 Comparison::Comparison(const Config& config, std::vector<StepBack> steps_back, const std::string& run_id, std::size_t chunk_size,
                        const std::function<bool()>& stop)
     : config_(config), steps_back_(std::move(steps_back)) {
   Config plain = config;
   plain.advice = nullptr;
-  std::vector<strategy::ProgramPtr> programs;
-  for (const StrategyChoice& choice : plain.strategies) programs.push_back(choice.program);
   Run::Listeners listeners;
   listeners.record.trip = [this](const RoundTrip& trip) { trips_.push_back(trip); };
   listeners.stop = stop;
-  Run run(plain, std::move(programs), run_id, std::move(listeners));
-  MarketFeed feed(plain);
-  run.warm_up(*feed.history());
-  for (MarketChunk chunk; feed.next(chunk, chunk_size) && run.take(chunk);) {
-  }
-  without_ = side_of(run);
+  without_ = outcome_of(plain, run_id, chunk_size, std::move(listeners));
 }
 
 void Comparison::take(Run& advised) {
-  with_ = side_of(advised);
+  with_ = outcome_of(advised);
   const StrategySet& strategies = advised.engine().strategies();
   for (std::size_t i = 0; i < strategies.size(); ++i)
     if (const strategy::Damping* damping = strategies.at(i).damping())
@@ -178,12 +157,6 @@ void Comparison::weigh(const strategy::Damping& damping, const std::string& stra
 }
 
 json::object Comparison::json() const {
-  const auto side = [](const Side& of) {
-    json::object row{{"earned", of.earned.text()}, {"fees", of.fees.text()}};
-    for (const char* name : compared)
-      if (const double value = figure_named(of.figures, name); std::isfinite(value)) row[name] = value;
-    return row;
-  };
   json::array models;
   for (const ModelOfRun& model : config_.advised_by)
     models.push_back(json::object{
@@ -194,8 +167,8 @@ json::object Comparison::json() const {
         json::object{{"model", step.model}, {"product", step.product.text()}, {"at", iso_time(step.at)}, {"why", step.why}});
   return {{"models", std::move(models)},
           {"steps_back", std::move(steps_back)},
-          {"without", side(without_)},
-          {"with", side(with_)},
+          {"without", outcome_json(without_)},
+          {"with", outcome_json(with_)},
           {"withheld",
            json::object{
                {"openings", withheld_.openings}, {"trades", withheld_.trades}, {"would_have_earned", withheld_.earned.text()}}}};
@@ -205,13 +178,8 @@ std::string Comparison::text() const {
   std::ostringstream out;
   std::string names;
   for (const ModelOfRun& model : config_.advised_by) names += (names.empty() ? "" : ", ") + model.name;
-  Table table({{"MODEL " + names}, {"WITHOUT", true}, {"WITH", true}});
   const std::string& currency = config_.profile.account.currency;
-  table.row({"P&L after fees, " + currency, in_cents(without_.earned), in_cents(with_.earned)});
-  table.row({"fees, " + currency, in_cents(without_.fees), in_cents(with_.fees)});
-  for (const char* name : compared)
-    table.row({name, text_of_figure(without_.figures, name), text_of_figure(with_.figures, name)});
-  table.print(out, false);
+  out << outcomes_text("MODEL " + names, currency, without_, with_);
   if (withheld_.openings == 0) {
     out << "The model blocked no entry signals.\n";
   } else {

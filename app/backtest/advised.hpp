@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "strategy/advice/model.hpp"
-#include "app/backtest/run.hpp"
+#include "app/backtest/run_outcome.hpp"
 
 namespace tally::backtest {
 
@@ -40,23 +40,17 @@ class Comparison {
   std::string text() const;  // for people
 
  private:
-  struct Side {
-    Money earned;  // after fees
-    Money fees;
-    std::vector<Figure> figures;
-  };
   struct Withheld {
     std::uint64_t openings = 0;
     std::uint64_t trades = 0;  // that the run without advice made of them
     Money earned;              // by these, after fees
   };
-  static Side side_of(Run& run);
   void weigh(const strategy::Damping& damping, const std::string& strategy);
 
   const Config& config_;
   std::vector<StepBack> steps_back_;
   std::vector<RoundTrip> trips_;  // without
-  Side without_, with_;
+  RunOutcome without_, with_;
   Withheld withheld_;
 };
 

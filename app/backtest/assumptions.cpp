@@ -13,10 +13,13 @@ std::string exact_percent(Ratio ratio) { return Ratio::from_units(ratio.units() 
 std::string assumptions_text(const Config& config) {
   const Profile& profile = config.profile;
   const Ratio risk = (config.groups.empty() ? config.subscriptions.front().terms : config.groups.front().terms).risk_fraction;
-  std::string text = "Assumed: capital " + money_text(config.investors.front().deposit, profile.account.minimum_unit) + ' ' +
-                     profile.account.currency + ", " +
-                     (risk == Ratio::whole(1) ? "fully invested" : "risk " + exact_percent(risk) + " per trade") + ", fee " +
-                     exact_percent(profile.venue.taker_fee) +
+  Money capital;
+  for (const InvestorChoice& investor : config.investors) capital += investor.deposit;
+  const std::string sizes = config.account            ? "the sizes of account " + std::string(profile.account.account.text())
+                            : risk == Ratio::whole(1) ? "fully invested"
+                                                      : "risk " + exact_percent(risk) + " per trade";
+  std::string text = "Assumed: capital " + money_text(capital, profile.account.minimum_unit) + ' ' + profile.account.currency +
+                     ", " + sizes + ", fee " + exact_percent(profile.venue.taker_fee) +
                      (profile.venue.per_unit + profile.venue.per_order_min > Money{} ? " plus commission" : "") + ", spread " +
                      noun_count(2 * static_cast<std::uint64_t>(profile.venue.half_spread_ticks), "tick") + ", slippage " +
                      exact_percent(profile.venue.slippage);

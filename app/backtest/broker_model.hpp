@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "messages/ids.hpp"
 
@@ -11,6 +12,7 @@ struct BrokerModel {
   bool has_quotes = true;
   // The nights, weekends and holidays in which it refuses orders: the next open, by product and close.
   std::map<std::pair<ProductId, Time>, Time> closures{};
+  std::set<ProductId> with_sessions{};  // the products whose market closes
 };
 
 }  // namespace tally::backtest

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "app/backtest/account_copy.hpp"
 #include "app/backtest/python_strategy.hpp"
 #include "app/backtest/untrusted_files.hpp"
 #include "market/bars/timeframe.hpp"
 #include "strategy/engine/compile.hpp"
+#include "strategy/engine/role_copies.hpp"
 #include "app/backtest/config_accounts.hpp"
 #include "app/backtest/config_contracts.hpp"
 #include "app/backtest/config_limits.hpp"
@@ -43,12 +45,11 @@ class Reader {
     config_.name = read_at(top_, "backtest", [](const std::string& text) { return std::string(Symbol(text).text()); });
     if (config_.name.empty() || config_.name.find('/') != std::string::npos)
       top_.refuse("backtest", "must be a name without '/', because it names the output directory");
-    config_.profile_file = top_.has("profile") ? beside(top_.value<std::string>("profile")) : profile_of_backtests();
-    if (!std::filesystem::exists(config_.profile_file))
-      top_.refuse("profile", "cannot find file " + config_.profile_file.string());
-    config_.profile = read_profile(config_.profile_file);
+    read_base();
     read_products_and_costs(top_, config_);
-    read_limit_overrides(top_, config_.profile.limits);
+    read_limit_overrides(top_, config_.profile.limits, config_.profile.equity_limits);
+    read_broker();
+    if (top_.has("resumeAfter")) config_.resume_after_ns = read_at(top_, "resumeAfter", resume_delay_of);
     if (top_.has("seed")) config_.seed = top_.value<std::uint64_t>("seed");
     else config_.seed = config_.profile.venue.seed;
     config_.profile.venue.seed = config_.seed;
@@ -63,7 +64,8 @@ class Reader {
     if (top_.has("bars") || !binds_contracts()) read_bars();
     read_market(top_, config_);
     read_input_files(top_, root_, config_);
-    if (top_.has("strategies") || config_.signal_files.empty()) read_strategies();
+    if (config_.account && !top_.has("strategies")) take_account_strategies();
+    else if (top_.has("strategies") || config_.signal_files.empty()) read_strategies();
     read_accounts(top_, config_);
     read_terms(top_, root_, config_);
     top_.finish();
@@ -71,6 +73,59 @@ class Reader {
   }
 
  private:
+  void read_base() {
+    if (top_.has("data")) {
+      if (!config_.files_below.empty()) top_.refuse("data", "is not allowed with --files-below, because it reads an account");
+      if (top_.has("profile")) top_.refuse("profile", "cannot be combined with 'data', which supplies the account's profile");
+      return copy_account({beside(top_.value<std::string>("data")), {}, value_if<std::string>(top_, "dataAccount")}, config_);
+    }
+    config_.profile_file = top_.has("profile") ? beside(top_.value<std::string>("profile")) : profile_of_backtests();
+    if (!std::filesystem::exists(config_.profile_file))
+      top_.refuse("profile", "cannot find file " + config_.profile_file.string());
+    config_.profile = read_profile(config_.profile_file);
+  }
+
+  void read_broker() {
+    auto& broker = config_.broker_terms;
+    if (top_.has("broker")) read_broker_section(top_.section("broker"), broker ? *broker : broker.emplace());
+    if (!broker) return;
+    for (const ProductAtBroker& terms : broker->products)
+      if (!defined(terms.product)) top_.refuse("broker", "lists the unknown product '" + std::string(terms.product.text()) + "'");
+    VenueReach& venue = config_.profile.venue_reach;
+    venue.allow_short = venue.allow_short && broker->allow_short;
+    venue.allow_credit = venue.allow_credit && broker->allow_credit;
+  }
+
+  // A role that is bound to a list runs once for each product.
+  void take_account_strategies() {
+    for (const StrategySetting& setting : config_.profile.strategies) {
+      if (!setting.contracts.empty())
+        top_.refuse("data", "the account trades futures or options. List its strategies with their chains under 'strategies'");
+      for (const StrategyBinding& bound : setting.bind) {
+        if (!has_bars(bound.product))
+          top_.refuse("data", "the account's strategies need bars of " + std::string(bound.product.text()) + ". Add --bars " +
+                                  std::string(bound.product.text()) + "=FILE");
+        const bool is_copy = strategy::is_copy(bound.role);
+        if (!is_copy && &bound != &setting.bind.front()) continue;
+        StrategyChoice choice;
+        choice.file = setting.file;
+        choice.bind = is_copy ? std::vector<StrategyBinding>{{strategy::original_role(bound.role), bound.product}} : setting.bind;
+        choice.parameters.insert(setting.parameters.begin(), setting.parameters.end());
+        load(top_, choice);
+        if (!fits_timeframe(choice))
+          top_.refuse("data", "strategy '" + std::string(choice.source().text()) + "' runs on " + choice.program->definition.anchor +
+                                  " bars, but these are " + config_.timeframe + " bars. Pass bars of its timeframe");
+        check_strategy(top_, top_, choice);
+        config_.strategies.push_back(std::move(choice));
+      }
+    }
+  }
+
+  bool fits_timeframe(const StrategyChoice& choice) const {
+    return choice.program->anchor_ns == config_.timeframe_ns ||
+           (config_.timeframe_ns == ns_per_day && choice.program->anchor_ns > ns_per_day && choice.contracts.empty());
+  }
+
   // The one that came with the program.
   static std::filesystem::path profile_of_backtests() {
     return profile_file({}, {}).parent_path() / "backtests" / "account.yaml";
@@ -260,9 +315,7 @@ class Reader {
         bind.refuse(binding.role, "the universe of '" + choice.file + "' has no such role");
     for (const std::string& role : definition.roles)
       if (!bound(role)) section.refuse("bind", "role '" + role + "' of '" + choice.file + "' is not bound to a product");
-    const bool combines_days =
-        config_.timeframe_ns == ns_per_day && choice.program->anchor_ns > ns_per_day && choice.contracts.empty();
-    if (choice.program->anchor_ns != config_.timeframe_ns && !combines_days)
+    if (!fits_timeframe(choice))
       section.refuse("file", "the strategy's anchor timeframe is " + definition.anchor + ", but the backtest's timeframe is " +
                                  config_.timeframe);
     for (const StrategyChoice& other : config_.strategies)
@@ -308,6 +361,8 @@ std::string run_id_of_text(const std::string& text) {
     throw std::invalid_argument("must be 1 to 63 letters, digits, '-', '_' or '.', and must not start with '.'");
   return text;
 }
+
+std::int64_t resume_delay_of(const std::string& text) { return text == "0" ? 0 : window_of(text); }
 
 Config read_config_text(const std::string& text, const std::filesystem::path& file) {
   return Reader(file, yaml_root(text, file.string())).read();

@@ -13,6 +13,7 @@
 
 #include "strategy/advice/model.hpp"
 #include "strategy/engine/advice_book.hpp"
+#include "app/backtest/config_broker.hpp"
 #include "app/backtest/ranges.hpp"
 #include "files/bar_rows.hpp"
 #include "files/bars/bar_generator.hpp"
@@ -148,6 +149,11 @@ struct WalkForward {
   std::string statistic;  // ranks the runs of a training window
 };
 
+struct CopiedAccount {
+  std::filesystem::path data;
+  std::string sha256;  // of the settings that came from its journal
+};
+
 struct BrokerModel;
 
 struct Config {
@@ -188,6 +194,12 @@ struct Config {
   bool fast_path = true;  // false: the entities decide every input. Changes neither the results nor the run id
   std::shared_ptr<const BrokerModel> broker{};  // only in a rehearsal
   bool has_default_costs = false;
+  std::optional<CopiedAccount> account{};            // see account_copy.hpp
+  std::optional<BrokerSection> broker_terms{};       // none: entries are not capped by cash
+  std::vector<ChangeSubscription> member_changes{};  // terms of single members of the groups
+  std::optional<std::int64_t> resume_after_ns{};     // none: nobody resumes a halt
+  std::vector<std::pair<Time, Message>> commands{};  // by time. One within a bar waits for its close
+  std::vector<std::string> notes{};                  // warnings about the configuration
 
   const ProductDefined* product(ProductId id) const;  // includes contracts; null if unknown
   const BarSource* bars_of(ProductId id) const;       // null if it has none
@@ -204,6 +216,9 @@ strategy::ProgramPtr with_parameters(const strategy::Program& program, const Par
 
 // Returns `text` if it is a valid name for a run and its directory. Throws std::invalid_argument.
 std::string run_id_of_text(const std::string& text);
+
+// Parses 0, or a duration such as 3d. Throws std::invalid_argument.
+std::int64_t resume_delay_of(const std::string& text);
 
 // The maximum number of synthetic bars per product.
 inline constexpr std::size_t generated_max = 5'000'000;

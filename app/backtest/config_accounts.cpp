@@ -58,13 +58,39 @@ class AccountsReader {
                             [&](const auto& one) { return one.source() == add.source && !one.contracts.empty(); }))
       section.refuse("source", "trades contracts, which a group cannot roll. Use a subscription for each underlying");
     allot(section, add.investor, add.capital);
-    add.timing.window_ms = 0;  // all signals of a time step arrive at one instant
-    add.timing.exit_wait_ms = std::max(add.timing.exit_wait_ms, 6 * (config_.timeframe_ns / ns_per_ms));
+    fit_to_bars(add);
     add.key = IdempotencyKey("group-" + std::to_string(config_.groups.size() + 1));
     config_.groups.push_back(std::move(add));
   }
 
+  // The capital of a subscription that is left out stays with its investor, so limits in fractions of equity keep their size.
+  void adopt_copies() {
+    std::set<SignalSourceId> silent;
+    const auto is_silent = [&](SignalSourceId source, ProductId product) {
+      const bool left_out = !signals(source, product);
+      if (left_out) silent.insert(source);
+      return left_out;
+    };
+    std::erase_if(config_.subscriptions, [&](const AddSubscription& add) { return is_silent(add.source, add.product); });
+    std::set<SubscriptionId> members;
+    for (AddGroup& add : config_.groups) {
+      std::erase_if(add.products, [&](ProductId product) { return is_silent(add.source, product); });
+      for (const ProductId product : add.products) members.insert(member_of_group(add.group, product));
+      fit_to_bars(add);
+    }
+    std::erase_if(config_.groups, [](const AddGroup& add) { return add.products.empty(); });
+    std::erase_if(config_.member_changes, [&](const auto& change) { return !members.contains(change.subscription); });
+    for (const SignalSourceId source : silent)
+      config_.notes.push_back("Subscriptions to '" + std::string(source.text()) + "' are left out, because no strategy gives " +
+                              "their signals. To include them, pass --signals " + std::string(source.text()) + "=FILE.");
+  }
+
  private:
+  void fit_to_bars(AddGroup& add) const {
+    add.timing.window_ms = 0;  // all signals of a time step arrive at one instant
+    add.timing.exit_wait_ms = std::max(add.timing.exit_wait_ms, 6 * (config_.timeframe_ns / ns_per_ms));
+  }
+
   template <class Add>
   void read_common(YamlSection& section, Add& add, bool in_book) const {
     add.investor = section.value<InvestorId>("investor");
@@ -139,6 +165,17 @@ void open_windows_for_groups(Config& config) {
 
 void read_accounts(YamlSection& top, Config& config) {
   AccountsReader reader(config);
+  if (config.account && !top.has("investors") && !top.has("subscriptions") && !top.has("groups")) {
+    reader.adopt_copies();
+    if (config.subscriptions.empty() && config.groups.empty())
+      top.refuse("data",
+                 "no subscription with capital follows a strategy of the account. Add one, or pass --signals SOURCE=FILE");
+    return open_windows_for_groups(config);
+  }
+  config.investors.clear();  // the file's own replace those of an account
+  config.subscriptions.clear();
+  config.groups.clear();
+  config.member_changes.clear();
   for (YamlSection& section : top.list("investors")) reader.read_investor(section);
   if (config.investors.empty()) top.refuse("investors", "must have at least one entry");
   if (top.has("subscriptions") || !top.has("groups"))

@@ -32,6 +32,8 @@ std::string limit_value_text(const std::optional<T>& value) {
   return value ? limit_value_text(*value) : "none";
 }
 
+}  // namespace
+
 RiskLimits nonbinding_limits() {
   constexpr std::int64_t huge = 1'000'000'000'000'000;
   RiskLimits limits;
@@ -44,12 +46,12 @@ RiskLimits nonbinding_limits() {
   return limits;
 }
 
-}  // namespace
-
-void read_limit_overrides(YamlSection& top, RiskLimits& limits) {
+void read_limit_overrides(YamlSection& top, RiskLimits& limits, EquityLimits& equity_limits) {
   for (const char* name : limit_sections) {
     if (!top.has(name)) continue;
     YamlSection section = top.section(name);
+    if (name == limit_sections.front()) section.fill_optional(equity_limits);
+    if (const auto wrong = invalid_equity_limit(equity_limits)) section.refuse(key_of_limit(wrong->field), wrong->why);
     shape::for_each_member<RiskLimits>([&](auto member) {
       using Value = std::remove_cvref_t<decltype(limits.*member.pointer)>;
       const std::string key = key_of_limit(member.name);
@@ -58,7 +60,7 @@ void read_limit_overrides(YamlSection& top, RiskLimits& limits) {
         section.refuse(key, "belongs in the section '" + std::string(section_of_limit(member.name)) + "'");
       limits.*member.pointer = section.value<Value>(key);
       if constexpr (shape::is_optional<Value>)
-        if (!(limits.*member.pointer))
+        if (!(limits_at_equity(limits, equity_limits).*member.pointer))
           section.refuse(key,
                          "must be a number, because a missing limit denies every entry. To lift the limit, use a large value");
     });

@@ -5,14 +5,17 @@
 #include <string>
 
 #include "files/yaml_section.hpp"
-#include "messages/configuration.hpp"
+#include "messages/risk.hpp"
 
 namespace tally::backtest {
 
 // Throws ProfileError.
-void read_limit_overrides(YamlSection& top, RiskLimits& limits);
+void read_limit_overrides(YamlSection& top, RiskLimits& limits, EquityLimits& equity_limits);
 
 // Both sections with every limit, set so high that none restricts a solvent account.
 std::string default_limits_text();
+
+// The limits of a default backtest.
+RiskLimits nonbinding_limits();
 
 }  // namespace tally::backtest

@@ -134,7 +134,11 @@ void read_products_and_costs(YamlSection& top, Config& config) {
     if (config.liquidation && (*config.liquidation < Ratio{} || *config.liquidation >= Ratio::whole(1)))
       top.refuse("liquidation", "must be at least 0 and below 1, or none");
   }
+  const Ratio fee_before = profile.venue.taker_fee;
   if (top.has("costs")) read_costs(top.section("costs"), config.profile.venue);
+  if (!config.broker_terms || profile.venue.taker_fee == fee_before) return;
+  for (ProductAtBroker& terms : config.broker_terms->products)  // a broker that charged this fee would report it
+    if (terms.fee_rate) terms.fee_rate = profile.venue.taker_fee;
 }
 
 std::filesystem::path file_beside(const Config& config, const std::string& named) {

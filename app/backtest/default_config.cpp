@@ -192,7 +192,7 @@ std::string subscriptions_text(const std::vector<Assignment>& runs, const std::s
 }
 
 // A commission replaces the default fees, which are fractions of the notional.
-std::string costs_text(const DefaultSettings& settings) {
+std::string costs_text(const DefaultSettings& settings, bool with_defaults = true) {
   std::string commission;
   for (const auto& [option, key, value] : {std::tuple{"--commission", "perUnit", &settings.commission},
                                            {"--commission-min", "perOrderMin", &settings.commission_min},
@@ -201,6 +201,11 @@ std::string costs_text(const DefaultSettings& settings) {
   const std::string rate = !settings.fee_rate.empty() ? number_option("--fee-rate", settings.fee_rate)
                            : commission.empty()       ? ""
                                                       : "0";
+  if (!with_defaults) {
+    const std::string keys = (rate.empty() ? "" : ", takerFee: " + rate + ", makerFee: " + rate) +
+                             (settings.slippage.empty() ? "" : ", slippage: " + slippage_option(settings.slippage)) + commission;
+    return keys.empty() ? keys : "costs: {" + keys.substr(2) + "}\n";
+  }
   return "costs:                        # fees are fractions of the notional; the half spread is in ticks\n  {takerFee: " +
          (rate.empty() ? "0.0004, makerFee: 0.0002" : rate + ", makerFee: " + rate) +
          ", halfSpreadTicks: 1, slippageTicks: 0, slippage: " + slippage_option(settings.slippage) + commission + "}\n";
@@ -313,6 +318,19 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
 
+std::vector<BarsArgument> measured_arguments(const std::vector<std::string>& asked, const TableOptions& words,
+                                             std::int64_t anchor_ns, PriceFiles* files) {
+  std::vector<BarsArgument> bars;
+  for (const std::string& text : with_directories_listed(asked)) {
+    bars.push_back(measured_bars(text, words, anchor_ns, files));
+    if (bars.back().distance_ns != bars.front().distance_ns)
+      refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
+             " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
+             " bars. Use `tally resample` to convert the shorter ones.");
+  }
+  return bars;
+}
+
 }  // namespace
 
 const char* DefaultSettings::first_option_of_defaults() const {
@@ -344,14 +362,7 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
     refuse("--lookback applies to --strategy FILE.py. A strategy file has the key program.lookback.");
   if (!settings.signal_stamp.empty() && settings.signals.empty()) refuse("--signal-stamp applies to a file. Add --signals.");
   strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
-  std::vector<BarsArgument> bars;
-  for (const std::string& text : with_directories_listed(asked)) {
-    bars.push_back(measured_bars(text, words, program ? program->anchor_ns : ns_per_minute, files));
-    if (bars.back().distance_ns != bars.front().distance_ns)
-      refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
-             " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
-             " bars. Use `tally resample` to convert the shorter ones.");
-  }
+  const std::vector<BarsArgument> bars = measured_arguments(asked, words, program ? program->anchor_ns : ns_per_minute, files);
   const std::string timeframe = length_text(bars.front().distance_ns);
   if (is_python_file(file)) program = program_of(file, bars);
   const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
@@ -366,6 +377,26 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
          fees_text(settings) + "statistics: {zone: UTC, " + periods_text(bars) + ", riskFree: 0}\n" +
          "liquidation: 0                # positions are closed if equity falls below this fraction of their value\n" +
          default_limits_text();
+}
+
+std::string account_config_text(const fs::path& data, const std::optional<std::string>& account,
+                                const std::vector<std::string>& bars, const TableOptions& words, const fs::path& folder,
+                                const DefaultSettings& settings, PriceFiles* files) {
+  DefaultSettings others = settings;
+  for (std::string* allowed : {&others.signals, &others.signal_stamp, &others.slippage, &others.fee_rate, &others.commission,
+                               &others.commission_min, &others.commission_max, &others.management_fee, &others.performance_fee})
+    allowed->clear();
+  if (const char* option = others.first_option_of_defaults())
+    refuse(std::string(option) + " cannot be combined with --data, which takes sizes and products from the account. To change " +
+           "them, save the configuration with --write-config and edit it.");
+  const std::vector<BarsArgument> measured = measured_arguments(bars, words, ns_per_minute, files);
+  return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +
+         quoted(fs::absolute(data).lexically_normal().string()) + (account ? "\ndataAccount: " + quoted(*account) : "") +
+         "\ntimeframe: " + length_text(measured.front().distance_ns) + '\n' +
+         bars_text(measured, folder, words, settings.adjusted) + facts_text(settings.facts, folder, words) +
+         (settings.signals.empty() ? "" : file_source(settings.signals, measured, folder, words, settings.signal_stamp).text) +
+         costs_text(settings, false) + fees_text(settings) + "statistics: {zone: UTC, " + periods_text(measured) +
+         ", riskFree: 0}\n";
 }
 
 }  // namespace tally::backtest

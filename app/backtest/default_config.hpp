@@ -47,4 +47,10 @@ std::string made_up_config(const std::vector<std::string>& bars, const std::stri
                            const std::optional<EntryTerms>& entry, const std::filesystem::path& folder,
                            const DefaultSettings& settings = {}, PriceFiles* files = nullptr);
 
+// The same for the account in the directory `data`, which supplies everything but the prices. Costs in `settings` replace its
+// own.
+std::string account_config_text(const std::filesystem::path& data, const std::optional<std::string>& account,
+                                const std::vector<std::string>& bars, const TableOptions& words,
+                                const std::filesystem::path& folder, const DefaultSettings& settings, PriceFiles* files);
+
 }  // namespace tally::backtest

@@ -57,6 +57,7 @@ std::vector<Input> inputs_of(const Config& config, const std::map<std::size_t, s
                                 ? file("configuration", config.file)
                                 : Input{"configuration", config.file.filename().string(), hash_of_text(config.made_up)},
                             file("profile", config.profile_file)};
+  if (config.account) inputs.push_back({"account", std::string(config.profile.account.account.text()), config.account->sha256});
   for (const StrategyChoice& choice : config.strategies) {
     inputs.push_back(file("strategy", choice.file));
     const strategy::Program& program = *choice.program;
@@ -111,6 +112,8 @@ std::string run_id_of(const Config& config, const std::vector<Input>& inputs) {
   std::string all = "seed " + std::to_string(config.seed) + '\n';
   if (config.from) all += "from " + exact_iso_time(*config.from) + '\n';
   if (config.until) all += "until " + exact_iso_time(*config.until) + '\n';
+  if (config.resume_after_ns) all += "resume " + std::to_string(*config.resume_after_ns) + '\n';
+  if (config.broker_terms) all += broker_terms_text(*config.broker_terms);
   all += config.mode == Mode::full ? "full\n" : "matches-only\n";
   for (const BarSource& bars : config.bars)
     for (const std::string* word : {&bars.words.columns, &bars.words.time, &bars.words.file_zone, &bars.words.symbol,

@@ -36,6 +36,20 @@ std::optional<EntryWindow> expired_window(const Config& config, const StrategyIn
   return EntryWindow{closed_at + -1, closed_at + -1};
 }
 
+bool broker_has_quotes(const Config& config) {
+  return config.broker ? config.broker->has_quotes : !config.broker_terms || config.broker_terms->quotes;
+}
+
+BrokerTerms entry_terms_at_broker(const Config& config, ProductId product) {
+  if (const auto& mock = config.broker)
+    return {config.profile.venue.taker_fee, mock->has_quotes, mock->with_sessions.contains(product), {}};
+  const BrokerSection& broker = *config.broker_terms;
+  const auto listed = std::ranges::find(broker.products, product, &ProductAtBroker::product);
+  const ProductAtBroker terms = listed == broker.products.end() ? ProductAtBroker{} : *listed;
+  const std::int64_t ticks = broker.asks ? config.profile.venue.half_spread_ticks : 0;
+  return {terms.fee_rate, broker_has_quotes(config), terms.sessions, Price::from_units(config.product(product)->tick.units() * ticks)};
+}
+
 }  // namespace
 
 Symbol venue_shard(const Profile& profile) { return venue_shard_of(profile.venue.venue); }
@@ -58,6 +72,7 @@ bool Run::take(const MarketChunk& chunk) {
   for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
   if (listeners_.warm_up) input_checks_.take(chunk);
   bars_ = chunk.bars;
+  if (!next_visit_) plan_visit(engine_.bars() == 0 ? *began_ : engine_.now());
   const bool went = engine_.take(chunk);
   const fast_path::SkippedCounts untold = engine_.pair().untold();
   record_.happened().events += untold.events;
@@ -82,6 +97,10 @@ std::vector<std::string> Run::warnings() const {
   const Recorder::BarOf bar_of = [this](ProductId product) { return last_bar(product); };
   std::vector<std::string> all = stranded_contract_warnings(config_, record_, bar_of, engine_.now());
   std::ranges::move(stranded_member_warnings(config_, record_, bar_of, engine_.now()), std::back_inserter(all));
+  all.insert(all.end(), config_.notes.begin(), config_.notes.end());
+  const auto needs_operator = [](const TradingStop& stop) { return !stop.until && stop.rule == RuleId("DRAWDOWN_EXCEEDED"); };
+  if (config_.account && !config_.resume_after_ns && std::ranges::any_of(record_.denials().stops(), needs_operator))
+    all.emplace_back("A drawdown halt lasts until an operator resumes. To simulate one, add --resume-after 0, or a delay like 5d.");
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));
@@ -116,7 +135,7 @@ std::optional<ExchangeRate> Run::rate_of(const std::string& currency) const {
 void Run::show(const BarObserved& bar) {
   const std::size_t series = engine_.series_of(bar.product);
   if (series >= half_spreads_.size()) return;
-  const BarObserved* last = config_.broker && !config_.broker->has_quotes ? engine_.last_bar(series) : nullptr;
+  const BarObserved* last = broker_has_quotes(config_) ? nullptr : engine_.last_bar(series);
   if (!last || bar.closed_at <= last->closed_at) return market_.show(bar, half_spreads_[series], source);
   const Price close = mark(bar.product);  // without quotes, it is still the newest price at the open
   const BarObserved unchanged{bar.product, close, close, close, close, {}, bar.opened_at, bar.closed_at};
@@ -147,6 +166,7 @@ void Run::set_up_account() {
   for (Message& message : account_configuration(config_.profile)) submit(std::move(message), "the profile");
   if (const VenueReach& venue = config_.profile.venue_reach; !venue.allow_short || !venue.allow_credit)
     submit(VenuePermissionsReported{config_.profile.account.account, venue.allow_short, venue.allow_credit}, "the profile");
+  if (config_.broker_terms) report_order_sizes(*config_.broker_terms);
   submit(limits_command(config_.profile, IdempotencyKey("limits"), OperatorId("backtest")), "the risk limits");
   if (auto budgets = budgets_command(config_.profile, IdempotencyKey("budgets"), OperatorId("backtest")))
     if (!changes_nothing_at_first(*budgets)) submit(std::move(*budgets), "the budgets");
@@ -158,9 +178,20 @@ void Run::set_up_account() {
   for (const AddSubscription& add : config_.subscriptions)
     submit(add, "subscription '" + std::string(add.subscription.text()) + "'");
   for (const AddGroup& add : config_.groups) submit(add, "group '" + std::string(add.group.text()) + "'");
+  for (const ChangeSubscription& change : config_.member_changes)
+    submit(change, "the terms of '" + std::string(change.subscription.text()) + "'");
   if (config_.profile.fees.empty()) return;
   market_.expect_fees();
   submit(SetFeeTerms{IdempotencyKey("fees"), OperatorId("backtest"), config_.profile.fees}, "the fees");
+}
+
+void Run::report_order_sizes(const BrokerSection& broker) {
+  for (const ProductAtBroker& terms : broker.products) {
+    const ProductDefined& product = *config_.product(terms.product);
+    submit(InstrumentReported{terms.product, config_.profile.account.account, product.lot, product.tick, terms.quantity_min,
+                              terms.quantity_max, terms.notional_min, true, "", *began_, terms.notional_max},
+           "the broker's terms");
+  }
 }
 
 void Run::submit(Message message, const std::string& what) {
@@ -245,7 +276,9 @@ EngineHooks Run::hooks() {
   if (!config_.groups.empty() && config_.bars.size() > fully_recorded_products_max)
     hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
   hooks.show = [this](const BarObserved& bar) { show(bar); };
-  if (!config_.facts.empty() || !config_.signals.empty())
+  if (config_.broker || config_.broker_terms) hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };
+  const bool has_operator = config_.resume_after_ns || !config_.commands.empty();
+  if (!config_.facts.empty() || !config_.signals.empty() || has_operator)
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};
   if (!config_.rates.empty()) hooks.rate_of = [this](ProductId product) { return rate_of(config_.product(product)->currency); };
   if (config_.investors.size() > 1 && std::ranges::any_of(config_.facts, covers_a_period, &ScheduledFact::fact))
@@ -272,7 +305,7 @@ EngineHooks Run::hooks() {
   hooks.stop = listeners_.stop ? listeners_.stop : [] { return false; };
   open_desk(hooks);
   if (config_.fast_path && (!listeners_.journal || listeners_.rows) && !desk_ && !history_ && config_.books.empty() &&
-      !hooks.before_signal)
+      !hooks.before_signal && !has_operator && !config_.broker_terms)
     hooks.fill = [this](const Entry& entry) { record_.entry(config_.profile.account.account.symbol(), entry); };
   if (hooks.fill) hooks.keeper = {listeners_.journal, listeners_.rows};
   if (config_.books.empty()) return hooks;

@@ -55,6 +55,7 @@ class Run {
  private:
   void begin(const MarketChunk& first);
   void set_up_account();
+  void report_order_sizes(const BrokerSection& broker);
   void submit(Message message, const std::string& what);
   void submit_or_throw(Message message, Time now, const std::string& denied);
   void show(const BarObserved& bar);
@@ -77,6 +78,11 @@ class Run {
   void book(const ScheduledFact& scheduled, Time now);
   bool can_be_held(ProductId product) const;
 
+  // run_operator.cpp
+  void plan_visit(Time after);
+  void visit(Time now);
+  void resume(Time now);
+
   const Config& config_;
   std::vector<strategy::ProgramPtr> programs_;
   std::string run_id_;
@@ -89,7 +95,8 @@ class Run {
   InputChecks input_checks_{config_};
   bool checks_denials_ = false;
   std::optional<CommandDenied> denial_;
-  std::size_t next_fact_ = 0, next_signal_ = 0;
+  std::size_t next_fact_ = 0, next_signal_ = 0, next_command_ = 0, resume_keys_ = 0;
+  std::optional<Time> next_visit_, halted_since_;
   std::span<const BarObserved> bars_;  // of the chunk that is being taken
   Time signals_wait_until_{INT64_MIN};
   std::map<ProductId, std::pair<Time, Price>> restated_;  // a price that a fact set, until the product's next bar

@@ -227,6 +227,9 @@ void RunFiles::write_configuration() const {
                          {"products", state_json(profile.products)},
                          {"limits", state_json(profile.limits)}};
   if (config_.liquidation != Ratio{}) all["liquidation"] = config_.liquidation ? config_.liquidation->text() : "none";
+  if (config_.broker_terms) all["broker_terms"] = state_json(*config_.broker_terms);
+  if (config_.resume_after_ns) all["resume_after_s"] = *config_.resume_after_ns / ns_per_s;
+  if (profile.equity_limits != EquityLimits{}) all["equity_limits"] = state_json(profile.equity_limits);
   if (!config_.groups.empty()) all["groups"] = state_json(config_.groups);
   if (!config_.facts.empty()) {
     json::array facts;

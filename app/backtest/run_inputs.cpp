@@ -8,8 +8,8 @@
 namespace tally::backtest {
 
 std::optional<Time> Run::next_input() const {
-  std::optional<Time> next;
-  if (next_fact_ < config_.facts.size()) next = config_.facts[next_fact_].due;
+  std::optional<Time> next = next_visit_;
+  if (next_fact_ < config_.facts.size()) next = std::min(next.value_or(Time{INT64_MAX}), config_.facts[next_fact_].due);
   if (next_signal_ == config_.signals.size()) return next;
   const Time signal = std::max(config_.signals[next_signal_].at, signals_wait_until_);
   next = std::min(next.value_or(signal), signal);
@@ -21,6 +21,7 @@ void Run::take_inputs(Time now) {
   take_signals(now);
   for (; next_fact_ < config_.facts.size() && config_.facts[next_fact_].due <= now; ++next_fact_)
     if (config_.facts[next_fact_].fact.effective_at > *began_) book(config_.facts[next_fact_], now);
+  if (next_visit_ && *next_visit_ <= now) visit(now);
 }
 
 // A signal within a bar waits for its close, because the prices of that moment are not known.

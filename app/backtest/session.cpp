@@ -8,6 +8,7 @@
 #include <mutex>
 #include <thread>
 
+#include "app/backtest/account_copy.hpp"
 #include "app/backtest/advised.hpp"
 #include "app/backtest/assumptions.hpp"
 #include "app/backtest/interrupt.hpp"
@@ -26,6 +27,7 @@
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
 #include "app/exit_code.hpp"
+#include "messages/money_text.hpp"
 #include "node/models/model_files.hpp"
 
 namespace tally::backtest {
@@ -95,6 +97,7 @@ std::string unsaved_options(const Asked& asked) {
   add("--from", asked.from);
   add("--until", asked.until);
   add("--seed", asked.seed ? std::to_string(*asked.seed) : "");
+  add("--resume-after", asked.resume_after);
   add("--mode", asked.mode);
   for (const std::string& value : asked.params) add("--param", value);
   for (const std::string& value : asked.sweep) add("--sweep", value);
@@ -162,6 +165,21 @@ Config config_of_strategy(const Asked& asked, PriceFiles& prices) {
   return config;
 }
 
+Config config_of_account(const Asked& asked, PriceFiles& prices) {
+  if (asked.config) throw CommandFailed(exit_usage, "--data cannot be combined with --config. Set 'data' in the file.");
+  if (!asked.strategy.empty() || asked.entry)
+    throw CommandFailed(exit_usage, "--data takes the account's strategies and order types. Omit --strategy and --order-type.");
+  if (asked.bars.empty())
+    throw CommandFailed(exit_usage, "--bars is missing. Pass PRODUCT=FILE.csv for each product of the account's strategies. "
+                                    "`tally data download` fetches such files.");
+  const fs::path file = asked.write_config.value_or("made-up.yaml");
+  Config config = read_default_config(account_config_text(*asked.account, asked.account_name, asked.bars, asked.words,
+                                                          file.parent_path(), asked.settings, &prices),
+                                      file);
+  if (asked.write_config) keep(std::exchange(config.made_up, {}), file);
+  return config;
+}
+
 // Follows the result.
 void print_assumptions(const Asked& asked, const Config& config, const OutputDirectory& directory) {
   if (asked.config || asked.json) return;
@@ -183,10 +201,12 @@ void amend(Config& config, const DefaultSettings& settings) {
 Config config_of(const Asked& asked) {
   if (asked.config && asked.entry)
     throw CommandFailed(exit_usage, "--order-type cannot be combined with --config. Set 'entry' in the file's subscriptions.");
+  if (asked.account_name && !asked.account) throw CommandFailed(exit_usage, "--account requires --data");
   PriceFiles prices(asked.mode == "matches-only" ? PriceFiles::matches_only_budget : PriceFiles::full_budget);
   Config config;
   try {
-    if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty()))
+    if (asked.account) config = config_of_account(asked, prices);
+    else if (!asked.bars.empty() || !asked.strategy.empty() || (!asked.config && !asked.settings.signals.empty()))
       config = config_of_strategy(asked, prices);
     else if (asked.config && asked.write_config)
       throw CommandFailed(exit_usage, "--write-config cannot be combined with --config. Use it with --bars and --strategy.");
@@ -207,6 +227,8 @@ Config config_of(const Asked& asked) {
   }
   config.fast_path = !asked.no_fast_path;
   config.broker = asked.broker;
+  if (!asked.resume_after.empty())
+    config.resume_after_ns = option("--resume-after", [&] { return resume_delay_of(asked.resume_after); });
   if (asked.seed) config.seed = config.profile.venue.seed = *asked.seed;
   if (asked.run_id) config.run_id = option("--run-id", [&] { return run_id_of_text(*asked.run_id); });
   if (!asked.mode.empty()) config.mode = asked.mode == "full" ? Mode::full : Mode::matches_only;
@@ -229,6 +251,7 @@ Config config_of(const Asked& asked) {
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
   prices.attach_to(config);
+  if (asked.amend) asked.amend(config);
   return config;
 }
 
@@ -257,6 +280,28 @@ std::shared_ptr<std::vector<std::string>> collect_reader_notes(Config& config) {
       if (print) print(note);
     };
   return notes;
+}
+
+// The comparisons that follow the summary of a run.
+struct Supplements {
+  std::string json, text;
+
+  void add(const std::string& name, const boost::json::object& figures, const std::string& table, OutputDirectory& directory) {
+    directory.write(name + ".json", boost::json::serialize(figures) + '\n');
+    json += ",\"" + name + "\":" + boost::json::serialize(figures);
+    text += '\n' + table;
+  }
+};
+
+void add_cost_of_terms(const Config& config, const RunOutcome& without, const RunOutcome& with, OutputDirectory& directory,
+                       Supplements& supplements) {
+  const AccountConfigured& account = config.profile.account;
+  const Money cost = without.earned - with.earned;
+  supplements.add("account_terms", {{"without", outcome_json(without)}, {"with", outcome_json(with)}, {"cost", cost.text()}},
+                  outcomes_text("LIMITS AND BROKER TERMS", account.currency, without, with) + "The limits and broker terms " +
+                      (cost < Money{} ? "saved " : "cost ") + money_text(abs(cost), account.minimum_unit) + ' ' +
+                      account.currency + ".\n",
+                  directory);
 }
 
 int run_one(const Asked& asked, Config config) {
@@ -290,21 +335,28 @@ int run_one(const Asked& asked, Config config) {
   if (run.engine().bars() == 0 && complete)
     throw CommandFailed(exit_failed, "no bars in the selected period. Check --from and --until.");
   run.count_left_out(left_out);
+  Supplements supplements;
   if (comparison) {
     comparison->take(run);
-    directory.write("advice.json", boost::json::serialize(comparison->json()) + '\n');
+    supplements.add("advice", comparison->json(), comparison->text(), directory);
+  }
+  if (config.account && complete && !asked.amend) {
+    Run::Listeners silent;
+    silent.stop = Interrupt::asked;
+    const RunOutcome plain = outcome_of(without_account_terms(config), run_id, asked.chunk, std::move(silent));
+    if (!Interrupt::asked()) add_cost_of_terms(config, plain, outcome_of(run), directory, supplements);
   }
   for (std::string& warning : run.warnings()) warnings->push_back(std::move(warning));
   const Summary summary = files.finish(run, complete, *warnings);
   if (!config.made_up.empty()) save_default_config(config, directory);
   directory.commit();
-  if (comparison && asked.json) {
+  if (!supplements.json.empty() && asked.json) {
     std::string text = summary_json(summary, directory.path().string());
     text.pop_back();
-    std::cout << text << ",\"advice\":" << boost::json::serialize(comparison->json()) << "}\n";
+    std::cout << text << supplements.json << "}\n";
   } else {
     print_summary(summary, directory.path(), config.profile.account.minimum_unit, asked.json);
-    if (comparison) std::cout << '\n' << comparison->text();
+    std::cout << supplements.text;
   }
   print_assumptions(asked, config, directory);
   return complete ? exit_done : exit_interrupted;

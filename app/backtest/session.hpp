@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,6 +15,7 @@
 namespace tally::backtest {
 
 struct BrokerModel;
+struct Config;
 
 // The command's options.
 struct Asked {
@@ -43,10 +45,13 @@ struct Asked {
   bool progress = false;  // print progress even if stderr is not a terminal
   std::shared_ptr<const BrokerModel> broker{};  // see Config::broker
   std::string batch{}, merge{};                 // see sweep_batches.hpp
+  std::optional<std::filesystem::path> account{};  // a data directory; replaces `strategy` (account_copy.hpp)
+  std::optional<std::string> account_name{};       // if the directory has several accounts
+  std::string resume_after{};                      // see resume_delay_of()
+  std::function<void(Config&)> amend{};            // has the last word on the configuration
 };
 
 // The configuration that the options select. Throws CommandFailed and TextFileError.
-struct Config;
 Config resolved_config(const Asked& asked);
 
 // Returns an exit code. Throws CommandFailed.

@@ -8,6 +8,7 @@
 
 #include "app/backtest/chart.hpp"
 #include "app/backtest/period_words.hpp"
+#include "app/noun_count.hpp"
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
@@ -204,8 +205,14 @@ std::vector<Figure> with_drawdown_dates(std::vector<Figure> figures, const Equit
 std::vector<RunNotice> notices_of(const Summary& summary) {
   using enum RunNotice::Severity;
   std::vector<RunNotice> all;
-  for (const TradingStop& stop : summary.stops) all.push_back({blocked, "Halt", "trading halted " + text_of(stop)});
-  for (const DenialsOfRule& denied : summary.denials) all.push_back({blocked, "Denials", "denied " + text_of(denied)});
+  const RuleId pause(daily_loss_pause_code);
+  for (const TradingStop& stop : summary.stops)
+    if (stop.rule != pause) all.push_back({blocked, "Halt", "trading halted " + text_of(stop)});
+  for (const DenialsOfRule& denied : summary.denials)
+    if (denied.rule != pause) all.push_back({blocked, "Denials", "denied " + text_of(denied)});
+  if (const auto days = std::ranges::count(summary.stops, pause, &TradingStop::rule); days > 0)
+    all.push_back(
+        {warning, "Halt", "the daily loss limit paused entries until the end of the day on " + noun_count(days, "day")});
   for (const NoContract& none : summary.no_contracts) all.push_back({blocked, "Contracts", text_of(none)});
   for (const std::string& text : summary.warnings) all.push_back({warning, "Inputs", "warning: " + text});
   for (const DataGaps& gaps : summary.gaps) all.push_back({warning, "Gaps", "gaps in the data: " + text_of(gaps)});

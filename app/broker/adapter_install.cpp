@@ -26,4 +26,11 @@ std::filesystem::path install_adapter(const std::string& name) {
 
 bool is_adapter_installed(const std::string& name) { return std::filesystem::exists(adapters_directory() / name / "run"); }
 
+bool can_provide_adapter(const std::string& name) {
+  if (is_adapter_installed(name)) return true;
+  ChildProcess script({"/bin/sh", adapter_install_script().string(), name, "--check"}, ChildOptions{});
+  script.wait();
+  return script.code() == 0;
+}
+
 }  // namespace tally

@@ -92,7 +92,7 @@ struct BudgetRow {
   SignalSourceId source;
   std::optional<Ratio> was;
   Ratio weight;
-  std::optional<Money> budget;      // none: gross_notional_max is not set
+  std::optional<Money> budget;      // none: the gross exposure has no limit
   std::optional<Money> exposed;     // none: nobody asks by source yet
 };
 
@@ -113,7 +113,7 @@ BudgetPlan planned_budgets(const CommandLine& line) {
   for (const auto& [source, weight] : weights) {
     BudgetRow row{source, {}, weight, {}, {}};
     if (const auto before = state.budgets.find(source); before != state.budgets.end()) row.was = before->second;
-    if (state.limits.gross_notional_max) row.budget = share_of(*state.limits.gross_notional_max, weight);
+    if (const auto limit = gross_limit(state)) row.budget = share_of(*limit, weight);
     if (asks_by_source(state)) row.exposed = exposed_of(state, source);
     plan.rows.push_back(row);
   }

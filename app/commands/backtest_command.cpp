@@ -56,9 +56,10 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
 void add_backtest_command(Command app, CommandLine& line) {
   Command command = app.add_subcommand(
       "backtest",
-      "Test strategies on historical prices. Pass --bars and --strategy, or --config. See docs/backtesting.md.");
+      "Test strategies on historical prices. Pass --bars with --strategy or --data, or pass --config. See docs/backtesting.md.");
   command.example("tally backtest --bars AAPL=prices.csv --strategy trend --write-config my.yaml")
       .example("tally backtest --config my.yaml")
+      .example("tally backtest --data data --bars SPY=spy.csv --resume-after 0")
       .example("tally backtest --bars AAPL=prices.csv --signals signals.csv --facts dividends.csv --commission 0.005")
       .example("tally backtest --bars BTC-USD=generate --strategy crossing --sweep fast=10:30:10");
   const auto asked = std::make_shared<backtest::Asked>();
@@ -66,6 +67,13 @@ void add_backtest_command(Command app, CommandLine& line) {
                      "Price data: PRODUCT=FILE.csv, PRODUCT=DIRECTORY for a recorded tape, or BTC-USD=generate for synthetic "
                      "bars. A directory of CSV files adds one product per file. Repeatable.");
   command.add_option("--strategy", asked->strategy, "Strategy file, Python file, or the name of a bundled example such as trend");
+  command.add_option("--data", asked->account,
+                     "Test the account in this data directory, with its strategies, subscriptions, limits and broker terms, and "
+                     "show what the limits and terms cost. The account is not changed, and its keys are not used.");
+  command.add_option("--account", asked->account_name, "Account to test, if --data has several");
+  command.add_option("--resume-after", asked->resume_after,
+                     "Simulate an operator who resumes a halt after this time, such as 5d or 0, resets the peak and makes the "
+                     "missed entries (default: a halt stays)");
   add_default_settings(command, asked->settings);
   command.add_option("--write-config", asked->write_config,
                      "Save the configuration built from --bars and --strategy to this file, so that you can edit it");

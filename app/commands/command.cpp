@@ -346,6 +346,12 @@ void ArgumentParser::add_section(const std::string& heading, const std::string& 
   details_->sections.push_back({heading, text});
 }
 
+void ArgumentParser::before_commands_with(const std::string& option, std::function<void(const std::string&)> does) {
+  app_->parse_complete_callback([this, option, call = std::move(does)] {
+    if (const CLI::App& command = reached(*app_); command.get_option_no_throw(option)) call(full_name(command));
+  });
+}
+
 bool ArgumentParser::parse(int argc, char** argv) {
   try {
     app_->parse(words_backwards(argc, argv));

@@ -73,6 +73,9 @@ class ArgumentParser {
   // Adds a section to the end of the program's help and man page. Lines of the form "TERM\tdefinition" make a table.
   void add_section(const std::string& heading, const std::string& text);
 
+  // Calls `does` with the full name of the selected command before its callback, if that command has this option.
+  void before_commands_with(const std::string& option, std::function<void(const std::string&)> does);
+
   // Runs the callback of the selected command. Returns false after --help, --version or --describe-to. Throws CommandFailed
   // (exit_usage) for an invalid command line, and passes on whatever the callback throws.
   bool parse(int argc, char** argv);

@@ -15,6 +15,7 @@
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "market/bars/timeframe.hpp"
+#include "node/config/profile.hpp"
 #include "node/external/adapter_wire.hpp"
 
 namespace tally {
@@ -53,6 +54,17 @@ BarDownload download_range(const DownloadOptions& options) {
 
 std::string download_adapter(const DownloadOptions& options) { return options.adapter.empty() ? "ccxt" : options.adapter; }
 
+// An account's broker file leaves the account, the venue and the products to its profile. A download needs none of them.
+ExternalSettings settings_of_broker_file(const std::string& file) {
+  Profile stand_in;
+  stand_in.account.account = AccountId("download");
+  stand_in.venue.venue = VenueId("broker");
+  const BrokerConfig config = read_broker_config(file, stand_in);
+  if (config.broker != "external")
+    refuse_download("--config: the built-in " + config.broker + " adapter has no price history. Use --exchange or --adapter");
+  return read_external_settings(config);
+}
+
 ExternalSettings download_source(const DownloadOptions& options) {
   ExternalSettings source;
   boost::json::object settings;
@@ -62,7 +74,7 @@ ExternalSettings download_source(const DownloadOptions& options) {
     if (equals == std::string::npos || equals == 0) refuse_download("--setting: '" + setting + "' is not in the form NAME=VALUE");
     settings[setting.substr(0, equals)] = setting.substr(equals + 1);
   }
-  if (!options.config.empty()) source = read_external_settings(read_broker_config(options.config));
+  if (!options.config.empty()) source = settings_of_broker_file(options.config);
   if (!options.key_file.empty()) source.credentials = read_credentials(options.key_file);
   if (options.config.empty()) {
     const std::string adapter = download_adapter(options);

@@ -12,8 +12,8 @@
 #include "node/broker/live_profile.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/checksummed_file.hpp"
-#include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/views/subscription_copies.hpp"
 
 namespace tally {
 namespace {
@@ -28,38 +28,8 @@ struct GoLivePlan {
   bool is_service = false;  // tallyd runs the broker process
   std::string profile{};
   std::map<std::filesystem::path, std::filesystem::path> files{};
-  std::vector<AddSubscription> subscriptions{};  // these two have no capital
-  std::vector<AddGroup> groups{};
-  std::vector<ChangeSubscription> member_changes{};  // of members whose terms differ from those of their group's first one
+  SubscriptionCopies copies{};
 };
-
-// Shares that a merger delivered are positions, so their subscriptions are not copied.
-void copy_subscriptions(InvestorId investor, const Investor::State& state, GoLivePlan& plan) {
-  for (const auto& [name, held] : state.holdings) {
-    if (held.group || held.source == delivery_source()) continue;
-    plan.subscriptions.push_back({fresh_key(), name, investor, held.source, held.product, {}, held.terms});
-    plan.subscriptions.back().entry = held.entry;
-    plan.subscriptions.back().auto_convert = held.auto_convert;
-  }
-}
-
-void copy_groups(InvestorId investor, const Investor::State& state, GoLivePlan& plan) {
-  for (const auto& [name, group] : state.groups) {
-    AddGroup add{fresh_key(), name, investor, group.source, {}, {}, group.slots, {}};
-    add.timing = group.timing;
-    add.same_open = group.same_open;
-    for (const auto& [member, held] : state.holdings) {
-      if (!held.is_member_of(name)) continue;
-      if (add.products.empty())
-        std::tie(add.terms, add.entry, add.auto_convert) = std::tie(held.terms, held.entry, held.auto_convert);
-      add.products.push_back(held.product);
-      if (held.terms == add.terms && held.entry == add.entry && held.auto_convert == add.auto_convert) continue;
-      plan.member_changes.push_back({fresh_key(), member, investor, held.terms, held.entry});
-      plan.member_changes.back().auto_convert = held.auto_convert;
-    }
-    if (!add.products.empty()) plan.groups.push_back(std::move(add));
-  }
-}
 
 // Everything that can fail because of the inputs fails here, before anything is written.
 GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
@@ -81,8 +51,7 @@ GoLivePlan plan_go_live(const CommandLine& line, const GoLiveOptions& options) {
             std::ranges::find(products, held.product, &ProductDefined::product) == products.end())
           throw ProfileError(file.string() + " has no product " + std::string(held.product.text()) + ", which the subscription " +
                              std::string(name.text()) + " trades. Add the product, or pass --no-subscriptions");
-      copy_subscriptions(InvestorId(investor), state, plan);
-      copy_groups(InvestorId(investor), state, plan);
+      plan.copies.add(InvestorId(investor), state);
     });
     return plan;
   } catch (const ProfileError& error) {
@@ -94,13 +63,14 @@ void print_go_live_steps(const GoLivePlan& plan, const GoLiveOptions& options) {
   const std::string data = " --data " + options.to;
   std::cout << "Created the account " << plan.broker.account.text() << " in " << options.to << " for the broker "
             << plan.broker.venue.text() << ". It has no money, positions or history.\n"
-            << "Subscriptions copied without capital: " << plan.subscriptions.size() << "\n"
-            << "Groups copied without capital: " << plan.groups.size() << "\n"
+            << "Subscriptions copied without capital: " << plan.copies.subscriptions.size() << "\n"
+            << "Groups copied without capital: " << plan.copies.groups.size() << "\n"
             << "Next steps (see docs/live-trading.md):\n"
             << "  1. Review the risk limits and feeds in " << DataDirectory{options.to}.profile().string() << "\n"
             << "  2. tally investor deposit NAME AMOUNT" << data << "    (only money that is at the broker)\n"
-            << "  3. tally subscription " << (plan.subscriptions.empty() ? "add NAME ..." : "allot NAME AMOUNT") << data << "\n";
-  if (!plan.groups.empty()) std::cout << "     tally group change NAME --capital AMOUNT" << data << "\n";
+            << "  3. tally subscription " << (plan.copies.subscriptions.empty() ? "add NAME ..." : "allot NAME AMOUNT") << data
+            << "\n";
+  if (!plan.copies.groups.empty()) std::cout << "     tally group change NAME --capital AMOUNT" << data << "\n";
   if (plan.is_service) {
     std::cout << "  4. tally broker check" << data << "\n  5. tallyd" << data << "    (a dry run, if the money is real)\n"
               << "  6. tally broker approve --by NAME --reason TEXT" << data << "\n";
@@ -126,15 +96,16 @@ void create_live_account(const CommandLine& line, const GoLiveOptions& options) 
   keep_file(live.profile(), plan.profile);
   const auto node = open_node({live.path, {}});
   boost::json::array copied, groups;
-  for (const AddSubscription& add : plan.subscriptions) {
+  for (const AddSubscription& add : plan.copies.subscriptions) {
     require_booked(node->submit(add, line.producer()), add);
     copied.emplace_back(add.subscription.text());
   }
-  for (const AddGroup& add : plan.groups) {
+  for (const AddGroup& add : plan.copies.groups) {
     require_booked(node->submit(add, line.producer()), add);
     groups.emplace_back(add.group.text());
   }
-  for (const ChangeSubscription& change : plan.member_changes) require_booked(node->submit(change, line.producer()), change);
+  for (const ChangeSubscription& change : plan.copies.member_changes)
+    require_booked(node->submit(change, line.producer()), change);
   if (!line.json) return print_go_live_steps(plan, options);
   print_json(boost::json::object{{"account", plan.broker.account.text()},
                                  {"venue", plan.broker.venue.text()},

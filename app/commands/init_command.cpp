@@ -3,11 +3,36 @@
 #include <boost/json.hpp>
 #include <iostream>
 
+#include "app/noun_count.hpp"
 #include "app/setup/account_setup.hpp"
 #include "node/access/node_access.hpp"
 
 namespace tally {
 namespace {
+
+void print_first_subscriptions(const CreatedAccount& created) {
+  const AccountPlan& plan = created.plan;
+  const auto print_heading = [&](const auto& add, std::string_view products) -> const EntryStops& {
+    const ChosenStrategy& chosen = *std::ranges::find(plan.strategies, add.source.text(), &ChosenStrategy::name);
+    std::cout << "  " << add.investor.text() << " follows " << add.source.text() << " on " << products << " with "
+              << add.capital.text() << ' ' << plan.currency() << ", on " << chosen.anchor << " bars.\n    ";
+    return chosen.stops;
+  };
+  for (const AddSubscription& one : created.subscriptions.single) {
+    const EntryStops& stops = print_heading(one, one.product.text());
+    std::cout << entry_size_text(one.capital, one.terms, stops, plan.currency()) << '\n';
+  }
+  for (const AddGroup& group : created.subscriptions.groups) {
+    const EntryStops& stops = print_heading(group, noun_count(group.products.size(), "product"));
+    const Money slot = whole_units(Money::from_units(group.capital.units() / group.slots), one_cent).whole;
+    std::cout << "The group " << group.group.text() << " has " << noun_count(group.slots, "slot") << " of " << slot.text() << ' '
+              << plan.currency() << ". " << entry_size_text(slot, group.terms, stops, plan.currency()) << '\n';
+  }
+  for (const ChosenStrategy& chosen : plan.strategies)
+    if (chosen.ranks && !chosen.slots)
+      std::cout << "  The capital of a product is idle while " << chosen.name
+                << " does not hold it. With --slots, they share it.\n";
+}
 
 void print_created_account(const CommandLine& line, const CreatedAccount& created) {
   const AccountPlan& plan = created.plan;
@@ -15,7 +40,9 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   const bool real = !plan.survey.simulated;
   if (line.json) {
     boost::json::array names;
-    for (const AddSubscription& subscription : created.subscriptions) names.emplace_back(subscription.subscription.text());
+    for (const AddSubscription& subscription : created.subscriptions.single) names.emplace_back(subscription.subscription.text());
+    for (const AddGroup& group : created.subscriptions.groups)
+      for (const ProductId product : group.products) names.emplace_back(member_of_group(group.group, product).text());
     return print_json(boost::json::object{{"account", plan.account.text()},
                                           {"data", data.path.string()},
                                           {"profile", data.profile().string()},
@@ -25,16 +52,11 @@ void print_created_account(const CommandLine& line, const CreatedAccount& create
   std::cout << "Created the account " << plan.account.text() << " in " << data.path.string() << ": "
             << (real ? "REAL MONEY" : "paper trading") << (plan.broker ? " at " + plan.broker->venue() : " on synthetic prices")
             << ".\n";
-  for (const AddSubscription& one : created.subscriptions) {
-    const ChosenStrategy& chosen = *std::ranges::find(plan.strategies, one.source.text(), &ChosenStrategy::name);
-    std::cout << "  " << one.investor.text() << " follows " << one.source.text() << " on " << one.product.text() << " with "
-              << one.capital.text() << ' ' << plan.currency() << ", on " << chosen.anchor << " bars.\n    "
-              << entry_size_text(one, chosen.stops, plan.currency()) << '\n';
-  }
+  print_first_subscriptions(created);
   const std::string where = line.where.data ? " --data " + data.path.string() : "";
-  std::cout << "  Entries halt after a daily loss of " << plan.daily_loss_max().text()
-            << " or a drawdown of 20 %, and are denied above an exposure of " << plan.exposure_max().text()
-            << ".\n  A default backtest has no such limits. You can change them in " << data.profile().string() << ".\n"
+  std::cout << "  A daily loss of 3 % pauses entries for the day, and a drawdown of 20 % halts them until you resume.\n"
+            << "  The exposure may reach twice the equity. You can change these limits in " << data.profile().string() << ".\n"
+            << "  To see what they cost, run `tally backtest --data " << data.path.string() << " --bars PRODUCT=FILE`.\n"
             << "Start it with `tallyd" << where << "`, and check it with `tally status" << where << "`.\n";
   if (real) std::cout << "It sends no orders until you run `tally broker approve --by NAME --reason TEXT" << where << "`.\n";
 }
@@ -63,7 +85,10 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option(
       "--opening-balances", answers->opening_balances,
       "CSV file with the owners of the broker's cash and positions, or `all` if the first investor owns everything");
-  command.add_option("--capital", answers->capital, "The part of the investor's cash that the strategies trade (default: half)");
+  command.add_option("--capital", answers->capital, "How much of the investor's cash to invest, or `all` (default: half)");
+  command.add_option("--slots", answers->slots,
+                     "Let a strategy's products share their capital in a group with this many positions, or `none` (default: "
+                     "none, but a strategy that ranks its products gets a group in a terminal)");
   command.add_option("--risk", answers->risk,
                      "Fraction of the capital that an entry risks at its stop. 1 invests all of it (default: as in a backtest, "
                      "0.01 if every entry has a stop ratio, or else 1)");

@@ -1,4 +1,4 @@
-// `tally subscription mismatches` and `tally subscription enter`.
+// `tally subscription mismatches`, `enter` and `accept`.
 #pragma once
 
 #include "app/commands/command_line.hpp"

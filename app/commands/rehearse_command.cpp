@@ -21,7 +21,7 @@ struct RehearseOptions {
   std::uint64_t seed = 1;
   int seeds = 1, faults = 0;
   std::string closed_market = "queue";
-  bool no_quotes = false, prepare_only = false;
+  bool no_quotes = false, prepare_only = false, life = false;
 };
 
 std::filesystem::path rehearsal_directory(const RehearseOptions& options) {
@@ -47,10 +47,13 @@ std::filesystem::path rehearsal_profile(const CommandLine& line) try {
 
 void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
   const std::filesystem::path python = drill::required_python("a rehearsal");
+  if (options.backtest.account && line.where.profile)
+    throw CommandFailed(exit_usage, "--profile cannot be combined with --data, which takes the account's own profile. Omit one.");
   const std::filesystem::path profile = rehearsal_profile(line);
   const std::filesystem::path directory = rehearsal_directory(options);
   try {
-    drill::prepare_rehearsal(options.backtest, {options.closed_market == "queue", !options.no_quotes}, profile, directory);
+    drill::prepare_rehearsal(options.backtest, {options.closed_market == "queue", !options.no_quotes}, profile, options.life,
+                             directory);
   } catch (const std::exception&) {
     if (!options.out) std::filesystem::remove_all(directory);
     throw;
@@ -65,7 +68,6 @@ void run_rehearsal(const CommandLine& line, const RehearseOptions& options) {
                                    "--seeds=" + std::to_string(options.seeds),
                                    "--faults=" + std::to_string(options.faults),
                                    "--closed-market=" + options.closed_market};
-  if (options.no_quotes) command.emplace_back("--no-quotes");
   if (line.json) command.emplace_back("--json");
   if (options.out) command.emplace_back("--keep");
   std::ifstream invocation("/proc/self/cmdline");  // for the command that repeats a seed
@@ -80,10 +82,15 @@ void add_rehearse_command(Command drills, CommandLine& line) {
       "rehearse",
       "Trade a strategy live against a mock broker, and compare the result with its backtest. A node, a broker process and an "
       "adapter run on a shifted clock. Exits with code 6 if anything differs. See docs/reference/rehearsal.md.");
-  command.example("tally drill rehearse --bars SPY=spy.csv --strategy breakout")
+  command.example("tally drill rehearse --data data --bars SPY=spy.csv --from 2024-01-01 --life")
+      .example("tally drill rehearse --bars SPY=spy.csv --strategy breakout")
       .example("tally drill rehearse --config my.yaml --from 2024-03-01 --until 2024-05-01 --faults 3 --seeds 10");
   const auto options = std::make_shared<RehearseOptions>();
   backtest::Asked& inputs = options->backtest;
+  command.add_option("--data", inputs.account,
+                     "Rehearse a copy of this account, with its strategies, limits, subscriptions and broker terms. Its keys "
+                     "are not used, and it is not changed.");
+  command.add_option("--account", inputs.account_name, "Account to copy, if that node hosts several");
   command.add_option("--bars", inputs.bars, "Price data as in a backtest, e.g. PRODUCT=FILE.csv. Repeatable.");
   command.add_option("--strategy", inputs.strategy, "Strategy file, or the name of a bundled example");
   command.add_option("--config", inputs.config, "Backtest configuration file (YAML). Replaces --bars and --strategy.");
@@ -93,6 +100,7 @@ void add_rehearse_command(Command drills, CommandLine& line) {
   command.add_option("--param", inputs.params, "Set a strategy parameter as NAME=VALUE or STRATEGY.NAME=VALUE. Repeatable.");
   add_market_settings(command, inputs.settings);
   command.add_option("--profile", line.where.profile, "Profile whose limits the live account gets (default: cfg/default.yaml)");
+  command.add_flag("--life", options->life, "Another investor joins, deposits more, pays fees and leaves during the run");
   command.add_option("--faults", options->faults, "Number of faults to inject into each run").within(0, 1'000).shows_default();
   command.add_option("--seed", options->seed, "Random seed for the faults and the delays of bars").shows_default();
   command.add_option("--seeds", options->seeds, "Number of runs, with consecutive seeds").within(1, 10'000).shows_default();

@@ -63,12 +63,16 @@ void show(const CommandLine& line) {
   const Money unit = books.account.minimum_unit;
   Table standing({{"RISK STATUS"}, {""}});
   standing.row({"new entries", !state.halts.empty()                         ? "halted"
+                            : state.pause                                ? "paused until 00:00 UTC"
                             : state.armed && !state.scoped_halts.empty() ? "allowed, except as listed"
                             : state.armed                                ? "allowed"
                                           : "blocked until the first clean reconciliation"});
   for (const auto& [rule, halt] : state.halts)
     standing.row({"  halted by", std::string(rule.text()) + ": " + halt.reason +
                                      (halt.by.empty() ? "" : " (" + std::string(halt.by.text()) + ")")});
+  if (state.pause) standing.row({"  paused by", state.pause->reason});
+  for (const auto& [product, jump] : state.jumps)
+    standing.row({"unconfirmed price", std::string(product.text()) + ' ' + jump.to.text() + ", after " + jump.from.text()});
   for (const auto& [scope, halt] : state.scoped_halts)
     standing.row({"  halted: " + text_of(scope), halt.reason + " (" + std::string(halt.by.text()) + ")"});
   for (const SignalSourceId strategy : state.switched_off)
@@ -82,12 +86,16 @@ void show(const CommandLine& line) {
   standing.row({"drawdown", usage.drawdown.text()});
   standing.row({"daily loss", money_text(usage.daily_loss, unit)});
   standing.row({"gross exposure", money_text(usage.gross_exposure, unit)});
+  const EquityLimits& fractions = state.equity_limits;
+  if (fractions.daily_loss_fraction_max) standing.row({"daily loss limit now", money_text(*usage.daily_loss_limit, unit)});
+  if (fractions.gross_notional_fraction_max) standing.row({"gross exposure limit now", money_text(*usage.gross_limit, unit)});
+  if (fractions.order_notional_fraction_max) standing.row({"order limit now", money_text(*usage.order_limit, unit)});
   standing.row({"open positions", std::to_string(state.totals.open)});
   standing.row({"positions being opened", std::to_string(state.totals.pending)});
   standing.print(std::cout, on_terminal());
   std::cout << '\n';
   Table limits({{"LIMIT, version " + std::to_string(state.limits_version)}, {"VALUE", true}});
-  for (const auto& [name, value] : limits_as_text(state.limits, state.picker_key)) limits.row({name, value});
+  for (const auto& [name, value] : limits_as_text(state.limits, fractions, state.picker_key)) limits.row({name, value});
   limits.print(std::cout, on_terminal());
   std::cout << '\n';
   if (asks_by_source(state) || !usage.sources.empty()) {
@@ -132,11 +140,32 @@ void budget(const CommandLine& line, const BudgetAsked& asked) {
   submit_and_print(line, command);
 }
 
-void rearm(const CommandLine& line, const std::string& reason, const TradingScope& scope, std::optional<std::uint64_t> confirm,
-           const std::string& key) {
-  if (confirm) return submit_and_print(line, ConfirmRearm{key_or_fresh(key), operator_of(line), *confirm});
+struct ResumeOptions {
+  std::string reason, key;
+  std::optional<std::uint64_t> confirm;
+  bool reset_peak = false, yes = false;
+};
+
+// The second key follows from the first, so that a retry completes or repeats the same resume.
+void resume_at_once(const CommandLine& line, NodeAccess& node, const RequestRearm& request) {
+  const auto [answer, repeated] = submit_once(node, request, line.producer());
+  require_booked(answer, request);
+  const IdempotencyKey key("confirm-" + std::to_string(fingerprint_of(request.key.text())));
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* requested = std::get_if<RearmRequested>(&event.body))
+        return submit_and_print(line, node, ConfirmRearm{key, request.by, requested->request});
+  throw CommandFailed(exit_failed, "nothing was resumed, because this --key was used before. Run the command without it.");
+}
+
+void rearm(const CommandLine& line, const ResumeOptions& options, const TradingScope& scope) {
+  if (options.confirm && options.reset_peak)
+    throw CommandFailed(exit_usage, "--reset-peak belongs to the request. Pass it with --reason, and confirm without it.");
+  if (options.confirm) return submit_and_print(line, ConfirmRearm{key_or_fresh(options.key), operator_of(line), *options.confirm});
   const auto node = open_account(line.where);
-  submit_and_print(line, *node, RequestRearm{key_or_fresh(key), operator_of(line), reason, scope});
+  const RequestRearm request{key_or_fresh(options.key), operator_of(line), options.reason, scope, options.reset_peak};
+  if (options.yes) return resume_at_once(line, *node, request);
+  submit_and_print(line, *node, request);
   ShardReading reading(*node->journal(), node->account());
   const RiskState& state = reading.state<RiskAuthority>(node->account());
   if (!line.json && state.rearm_pending)
@@ -159,14 +188,14 @@ void add_risk_commands(Command app, CommandLine& line) {
   struct Asked {
     std::vector<std::string> assignments;
     std::string reason, key;
-    std::optional<std::uint64_t> confirm;
   };
   const auto asked = std::make_shared<Asked>();
   Command set_command =
       add_account_command(group, "set",
                           "Change risk limits. Limits that you omit keep their values. If you set a limit to none, all orders "
-                              "that would open a position are denied.", line);
-  set_command.example("tally risk set positionMax=10 maxOpenPositions=3");
+                              "that would open a position are denied, unless a fraction of equity stands in for it.", line);
+  set_command.example("tally risk set positionMax=10 maxOpenPositions=3")
+      .example("tally risk set dailyLossMax=none dailyLossFractionMax=0.03");
   set_command
       .add_option("LIMIT=VALUE", asked->assignments,
                   "Limits to change, e.g. positionMax=10 maxOpenPositions=3 tradepickerKey=account_and_source")
@@ -211,13 +240,18 @@ void add_risk_commands(Command app, CommandLine& line) {
       "Resume trading after a halt. Resuming takes two steps: request it with --reason, then pass the printed number to "
           "--confirm. If you halted only one investor, strategy or source, pass the same option here.", line);
   rearm_command.example("tally risk resume --reason 'market data is back'")
-      .example("tally risk resume --confirm 1");
+      .example("tally risk resume --confirm 1")
+      .example("tally risk resume --yes --reset-peak --reason 'drawdown reviewed'");
   rearm_command.alias("rearm");
-  rearm_command.add_option("--reason", asked->reason, "Reason to record in the journal");
-  rearm_command.add_option("--confirm", asked->confirm, "Number of the resume request to confirm");
+  const auto resume = std::make_shared<ResumeOptions>();
+  rearm_command.add_option("--reason", resume->reason, "Reason to record in the journal");
+  rearm_command.add_option("--confirm", resume->confirm, "Number of the resume request to confirm");
+  rearm_command.add_flag("--yes", resume->yes, "Request and confirm in one step");
+  rearm_command.add_flag("--reset-peak", resume->reset_peak,
+                         "After a drawdown halt, measure the drawdown from the current equity. Requires --reason.");
   const auto rearmed = add_scope(rearm_command);
-  add_key(rearm_command, line, asked->key);
-  rearm_command.callback([asked, rearmed, &line] { rearm(line, asked->reason, scope_of(*rearmed), asked->confirm, asked->key); });
+  add_key(rearm_command, line, resume->key);
+  rearm_command.callback([resume, rearmed, &line] { rearm(line, *resume, scope_of(*rearmed)); });
 }
 
 }  // namespace tally

@@ -1,15 +1,19 @@
 #include "app/commands/status_command.hpp"
 
+#include <unistd.h>
+
 #include <algorithm>
 #include <boost/json.hpp>
 #include <iomanip>
 #include <iostream>
 
+#include "app/commands/account_notice.hpp"
 #include "files/time_text.hpp"
 #include "node/access/node_access.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
+#include "node/core/remedies.hpp"
 
 namespace tally {
 namespace {
@@ -91,6 +95,26 @@ bool has_something_wrong(const AccountHealth& account) {
          std::ranges::any_of(account.hosted.tasks, [](const HealthProblem& task) { return task.severity != "info"; });
 }
 
+void complete_remedies(std::vector<HealthProblem>& problems, const RemedyOptions& options) {
+  for (HealthProblem& problem : problems) {
+    problem.text = with_options(problem.text, options);
+    problem.remedy = with_options(problem.remedy, options);
+    problem.commands = remedy_commands(problem.remedy);
+  }
+}
+
+void complete_remedies(NodeHealth& health, const CommandLine& line, const DataDirectory& data) {
+  RemedyOptions options{line.where.data || line.where.profile ? std::filesystem::absolute(data.path).string() : "",
+                        line.where.account.value_or(""), line.by, !line.json && isatty(STDIN_FILENO) == 1};
+  complete_remedies(health.problems, options);
+  for (AccountHealth& account : health.accounts) {
+    if (health.accounts.size() > 1) options.account = account.account;
+    complete_remedies(account.hosted.problems, options);
+    complete_remedies(account.hosted.tasks, options);
+    for (MismatchHealth& row : account.hosted.mismatches) row.reason = with_options(row.reason, options);
+  }
+}
+
 void print_node_health(CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
   ControlClient node = running_node(data, !data.has_journal() ? "it holds no account. Run `tally init`, or pass --data"
@@ -104,7 +128,9 @@ void print_node_health(CommandLine& line) {
   health.problems = problems_of(health);
   for (AccountHealth& account : health.accounts) account.hosted.problems = problems_of(account);
   if (!health.problems.empty() || std::ranges::any_of(health.accounts, has_something_wrong)) line.exit_code = exit_differs;
+  complete_remedies(health, line, data);
   if (line.json) return print_json(health_json(health));
+  if (const std::string demo = demo_account_warning(data); !demo.empty()) std::cerr << demo << '\n';
   for (const AccountHealth& account : health.accounts) {
     if (&account != &health.accounts.front()) std::cout << '\n';
     print_account_summary(health, account);

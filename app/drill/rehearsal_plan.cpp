@@ -3,13 +3,16 @@
 #include <yaml-cpp/yaml.h>
 
 #include <boost/json.hpp>
+#include <fstream>
 #include <iostream>
 #include <set>
 #include <sstream>
 
+#include "app/backtest/account_copy.hpp"
 #include "app/backtest/broker_model.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/scheduled_inputs.hpp"
+#include "app/drill/rehearsal_life.hpp"
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
@@ -46,7 +49,6 @@ void refuse_unrehearsable(const backtest::Config& config) {
                                       {!config.contracts.empty(), "chains of futures or options"},
                                       {!config.books.empty(), "order books"},
                                       {!config.rates.empty(), "foreign currencies"},
-                                      {!config.profile.fees.empty(), "management or performance fees"},
                                       {!config.sweep.empty() || config.walk_forward, "sweeps or walk-forward tests"},
                                       {config.timeframe_ns > ns_per_day, "bars longer than a day"},
                                       {config.timeframe_ns < 60 * ns_per_s, "bars shorter than a minute"}})
@@ -75,11 +77,13 @@ Time default_rehearsal_start(const std::vector<BarObserved>& bars) {
 backtest::BrokerModel model_of_broker(RehearsedBroker broker, const std::vector<BarObserved>& bars) {
   constexpr std::int64_t shortest_closure_ns = 1'800 * ns_per_s;  // as in python/tallystick/rehearsal/market.py
   backtest::BrokerModel model{broker.has_quotes};
-  if (broker.queues_while_closed) return model;
   std::map<ProductId, Time> closes;
   for (const BarObserved& bar : bars) {
     Time& close = closes.try_emplace(bar.product, bar.opened_at).first->second;
-    if (bar.opened_at - close >= shortest_closure_ns) model.closures[{bar.product, close}] = bar.opened_at;
+    if (bar.opened_at - close >= shortest_closure_ns) {
+      model.with_sessions.insert(bar.product);
+      if (!broker.queues_while_closed) model.closures[{bar.product, close}] = bar.opened_at;
+    }
     close = bar.closed_at;
   }
   return model;
@@ -105,13 +109,55 @@ boost::json::object rehearsal_plan(const backtest::Config& config, const std::ve
                                       bar.close.text(), bar.volume.text()});
   for (const backtest::ScheduledFact& scheduled : config.facts)
     facts.push_back(to_json(BookFact{{}, {}, scheduled.fact}).at("fact"));
-  for (const backtest::StrategyChoice& choice : config.strategies)
+  for (const backtest::StrategyChoice& choice : config.strategies) {
+    const auto listed = std::ranges::find(config.profile.strategies, choice.file, &StrategySetting::file);
+    const StrategySetting setting = listed == config.profile.strategies.end() ? StrategySetting{} : *listed;
     strategies.push_back(boost::json::object{{"file", std::filesystem::absolute(choice.file).string()},
-                                             {"document", json_of_yaml_file(choice.file)}});
+                                             {"document", json_of_yaml_file(choice.file)},
+                                             {"entry_expiry_bars", setting.entry_expiry_bars}});
+  }
   for (const AddSubscription& add : config.subscriptions) commands.push_back(to_json(add));
   for (const AddGroup& add : config.groups) commands.push_back(to_json(add));
   return {{"start", config.from->ns},  {"bar_length", config.timeframe_ns},   {"bars", std::move(rows)},
           {"facts", std::move(facts)}, {"strategies", std::move(strategies)}, {"commands", std::move(commands)}};
+}
+
+// The commands that set whatever an operator may have changed since the profile was written.
+boost::json::array rehearsed_settings(const backtest::Config& config) {
+  Profile profile = config.profile;
+  const OperatorId by("rehearsal");
+  boost::json::array commands;
+  if (!profile.fees.empty()) commands.push_back(to_json(SetFeeTerms{IdempotencyKey("fees"), by, profile.fees}));
+  if (!config.account) return commands;
+  for (const ChangeSubscription& change : config.member_changes) commands.push_back(to_json(change));
+  profile.limits.mark_age_ms_max = read_profile(config.profile_file).limits.mark_age_ms_max;  // a backtest lifts this limit
+  commands.push_back(to_json(limits_command(profile, IdempotencyKey("limits"), by)));
+  if (const auto budgets = budgets_command(profile, IdempotencyKey("budgets"), by)) commands.push_back(to_json(*budgets));
+  return commands;
+}
+
+// The closes with no trade in the bars around them. At another close, a live order may fill before a command, which the
+// backtest's cannot. The last bars are left out, so that a command's own orders can fill.
+std::vector<Time> quiet_closes(const std::vector<BarObserved>& bars, Time from, const std::filesystem::path& trades_file) {
+  std::set<Time> trades;
+  std::ifstream rows(trades_file);
+  std::string row;
+  for (std::getline(rows, row); std::getline(rows, row);) trades.insert(time_of_iso(row.substr(0, row.find(','))));
+  std::set<std::pair<Time, Time>> distinct;
+  for (const BarObserved& bar : bars)
+    if (bar.opened_at >= from) distinct.emplace(bar.opened_at, bar.closed_at);
+  const std::vector<std::pair<Time, Time>> steps(distinct.begin(), distinct.end());
+  std::vector<Time> closes;
+  for (std::size_t i = 0; i + 2 < steps.size(); ++i)
+    if (trades.lower_bound(steps[i].first) == trades.lower_bound(steps[i + 1].second)) closes.push_back(steps[i].second);
+  return closes;
+}
+
+void run_backtest_into(const std::filesystem::path& directory, backtest::Asked options) {
+  options.out = directory;
+  options.json = true;
+  options.words.say = [](const std::string&) {};  // the readers' notes have been printed
+  if (backtest::run_backtest(options) != exit_done) throw CommandFailed(exit_interrupted, "the backtest was interrupted");
 }
 
 // Keeps the backtest's summary out of the drill's report.
@@ -127,7 +173,7 @@ class DiscardedOutput {
 
 }  // namespace
 
-void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile, bool with_life,
                        const std::filesystem::path& directory) {
   const DiscardedOutput discarded;
   options.mode = "full";
@@ -142,10 +188,30 @@ void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const st
   }
   boost::json::object plan = rehearsal_plan(config, bars);
   plan["period_ends"] = rehearsed_period_ends(config, bars);
-  plan["profile"] = json_of_yaml_file(profile);
+  plan["of_account"] = config.account.has_value();
+  plan["profile"] = json_of_yaml_file(config.account ? config.profile_file : profile);
+  plan["settings"] = rehearsed_settings(config);
+  plan["allows_short"] = config.profile.venue_reach.allow_short;
+  plan["allows_credit"] = config.profile.venue_reach.allow_credit;
+  const backtest::BrokerSection terms = config.broker_terms.value_or(backtest::BrokerSection{});
+  broker.has_quotes = broker.has_quotes && terms.quotes;
+  plan["has_quotes"] = broker.has_quotes;
+  boost::json::object& sizes = plan["sizes"].emplace_object();
+  for (const backtest::ProductAtBroker& one : terms.products)
+    sizes[one.product.text()] = {one.quantity_min.text(), one.quantity_max.text(), one.notional_min.text(),
+                                 one.notional_max.text()};
+
+  if (config.account) options.amend = [](backtest::Config& plain) { plain = backtest::without_account_terms(plain); };
+  run_backtest_into(directory / "plain", options);
+  std::vector<std::pair<Time, Message>> life;
+  if (with_life) life = life_commands(config, quiet_closes(bars, *config.from, directory / "plain" / "trades.csv"));
+  boost::json::array& scheduled = plan["life"].emplace_array();
+  for (const auto& [at, command] : life) scheduled.push_back(boost::json::array{at.ns, to_json(command)});
+
+  options.amend = [&](backtest::Config& reference) { reference.commands = life; };
   options.broker = std::make_shared<backtest::BrokerModel>(model_of_broker(broker, bars));
-  options.words.say = [](const std::string&) {};  // the readers' notes have been printed
-  if (backtest::run_backtest(options) != exit_done) throw CommandFailed(exit_interrupted, "the backtest was interrupted");
+  options.resume_after = "0";  // as the simulated operator does
+  run_backtest_into(directory / "backtest", options);
   write_file_atomically(directory / "plan.json", boost::json::serialize(plan));
 }
 

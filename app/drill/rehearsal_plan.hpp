@@ -12,9 +12,10 @@ struct RehearsedBroker {
   bool has_quotes = true;
 };
 
-// Runs the backtest into `directory`/backtest, and writes plan.json beside it. Without a start time, the period is the last 22
-// time steps. The live account gets the limits of `profile`. Throws CommandFailed.
-void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile,
+// Writes the reference backtest to `directory`/backtest, the one without limits and broker terms to `directory`/plain, and
+// plan.json. Without a start time, the period is the last 22 time steps. The live account gets the limits of `profile`, unless
+// `options` names an account. `with_life`: see rehearsal_life.hpp. Throws CommandFailed.
+void prepare_rehearsal(backtest::Asked options, RehearsedBroker broker, const std::filesystem::path& profile, bool with_life,
                        const std::filesystem::path& directory);
 
 }  // namespace tally::drill

@@ -10,6 +10,7 @@
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/remedies.hpp"
 
 namespace tally {
 namespace {
@@ -26,7 +27,7 @@ void log_notifier(const std::string& line) { std::cout << iso_time(wall_time()) 
 
 class Notifier {
  public:
-  explicit Notifier(const NotifySettings& settings) : settings_(settings) {
+  Notifier(const NotifySettings& settings, RemedyOptions options) : settings_(settings), options_(std::move(options)) {
     for (const NotifyDestination& destination : settings.destinations)
       outboxes_.emplace_back(settings.intervals, destination.investor.empty());
     for (std::size_t at = 0; at < outboxes_.size(); ++at)
@@ -105,11 +106,13 @@ class Notifier {
 
   bool send_next(std::size_t at) {
     std::unique_lock lock(mutex_);
-    const std::optional<Notification> due = outboxes_[at].take(open_, contact_, steady_time());
+    std::optional<Notification> due = outboxes_[at].take(open_, contact_, steady_time());
     if (!due) return false;
     const std::string account = account_;
     lock.unlock();
     const NotifyDestination& destination = settings_.destinations[at];
+    if (destination.investor.empty())
+      for (AlertGroup& group : due->alerts) group.newest.text = with_options(group.newest.text, options_);
     const std::string failure = deliver(destination, *due, account, settings_.intervals.timeout_seconds);
     const std::string what = destination.name + ": " + std::string(shape::enumerator_name(due->kind));
     log_notifier(failure.empty() ? what + " delivered" : what + " not delivered, and will be retried: " + failure);
@@ -121,6 +124,7 @@ class Notifier {
   }
 
   const NotifySettings& settings_;
+  const RemedyOptions options_;
   std::mutex mutex_;  // guards everything below but the threads
   std::vector<Outbox> outboxes_;
   std::vector<Offset> started_after_;  // each destination's cursor when reading began
@@ -137,7 +141,7 @@ class Notifier {
 
 void run_notifier(const Where& where, const NotifySettings& settings, const std::string& from,
                   const std::function<bool()>& stop) {
-  Notifier notifier(settings);
+  Notifier notifier(settings, {where.data ? std::filesystem::absolute(*where.data).string() : "", where.account.value_or("")});
   std::string reported;
   while (!stop()) {
     try {

@@ -101,9 +101,10 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
     return report.problems.push_back({"PROCESS_DOWN", "critical", text, "", 0, "Upgrade all nodes."});
   report.problems.push_back(
       {"CONFIRMATION_NEEDED", "critical", text, "", 0,
-       broker.is_elsewhere ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason TEXT`, and set the "
-                             "sequence numbers with `tally broker repair`."
-                           : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason TEXT`."});
+       broker.is_elsewhere
+           ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason 'node lost'`, and set the "
+             "sequence numbers as in `tally broker repair --help`."
+           : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason 'original stopped'`."});
 }
 
 }  // namespace tally

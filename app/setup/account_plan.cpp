@@ -13,7 +13,7 @@ namespace tally {
 namespace {
 
 Money cents_of_fraction(Money amount, std::int64_t numerator, std::int64_t denominator) {
-  return whole_units(Money::from_units(amount.units() / denominator * numerator), one_cent).whole;
+  return whole_units(Money::from_units(amount.units() * numerator / denominator), one_cent).whole;
 }
 
 std::string plan_scalar(std::string_view text) {
@@ -70,9 +70,6 @@ std::int64_t AccountPlan::bar_ns() const {
   return length;
 }
 
-Money AccountPlan::exposure_max() const { return whole_units(std::max(cash, Money{}) + survey.holdings_value, one_cent).whole; }
-Money AccountPlan::daily_loss_max() const { return cents_of_fraction(exposure_max(), 3, 100); }
-
 std::string first_profile_text(const AccountPlan& plan) {
   std::ostringstream out;
   out << "# Written by `tally init`. After an edit, run `tally config apply`. See docs/configuration.md for all keys.\n"
@@ -81,32 +78,54 @@ std::string first_profile_text(const AccountPlan& plan) {
   write_plan_service(plan, out);
   write_plan_products(plan, out);
   out << "\ntradepicker: {maxOpenPositions: " << plan.products.size() << "}\n"
-      << "limits:  # the amounts fit the first deposit, and do not grow with the account\n"
-      << "  grossNotionalMax: " << plan.exposure_max().text() << '\n'
-      << "  orderNotionalMax: " << plan.exposure_max().text() << '\n'
-      << "  dailyLossMax: " << plan.daily_loss_max().text() << '\n'
+      << "limits:  # fractions of the account's equity, so they follow deposits and profits\n"
+      << "  grossNotionalFractionMax: 2\n"
+      << "  orderNotionalFractionMax: 4  # a reversal closes one position and opens the next in one order\n"
+      << "  dailyLossFractionMax: 0.03\n"
+      << "  dailyLossHaltEnds: true  # at the end of the UTC day\n"
       << "  drawdownMax: 0.2\n"
       << "  leverageMax: 2  # each subscription enters at 1 or less, but fees and losses raise the leverage of its position\n"
-      << "  positionMax: 1000000000  # in units of any product, so the notional limits apply first\n"
-      << "  orderQuantityMax: 1000000000\n";
+      << "  positionMax: 1000000000000000000  # in units of any product, so the notional limits apply first\n"
+      << "  orderQuantityMax: 1000000000000000000\n";
   return out.str();
 }
 
-std::vector<AddSubscription> first_subscriptions(const AccountPlan& plan, Money capital) {
-  std::vector<AddSubscription> subscriptions;
+FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital) {
+  std::int64_t shares = 0;
+  for (const ChosenStrategy& strategy : plan.strategies) shares += std::ssize(strategy.bind);
+  FirstSubscriptions first;
   std::map<ProductId, int> counts;
-  for (const ChosenStrategy& strategy : plan.strategies)
-    for (const StrategyBinding& bound : strategy.bind) {
-      std::string name = std::string(plan.investor.text()).append("-").append(bound.product.text());
-      if (const int count = ++counts[bound.product]; count > 1) name += '-' + std::to_string(count);
-      // If a program's stops are unknown, its entries without one are denied unless the user has chosen a size.
-      SubscriptionTerms terms = strategy::default_sizing(strategy.stops.always.value_or(!plan.risk));
-      terms.risk_fraction = plan.risk.value_or(terms.risk_fraction);
-      subscriptions.push_back(
-          {fresh_key(), SubscriptionId(name), plan.investor, SignalSourceId(strategy.name), bound.product, {}, terms});
+  const std::string prefix = std::string(plan.investor.text()) + '-';
+  for (const ChosenStrategy& strategy : plan.strategies) {
+    // If a program's stops are unknown, its entries without one are denied unless the user has chosen a size.
+    SubscriptionTerms terms =
+        strategy::default_sizing(strategy.stops.always.value_or(!strategy.risk), strategy.slots.has_value());
+    terms.risk_fraction = strategy.risk.value_or(terms.risk_fraction);
+    const SignalSourceId source(strategy.name);
+    if (strategy.slots) {
+      AddGroup group{fresh_key(),
+                     GroupId(prefix + strategy.name),
+                     plan.investor,
+                     source,
+                     {},
+                     cents_of_fraction(capital, std::ssize(strategy.bind), shares),
+                     *strategy.slots,
+                     terms};
+      for (const StrategyBinding& bound : strategy.bind) {
+        member_of_group(group.group, bound.product);  // throws if the name is too long
+        group.products.push_back(bound.product);
+      }
+      first.groups.push_back(std::move(group));
+      continue;
     }
-  for (AddSubscription& one : subscriptions) one.capital = cents_of_fraction(capital, 1, std::ssize(subscriptions));
-  return subscriptions;
+    for (const StrategyBinding& bound : strategy.bind) {
+      std::string name = prefix + std::string(bound.product.text());
+      if (const int count = ++counts[bound.product]; count > 1) name += '-' + std::to_string(count);
+      first.single.push_back({fresh_key(), SubscriptionId(name), plan.investor, source, bound.product,
+                              cents_of_fraction(capital, 1, shares), terms});
+    }
+  }
+  return first;
 }
 
 std::string sole_owner_table(const AccountPlan& plan) {

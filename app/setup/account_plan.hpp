@@ -15,21 +15,23 @@ struct AccountPlan {
   std::vector<BrokerProduct> products{};
   std::vector<ChosenStrategy> strategies{};
   InvestorId investor{};
-  Money cash{};                 // of the whole account
-  std::optional<Ratio> risk{};  // none: the default sizing of each strategy
+  Money cash{};  // of the whole account
   bool console = true;
 
   std::string currency() const { return broker ? broker->currency() : "USD"; }
   std::int64_t bar_ns() const;  // the longest bar from which those of all strategies can be built
-  Money exposure_max() const;
-  Money daily_loss_max() const;
 };
 
 // With a broker, the lots and ticks are left out.
 std::string first_profile_text(const AccountPlan& plan);
 
-// One for each product of each strategy. They share `capital` equally.
-std::vector<AddSubscription> first_subscriptions(const AccountPlan& plan, Money capital);
+struct FirstSubscriptions {
+  std::vector<AddSubscription> single{};
+  std::vector<AddGroup> groups{};
+};
+
+// Each product of each strategy gets an equal share of `capital`. A group gets the shares of its products. Throws NameError.
+FirstSubscriptions first_subscriptions(const AccountPlan& plan, Money capital);
 
 // The table that gives everything at the broker to the plan's investor. Throws BadRequest if a holding has no price.
 std::string sole_owner_table(const AccountPlan& plan);

@@ -7,6 +7,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/parsed.hpp"
@@ -21,6 +22,7 @@
 #include "node/external/broker_products.hpp"
 #include "node/external/warm_up_checks.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "persistence/atomic_file.hpp"
 
 namespace tally {
 namespace {
@@ -30,6 +32,33 @@ Money typed_amount(const std::string& text) {
   if (amount < Money{} || whole_units(amount, one_cent).residual != Money{})
     throw BadRequest("'" + text + "' must be in whole cents, and not negative");
   return amount;
+}
+
+// A fraction such as 0.01, a percentage such as 1%, or `all`.
+Ratio typed_risk(const std::string& text) {
+  const Ratio risk = text == "all" ? Ratio::whole(1)
+                     : text.ends_with('%')
+                         ? Ratio::from_units(Ratio::parse(text.substr(0, text.find_last_not_of(" %") + 1)).units() / 100)
+                         : Ratio::parse(text);
+  if (risk <= Ratio{} || risk > Ratio::whole(1)) throw BadRequest(text + " must be above 0 and at most 1. Write 2 % as 0.02");
+  return risk;
+}
+
+std::optional<std::int64_t> typed_slots(const std::string& text, std::int64_t products) {
+  if (text == "none") return std::nullopt;
+  std::int64_t slots = 0;
+  if (!yaml_text::read_number(text, slots) || slots < 1 || slots > products)
+    throw BadRequest("'" + text + "' must be a whole number from 1 to " + std::to_string(products) + ", or none");
+  return slots;
+}
+
+bool names_word(const std::string& text, const std::string& word) {
+  const auto is_letter = [&](std::size_t at) {
+    return at < text.size() && std::isalnum(static_cast<unsigned char>(text[at])) != 0;
+  };
+  for (std::size_t at = text.find(word); at != std::string::npos; at = text.find(word, at + 1))
+    if ((at == 0 || !is_letter(at - 1)) && !is_letter(at + word.size())) return true;
+  return false;
 }
 
 void report_other_holdings(const std::vector<std::string>& symbols) {
@@ -49,23 +78,23 @@ class AccountSetup {
     line_.json = false;
     plan_.account = parsed<AccountId>(answers.account, "--account");
     plan_.console = !answers.no_console;
-    if (answers.risk.empty()) return;
-    plan_.risk = parsed<Ratio>(answers.risk, "--risk");
-    if (plan_.risk <= Ratio{} || plan_.risk > Ratio::whole(1))
-      throw BadRequest("--risk: " + answers.risk + " must be above 0 and at most 1. Write 2 % as 0.02");
   }
 
   CreatedAccount run() {
     ask_for_broker();
     ask_for_products();
     ask_for_strategies();
-    copy_strategies();
-    if (plan_.broker) connect();
-    ask_for_funds();
-    write_files();
-    if (plan_.broker) run_checks();
-    fund();
-    std::vector<AddSubscription> subscriptions = subscribe();
+    if (plan_.broker)
+      connect();
+    else
+      draft_.write("profile.yaml", first_profile_text(plan_));
+    ask_for_investor();
+    spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
+    if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
+      deposit();
+    else
+      import_balances();
+    FirstSubscriptions subscriptions = subscribe();
     draft_.publish();
     return {plan_, std::move(subscriptions)};
   }
@@ -75,17 +104,50 @@ class AccountSetup {
     answer_question(question, given, interactive_, take);
   }
 
+  // For an answer that proves wrong only in a later step. `correction` returns the questions to repeat, or null if there are
+  // none.
+  using Questions = std::function<void()>;
+  void until_it_works(const std::function<void()>& step, const std::function<Questions(const std::string&)>& correction) const {
+    for (int attempt = 1;; ++attempt) try {
+        return step();
+      } catch (const std::runtime_error& error) {
+        const Questions repeat = interactive_ && attempt < typed_attempts_max ? correction(error.what()) : nullptr;
+        if (!repeat) throw;
+        std::cerr << "  " << error.what() << '\n';
+        repeat();
+      }
+  }
+
+  void require_node_js() const {
+    const std::string adapter = plan_.broker ? plan_.broker->adapter() : "";
+    if (std::ranges::count(bundled_adapters, adapter) > 0 && !can_provide_adapter(adapter))
+      throw Failure("this broker needs Node.js and npm. Install them as described above, or choose binance-builtin or none");
+  }
+
   void ask_for_broker() {
+    const bool is_typed = interactive_ && answers_.broker.empty();
+    if (is_typed && !std::ranges::all_of(bundled_adapters, can_provide_adapter))
+      std::cerr << "Without Node.js, you can choose binance-builtin, a broker file or none.\n";
     ask({"--broker", std::string("Broker (") + broker_choices + ", a broker file, or none for synthetic prices)", "none"},
         answers_.broker, [&](const std::string& name) {
+          plan_.broker.reset();
           if (name != "none") plan_.broker.emplace(name);
+          if (is_typed) require_node_js();
+          if (is_typed) require_broker_for_options();
         });
-    if (!plan_.broker) {
-      if (answers_.money == "real" || answers_.keys || !answers_.settings.empty() || !answers_.opening_balances.empty())
-        throw BadRequest("--money real, --keys, --setting and --opening-balances need a broker. Add --broker");
-      return;
-    }
-    ask({"--money", "Money (paper or real)", "paper"}, answers_.money, [&](const std::string& money) {
+    require_broker_for_options();
+    if (!is_typed) require_node_js();
+    if (plan_.broker) ask_for_money();
+  }
+
+  void require_broker_for_options() const {
+    if (!plan_.broker &&
+        (answers_.money == "real" || answers_.keys || !answers_.settings.empty() || !answers_.opening_balances.empty()))
+      throw BadRequest("--money real, --keys, --setting and --opening-balances need a broker. Add --broker");
+  }
+
+  void ask_for_money() {
+    ask({"--money", "Money (paper or real)", real_ ? "real" : "paper"}, answers_.money, [&](const std::string& money) {
       if (money != "paper" && money != "real") throw BadRequest("choose paper or real");
       real_ = money == "real";
       plan_.broker->choose_real_money(real_);
@@ -104,29 +166,89 @@ class AccountSetup {
   }
 
   void ask_for_strategies() {
+    plan_.strategies.clear();
     const char* example = real_ ? "" : plan_.broker ? "crossing" : "quickstart";
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
       ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", example}, given,
-          [&](const std::string& choice) {
-            ChosenStrategy strategy = choose_strategy(choice, plan_.products);
-            if (std::ranges::count(plan_.strategies, strategy.name, &ChosenStrategy::name) > 0)
-              throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
-            plan_.strategies.push_back(std::move(strategy));
-          });
-  }
-
-  void copy_strategies() {
+          [&](const std::string& choice) { add_strategy(choice); });
     for (ChosenStrategy& strategy : plan_.strategies) {
-      for (const auto& [name, content] : strategy.files) draft_.write(name, content);
-      strategy.stops = try_strategy(draft_.path() / strategy.file);
+      if (!answers_.risk.empty()) ask({"--risk", ""}, answers_.risk, [&](const auto& text) { strategy.risk = typed_risk(text); });
+      ask_for_slots(strategy);
     }
   }
 
+  // A strategy that does not fit the products may be the right answer, so the user can change those first.
+  void add_strategy(const std::string& choice) {
+    ChosenStrategy strategy;
+    int attempts = 0;
+    until_it_works([&] { strategy = choose_strategy(choice, plan_.products); },
+                   [&](const std::string& why) -> Questions {
+                     const bool may_change = answers_.products.empty() && plan_.strategies.empty() &&
+                                             (++attempts == 1 || !answers_.strategies.empty());
+                     if (!may_change || why.find("--product") == std::string::npos) return nullptr;
+                     return [this] { ask_for_products(); };
+                   });
+    if (std::ranges::count(plan_.strategies, strategy.name, &ChosenStrategy::name) > 0)
+      throw BadRequest(strategy.name + " is named twice. List its products once, as in NAME=A,B");
+    if (plan_.strategies.empty()) std::filesystem::remove_all(draft_.path() / "strategies");  // of an earlier answer
+    for (const auto& [name, content] : strategy.files) draft_.write(name, content);
+    strategy.stops = try_strategy(draft_.path() / strategy.file);
+    plan_.strategies.push_back(std::move(strategy));
+  }
+
+  void ask_for_slots(ChosenStrategy& strategy) const {
+    const std::int64_t products = std::ssize(strategy.bind);
+    if (answers_.slots.empty()) {
+      if (!interactive_ || !strategy.ranks) return;
+      if (std::int64_t slots = 0; yaml_text::read_number(strategy.own_slots, slots) && slots > 0) {
+        strategy.slots = std::min(slots, products);
+        return;
+      }
+    }
+    ask({"--slots", "How many products " + strategy.name + " holds at once (or none, to give each its own capital)", "none"},
+        answers_.slots, [&](const std::string& text) { strategy.slots = typed_slots(text, products); });
+  }
+
   void connect() {
+    provide_keys();
+    until_it_works(
+        [this] {
+          read_account_at_broker();
+          write_files();
+          run_checks();
+        },
+        [this](const std::string& why) { return questions_about(why); });
+  }
+
+  std::optional<std::filesystem::path> given_keys() const { return answers_.keys ? answers_.keys : plan_.broker->key_file(); }
+  void provide_keys() const { prepare_broker_access(plan_.broker->config(draft_.path()), given_keys()); }
+
+  // Only typed answers are asked again. A broker refuses the keys of a paper account and of a real one alike, so a repeated
+  // failure also puts the kind of money in doubt.
+  Questions questions_about(const std::string& why) {
+    const auto is_named = [&](const BrokerProduct& product) { return names_word(why, product.symbol); };
+    if (answers_.products.empty() && std::ranges::any_of(plan_.products, is_named))
+      return [this] {
+        ask_for_products();
+        ask_for_strategies();
+      };
+    if (why.starts_with("--product")) return nullptr;
+    const bool blames_money = why.find("--money") != std::string::npos;
+    const bool keys = !blames_money && !given_keys() && std::filesystem::exists(draft_.path() / "broker.key");
+    const bool money = answers_.money.empty() && (!keys || ++refused_keys_ > 1);
+    if (!keys && !money) return nullptr;
+    return [this, keys, money] {
+      const bool was_real = real_;
+      if (money) ask_for_money();
+      if (real_ && !was_real) ask_for_strategies();  // real money gets no default strategy
+      if (keys) std::filesystem::remove(draft_.path() / "broker.key");
+      provide_keys();
+    };
+  }
+
+  void read_account_at_broker() {
     plan_.broker->choose_bars(plan_.bar_ns());
-    const BrokerConfig config = plan_.broker->config(draft_.path());
-    prepare_broker_access(config, answers_.keys ? answers_.keys : plan_.broker->key_file());
-    const BrokerSurvey& survey = plan_.survey = survey_broker(config);
+    const BrokerSurvey& survey = plan_.survey = survey_broker(plan_.broker->config(draft_.path()));
     if (survey.simulated == real_)
       throw BadRequest(real_ ? "the broker reports a paper account. Choose --money paper, or correct the broker's settings"
                              : "the broker does not report a paper account. If this is real money, choose --money real. "
@@ -136,25 +258,30 @@ class AccountSetup {
     std::cerr << ".\n";
     report_other_holdings(survey.other_holdings);
     if (survey.cash < one_cent && survey.holdings.empty())
-      throw Refused("the account at the broker has no " + plan_.currency() +
-                    ". Fund it first, because the limits follow from it");
+      throw Refused("the account at the broker has no " + plan_.currency() + ". Fund it first");
   }
 
-  void ask_for_funds() {
-    ask({"--investor", "First investor", "me"}, answers_.investor,
-        [&](const std::string& name) { plan_.investor = InvestorId(name); });
-    if (!plan_.survey.holdings.empty() || !answers_.opening_balances.empty()) return ask_for_opening_balances();
+  void ask_for_investor() {
+    ask({"--investor", "First investor", "me"}, answers_.investor, [&](const std::string& name) {
+      plan_.investor = InvestorId(name);
+      first_subscriptions(plan_, {});  // their names must be valid too
+    });
+  }
+
+  void deposit() {
     const Money available = whole_units(plan_.survey.cash, one_cent).whole;
     ask({"--deposit", "Their deposit in " + plan_.currency(), plan_.broker ? available.text() : "100000"}, answers_.deposit,
         [&](const std::string& amount) {
           plan_.cash = typed_amount(amount);
           if (plan_.cash == Money{}) throw BadRequest("the deposit must be greater than zero");
+          if (plan_.cash > Investor::amount_max) throw BadRequest("the deposit must be at most " + Investor::amount_max.text());
           if (plan_.broker && plan_.cash > available) throw BadRequest("the broker holds only " + available.text());
         });
     if (plan_.cash < available)
       std::cerr << "The other " << (available - plan_.cash).text()
                 << " at the broker is a reconciliation break. Record its owners with `tally investor deposit`, and run `tally "
                    "reconcile`.\n";
+    book(*open_node(line_.where), DepositFunds{fresh_key(), plan_.investor, plan_.cash});
   }
 
   void ask_for_opening_balances() {
@@ -166,22 +293,21 @@ class AccountSetup {
          real_ ? "" : "all"},
         answers_.opening_balances, [&](const std::string& table) {
           opening_table_ = table == "all" ? draft_.path() / "opening-balances.csv" : std::filesystem::path(table);
-          if (table == "all") draft_.write(opening_table_.filename(), sole_owner_table(plan_));
+          if (table == "all") write_file_atomically(opening_table_, sole_owner_table(plan_));
           if (!std::filesystem::is_regular_file(opening_table_)) throw BadRequest("cannot find the file '" + table + "'");
         });
   }
 
   void write_files() const {
-    std::string profile = first_profile_text(plan_);
-    if (plan_.broker) {
-      draft_.write("broker.yaml", plan_.broker->file_text());
-      if (const std::string feed = plan_.broker->feed_file_text(); !feed.empty()) {
-        draft_.write("feed.yaml", feed);
-        read_feed_config(draft_.path() / "feed.yaml");  // refuses an invalid --setting
-      }
-      profile = with_broker_products(profile, draft_.path() / "broker.yaml", draft_.path());
+    const std::filesystem::path& folder = draft_.path();
+    write_file_atomically(folder / "broker.yaml", plan_.broker->file_text());
+    write_file_atomically(folder / backtest::broker_terms_file, backtest::broker_terms_text(plan_.survey.terms));
+    if (const std::string feed = plan_.broker->feed_file_text(); !feed.empty()) {
+      write_file_atomically(folder / "feed.yaml", feed);
+      read_feed_config(folder / "feed.yaml");  // refuses an invalid --setting
     }
-    draft_.write("profile.yaml", profile);
+    write_file_atomically(folder / "profile.yaml",
+                          with_broker_products(first_profile_text(plan_), folder / "broker.yaml", folder));
   }
 
   void run_checks() const {
@@ -195,15 +321,22 @@ class AccountSetup {
       if (verdict != BrokerCheck::Verdict::good)
         std::cerr << (verdict == BrokerCheck::Verdict::missing ? "FAILED: " : "warning: ") << what << ": " << text << '\n';
     if (std::ranges::count(checks, BrokerCheck::Verdict::missing, &BrokerCheck::verdict) > 0)
-      throw CommandFailed(exit_differs, "a check of the broker failed. Fix the items marked FAILED, and run `tally init` again");
+      throw CommandFailed(exit_differs, "a check of the broker failed. Fix the items marked FAILED, and try again");
     std::cerr << "The broker passed its " << checks.size() << " checks.\n";
   }
 
   void book(NodeAccess& node, const Message& command) const { require_booked(node.submit(command, line_.producer()), command); }
 
-  void fund() const {
-    spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
-    if (opening_table_.empty()) return book(*open_node(line_.where), DepositFunds{fresh_key(), plan_.investor, plan_.cash});
+  void import_balances() {
+    ask_for_opening_balances();
+    until_it_works([this] { import_table(); },
+                   [this](const std::string&) -> Questions {
+                     if (!answers_.opening_balances.empty()) return nullptr;
+                     return [this] { ask_for_opening_balances(); };
+                   });
+  }
+
+  void import_table() const {
     OpeningImport opening{opening_table_, !interactive_};
     BrokerHoldings& held = opening.broker.emplace();
     held.cash[""] = plan_.survey.cash;
@@ -213,24 +346,52 @@ class AccountSetup {
     import_opening_balances(line_, opening);
   }
 
-  std::vector<AddSubscription> subscribe() const {
+  FirstSubscriptions subscribe() {
     const auto node = open_node(line_.where);
     const auto journal = node->journal();
     ShardReading reading(*journal, node->account());
-    const Money cash = reading.state<Investor>(plan_.investor.symbol()).unallotted;
-    if (!reading.state<Treasury>(node->account()).account_index.contains(plan_.investor))
-      throw BadRequest("--investor: " + std::string(plan_.investor.text()) +
-                       " has no opening balance. Name an investor of the table");
-    const Money half = whole_units(Money::from_units(std::max(cash, Money{}).units() / 2), one_cent).whole;
-    std::vector<AddSubscription> subscriptions;
-    ask({"--capital", "The part of their cash that the strategies trade", half.text()}, answers_.capital,
-        [&](const std::string& text) {
-          const Money capital = typed_amount(text);
-          if (capital > std::max(cash, Money{})) throw BadRequest("the investor has only " + cash.text());
-          subscriptions = first_subscriptions(plan_, capital);
+    const auto require_balance = [&] {
+      if (!reading.state<Treasury>(node->account()).account_index.contains(plan_.investor))
+        throw BadRequest("--investor: " + std::string(plan_.investor.text()) +
+                         " has no opening balance. Name an investor of the table");
+    };
+    until_it_works(require_balance, [this](const std::string&) -> Questions {
+      if (!answers_.investor.empty()) return nullptr;
+      return [this] { ask_for_investor(); };
+    });
+    const Money capital = ask_for_capital(std::max(reading.state<Investor>(plan_.investor.symbol()).unallotted, Money{}));
+    for (ChosenStrategy& strategy : plan_.strategies)
+      if (interactive_ && !strategy.risk && !strategy.slots) ask_for_entry_size(strategy, capital);
+    FirstSubscriptions first = first_subscriptions(plan_, capital);
+    for (const AddSubscription& subscription : first.single) book(*node, subscription);
+    for (const AddGroup& group : first.groups) book(*node, group);
+    return first;
+  }
+
+  Money ask_for_capital(Money cash) const {
+    Money capital = whole_units(Money::from_units(cash.units() / 2), one_cent).whole;
+    ask({"--capital",
+         "How much to invest (all, or the part of their " + cash.text() + ' ' + plan_.currency() + " that the strategies trade)",
+         capital.text()},
+        answers_.capital, [&](const std::string& text) {
+          capital = text == "all" ? whole_units(cash, one_cent).whole : typed_amount(text);
+          if (capital > cash) throw BadRequest("the investor has only " + cash.text());
         });
-    for (const AddSubscription& subscription : subscriptions) book(*node, subscription);
-    return subscriptions;
+    return capital;
+  }
+
+  // Sizing by a wide stop would leave most of the amount idle that the user has just chosen to invest.
+  void ask_for_entry_size(ChosenStrategy& strategy, Money capital) const {
+    const FirstSubscriptions first = first_subscriptions(plan_, capital);
+    const AddSubscription& one = *std::ranges::find(first.single, SignalSourceId(strategy.name), &AddSubscription::source);
+    if (invests_everything(one.terms, strategy.stops)) return;
+    std::cerr << strategy.name << " has " << one.capital.text() << ' ' << plan_.currency()
+              << " for each product. It can invest all of that, or size its entries by their stop, as in this example.\n  "
+              << entry_size_text(one.capital, one.terms, strategy.stops, plan_.currency()) << '\n';
+    ask({"--risk", "How much each entry invests (all, or its risk such as 1%)", "all"}, "", [&](const std::string& text) {
+      if (text == "1") throw BadRequest("write 1% or all");
+      strategy.risk = typed_risk(text);
+    });
   }
 
   const SetupAnswers& answers_;
@@ -239,6 +400,7 @@ class AccountSetup {
   CommandLine line_;  // for commands to the draft
   AccountPlan plan_;
   bool real_ = false;
+  int refused_keys_ = 0;
   std::filesystem::path opening_table_;
 };
 

@@ -9,7 +9,7 @@ namespace tally {
 // An empty answer is asked for, or gets its default.
 struct SetupAnswers {
   std::string account = "main";
-  std::string broker{}, money{}, investor{}, deposit{}, capital{}, risk{}, opening_balances{};
+  std::string broker{}, money{}, investor{}, deposit{}, capital{}, risk{}, opening_balances{}, slots{};
   std::vector<std::string> products{}, strategies{}, settings{};
   std::optional<std::filesystem::path> keys{};
   bool yes = false;
@@ -18,7 +18,7 @@ struct SetupAnswers {
 
 struct CreatedAccount {
   AccountPlan plan{};
-  std::vector<AddSubscription> subscriptions{};
+  FirstSubscriptions subscriptions{};
 };
 
 // Questions and progress go to standard error.

@@ -80,6 +80,7 @@ BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
   external["currency"] = "USD";
   external["keyFile"] = own_key_file;
   external["pollMs"] = name == "kraken" ? "5000" : name == "alpaca" ? "2000" : "1000";  // within their rate limits
+  if (preset_ == "ccxt") external["orderWindowMs"] = "15000";  // a clock that is slow by more than this loses every order
   if (preset_ == "ccxt") external["settings"]["exchange"] = name;
 }
 
@@ -145,6 +146,8 @@ void BrokerChoice::choose_bars(std::int64_t strategy_bar_ns) {
     feed_interval_ = strategy_bar_ns % bars::bar_length_of("1m") == 0 ? "1m" : "1s";
     return;
   }
+  if (chose_bars_) file_["external"].remove("bars");
+  chose_bars_ = !file_["external"]["bars"];
   for (const char* interval : {"1d", "1h", "15m", "5m", "1m", "1s"})
     if (!file_["external"]["bars"] && strategy_bar_ns % bars::bar_length_of(interval) == 0) file_["external"]["bars"] = interval;
 }
@@ -160,6 +163,8 @@ void BrokerChoice::set(const std::string& assignment) {
     file_[kind()]["settings"][key] = value;
   }
 }
+
+std::string BrokerChoice::adapter() const { return file_[kind()]["adapter"].as<std::string>(""); }
 
 std::string BrokerChoice::currency() const { return file_[kind()]["currency"].as<std::string>(); }
 

@@ -32,6 +32,7 @@ class BrokerChoice {
   const std::string& default_products() const { return default_products_; }
   const std::optional<std::filesystem::path>& key_file() const { return key_file_; }  // that the broker file names, if it exists
   const std::vector<BrokerProduct>& products() const { return products_; }
+  std::string adapter() const;  // the name of an installed adapter; empty if it uses none
   std::string currency() const;
   std::string file_text() const;
   const std::string& feed_interval() const { return feed_interval_; }  // empty if the adapter delivers the bars
@@ -47,6 +48,7 @@ class BrokerChoice {
   std::string preset_;                       // the bundled adapter; empty with a broker file
   std::optional<BinanceAddresses> binance_;  // only with the built-in adapter
   std::string feed_interval_;
+  bool chose_bars_ = false;  // the key `bars` is not from the user's file
   std::string default_products_;
   std::optional<std::filesystem::path> key_file_;
   std::vector<BrokerProduct> products_;

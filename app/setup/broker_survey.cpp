@@ -10,16 +10,31 @@
 namespace tally {
 namespace {
 
-void survey_instruments(AdapterLink& link, SymbolTable& symbols) {
+void survey_instruments(AdapterLink& link, SymbolTable& symbols, backtest::BrokerSection& broker) {
   const auto listed = link.call("instruments");
-  for (const auto row : adapter_wire::WireObject(listed).objects("instruments"))
-    symbols.update(adapter_wire::read_instrument(row));
+  for (const auto row : adapter_wire::WireObject(listed).objects("instruments")) {
+    const adapter_wire::WireInstrument instrument = adapter_wire::read_instrument(row);
+    symbols.update(instrument);
+    const SymbolTable::Row* known = symbols.find(instrument.symbol);
+    if (!known) continue;
+    backtest::ProductAtBroker& terms = broker.of(known->product);
+    terms.take_bounds(instrument.rules);
+    terms.sessions = instrument.next_change.has_value();
+    if (row.has("fee_rate")) terms.fee_rate = std::max(row.decimal<Ratio>("fee_rate"), Ratio{});
+  }
   for (const SymbolTable::Row& row : symbols.rows()) {
     if (!row.instrument) throw BadRequest("--product: the broker does not list '" + row.symbol + "'. Use the broker's symbol");
     if (symbols.currency_of(row) != symbols.currency())
       throw BadRequest("--product: " + row.symbol + " is not quoted in " + symbols.currency() +
                        ". Add foreign products to the profile later (see docs/accounting.md)");
   }
+}
+
+bool quotes_an_ask(AdapterLink& link, const std::string& symbol) try {
+  const auto quote = link.call("quote", {{"symbol", symbol}});
+  return adapter_wire::WireObject(quote).has("ask");
+} catch (const AdapterError&) {
+  return false;  // a closed market may have no quote
 }
 
 void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quotes, BrokerSurvey& survey) {
@@ -41,13 +56,12 @@ void survey_holdings(AdapterLink& link, const SymbolTable& symbols, bool has_quo
     const Multiplier multiplier = Multiplier::of(row->instrument->multiplier.value_or(Ratio::whole(1)));
     if (row->instrument->margin_rate && holding.price && holding.entry_price)  // opening cash includes the unrealized P&L
       survey.cash += notional(*holding.price - *holding.entry_price, holding.quantity, multiplier);
-    survey.holdings_value += abs(notional(holding.price.value_or(Price{}), holding.quantity, multiplier));
   }
 }
 
 [[noreturn]] void fail_survey(const BrokerConfig& config, const std::exception& error) {
   throw Failure("cannot read the account at " + std::string(config.venue.text()) + ": " + error.what() +
-                ". Check the connection, the keys and the products, and run `tally init` again");
+                ". Check the connection, the keys and the products");
 }
 
 BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
@@ -55,10 +69,13 @@ BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
   AdapterLink link(settings);
   const adapter_wire::AdapterCapabilities capabilities = link.initialize("check");
   link.call("connect");
-  BrokerSurvey survey{traits_of(config, capabilities.traits).simulated};
+  const VenueTraits traits = traits_of(config, capabilities.traits);
+  BrokerSurvey survey{traits.simulated};
+  survey.terms = {traits.simulated, traits.allows_short, traits.allows_credit, capabilities.quotes};
   SymbolTable symbols(config.products, settings.currency);
-  survey_instruments(link, symbols);
+  survey_instruments(link, symbols, survey.terms);
   survey_holdings(link, symbols, capabilities.quotes, survey);
+  survey.terms.asks = capabilities.quotes && quotes_an_ask(link, config.products.front().symbol);
   return survey;
 } catch (const AdapterError& error) {
   fail_survey(config, error);

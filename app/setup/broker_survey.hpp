@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "app/backtest/config_broker.hpp"
 #include "node/broker/broker_config.hpp"
 
 namespace tally {
@@ -16,9 +17,9 @@ struct SurveyedHolding {
 struct BrokerSurvey {
   bool simulated = true;
   Money cash{};
-  Money holdings_value{};                           // gross, of those that have a price
   std::map<ProductId, SurveyedHolding> holdings{};  // of the configured products
   std::vector<std::string> other_holdings{};        // symbols
+  backtest::BrokerSection terms{};
 };
 
 // For an external adapter, which it starts, or the built-in Binance adapter. Throws Failure and ProfileError.

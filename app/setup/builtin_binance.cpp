@@ -83,17 +83,19 @@ BrokerSurvey survey_builtin_binance(const BrokerConfig& config) {
   const BinanceSettings settings = read_binance_settings(config.settings);
   auto balances = binance_balances(settings, read_binance_key(config.folder / settings.key_file));
   BrokerSurvey survey{is_test_network(settings.hosts), balances[settings.currency]};
+  survey.terms = {.simulated = survey.simulated, .allow_short = false, .allow_credit = false, .quotes = false};
   balances.erase(settings.currency);
   for (const BrokerProduct& product : config.products) {
     const std::string& symbol = product.symbol;
     const auto listed = binance_result(settings, binance_spot::http(binance_spot::instrument(symbol), {}, {}), symbol);
-    const auto held = balances.extract(binance_spot::read_instrument(listed, symbol).base);
+    const auto instrument = binance_spot::read_instrument(listed, symbol);
+    survey.terms.of(product.defined.product).take_bounds(binance_spot::report_of(instrument, {}, {}, {}));
+    const auto held = balances.extract(instrument.base);
     if (!held) continue;
     const auto ticker = binance_result(settings, {"GET", "/api/v3/ticker/price?symbol=" + symbol, ""}, symbol);
     const Price price = Price::parse(std::string(ticker.at("price").as_string()));
     const Quantity quantity = Quantity::parse(held.mapped().text());
     survey.holdings[product.defined.product] = {quantity, price};
-    survey.holdings_value += notional(price, quantity, Multiplier{});
   }
   for (const auto& other : balances) survey.other_holdings.push_back(other.first);
   return survey;

@@ -57,10 +57,13 @@ EntryStops entry_stops_of(const strategy::Program& program) {
   return stops;
 }
 
-std::string entry_size_text(const AddSubscription& subscription, const EntryStops& stops, const std::string& currency) {
-  const SubscriptionTerms& terms = subscription.terms;
+bool invests_everything(const SubscriptionTerms& terms, const EntryStops& stops) {
+  return terms.risk_fraction >= stops.example.value_or(Ratio::whole(1));
+}
+
+std::string entry_size_text(Money capital, const SubscriptionTerms& terms, const EntryStops& stops, const std::string& currency) {
   const auto invested = [&](Ratio stop) {
-    return size_of({subscription.capital, stop, Price::whole(1), Quantity::parse("0.01")}, terms).text() + ' ' + currency;
+    return size_of({capital, stop, Price::whole(1), Quantity::parse("0.01")}, terms).text() + ' ' + currency;
   };
   if (terms.risk_fraction == Ratio::whole(1)) return "Each entry invests all of it.";
   std::string without_stop = "An entry without a stop " +

@@ -14,7 +14,10 @@ struct EntryStops {
 // Runs the strategy on synthetic bars until it enters.
 EntryStops entry_stops_of(const strategy::Program& program);
 
-// One or two sentences on the amount that an entry of this subscription invests.
-std::string entry_size_text(const AddSubscription& subscription, const EntryStops& stops, const std::string& currency);
+// Whether a typical entry invests the whole capital.
+bool invests_everything(const SubscriptionTerms& terms, const EntryStops& stops);
+
+// One or two sentences on the amount that an entry invests of this capital.
+std::string entry_size_text(Money capital, const SubscriptionTerms& terms, const EntryStops& stops, const std::string& currency);
 
 }  // namespace tally

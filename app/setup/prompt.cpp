@@ -9,8 +9,6 @@
 namespace tally {
 namespace {
 
-constexpr int typed_attempts_max = 5;
-
 std::string typed_answer(const SetupQuestion& question) {
   std::cerr << question.text << (question.default_answer.empty() ? "" : " [" + question.default_answer + ']') << ": "
             << std::flush;
@@ -33,7 +31,7 @@ void answer_question(const SetupQuestion& question, const std::string& given, bo
     try {
       if (answer.empty()) throw BadRequest("an answer is required" + (prompts ? "" : ". " + question.text));
       return take(answer);
-    } catch (const std::runtime_error& error) {
+    } catch (const std::exception& error) {
       const std::string prefix = question.option + ": ";
       std::string why = error.what();
       if (why.starts_with(prefix)) why.erase(0, prefix.size());

@@ -6,6 +6,8 @@
 
 namespace tally {
 
+inline constexpr int typed_attempts_max = 50;  // ends a program that keeps typing one wrong answer
+
 bool can_prompt();  // standard input is a terminal
 
 struct SetupQuestion {

@@ -51,6 +51,9 @@ ChosenStrategy choose_strategy(const std::string& choice, const std::vector<Brok
   ChosenStrategy chosen{
       std::string(program->definition.strategy.text()), (folder / file.filename()).string(), {}, {}, program->anchor_ns};
   chosen.anchor = program->definition.anchor;
+  chosen.ranks = std::ranges::any_of(program->roles, [](const auto& role) { return role.reads_rank; });
+  for (const auto& parameter : program->definition.parameters)
+    if (parameter.name == "slots") chosen.own_slots = parameter.value.text();
   chosen.files[chosen.file] = text;
   for (const std::string& input : inputs) {
     const auto relative = std::filesystem::path(input).lexically_relative(program->directory).lexically_normal();

@@ -17,6 +17,10 @@ struct ChosenStrategy {
   std::int64_t bar_ns = 0;
   std::string anchor{};
   EntryStops stops{};
+  bool ranks = false;                   // it chooses among its products, so they should share their capital
+  std::string own_slots{};              // the value of its parameter `slots`, if it has one
+  std::optional<std::int64_t> slots{};  // of its group; none: a subscription for each product
+  std::optional<Ratio> risk{};          // none: the default sizing
 };
 
 // `choice` is a file or a bundled example, optionally followed by =PRODUCT,PRODUCT. Throws std::runtime_error.

@@ -31,6 +31,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A stop-loss of {{ $labels.account }} may not fire because of {{ $labels.code }}. Run `tally status`."
+      - alert: EntriesMissed
+        expr: tally_status_problems{code=~"ENTRY_MISSED|ENTRY_DELAYED"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A subscription of {{ $labels.account }} lacks its position. Run `tally status`."
       - alert: FrequentRejects
         expr: sum by (code) (increase(tp_signals_rejected_total[5m])) > 10
         labels: {severity: warning}

@@ -217,7 +217,7 @@ tests:
     input_series:
       - series: 'tally_status_problems{account="acme", code="STRATEGY_PAUSED", level="critical"}'
         values: '1x10'
-      - series: 'tally_status_problems{account="acme", code="STRATEGY_WARMING_UP", level="warning"}'
+      - series: 'tally_status_problems{account="acme", code="ENTRY_MISSED", level="warning"}'
         values: '1x10'
       - series: 'prices_bar_delay_seconds{symbol="SPY", instance="a"}'
         values: '50000x10'
@@ -227,6 +227,11 @@ tests:
       - eval_time: 5m
         alertname: StalePrices
         exp_alerts: []
+      - eval_time: 5m
+        alertname: EntriesMissed
+        exp_alerts:
+          - exp_labels: {severity: warning, account: acme, code: ENTRY_MISSED, level: warning}
+            exp_annotations: {summary: "A subscription of acme lacks its position. Run `tally status`."}
       - eval_time: 5m
         alertname: StopLossesAtRisk
         exp_alerts:

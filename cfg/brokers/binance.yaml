@@ -23,7 +23,7 @@ binance:
   rules:
     recvWindowMs: 5000             # Binance rejects an order that arrives later than this after it was signed
     answerWithinMs: 5000           # response timeout; after it, the order's status is queried
-    believeAfterMs: 5000           # "no such order" is trusted only this long after recvWindowMs has passed
+    believeAfterMs: 60000          # grace time: "no such order" is trusted only this long after recvWindowMs has passed
     lookEveryMs: 60000             # interval for polling open orders, in case an event is lost
     askWithinMs: 60000             # timeout for a full account query; after it, the result is incomplete
     instrumentsEveryMs: 86400000   # refresh interval for lots, ticks and minimums; also on start and after a rejection

@@ -46,8 +46,9 @@ BOOST_DESCRIBE_STRUCT(ClosePositionRequest, (), (confirm, reason))
 struct RearmAsked {
   std::string reason;
   std::optional<ScopeAsked> scope;
+  std::optional<bool> reset_peak{};
 };
-BOOST_DESCRIBE_STRUCT(RearmAsked, (), (reason, scope))
+BOOST_DESCRIBE_STRUCT(RearmAsked, (), (reason, scope, reset_peak))
 
 struct StoppedRow {
   ClientOrderId order;
@@ -241,7 +242,8 @@ HttpAnswer rearm(RequestContext& context) {
   const Symbol account = account_in(context);
   const auto asked = parse_body<RearmAsked>(context);
   if (asked.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
-  const RequestRearm request{key_in(context), operator_in(context), asked.reason, scope_in(asked.scope)};
+  const RequestRearm request{key_in(context), operator_in(context), asked.reason, scope_in(asked.scope),
+                             asked.reset_peak.value_or(false)};
   const auto node = access_running_node(context.data, std::string(account.text()));
   const CommandAnswer first = node->submit(request, "console:" + context.who.name);
   require_booked(first, request);

@@ -26,6 +26,7 @@ std::string cause_of_rule(RuleId rule) {
       {"LEVERAGE_EXCEEDED", "the account's leverage limit would have been exceeded"},
       {"DRAWDOWN_EXCEEDED", "the account's drawdown limit was exceeded"},
       {"DAILY_LOSS_EXCEEDED", "the account's daily loss limit was exceeded"},
+      {"DAILY_LOSS_PAUSE", "the account's daily loss limit was exceeded, so the entry waits until the UTC day ends"},
       {"OPEN_LIMIT_EXCEEDED", "the account's limit on open positions was reached"},
       {"BUDGET_EXCEEDED", "the signal source's exposure budget would have been exceeded"},
       {"BUDGET_MISSING", "the signal source had no exposure budget"},

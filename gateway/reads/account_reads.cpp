@@ -180,7 +180,8 @@ Keyed<RiskRow> risk(QueryContext& query) {
   for (const SignalSourceId strategy : state.switched_off) row.switched_off.emplace_back(strategy.text());
   if (state.rearm_pending) row.rearm_waits = state.rearm_count;
   row.limits_version = state.limits_version;
-  for (const auto& [name, value] : limits_as_text(state.limits, state.picker_key)) row.limits.push_back({name, value});
+  for (const auto& [name, value] : limits_as_text(state.limits, state.equity_limits, state.picker_key))
+    row.limits.push_back({name, value});
   row.cash = state.cash;
   row.equity = equity(state);
   row.peak = state.peak;

@@ -29,7 +29,7 @@ std::string public_problem_text(const std::string& code) {
   if (code == "BROKER_DISCONNECTED") return "The broker is disconnected, so no order is sent and recent fills may be missing.";
   if (code == "PRICES_STALE") return "Some prices are not current, so equity may be out of date.";
   if (code == "DRY_RUN") return "The account is in a dry run, so no order is sent.";
-  if (code == "STRATEGY_WARMING_UP") return {};
+  if (code == "STRATEGY_WARMING_UP" || code == "KEY_EXPIRING" || code == "ENTRY_MISSED") return {};
   return "Some entries and exits of this account may be delayed.";
 }
 
@@ -37,13 +37,33 @@ StatusProblem detailed_problem(const HealthProblem& problem) {
   const Severity severity = problem.is_critical()        ? Severity::critical
                             : problem.severity == "info" ? Severity::info
                                                          : Severity::warning;
-  return {problem.code,   severity,        problem.text, time_if_known(problem.since),
-          problem.remedy, problem.subject, problem.more, problem.is_alert};
+  return {problem.code,
+          severity,
+          problem.text,
+          time_if_known(problem.since),
+          problem.remedy,
+          problem.subject,
+          problem.more,
+          problem.is_alert,
+          problem.subscriptions.empty() ? std::nullopt : std::optional(problem.subscriptions)};
+}
+
+// The leader's remedy names the halt's scope or the stopped actor.
+std::string hosted_remedy(const AccountHealth* health, const std::string& code) {
+  if (health)
+    for (const HealthProblem& problem : health->hosted.problems)
+      if (problem.code == code && !problem.remedy.empty()) return problem.remedy;
+  return remedy_for(code, "");
+}
+
+void add_remedy_options(std::vector<StatusProblem>& problems, const RemedyOptions& options) {
+  for (StatusProblem& problem : problems)
+    if (problem.remedy) problem.remedy = with_options(*problem.remedy, options);
 }
 
 void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
   for (StatusProblem& problem : status.problems)
-    if (!problem.remedy) problem.remedy = remedy_for(problem.code, "");
+    if (!problem.remedy) problem.remedy = hosted_remedy(node.health->find(status.account.text()), problem.code);
   if (!node.reachable) return;
   for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(detailed_problem(problem));
 }
@@ -127,6 +147,10 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
   if (mirror.trading) status.prices_at = mirror.trading->prices_at;
   if (mirror.trading) add_trading_problems(status, *mirror.trading, who);
   if (sees_everything(who)) add_node_problems_and_remedies(status, node);
+  const RemedyOptions options{mirrors.node().data_directory().string(),
+                              std::string(node.health->accounts.size() > 1 ? account.text() : ""), who.name};
+  add_remedy_options(status.problems, options);
+  if (status.tasks) add_remedy_options(*status.tasks, options);
   std::ranges::stable_sort(status.problems, std::greater(), &StatusProblem::severity);
   return status;
 }

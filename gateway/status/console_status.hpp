@@ -20,8 +20,9 @@ struct StatusProblem {
   std::optional<std::string> subject{};
   std::optional<std::uint32_t> more{};
   std::optional<bool> is_alert{};
+  std::optional<std::vector<std::string>> subscriptions{};
 };
-BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy, subject, more, is_alert))
+BOOST_DESCRIBE_STRUCT(StatusProblem, (), (code, severity, text, since, remedy, subject, more, is_alert, subscriptions))
 
 // StrategyHealth without its last bar, which would change the status with every bar.
 struct StrategyCondition {

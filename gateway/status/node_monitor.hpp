@@ -27,6 +27,7 @@ class NodeMonitor {
   NodeStatus latest() const;
   void announce_console(std::string url);  // the node passes it on to the other nodes
   std::string console() const;
+  std::filesystem::path data_directory() const { return std::filesystem::absolute(socket_).parent_path(); }
 
  private:
   void poll(const std::stop_token& stop);

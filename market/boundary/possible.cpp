@@ -183,7 +183,8 @@ std::optional<Refusal> refusal(const TradeRevisionReported& revision, const Cont
 
 std::optional<Refusal> refusal(const InstrumentReported& instrument, const Context&) {
   const bool below = instrument.lot < Quantity{} || instrument.tick < Price{} || instrument.quantity_min < Quantity{} ||
-                     instrument.quantity_max < Quantity{} || instrument.notional_min < Money{};
+                     instrument.quantity_max < Quantity{} || instrument.notional_min < Money{} ||
+                     instrument.notional_max < Money{};
   if (!below) return std::nullopt;
   return Refusal{impossible_quantity, std::string(instrument.product.text()), "a lot size, tick size or order limit is negative"};
 }

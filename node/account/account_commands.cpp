@@ -6,6 +6,7 @@
 #include "node/account/venue_guard.hpp"
 #include "node/admission/admit.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/venue/venue_protocol.hpp"
 
 namespace tally {
 
@@ -72,6 +73,7 @@ bool AccountNode::admit(Message& said) {
     return false;
   }
   fetch_prices_for(said);
+  if (format_) said = venue_protocol::report_in_format(std::move(said), format_());
   if (std::holds_alternative<VenueStateReported>(said)) fit_to_format(said);
   if (std::holds_alternative<BrokerTermsReported>(said) || std::holds_alternative<PlacementRequested>(said)) return can_say(said);
   if (std::holds_alternative<TradeRevisionReported>(said)) return admit_revision(said);

@@ -6,6 +6,7 @@ namespace tally {
 
 void AccountNode::attach_live_marks(ShardOptions& options) {
   if (profile_.clock != ClockChoice::live) return;
+  options.live_clock = true;
   MarkPorts ports{profile_, *journal_, market_, tape_};
   ports.now = [this] { return time_->now(); };
   ports.connected = [this] { return venue_connected(); };

@@ -28,7 +28,9 @@ void Denials::fold(const Entry& entry) {
     else if (const auto* released = std::get_if<IntentReleased>(&event.body)) {
       if (never_left(released->rule)) count(released->rule, released->reason, entry.at);
     } else if (const auto* halted = std::get_if<TradingHalted>(&event.body)) {
-      if (stops_.size() < stops_max) stops_.push_back({entry.at, halted->rule, halted->reason, halted->by, halted->scope, {}});
+      // Halts that end by themselves may be many, and must leave room for one that does not.
+      if (stops_.size() < (halted->until ? stops_max * 9 / 10 : stops_max))
+        stops_.push_back({entry.at, halted->rule, halted->reason, halted->by, halted->scope, halted->until});
     } else if (const auto* rearmed = std::get_if<TradingRearmed>(&event.body)) {
       for (TradingStop& stop : stops_)
         if (!stop.until && stop.scope == rearmed->scope) stop.until = entry.at;

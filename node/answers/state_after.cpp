@@ -46,7 +46,7 @@ std::string limits_of(const LimitsChanged& now, bool budgets) {
       text += (text.empty() ? ": " : ", ") + name(budget.source) + ' ' + budget.weight.text();
     return std::string("Budgets are ") + (now.budgets_on ? "on" : "off") + text;
   }
-  for (const auto& [limit, value] : limits_as_text(now.limits, now.picker_key))
+  for (const auto& [limit, value] : limits_as_text(now.limits, now.equity_limits, now.picker_key))
     text.append("\n  ").append(limit).append(" ").append(value);
   return "Limits are now:" + text;
 }
@@ -86,7 +86,10 @@ struct Sentence {
   std::string operator()(const TradingHalted& halted) const {
     return "Entry orders are halted for " + text_of(halted.scope) + ": " + halted.reason;
   }
-  std::string operator()(const TradingRearmed& armed) const { return "Entry orders are resumed for " + text_of(armed.scope); }
+  std::string operator()(const TradingRearmed& armed) const {
+    return "Entry orders are resumed for " + text_of(armed.scope) +
+           (armed.peak ? ". The peak equity is reset to " + money_for_people(*armed.peak) : "");
+  }
   std::string operator()(const DriftResolved& drift) const {
     const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
     if (!taker.empty() && drift.key.empty())  // a share

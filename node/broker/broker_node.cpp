@@ -394,6 +394,7 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.catch_up = catch_up_;
   standing.stuck = record_.stuck_products();
   standing.low_margin = low_margin_;
+  standing.key_expires = key_expires_;
   return standing;
 }
 
@@ -471,6 +472,11 @@ void BrokerNode::report_catch_up(const CatchUpStep& step) {
   catch_up_ = step;
 }
 
+std::optional<Quantity> BrokerNode::expected_position(ProductId product) const {
+  std::lock_guard lock(mutex_);
+  return record_.expected_position(product);
+}
+
 OrderFlags BrokerNode::flags(const OrderCommanded& order) const {
   std::lock_guard lock(mutex_);
   return record_.flags(order);
@@ -489,6 +495,7 @@ RecordCoverage BrokerNode::coverage() const {
 
 void BrokerNode::note(std::string_view rule, Severity severity, std::string subject, std::string text) {
   std::lock_guard lock(mutex_);
+  if (rule == "KEY_EXPIRES") return void(key_expires_ = text);  // only the status needs it
   if (rule == "MARGIN_LOW") low_margin_ = text;
   if (rule == "MARGIN_RESTORED") low_margin_.clear();
   record_note(RuleId(rule), severity, std::move(subject), std::move(text));

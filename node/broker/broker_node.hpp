@@ -91,6 +91,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   void note(std::string_view rule, Severity severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved> bars) override;
   void report_bars(const BarProgress& progress) override;
+  std::optional<Quantity> expected_position(ProductId product) const override;
   OrderFlags flags(const OrderCommanded& order) const override;
   std::optional<DeskOrder> find_by_venue_order(ProductId product, const VenueOrderId& venue_order) const override;
   RecordCoverage coverage() const override;
@@ -138,6 +139,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::uint64_t term_ = 0;
   Time recorded_at_;
   CatchUpStep catch_up_;
+  std::string key_expires_;
   std::string low_margin_;  // not recovered, because the adapter reports it again after a start
   bool connected_ = false;
   std::string why_ = "no connection has been made yet";

@@ -11,7 +11,7 @@ namespace {
 
 bool same_bounds(const InstrumentReported& a, const InstrumentReported& b) {
   return a.lot == b.lot && a.tick == b.tick && a.quantity_min == b.quantity_min && a.quantity_max == b.quantity_max &&
-         a.notional_min == b.notional_min && a.trades == b.trades && a.status == b.status;
+         a.notional_min == b.notional_min && a.notional_max == b.notional_max && a.trades == b.trades && a.status == b.status;
 }
 
 bool same_trade(const ExecutionReported& a, const ExecutionReported& b) {
@@ -95,10 +95,14 @@ std::vector<Message> BrokerRecord::told_beside_executions(Time recorded_from, Ti
   return told;
 }
 
+Quantity BrokerRecord::expected_position(ProductId product) const {
+  const auto held = held_.find(product);
+  return held == held_.end() ? Quantity{} : held->second;
+}
+
 OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
   const ProductId product = order.batch.product;
-  const auto held = held_.find(product);
-  Quantity left = held == held_.end() ? Quantity{} : order.side == Side::sell ? held->second : -held->second;
+  Quantity left = order.side == Side::sell ? expected_position(product) : -expected_position(product);
   Quantity unfilled = order.quantity;
   if (const auto own = orders_.find(order.order); own != orders_.end()) unfilled -= own->second.order.filled;
   for (const ClientOrderId& id : open_) {

@@ -68,6 +68,7 @@ class BrokerRecord {
   std::vector<Message> told_beside_executions(Time recorded_from, Time now) const;
   // Whether it takes from what the account holds, and no more than other orders leave of it.
   bool only_closes(const OrderCommanded& order) const { return flags(order).reduce_only; }
+  Quantity expected_position(ProductId product) const;
   OrderFlags flags(const OrderCommanded& order) const;
   RecordCoverage coverage() const { return coverage_; }
 

@@ -35,11 +35,12 @@ struct BrokerStatus {
   std::vector<AlertTriggered> notes;      // the most recent alerts, oldest first
   std::optional<CatchUpStep> catch_up{};  // these three are absent in the status of an earlier release
   std::optional<std::vector<StuckProduct>> stuck{};
-  std::optional<std::string> low_margin{};  // the text of the alert MARGIN_LOW while it applies, or else empty
+  std::optional<std::string> low_margin{};   // the text of the alert MARGIN_LOW while it applies, or else empty
+  std::optional<std::string> key_expires{};  // an ISO time; empty if the API key does not expire
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
-                       stuck, low_margin))
+                       stuck, low_margin, key_expires))
 using BrokerStanding = BrokerStatus;  // released name
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/risk_authority/rules.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/access/node_access.hpp"
 #include "node/account/venue_guard.hpp"
@@ -126,7 +127,7 @@ BrokerCheck check_currency(const BrokerConfig& config, const Profile& profile) {
 
 BrokerCheck check_limits(const Profile& profile) {
   std::string unset;
-  for (const auto& [name, value] : limits_as_text(profile.limits, PickerKey::account))
+  for (const auto& [name, value] : limits_as_text(limits_at_equity(profile.limits, profile.equity_limits), PickerKey::account))
     if (value == "none") unset += (unset.empty() ? "" : ", ") + name;
   if (unset.empty()) return {"limits", Verdict::good, "all are set"};
   return {"limits", Verdict::missing, "entry orders are denied until you set these limits: " + unset};

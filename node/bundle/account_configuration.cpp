@@ -172,7 +172,7 @@ void AccountConfiguration::report_unused_named_profile() {
                       : !ports_.starts_with_edits ? "this command cannot check the account's child processes"
                                                   : "it did not pass its checks";
   const std::string text = fmt::format("{} is not in force, because {}.", named->path.string(), cause);
-  const std::string remedy = "To use it, run tally config apply " + named->path.string();
+  const std::string remedy = "To use it, run `tally config apply " + named->path.string() + "`.";
   if (is_replaced || named->text != named->last_read)  // the watcher puts an edit in the status
     spdlog::warn("{} {}", text, remedy);
   else
@@ -258,7 +258,7 @@ void AccountConfiguration::start_without_bundle() {
   if (!in_cluster()) keep_profile(ports_.data, file);
   if (!obstacle.empty())
     report("", "CONFIG_NOT_SHARED", "The configuration is not in the journal yet: " + obstacle,
-           "Run tally config apply on a node that has the right files.");
+           "Run `tally config apply` on a node that has the right files.");
 }
 
 BundleRecorded AccountConfiguration::file_record() const {

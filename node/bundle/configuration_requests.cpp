@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/risk_authority/rules.hpp"
 #include "node/bundle/account_configuration.hpp"
 #include "node/bundle/uploaded_names.hpp"
 #include "node/core/command_intake.hpp"
@@ -50,7 +51,8 @@ Bundle with_models_of(const Bundle& base, Bundle bundle) {
 }
 
 void add_change_warnings(const DataDirectory& data, const Bundle& base, const Bundle& next, std::vector<std::string>& notes) {
-  for (const auto& [limit, value] : limits_as_text(read_profile_text(next.profile(), bundled_profile).limits, PickerKey::account))
+  const Profile profile = read_profile_text(next.profile(), bundled_profile);
+  for (const auto& [limit, value] : limits_as_text(limits_at_equity(profile.limits, profile.equity_limits), PickerKey::account))
     if (value == "none")
       notes.push_back(fmt::format("Warning: the profile does not set {}. An unset limit denies every entry.", limit));
   for (const auto& [name, item] : next.items) {

@@ -107,7 +107,7 @@ void AccountConfiguration::look_at_profile() {
   report(bundled_profile, "CONFIG_EDIT_PENDING",
          fmt::format("A local edit of {} is not in force{}{}.", first.file, first.key.empty() ? "" : ": " + first.key,
                      changes.size() > 1 ? fmt::format(", and {} more changes", changes.size() - 1) : ""),
-         "Run tally config apply on that node, or undo the edit.");
+         "Run `tally config apply` on that node, or undo the edit.");
 }
 
 // Other failures than these two are temporary, so the next look tries again.
@@ -187,8 +187,9 @@ void AccountConfiguration::report_refused(const std::string& name, const std::st
 // It stays until an operator applies a configuration here, because the node may have rewritten the file since.
 void AccountConfiguration::report_ignored(const LocalEdit& edit) {
   for (const auto& [name, why] : edit.ignored)
-    report("ignored " + name, "CONFIG_FILE_OLD", why,
-           "To use these values, run tally config apply FILE. Otherwise undo the edit, and run tally config apply on that node.");
+    report(
+        "ignored " + name, "CONFIG_FILE_OLD", why,
+        "To use these values, apply that file by its name. Otherwise undo the edit, and run `tally config apply` on that node.");
 }
 
 void AccountConfiguration::report_to(NodeHealth& health) const {

@@ -26,6 +26,7 @@ bool restore_recorded_settings(Profile& profile, Time written, const BundleLog& 
   for (ProductDefined& product : profile.products)
     if (const auto recorded = point.products.find(product.product); recorded != point.products.end()) product = recorded->second;
   profile.limits = point.limits->limits;
+  profile.equity_limits = point.limits->equity_limits;
   profile.picker_key = point.limits->picker_key;
   profile.fees = point.fees ? point.fees->terms : std::vector<FeeTerms>{};
   profile.budgets.reset();  // these two stay as they are if a profile omits them

@@ -186,7 +186,10 @@ NettingSettings read_netting(YamlSection section) {
 }
 
 // The rules that the trading system's document names keep its names; the rest of RiskLimits stands under `limits`.
-void read_limits(YamlSection limits, YamlSection picker, RiskLimits& out, std::optional<PickerKey>& key) {
+void read_limits(YamlSection limits, YamlSection picker, Profile& profile) {
+  RiskLimits& out = profile.limits;
+  limits.fill_optional(profile.equity_limits);
+  if (const auto wrong = invalid_equity_limit(profile.equity_limits)) limits.refuse(camel_case(wrong->field), wrong->why);
   limits.fill_optional(out, {"open_positions_max", "sell_requires_long", "allow_short", "reserve_on_open", "reservation_ttl_ms"});
   limits.finish();
   picker.optional("maxOpenPositions", out.open_positions_max);
@@ -194,7 +197,7 @@ void read_limits(YamlSection limits, YamlSection picker, RiskLimits& out, std::o
   picker.optional("allowShort", out.allow_short);
   picker.optional("reserveOnOpen", out.reserve_on_open);
   picker.optional("reservationTtlMs", out.reservation_ttl_ms);
-  if (picker.has("key")) key = picker.value<PickerKey>("key");   // older profiles do without it
+  if (picker.has("key")) profile.picker_key = picker.value<PickerKey>("key");   // older profiles do without it
   picker.finish();
   want_at_least(limits, "markAgeMsMax", out.mark_age_ms_max, 0);
   want_at_least(limits, "rejectAlertCount", out.reject_alert_count, 1);
@@ -373,7 +376,7 @@ Profile profile_of(YamlSection top) {
   read_venue(top.optional_section("venue"), profile);
   const NettingSettings netting = read_netting(top.optional_section("netting"));
   read_products(top, netting, profile);
-  read_limits(top.optional_section("limits"), top.optional_section("tradepicker"), profile.limits, profile.picker_key);
+  read_limits(top.optional_section("limits"), top.optional_section("tradepicker"), profile);
   if (top.has("budgets")) profile.budgets = read_budgets(top.section("budgets"));
   read_dedupe(top.optional_section("dedupe"), profile);
   read_supervision(top.optional_section("supervision"), profile.supervision);
@@ -442,7 +445,7 @@ std::vector<Message> venue_configuration(const Profile& profile) {
 }
 
 ChangeLimits limits_command(const Profile& profile, IdempotencyKey key, OperatorId by) {
-  return {key, by, profile.limits, profile.picker_key};
+  return {key, by, profile.limits, profile.picker_key, {}, profile.equity_limits};
 }
 
 std::optional<ChangeBudgets> budgets_command(const Profile& profile, IdempotencyKey key, OperatorId by) {

@@ -119,6 +119,7 @@ struct Profile {
   std::vector<ProductId> incomplete_products{};  // their lot, tick or multiplier is still to come from the broker
   std::string bundled_models{};                  // the folder with the models of the account's bundle; empty: none
   std::map<ProductId, std::string> price_files{};  // for the console's backtests
+  EquityLimits equity_limits{};
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.

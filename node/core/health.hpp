@@ -19,6 +19,7 @@ inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
 inline constexpr std::size_t mismatches_listed_max = 20;
 inline constexpr std::size_t prices_listed_max = 20;
+inline constexpr std::size_t subscriptions_per_problem_max = 50;
 
 struct HealthProblem {
   std::string code{};
@@ -26,13 +27,15 @@ struct HealthProblem {
   std::string text{};      // for operators
   std::string subject{};   // a node, a strategy, a product or an order; empty: the account
   std::int64_t since = 0;
-  std::string remedy{};    // if it is empty, problems_of() takes it from remedies.hpp
-  std::uint32_t more = 0;  // further tasks of this code that are not listed
-  bool is_alert = false;   // a task that ends when the alert is acknowledged
+  std::string remedy{};                      // if it is empty, problems_of() takes it from remedies.hpp
+  std::uint32_t more = 0;                    // further tasks of this code that are not listed
+  bool is_alert = false;                     // a task that ends when the alert is acknowledged
+  std::vector<std::string> subscriptions{};  // the first ones that have missed an entry
+  std::vector<std::string> commands{};       // only in `tally status`; see remedy_commands()
 
   bool is_critical() const { return severity == "critical"; }
 };
-BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert))
+BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands))
 
 // A condition that raises an alert and is still present, but is neither a problem nor a task.
 struct AlertCause {

@@ -3,6 +3,7 @@
 #include <stdexcept>
 
 #include "actors/risk_authority/partial_limits.hpp"
+#include "actors/risk_authority/rules.hpp"
 #include "files/yaml_section.hpp"
 
 namespace tally {
@@ -67,6 +68,15 @@ std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits
   return rows;
 }
 
+std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits& limits, const EquityLimits& equity_limits,
+                                                                PickerKey key, bool all) {
+  auto rows = limits_as_text(limits, key);
+  shape::for_each_member<EquityLimits>([&](auto member) {
+    if (const auto& value = equity_limits.*(member.pointer); all || value) rows.emplace_back(limit_name(member.name), as_text(value));
+  });
+  return rows;
+}
+
 const char* doubt_about_drawdown(const RiskLimits& limits) {
   if (!limits.drawdown_max || *limits.drawdown_max <= Ratio::whole(1)) return nullptr;
   return "is a fraction of peak equity and must be at most 1 (0.5 means 50%)";
@@ -85,6 +95,9 @@ void set_limit(ChangeLimits& change, const std::string& assignment) {
   };
   shape::for_each_member<RiskLimits>(
       [&](auto member) { offer(limit_name(member.name), member.name, change.limits.*(member.pointer)); });
+  shape::for_each_member<EquityLimits>(
+      [&](auto member) { offer(limit_name(member.name), member.name, change.equity_limits.*(member.pointer)); });
+  if (const auto wrong = invalid_equity_limit(change.equity_limits)) throw std::invalid_argument(name + ": " + wrong->why);
   PickerKey key{};
   offer(picker_key_name, picker_key_field, key);
   if (!known) throw std::invalid_argument("unknown limit '" + name + "'. Valid limits: " + names);

@@ -11,6 +11,9 @@ namespace tally {
 
 // {"positionMax", "10"}, ... in the order of the struct, and last {"tradepickerKey", "account"}; "none" where a limit is not set.
 std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits& limits, PickerKey key);
+// The same, followed by those of the equity limits that are set. With `all`, the others are listed too.
+std::vector<std::pair<std::string, std::string>> limits_as_text(const RiskLimits& limits, const EquityLimits& equity_limits,
+                                                                PickerKey key, bool all = false);
 
 // Why a person cannot mean this drawdown; nothing where he can. Entities take it: an account on paper has no cap.
 const char* doubt_about_drawdown(const RiskLimits& limits);

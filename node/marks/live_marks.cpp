@@ -1,10 +1,14 @@
 #include "node/marks/live_marks.hpp"
 
+#include "actors/broker_session/broker_session.hpp"
+#include "actors/entry_obstacles.hpp"
 #include "actors/investor/investor.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "messages/never_refused.hpp"
+#include "node/core/fresh_key.hpp"
 #include "node/marks/fact_prices.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -54,6 +58,7 @@ std::shared_ptr<void> LiveMarks::start() {
   ShardReading reading(ports_.journal, ports_.account());
   const RiskState& risk = reading.state<RiskAuthority>(ports_.account());
   const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
+  if (ports_.venue_is_remote() && !reading.state<BrokerSession>(ports_.account()).sender.empty()) at_broker_ = true;
   quotes_.set_mark_age_max(risk.limits.mark_age_ms_max);
   for (const auto& [product, state] : risk.products)
     if (state.closure != MarketClosure{}) ports_.market.set(MarketHoursReported{product, state.closure, {}});
@@ -73,8 +78,18 @@ std::shared_ptr<void> LiveMarks::start() {
           }};
 }
 
+void LiveMarks::capture_quotes(const Message& input, std::vector<Message>& captured) const {
+  const auto capture_quote = [&](ProductId product) {
+    if (at_broker_ && ports_.can_record(QuoteCaptured{})) captured.emplace_back(quotes_.entry_quote(product));
+  };
+  if (const auto product = product_to_quote(input)) capture_quote(*product);
+  if (std::holds_alternative<EnterLate>(input))
+    for (const ProductDefined& product : ports_.profile.products) capture_quote(product.product);
+}
+
 // Without a venue process or a feed, no missed bar will come, so the treasury has nothing to wait for.
 void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
+  capture_quotes(input, captured);
   const auto* deadline = std::get_if<DeadlineReached>(&input);
   if (!deadline || deadline->target.kind != EntityKind::treasury || deadline->name != treasury_deadline::day_end) return;
   const ClosingMarksAwaited awaited{deadline->at};
@@ -101,6 +116,9 @@ void LiveMarks::take_committed(const Entry& entry) {
 }
 
 void LiveMarks::take_event(const Message& event) {
+  if (std::holds_alternative<BrokerTermsReported>(event)) at_broker_ = true;
+  if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && needs_new_quote(*deferred))
+    return quotes_.refresh({deferred->product}, PriceNeed::cap);
   if (const auto* limits = std::get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
   if (std::holds_alternative<InstrumentReported>(event)) return quotes_.expire_hours();
   if (std::holds_alternative<ReconciliationCompleted>(event)) {
@@ -115,8 +133,12 @@ void LiveMarks::take_event(const Message& event) {
   if (const auto* set = std::get_if<DeadlineSet>(&event)) {
     if (set->target.kind == EntityKind::netting_book && set->name.starts_with("mid:"))
       quotes_.refresh({ProductId(set->target.key)}, PriceNeed::cross);
+    if (set->target.kind != EntityKind::risk_authority) return;
+    if (const ProductId jumped = product_of_price_check(set->name); !jumped.empty()) quotes_.refresh({jumped}, PriceNeed::now);
     return;
   }
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == price_unconfirmed_code)
+    return ports_.record(RequestReconciliation{fresh_key(), "price jump"}, nullptr);
   const ProductId traded = product_traded_in(event);
   const auto* slot = std::get_if<SlotUpdated>(&event);
   const auto* assigned = std::get_if<SlotAssigned>(&event);
@@ -177,6 +199,7 @@ void LiveMarks::prepare(const Message& input) {
 
 void LiveMarks::prepare_entry(ProductId product) {
   if (quotes_.is_supported()) quotes_.refresh(held_products(product), PriceNeed::entry, entry_price_timeout);
+  quotes_.refresh({product}, PriceNeed::cap, entry_price_timeout);
   closings_.flush(entry_price_timeout);
 }
 

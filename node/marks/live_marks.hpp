@@ -33,11 +33,13 @@ class LiveMarks {
 
  private:
   std::vector<ProductId> held_products(ProductId first = {});
+  void capture_quotes(const Message& input, std::vector<Message>& captured) const;
   void prepare_entry(ProductId product);
   void prepare_fill(ProductId product);
   void take_event(const Message& event);
 
   const MarkPorts ports_;
+  std::atomic<bool> at_broker_{false};
 
   std::mutex mutex_;                        // of the four below
   std::set<ProductId> held_;                // may include products that were sold since the state was read

@@ -62,6 +62,7 @@ MarketClosure QuoteFetcher::last_closure(ProductId product) const {
 bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   const auto defined = products_.find(product);
   if (defined == products_.end()) return false;
+  if (need == PriceNeed::cap) return entry_quotes_.needs_request(product, ports_.market.closures(product), ports_.now());
   const auto mark = ports_.market.mark(product);
   if (!mark || need == PriceNeed::now) return true;
   const Time now = ports_.now();
@@ -83,6 +84,10 @@ bool QuoteFetcher::is_unpriced(ProductId product) const {
   return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
 }
 
+QuoteCaptured QuoteFetcher::entry_quote(ProductId product) const {
+  return {product, entry_quotes_.quote(product, ports_.market.closures(product), ports_.now())};
+}
+
 // Under mutex_, like hours_are_due().
 void QuoteFetcher::enqueue(const Request& request, std::int64_t pause_ns) {
   if (!is_stale(request.product, request.need) || std::ranges::find(queue_, request) != queue_.end()) return;
@@ -97,7 +102,7 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
   std::unique_lock lock(mutex_);
   const std::int64_t pause_ns = need == PriceNeed::watch ? watch_pause_ns : quote_pause_ns;
   for (const ProductId product : products) {
-    enqueue({product, need}, need == PriceNeed::now ? 0 : pause_ns);
+    enqueue({product, need}, need == PriceNeed::now || need == PriceNeed::cap ? 0 : pause_ns);
     if (const auto defined = products_.find(product); defined != products_.end())
       for (const ProductId rate : {defined->second->rate_product, defined->second->conversion_pair})
         enqueue({rate, is_read_only(need) ? need : PriceNeed::entry}, pause_ns);
@@ -145,6 +150,7 @@ void QuoteFetcher::run() {
 
 void QuoteFetcher::fetch_hours() {
   const HoursReply reply = queries_.hours();
+  entry_quotes_.take(reply);
   supported_ = reply.status != QueryStatus::unsupported;
   bool complete = reply.status != QueryStatus::try_again;
   Time due{INT64_MAX};
@@ -247,13 +253,22 @@ HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   return reply;
 }
 
+QuoteReply QuoteFetcher::fetch_quote(ProductId product) {
+  QuoteReply quote = queries_.quote(product);
+  entry_quotes_.take(product, quote, ports_.now());
+  const std::lock_guard lock(mutex_);
+  paused_until_ = ports_.now() + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
+  return quote;
+}
+
 // Returns the time of the broker's newest price, zero if that cannot be known, and nothing after a temporary failure.
 std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
   const ProductId product = request.product;
   const auto known = ports_.market.mark(product);
   const Time known_at = known ? known->at : Time{};
   const auto history = [this](const BarQuery& query) { return fetch_history(query); };
-  QuoteReply quote = queries_.quote(product);
+  QuoteReply quote = fetch_quote(product);
+  if (request.need == PriceNeed::cap) return std::nullopt;
   if (quote.status == QueryStatus::unsupported) quote = quote_from_history(history, product, known_at, ports_.now());
   const Time now = ports_.now();
   const bool is_newer = quote.status == QueryStatus::ok && quote.at > known_at;

@@ -1,7 +1,7 @@
 // Fetches market hours and quotes from an account's broker, on a thread of its own.
 //
-// Hours are fetched at each open and close. A quote is fetched only if something needs a fresher price than the bars give, so a
-// signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
+// Hours are fetched at each open and close. A quote becomes a mark only if something needs a fresher price than the bars give, so
+// a signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
 //
 // A price in new shares must not meet a position in old ones. A quote is therefore withheld while the facts of a gap are
 // outstanding, and one that jumped is withheld until its split is booked or a reconciliation has completed.
@@ -12,6 +12,7 @@
 #include <deque>
 #include <thread>
 
+#include "node/core/entry_quotes.hpp"
 #include "node/marks/mark_ports.hpp"
 #include "node/venue/venue_queries.hpp"
 
@@ -25,6 +26,7 @@ enum class PriceNeed : std::uint8_t {
   display,    // as for an entry. Like a valuation, it triggers no loss limit, because looking must not trade
   watch,      // renewed before it becomes stale, for a product without bars
   now,        // no known price is good enough
+  cap,        // as `now`, but it only caps an entry and does not become a mark
 };
 
 class QuoteFetcher {
@@ -42,6 +44,8 @@ class QuoteFetcher {
   bool is_stale(ProductId product, PriceNeed need) const;
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
+
+  QuoteCaptured entry_quote(ProductId product) const;
 
   void take_conversion(const PositionsConverted& converted);
   void take_reconciliation();
@@ -70,6 +74,7 @@ class QuoteFetcher {
   void enqueue(const Request& request, std::int64_t pause_ns);
   bool hours_are_due() const;
   void fetch_hours();
+  QuoteReply fetch_quote(ProductId product);
   bool take_session(MarketSession session);
   std::optional<Time> infer_last_close(ProductId product);
   std::optional<Time> fetch_price(const Request& request);
@@ -80,6 +85,7 @@ class QuoteFetcher {
   const MarkPorts& ports_;
   std::map<ProductId, const ProductDefined*> products_;
   VenueQueries queries_;
+  EntryQuotes entry_quotes_;
   std::atomic<std::int64_t> mark_age_ns_max_{0};
   std::atomic<bool> supported_{true};
 

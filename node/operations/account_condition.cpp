@@ -6,8 +6,11 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
 #include "node/core/alert_causes.hpp"
+#include "node/operations/drift_problems.hpp"
 #include "node/operations/entry_probe.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
+#include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "messages/shape.hpp"
@@ -21,23 +24,30 @@ namespace {
 void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& problems) {
   if (!risk.armed) problems.push_back({"NOT_RECONCILED", "warning", std::string(not_reconciled_text)});
   std::string missing;
-  for (const auto& [limit, value] : limits_as_text(risk.limits, PickerKey::account))
+  for (const auto& [limit, value] : limits_as_text(limits_at_equity(risk.limits, risk.equity_limits), PickerKey::account))
     if (value == "none") missing.append(missing.empty() ? "" : ", ").append(limit);
   if (!missing.empty())
     problems.push_back(
         {"LIMIT_MISSING", "warning", "Every entry is denied, because these risk limits are not set: " + missing + '.'});
-  const auto add_halt = [&](const TradingScope& scope, const Halt& halt) {
-    problems.push_back({"TRADING_HALTED", "critical", halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope)});
-  };
-  if (!risk.halts.empty()) add_halt({}, risk.halts.begin()->second);
-  for (const auto& [scope, halt] : risk.scoped_halts) add_halt(scope, halt);
-  for (const auto& [product, state] : risk.products) {
-    if (state.drift == Quantity{}) continue;
-    const std::string name(product.text());
-    problems.push_back({"DRIFT_OPEN", "warning",
-                        "The broker's position in " + name + " differs from the books, so entries are denied and exits may wait.",
-                        name});
-  }
+  for (const auto& [product, jump] : risk.jumps)
+    problems.push_back({"PRICE_UNCONFIRMED", "warning", price_jump_text(product, jump), std::string(product.text())});
+}
+
+HealthProblem halt_problem(const TradingScope& scope, const Halt& halt, bool resets_peak) {
+  const std::string option = scope.kind == ScopeKind::account ? "" : " --" + text_of(scope);
+  const std::string remedy =
+      resets_peak ? "To accept the loss and measure the drawdown from the present equity, run `tally risk resume --yes "
+                    "--reset-peak --reason 'loss reviewed'`."
+                  : "When the cause is gone, run `tally risk resume --yes" + option + " --reason 'cause resolved'`.";
+  return {"TRADING_HALTED", "critical", halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope), 0, remedy};
+}
+
+void add_halts(const RiskState& risk, AccountCondition& condition) {
+  if (risk.pause)
+    condition.tasks.push_back({std::string(daily_loss_pause_code), "info", risk.pause->reason, "", 0, "No action is needed."});
+  const bool resets_peak = risk.halts.contains(RuleId("DRAWDOWN_EXCEEDED")) && drawdown_exceeded(risk);
+  if (!risk.halts.empty()) condition.problems.push_back(halt_problem({}, risk.halts.begin()->second, resets_peak));
+  for (const auto& [scope, halt] : risk.scoped_halts) condition.problems.push_back(halt_problem(scope, halt, false));
 }
 
 // Lists up to rows_per_code_max subjects of a rule, which then stand for all.
@@ -94,8 +104,10 @@ void add_mismatches(const std::vector<PositionMismatch>& mismatches, const RiskS
 
 }  // namespace
 
-AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market) {
+AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
+                                        StatusFold& fold) {
   ShardReading reading(journal, account);
+  fold.advance(journal, account);  // afterwards, so that it knows every intent of the reading
   AccountCondition condition{reading.state<RiskAuthority>(account).limits.mark_age_ms_max};
   condition.followed = read_followed_sources(reading);
   std::set<ProductId> held;
@@ -115,11 +127,16 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.reconciling = request && (request->cause == "start" || request->cause == "reconnect");
   add_risk_problems(reading.state<RiskAuthority>(account), condition.problems);
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
-  if (const std::size_t stopped = reading.core().stopped.size(); stopped > 0)
-    condition.problems.push_back({"ACTOR_STOPPED", "critical", stopped_actors_text(stopped)});
+  if (const auto& stopped = reading.core().stopped; !stopped.empty())
+    condition.problems.push_back(
+        {"ACTOR_STOPPED", "critical", stopped_actors_text(stopped.size()), "", 0,
+         "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."});
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches);
+  condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
+  add_halts(reading.state<RiskAuthority>(account), condition);
+  add_drift_problems(reading, account, market, now, condition);
   condition.alert_causes = present_alert_causes(reading, account);
   add_entry_obstacle(reading, account, market, condition);
   return condition;

@@ -6,6 +6,8 @@
 #include "node/core/health.hpp"
 #include "node/core/market_view.hpp"
 #include "node/operations/idle_subscriptions.hpp"
+#include "node/operations/position_gaps.hpp"
+#include "node/operations/status_fold.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -25,9 +27,11 @@ struct AccountCondition {
   std::set<ProductId> failed_exits{};
   std::vector<HealthProblem> tasks{};
   std::vector<AlertCause> alert_causes{};
+  std::vector<PositionGap> gaps{};
 };
 
-// Replays the journal from its last snapshot.
-AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market);
+// Replays the journal from its last snapshot, and advances `fold`.
+AccountCondition read_account_condition(const Journal& journal, Symbol account, const MarketView& market, Time now,
+                                        StatusFold& fold);
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "files/time_text.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -25,10 +26,11 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
       condition.stuck.push_back({ProductId(text(row, "product")), text(row, "reason")});
   const auto* margin = status.if_contains("low_margin");
   condition.hides_margin = !margin || !margin->is_string();
-  if (!condition.hides_margin) {
-    const bool is_current = condition.connection == "connected" && condition.catch_up.step.empty();
-    condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
-  }
+  const bool is_current = condition.connection == "connected" && condition.catch_up.step.empty();
+  if (!condition.hides_margin) condition.low_margin = is_current ? std::string(margin->as_string()) : previous.low_margin;
+  if (!is_current) condition.key_expires = previous.key_expires;
+  if (const auto* expiry = status.if_contains("key_expires"); expiry && expiry->is_string() && !expiry->as_string().empty())
+    condition.key_expires = time_of_iso(std::string(expiry->as_string()));
   if (const auto* notes = status.if_contains("notes"))
     for (const boost::json::value& note : notes->as_array())
       if (text(note, "severity") == "critical" && (condition.hides_margin || text(note, "rule") != "MARGIN_LOW"))
@@ -46,7 +48,8 @@ const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token
     is_broker_ = true;
     return condition_ = {.connection = "disconnected",
                          .detail = "the node has no session with the broker or venue process at " + address_,
-                         .low_margin = condition_.low_margin};
+                         .low_margin = condition_.low_margin,
+                         .key_expires = condition_.key_expires};
   }
   const std::optional<std::string> line = is_broker_ ? request_status(stop) : std::nullopt;
   if (!line) {
@@ -57,7 +60,8 @@ const BrokerCondition& BrokerProbe::poll(bool has_session, const std::stop_token
   const auto* audited = std::get_if<venue_protocol::Audited>(&response);
   const boost::json::object status = audited ? boost::json::parse(audited->json).as_object() : boost::json::object();
   is_broker_ = status.contains("connected");
-  return condition_ = is_broker_ ? broker_condition_in(status, condition_) : BrokerCondition{"connected"};
+  return condition_ = is_broker_ ? broker_condition_in(status, condition_)
+                                 : BrokerCondition{.connection = "connected", .fills_on_bars = true};
 }
 
 std::optional<std::string> BrokerProbe::request_status(const std::stop_token& stop) {

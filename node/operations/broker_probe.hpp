@@ -19,6 +19,8 @@ struct BrokerCondition {
   std::vector<AlertTriggered> alerts{};  // its recent critical ones
   std::string low_margin{};              // why entries are rejected, as last known
   bool hides_margin = false;             // an earlier release only raises an alert
+  bool fills_on_bars = false;            // a simulated exchange, which fills an order when the next bar arrives
+  std::optional<Time> key_expires{};     // none: never, or unknown
 };
 
 class BrokerProbe {

@@ -12,9 +12,9 @@ namespace {
 
 // The status has other checks for these, or they depend on when the entry comes.
 constexpr std::string_view rules_not_probed[] = {
-    "NOT_RECONCILED", "TRADING_HALTED", "INPUT_QUARANTINED", "DRAWDOWN_EXCEEDED", "DAILY_LOSS_EXCEEDED",
-    "DRIFT_OPEN",     "MARK_MISSING",   "MARK_STALE",        "RATE_MISSING",      "RATE_STALE",
-    "STALE"};
+    "NOT_RECONCILED", "TRADING_HALTED",     "INPUT_QUARANTINED", "DRAWDOWN_EXCEEDED", "DAILY_LOSS_EXCEEDED",
+    "DRIFT_OPEN",     "MARK_MISSING",       "MARK_STALE",        "RATE_MISSING",      "RATE_STALE",
+    "STALE",          daily_loss_pause_code};
 
 struct ProbeDenial {
   std::string_view rule{};
@@ -25,7 +25,8 @@ struct ProbeDenial {
 const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources& followed) {
   const RiskLimits& limits = risk.limits;
   if (limits.position_max == Quantity{} || limits.order_quantity_max == Quantity{} || limits.order_notional_max == Money{} ||
-      limits.gross_notional_max == Money{} || limits.leverage_max == Ratio{} || limits.open_positions_max == 0)
+      limits.gross_notional_max == Money{} || limits.leverage_max == Ratio{} || limits.open_positions_max == 0 ||
+      risk.equity_limits.order_notional_fraction_max == Ratio{} || risk.equity_limits.gross_notional_fraction_max == Ratio{})
     return "a risk limit is zero";
   if (followed.followers.empty()) return nullptr;
   const auto has_budget = [&](const auto& follower) { return budget_of(risk, follower.first.first).value_or(Money{}) > Money{}; };
@@ -85,7 +86,7 @@ void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView&
   if (const char* obstacle = obstacle_to_all_entries(risk, condition.followed))
     return condition.problems.push_back(
         {"ENTRIES_DENIED", "warning", std::string("Every entry is denied, because ") + obstacle + '.'});
-  if (condition.followed.followers.empty() || !missing_limits(risk.limits).empty()) return;
+  if (condition.followed.followers.empty() || !missing_limits(limits_at_equity(risk.limits, risk.equity_limits)).empty()) return;
 
   bool awaits_entry = false;
   reading.for_each<Subscription>([&](Symbol, const Subscription::State& state) {
@@ -108,10 +109,12 @@ void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView&
     condition.problems.push_back({"ENTRIES_DENIED", "warning", text});
   else if (std::ranges::all_of(denials, is_off))
     condition.tasks.push_back({"STRATEGIES_OFF", "info", "Every followed strategy is switched off, so no position is opened.", "",
-                               0, "To trade again, run `tally strategy switch NAME on`."});
+                               0,
+                               "To trade again, run `tally strategy switch " +
+                                   std::string(condition.followed.followers.begin()->first.first.text()) + " on`."});
   else if (awaits_entry || is_exposure_above_limit(condition))  // otherwise the account is just fully invested
     condition.tasks.push_back({"NO_ENTRY_POSSIBLE", "info", text, "", 0,
-                               "Wait for an exit, allot more capital, or raise the limit with `tally risk set`."});
+                               "Wait for an exit, allot more capital, or raise the limit. See `tally risk set --help`."});
 }
 
 }  // namespace tally

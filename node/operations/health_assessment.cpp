@@ -7,6 +7,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t stalled_after_ns = 300 * ns_per_s;
+constexpr std::int64_t key_warning_ns = 14 * ns_per_day;
 
 std::int64_t live_bar_length(const BarProgress& progress) {
   try {
@@ -130,6 +131,24 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   }
 }
 
+void add_position_problems(const HealthObservations& seen, HostedHealth& health) {
+  for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
+  const auto open_ns = [&](const PositionGap& gap) {
+    const bool needs_bar = seen.broker.fills_on_bars || seen.hidden_sessions.contains(gap.row.product);
+    const std::int64_t wait_for_bar = needs_bar ? expected_bars(seen, gap.row.product).length_ns : 0;
+    return open_time_between(gap.since, seen.now, expected_closures(seen, gap.row.product)) - wait_for_bar;
+  };
+  for (HealthProblem& problem : gap_problems(seen.account.gaps, open_ns)) health.problems.push_back(std::move(problem));
+}
+
+void add_key_problem(const HealthObservations& seen, HostedHealth& health) {
+  const std::optional<Time> expiry = seen.broker.key_expires;
+  if (!expiry || *expiry - seen.now > key_warning_ns) return;
+  health.problems.push_back(
+      {"KEY_EXPIRING", "warning",
+       "The broker's API key is valid until " + iso_time(*expiry) + ". After that, not even an exit can be sent."});
+}
+
 void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
   for (const ProductId product : seen.account.traded) {
     if (seen.account.ended.contains(product)) continue;
@@ -215,8 +234,6 @@ HostedHealth assess_health(const HealthObservations& seen) {
   for (const SignalSourceId former : seen.former_strategies)
     if (seen.account.holding_sources.contains(former))
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));
-  if (seen.live_clock)
-    for (const std::string& name : seen.account.unprotected) health.problems.push_back(unprotected_position_problem(name));
   add_stuck_products(seen, health);
   add_price_rows(seen, health);
   if (!health.stale_products.empty()) health.problems.push_back({"PRICES_STALE", "warning", stale_prices_text(health)});
@@ -225,6 +242,8 @@ HostedHealth assess_health(const HealthObservations& seen) {
     health.tasks.push_back({"PRICES_NOT_PLAYED", "info", "No followed product has a current price, so every entry is denied.", "",
                             0, "Include their bars in `tally play`."});
   health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
+  if (seen.live_clock) add_position_problems(seen, health);  // after their causes, whose remedies must come first
+  add_key_problem(seen, health);
   return health;
 }
 

@@ -1,6 +1,7 @@
 // The rules that turn observations of a running account into its health. They do no I/O.
 //
 // If there is no problem, a stop-loss would fire: bars arrive, every strategy evaluates them, and an exit can reach the broker.
+// Every subscription also holds the position that it wants, or has had less than five minutes to get it.
 // A closed market is no problem, and neither is the wait for a bar that has not closed yet.
 #pragma once
 
@@ -30,6 +31,7 @@ struct HealthObservations {
   std::optional<bool> simulated{};  // none: the account has never connected
   std::span<const ProductDefined> products{};
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
+  std::set<ProductId> hidden_sessions{};  // markets that open at an unknown time within each bar
 };
 
 // Leaves out the times since which each problem has lasted.

@@ -1,6 +1,7 @@
 #include "node/operations/health_monitor.hpp"
 
 #include <condition_variable>
+#include <utility>
 
 #include "actors/host/live/shifted_clock.hpp"
 #include "files/wall_time.hpp"
@@ -13,7 +14,8 @@ namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds health_check_interval{500};
-constexpr int refresh_pause_factor = 30;  // reading the account's state takes about 3 % of a core at most
+constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between two checks is a sleep
+constexpr int refresh_pause_factor = 30;              // reading the account's state takes about 3 % of a core at most
 
 // A strategy is behind for a moment whenever a bar arrives. That is no catch-up, and must not fail the status.
 std::vector<StrategyProgress> lasting_progress(const StrategyRunner& runner) {
@@ -56,8 +58,11 @@ void HealthMonitor::run(const std::stop_token& stop) {
     stopped.notify_all();
   });
   HostedHealth assessed = health_;
+  Time previous = wall_clock();
+  tracker_.note_start(previous);
   while (!stop.stop_requested()) {
     const Time began = wall_clock();
+    if (began - std::exchange(previous, began) >= sleep_ns_min) tracker_.note_wake(began);
     HostedHealth health = assessed;
     try {
       health = assessed = check(stop);
@@ -79,7 +84,7 @@ void HealthMonitor::run(const std::stop_token& stop) {
 
 HealthObservations HealthMonitor::initial_observations() const {
   HealthObservations seen{node_.market(), condition_};
-  if (!node_.venue_is_remote()) seen.broker.connection = "connected";
+  if (!node_.venue_is_remote()) seen.broker = {.connection = "connected", .fills_on_bars = true};
   seen.live_clock = node_.time().mode() == TimeAuthority::Mode::live;
   seen.venue = node_.profile().venue.venue.text();
   seen.simulated = node_.venue_connected() ? node_.venue_is_simulated() : fold_.facts().simulated;
@@ -104,6 +109,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   refresh_condition();
   if (seen.live_clock) {
     seen.usual_pauses = pauses_.under_way(node_.tape(), seen);
+    seen.hidden_sessions = pauses_.with_hidden_sessions(node_.tape(), seen);
     seen.idle_subscriptions = idle_subscription_problems(condition_.followed, node_.heard_sources(), seen.strategies);
   }
   seen.knows_hours = node_.live_marks() && node_.live_marks()->quotes().is_supported();
@@ -112,7 +118,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
   HostedHealth health = assess_health(seen);
   const StatusFacts& facts = fold_.facts();
-  health.alerts_checked_through = facts.newest_alert_at.ns;
+  health.alerts_checked_through = alerts_checked_through_.ns;
   if (facts.venue_unreachable) health.alert_causes.push_back({"VENUE_UNREACHABLE"});
   if (facts.fees_deferred) health.alert_causes.push_back({"FEES_DEFERRED"});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
@@ -125,8 +131,10 @@ void HealthMonitor::refresh_condition() {
   const Offset committed = node_.journal().committed(node_.account());
   if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
   fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
+  const Time newest_alert_at = fold_.facts().newest_alert_at;
   const auto began = Clock::now();
-  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market());
+  condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), fold_);
+  alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
 }

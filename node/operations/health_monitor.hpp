@@ -49,6 +49,7 @@ class HealthMonitor {
   StatusFold fold_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
+  Time alerts_checked_through_{};
   Clock::time_point refresh_not_before_{};
   std::jthread thread_;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "market/calendar/zone.hpp"
 #include "messages/money_text.hpp"
@@ -56,14 +57,27 @@ void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) 
             "`tally alert list --all` shows the reason and how to release it.");
 }
 
-void add_shortfall_task(const std::string& investor, TaskList& tasks) {
+void add_shortfall_task(const std::string& investor, Money shortfall, Money unit, TaskList& tasks) {
+  const auto parts = whole_units(shortfall, unit);
+  const Money amount = parts.whole == shortfall && shortfall > Money{} ? shortfall : parts.whole + unit;
   tasks.add("NEGATIVE_EQUITY", "critical", investor, "The equity of " + investor + " is below zero.",
-            "Collect the shortfall, and record it with `tally investor deposit " + investor + " AMOUNT`.");
+            "Collect the shortfall, and record it with `tally investor deposit " + investor + ' ' + amount.text() + "`.");
+}
+
+// Only the operator knows whose money it is, if there are several investors and it concerns no product.
+std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t number, bool has_product, bool is_foreign) {
+  const std::string deposit = "If it is a deposit, record it once, and the next reconciliation closes the break. Otherwise ";
+  if (is_foreign) return deposit + "assign it as `tally drift resolve --help` describes.";
+  const std::string investor(treasury.accounts.size() == 1 ? treasury.accounts[0].investor.text() : "INVESTOR");
+  return deposit + "run `tally drift resolve " + std::to_string(number) +
+         (has_product ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }
 
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
+  const auto solvency = treasury.insolvent.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
   for (const InvestorIndex index : treasury.insolvent)
-    add_shortfall_task(std::string(treasury.accounts[index].investor.text()), tasks);
+    add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
+                       tasks);
   if (treasury.cash_check.missing > Money{})
     tasks.add("CASH_MISSING", "warning", treasury.currency,
               money_text(treasury.cash_check.missing, treasury.minimum_unit) + ' ' + treasury.currency +
@@ -75,8 +89,7 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
                 "A cash difference of " + drift.amount.text() + ' ' +
                     (drift.currency.empty() ? treasury.currency : drift.currency) +
                     " with the broker belongs to no investor yet.",
-                "If it is a deposit, record it once with `tally investor deposit`, and run `tally reconcile`. Otherwise see "
-                "`tally drift list`.");
+                cash_drift_remedy(treasury, number, !drift.product.empty(), !drift.currency.empty()));
   for (const auto& [investor, payout] : treasury.payouts)
     if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }
@@ -84,7 +97,9 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
 void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
   const std::string name(mismatch.subscription.text());
   tasks.add("POSITIONS_DIFFER", "info", name, "The position of " + name + " differs from its source: " + mismatch.reason,
-            "See `tally subscription mismatches`. To enter late, run `tally subscription enter " + name + "`.");
+            mismatch.source_direction.value == 0 || mismatch.rule.text() == "PRODUCT_ENDED"
+                ? "See `tally subscription mismatches`."
+                : "To enter late, run `tally subscription enter " + name + "`.");
 }
 
 // "2026-03", "2026-Q1" or "2026", in the form of `like`.
@@ -105,7 +120,7 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
     const std::string_view rule = mismatch.rule.text();
     const bool has_left =
         mismatch.position == Quantity{} && (rule == "INACTIVE" || rule == "INVESTOR_CLOSED" || rule == "LOSS_LIMIT_REACHED");
-    if (mismatch.status == MismatchStatus::missed && !has_left) add_mismatch_task(mismatch, tasks);
+    if (mismatch.status == MismatchStatus::missed && !has_left && rule != "ACCEPTED") add_mismatch_task(mismatch, tasks);
   }
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);

@@ -14,12 +14,28 @@ class ProblemTracker {
   // whole account have no subject.
   std::vector<AlertTriggered> update(HostedHealth& health, Time now);
 
+  // The catch-up that follows interrupts trading for a moment. For up to two minutes, that raises no critical alert.
+  void note_start(Time now);
+  void note_wake(Time now);
+
  private:
   struct Tracked {
     Time since{};
     bool alerted = false;
+    bool warned = false;  // while the alert was postponed
   };
 
+  struct Settling {
+    Time began{};
+    Time behind_at{};  // when the account was last seen catching up
+    bool is_wake = false;
+    bool has_connected = false;
+  };
+
+  bool is_settling(const HostedHealth& health, Time now);
+
+  std::optional<Settling> settling_;
+  bool postpones_ = false;                                          // an alert that was due in the last update
   std::map<std::pair<std::string, std::string>, Tracked> tracked_;  // by code and subject
 };
 

@@ -1,6 +1,8 @@
-// The facts of the status that are folded from the journal: the open alerts, the kind of venue, and the open period.
+// The facts of the status that are folded from the journal: the open alerts, the kind of venue, the open period and the
+// attempts to trade.
 #pragma once
 
+#include "node/operations/trade_attempts.hpp"
 #include "node/views/open_alerts.hpp"
 #include "persistence/journal.hpp"
 
@@ -15,10 +17,11 @@ struct StatusFacts {
   Time period_open_since{};        // the end of that period, or else the first time at which the account had money
   bool venue_unreachable = false;  // since the last reconciliation
   bool fees_deferred = false;
+  TradeAttempts attempts{};
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred))
+                       venue_unreachable, fees_deferred, attempts))
 
 class StatusFold {
  public:

@@ -29,29 +29,48 @@ void apply_calendar(const StrategyProgress& strategy, const MarketView& market, 
       pause->second.opens_at = hours.next_open(market.last_bar(role.product), pause->second.opens_at);
 }
 
+std::chrono::steady_clock::time_point history_deadline(const HealthObservations& seen) {
+  if (seen.broker.connection != "connected" || seen.bars.phase != BarPhase::live) return {};
+  return std::chrono::steady_clock::now() + std::chrono::seconds(1);
+}
+
 }  // namespace
 
 std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const HealthObservations& seen) {
-  const Deadline deadline = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  const Deadline deadline = history_deadline(seen);
   std::set<ProductId> products = seen.account.traded;
   for (const StrategyProgress& strategy : seen.strategies)
     for (const StrategyProgress::Product& role : strategy.products) products.insert(role.product);
-  const bool may_request = seen.broker.connection == "connected" && seen.bars.phase == BarPhase::live;
   const auto has_length = [](const MarketClosure& closure) { return closure.closed_at < closure.opens_at; };
   std::map<ProductId, MarketClosure> pauses;
   for (const ProductId product : products) {
     const LastBar last = seen.market.last_bar(product);
     if (!is_bar_due(last, seen.now + -pause_retry_ns, {}) || std::ranges::any_of(seen.market.closures(product), has_length))
       continue;
-    pauses[product] = {last.closed_at, next_open(tape, product, last, seen.now, may_request ? deadline : Deadline{})};
+    pauses[product] = {last.closed_at, next_open(tape, product, last, seen.now, deadline, pauses_[product])};
   }
   for (const StrategyProgress& strategy : seen.strategies) apply_calendar(strategy, seen.market, pauses);
   std::erase_if(pauses, [&](const auto& pause) { return !has_length(pause.second); });
   return pauses;
 }
 
-Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline) {
-  Pause& pause = pauses_[product];
+std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const HealthObservations& seen) {
+  constexpr std::int64_t first_saturday_noon_ns = 5 * ns_per_day / 2;
+  const Time saturday = seen.now + -((seen.now.ns - first_saturday_noon_ns) % pause_period_ns);
+  const Deadline deadline = history_deadline(seen);
+  std::set<ProductId> products;
+  for (const PositionGap& gap : seen.account.gaps) {
+    const ProductId product = gap.row.product;
+    if (gap.kind == GapKind::missed_entry || seen.market.last_bar(product).length_ns < ns_per_day ||
+        !seen.market.closures(product).empty())
+      continue;
+    if (next_open(tape, product, {saturday}, seen.now, deadline, weekends_[product]) - saturday >= ns_per_day)
+      products.insert(product);
+  }
+  return products;
+}
+
+Time UsualPauses::next_open(BarTape& tape, ProductId product, const LastBar& last, Time now, Deadline deadline, Pause& pause) {
   if (pause.from == last.closed_at && now < pause.valid_until) return pause.until;
   if (std::chrono::steady_clock::now() > deadline) return last.closed_at;
   pause = {last.closed_at, last.closed_at, now + pause_retry_ns};

@@ -35,10 +35,14 @@ std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeL
     keep.limits.*(member.pointer) =
         kept(before.limits.*(member.pointer), now.limits.*(member.pointer), state.limits.*(member.pointer));
   });
+  shape::for_each_member<EquityLimits>([&](auto member) {
+    keep.equity_limits.*(member.pointer) =
+        kept(before.equity_limits.*(member.pointer), now.equity_limits.*(member.pointer), state.equity_limits.*(member.pointer));
+  });
   const auto picker_key = [](const ChangeLimits& said) { return said.picker_key.value_or(PickerKey::account); };
   if (picker_key(before) == picker_key(now) && picker_key(now) != state.picker_key) keep.picker_key = state.picker_key;
   const bool as_said = limits_as_text(keep.limits, picker_key(keep)) == limits_as_text(now.limits, picker_key(now));
-  return as_said ? std::nullopt : std::optional(keep);
+  return as_said && keep.equity_limits == now.equity_limits ? std::nullopt : std::optional(keep);
 }
 
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now) {
@@ -56,8 +60,8 @@ std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const Chang
 }
 
 std::string changed_limits(const RiskState& state, const ChangeLimits& now) {
-  const auto old = limits_as_text(state.limits, state.picker_key);
-  const auto fresh = limits_as_text(now.limits, now.picker_key.value_or(state.picker_key));
+  const auto old = limits_as_text(state.limits, state.equity_limits, state.picker_key, true);
+  const auto fresh = limits_as_text(now.limits, now.equity_limits, now.picker_key.value_or(state.picker_key), true);
   std::string text;
   for (std::size_t i = 0; i < fresh.size(); ++i)
     if (old[i].second != fresh[i].second)

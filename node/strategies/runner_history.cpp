@@ -51,6 +51,8 @@ WarmUpBars StrategyRunner::warm_up_bars(Slot& slot, const WarmUpRequest& request
         "in the strategy's warm-up, " + history.price_jump +
             ". If that is a split, its indicators are wrong. Name a price file that lists the split under strategies[].history, "
             "and restart with a changed strategy, which warms up again");
+  if (!history.flaws.empty() && !slot.warm_up_failed)
+    raise(slot, "BAR_REPAIRED", Severity::info, "the broker's history for the warm-up has flaws. " + history.flaws);
   slot.warm_up_failed = failed;
   slot.warm_up_problem = history.problem;
   slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + retry_ns) : std::nullopt;

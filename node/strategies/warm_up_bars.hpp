@@ -36,6 +36,7 @@ struct WarmUpBars {
   bool is_temporary = false;        // the broker may have more later
   bool has_bad_file = false;
   std::string price_jump{};  // one that looks like an unknown split
+  std::string flaws{};       // the broker's bars that were repaired or skipped
 
   // The anchor bars up to the version's `after`. `builder` must be new, and is left with the unfinished ones.
   std::vector<AnchorBar> anchors(const StrategyVersionAdopted& version, AnchorBuilder& builder) const;

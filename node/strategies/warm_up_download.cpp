@@ -87,8 +87,8 @@ void WarmUpDownload::take_replies() {
   for (std::size_t i = 0; i < queries_.size(); ++i) {
     const HistoryReply& part = download_->replies()[i];
     HistoryReply& whole = replies_[queries_[i].product];
+    if (!part.error.empty() || whole.status != QueryStatus::ok) whole.error = part.error;
     whole.status = part.status;
-    whole.error = part.error;
     if (part.status != QueryStatus::ok) continue;  // its first pages alone would leave a hole
     whole.adjusted = whole.adjusted || part.adjusted;
     extend_series(whole.bars, part.bars);

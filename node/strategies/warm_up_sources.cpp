@@ -11,6 +11,8 @@
 namespace tally {
 namespace {
 
+constexpr std::size_t flaws_bytes_max = 500;
+
 using WarmUpSeries = std::vector<BarObserved>;
 
 struct WarmUpFile {
@@ -170,6 +172,8 @@ WarmUpBars WarmUpSources::take(const WarmUpRequest& request, std::span<const Bar
         if (reply.adjusted && split.at <= all.adjusted_at)
           undo_adjustment(std::span(series).first(bars_before_split(series, split)), split);
       if (reply.status != QueryStatus::ok && !all.has_bad_file) all.problem = std::string(product.text()) + ": " + reply.error;
+      if (reply.status == QueryStatus::ok && !reply.error.empty() && all.flaws.size() < flaws_bytes_max)
+        all.flaws.append(all.flaws.empty() ? "" : "; ").append(product.text()).append(": ").append(reply.error);
       all.is_temporary = all.is_temporary || reply.status == QueryStatus::try_again;
     }
     extend_series(series, recorded_series[product]);

@@ -29,6 +29,7 @@ struct HistoryDownload::Turn {
   Time failing_since{};
   Time due{};
   HistoryProgress progress{};
+  std::string flaws{};  // of the newest page that had any
 };
 
 HistoryDownload::HistoryDownload(std::shared_ptr<BarTape> tape, std::vector<BarQuery> queries, std::chrono::milliseconds timeout)
@@ -83,6 +84,8 @@ bool HistoryDownload::fetch_page(Turn& turn) {
     turn.due = now + std::max(page.retry_after_ms, std::int64_t{125} << std::min(turn.failures, 5)) * ns_per_ms;
     return turn.failures < attempts_min || now - turn.failing_since < timeout_.count() * ns_per_ms;
   }
+  if (!page.error.empty()) turn.flaws = page.error;
+  whole.error = turn.flaws;
   turn.failures = 0;
   turn.due = {};
   whole.adjusted = page.adjusted;

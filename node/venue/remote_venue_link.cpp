@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <random>
 
+#include "messages/formats.hpp"
 #include "node/venue/remote_venue_connection.hpp"
 
 namespace tally {
@@ -148,6 +149,7 @@ void RemoteVenueLink::log_in(Connection& connection) {
     login.after = last_report_;
   }
   login.account = options_.account;
+  login.format = newest_format;
   login.node = options_.node;
   login.lock_step = options_.step && !on_trial_;
   login.bar_progress = options_.tape != nullptr;

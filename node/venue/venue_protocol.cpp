@@ -6,6 +6,7 @@
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
 #include "messages/json_codec.hpp"
+#include "messages/json_for_peers.hpp"
 #include "messages/json_text.hpp"
 #include "messages/stored.hpp"
 #include "node/core/failure.hpp"
@@ -122,6 +123,7 @@ Login login_in(const json::object& line) {
   if (line.if_contains("created")) login.created.ns = static_cast<std::int64_t>(number_in(line, "created"));
   login.bar_progress = flag_in(line, "bar_progress", false);
   login.lock_step = flag_in(line, "lock_step", false);
+  if (line.if_contains("format")) login.format = number_in(line, "format");
   return login;
 }
 
@@ -172,6 +174,7 @@ struct ObjectOf {
     if (login.created.ns > 0) out["created"] = login.created.ns;
     if (login.bar_progress) out["bar_progress"] = true;
     if (login.lock_step) out["lock_step"] = true;
+    if (login.format != 0) out["format"] = login.format;
     return out;
   }
   json::object operator()(const Send& send) const {
@@ -206,7 +209,7 @@ struct ObjectOf {
     return line;
   }
   json::object operator()(const Report& report) const {
-    return {{"op", "report"}, {"number", report.number}, {"message", to_json(report.message)}};
+    return {{"op", "report"}, {"number", report.number}, {"message", to_peer_json(report.message)}};
   }
   json::object operator()(const Bars& bars) const {
     return {{"op", "bars"}, {"number", bars.number}, {"bars", bars_out(bars.bars)}};
@@ -289,6 +292,13 @@ auto read_line(Parse parse, Read read) {
 }
 
 }  // namespace
+
+Message report_in_format(Message report, std::uint64_t format) {
+  if (format >= 8) return report;
+  if (auto* instrument = std::get_if<InstrumentReported>(&report)) instrument->notional_max = {};
+  if (auto* state = std::get_if<VenueStateReported>(&report)) state->notes = {};
+  return report;
+}
 
 std::string text_of(const ToVenue& said) { return json::serialize(std::visit(ObjectOf{}, said)); }
 std::string text_of(const FromVenue& said) { return json::serialize(std::visit(ObjectOf{}, said)); }

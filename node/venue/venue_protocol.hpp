@@ -42,6 +42,7 @@ struct Login {
   Time created{};                    // when the account's first journal entry was recorded; ns 0: not stated
   bool bar_progress = false;         // the node can read BarProgress lines
   bool lock_step = false;            // the node responds to Step lines
+  std::uint64_t format = 0;          // the newest that the node can read; 0: 7 or older
 };
 // An OrderCommanded, OrderChangeCommanded, OrderCancelCommanded or VenueStateRequested of the session's account.
 struct Send {
@@ -94,6 +95,9 @@ struct Report {
   Offset number = 0;                 // rises; several reports may have one number; 0 of those that held at the login
   Message message;                   // what a venue may say
 };
+// Removes the optional fields of a report that are newer than `format`.
+Message report_in_format(Message report, std::uint64_t format);
+
 struct Bars {
   Offset number = 0;
   std::vector<BarObserved> bars;

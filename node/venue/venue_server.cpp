@@ -66,12 +66,12 @@ AccountId account_of(const Message& message) {
 }
 
 // The reports of `entry` that are the account's, as lines; bars are everybody's.
-void lines_of(const Entry& entry, AccountId account, const ServedVenue& venue, std::vector<std::string>& out) {
+void lines_of(const Entry& entry, const protocol::Login& login, const ServedVenue& venue, std::vector<std::string>& out) {
   protocol::Bars bars{entry.offset, {}};
   for (const Event& event : entry.events) {
     if (const auto* bar = std::get_if<BarObserved>(&event.body)) bars.bars.push_back(*bar);
-    else if (venue.is_report(event) && account_of(event.body) == account)
-      out.push_back(protocol::text_of(protocol::Report{entry.offset, event.body}));
+    else if (venue.is_report(event) && account_of(event.body) == login.account)
+      out.push_back(protocol::text_of(protocol::Report{entry.offset, protocol::report_in_format(event.body, login.format)}));
   }
   if (!bars.bars.empty()) out.push_back(protocol::text_of(bars));
 }
@@ -314,7 +314,8 @@ void VenueServer::write_all(const SessionPtr& session) {
     session->socket.give_up_writing_after(limits_.write_seconds);
     for (const BarObserved& bar : node_.newest_bars())
       session->socket.write_line(said(protocol::Bars{session->end_at_login, {bar}}));
-    for (Message& report : node_.standing_reports()) session->socket.write_line(said(protocol::Report{0, std::move(report)}));
+    for (Message& report : node_.standing_reports())
+      session->socket.write_line(said(protocol::Report{0, protocol::report_in_format(std::move(report), session->login.format)}));
     const auto welcome = [&](Offset end) {
       const VenueTraits traits = node_.traits();
       session->socket.write_line(said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, traits.simulated,
@@ -367,7 +368,7 @@ void VenueServer::follow_journal(Session& session) {
     for (const EntryPtr& entry : node_.journal().read(node_.shard(), session.cursor + 1, 256)) {
       if (entry->offset > end) break;
       lines.clear();
-      lines_of(*entry, session.login.account, node_, lines);
+      lines_of(*entry, session.login, node_, lines);
       for (std::string& line : lines) session.socket.write_line(std::move(line));
       session.cursor = entry->offset;
       std::lock_guard lock(session.mutex);

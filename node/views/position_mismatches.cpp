@@ -16,8 +16,10 @@ std::string reason_for_missed_entry(const Subscription::State& state, Subscripti
   const auto& [rule, reason, intent] = *state.missed;
   if (!reason.empty()) return reason;
   const bool by_risk = std::ranges::count(opening_rules(), rule.text(), &OpeningRule::id) > 0;
-  return std::string(by_risk ? "a risk check denied the entry" : "the entry was not filled") + ". See `tally trace " +
-         text_of(IntentId{subscription, intent}) + '`';
+  return std::string(by_risk                   ? "a risk check denied the entry"
+                     : is_partial_entry(state) ? "the rest was not filled"
+                                               : "the entry was not filled") +
+         ". See `tally trace " + text_of(IntentId{subscription, intent}) + '`';
 }
 
 // A later entry that had failed would have replaced the record.
@@ -62,11 +64,17 @@ std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool qu
   std::vector<PositionMismatch> rows;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     const auto [product, direction] = sources.of(state);
-    if (!state.heard && direction.value == 0) return;  // such as delivered shares, which follow no source
+    const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
+    if (!state.heard && direction.value == 0 && !reduces) return;  // such as delivered shares, which follow no source
     const bool remainder = abs(state.position) < state.lot;
-    if (!state.pending && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return;
+    const bool unfinished = state.pending || is_partial_entry(state) || (!remainder && (reduces || unwanted(state)));
+    if (!unfinished && (sign(held(state)) == direction.value || (remainder && direction.value == 0))) return;
     rows.push_back({SubscriptionId(name), state.investor, state.source, product, direction, state.position});
     explain_mismatch(state, rows.back());
+    if (is_partial_entry(state)) {
+      rows.back().entry_size = state.entry_size;
+      rows.back().reason.insert(0, "it holds " + abs(state.position).text() + " of " + state.entry_size.text() + ", and ");
+    }
     if (quotes_broker && !state.rejection.empty() && outstanding(state) == Quantity{})
       rows.back().reason += ". The last order was rejected: " + state.rejection;
   });

@@ -20,12 +20,14 @@ struct PositionMismatch {
   MismatchStatus status = MismatchStatus::missed;
   RuleId rule{};
   std::string reason{};
-  std::optional<Time> expires_at{};  // of a pending entry
+  std::optional<Time> expires_at{};      // of a pending entry
+  std::optional<Quantity> entry_size{};  // of a partial entry
 };
 BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
-                      (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at))
+                      (subscription, investor, source, product, source_direction, position, status, rule, reason, expires_at,
+                       entry_size))
 
-// Ascending by subscription. A partly filled entry is listed only while its rest is pending. Do not quote the broker to an
+// Ascending by subscription. Partial entries and unfinished exits are listed too. Do not quote the broker to an
 // investor, because a rejection may show the account's totals.
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
 

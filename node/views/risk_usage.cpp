@@ -23,6 +23,9 @@ RiskUsage risk_usage(RiskState state) {
   usage.gross_exposure = gross_notional(state);
   usage.drawdown = money_ratio(std::max(drawdown(state), Money{}), state.peak).value_or(Ratio{});
   usage.daily_loss = std::max(daily_loss(state), Money{});
+  usage.gross_limit = gross_limit(state);
+  usage.order_limit = order_limit(state);
+  usage.daily_loss_limit = daily_loss_limit(state);
   usage.budgets_on = state.budgets_on;
 
   state.budgets_on = true;  // the authority keeps totals by source only while a rule needs them

@@ -24,8 +24,13 @@ struct RiskUsage {
   Money daily_loss;
   bool budgets_on = false;
   std::vector<SourceExposure> sources;  // that have a budget, a position or an approved order
+  std::optional<Money> gross_limit{};   // the amount in force, like the next two
+  std::optional<Money> order_limit{};
+  std::optional<Money> daily_loss_limit{};
 };
-BOOST_DESCRIBE_STRUCT(RiskUsage, (), (equity, gross_exposure, drawdown, daily_loss, budgets_on, sources))
+BOOST_DESCRIBE_STRUCT(RiskUsage, (),
+                      (equity, gross_exposure, drawdown, daily_loss, budgets_on, sources, gross_limit, order_limit,
+                       daily_loss_limit))
 
 // The state at the newer prices and exchange rates of `books`.
 RiskState risk_at_marks(RiskState state, const AccountBooks& books);

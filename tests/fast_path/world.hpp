@@ -56,6 +56,12 @@ class World {
     make_bars();
     if (seed % 5 == 0) add_quotes();
     if (seed % 7 == 0) add_spikes();
+    if (seed % 3 == 0) {
+      config_.profile.equity_limits = {rarely(Ratio::parse("0.3"), Ratio::whole(10)),
+                                       rarely(Ratio::parse("0.5"), Ratio::whole(5)),
+                                       rarely(Ratio::parse("0.004"), Ratio::parse("0.5")), pick({true, false})};
+      if (pick({true, false})) limits.order_notional_max = limits.gross_notional_max = limits.daily_loss_max = std::nullopt;
+    }
   }
 
   Config& config() { return config_; }

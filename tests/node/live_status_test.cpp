@@ -1,6 +1,7 @@
 // The rules for overdue bars, quotes, closing marks and the status.
 #include "files/time_text.hpp"
 #include "node/core/alert_causes.hpp"
+#include "node/core/remedies.hpp"
 #include "node/marks/broker_prices.hpp"
 #include "node/marks/daily_closes.hpp"
 #include "node/operations/declared_hours.hpp"
@@ -155,6 +156,58 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(100, 0).at(0).rule.text() == "PRODUCT_RECOVERED");
   CHECK(alerts_at(101, 1'000).empty());
   CHECK(alerts_at(110, 1'000).size() == 20);
+}
+
+TEST_CASE("An order is overdue after five minutes of open market, or one bar later at the simulated exchange") {
+  for (const auto& [kind, code] :
+       {std::pair(GapKind::exit, "EXIT_OVERDUE"), std::pair(GapKind::waiting_entry, "ENTRY_DELAYED")}) {
+    WatchedAccount a;
+    a.market.show(bar_until(moment(1)), {}, "bar");
+    a.market.set(MarketHoursReported{spy, night_after(0), {}});
+    PositionGap gap{kind, {}, moment(0, 20, 58)};
+    gap.row.product = spy;
+    a.account.gaps = {gap, gap};
+    a.seen.now = moment(1, 14, 32);
+    CHECK(a.codes().empty());
+    a.seen.now = moment(1, 14, 33);
+    CHECK(a.codes() == code);
+    a.seen.broker.fills_on_bars = true;
+    CHECK(a.codes().empty());
+  }
+}
+
+TEST_CASE("A slow connection after a start or a wake is critical only after two minutes") {
+  ProblemTracker tracker;
+  const auto at = [](int seconds) { return moment(0) + seconds * ns_per_s; };
+  const auto alerts_at = [&](int seconds, bool connected) {
+    WatchedAccount a;
+    a.seen.live_clock = false;
+    if (!connected) a.seen.broker.connection = "disconnected";
+    HostedHealth health = assess_health(a.seen);
+    return tracker.update(health, at(seconds));
+  };
+  tracker.note_start(at(0));
+  CHECK(alerts_at(0, false).empty());
+  CHECK(alerts_at(60, false).at(0).severity == Severity::warning);
+  CHECK(alerts_at(61, true).at(0).severity == Severity::info);
+  CHECK(alerts_at(62, false).empty());
+  CHECK(alerts_at(67, false).at(0).severity == Severity::critical);
+  tracker.note_wake(at(1'000));
+  alerts_at(1'000, true);
+  alerts_at(1'001, false);
+  CHECK(alerts_at(1'060, false).at(0).severity == Severity::warning);
+  tracker.note_wake(at(1'120));
+  CHECK(alerts_at(1'120, false).at(0).severity == Severity::critical);
+}
+
+TEST_CASE("Each command of a remedy gets the options that it takes") {
+  const RemedyOptions options{"/ann's", "main", "ada", false};
+  const std::string text =
+      with_options("`tally cluster remove b`, `tally fact --help`, `tally flatten --subscription a`, `tally x", options);
+  const std::string flatten = R"(tally flatten --subscription a --yes --data '/ann'\''s' --account main)";
+  CHECK(text == R"(`tally cluster remove b --data '/ann'\''s'`, `tally fact --help`, `)" + flatten + "`, `tally x");
+  CHECK(remedy_commands(text) == std::vector{flatten});
+  CHECK(with_options(remedy_for("DRY_RUN", ""), options).find("--by ada") != std::string::npos);
 }
 
 TEST_CASE("An unacknowledged alert is a warning while its cause may be present and is not listed") {

@@ -34,11 +34,11 @@ def stock_market():
         backtest={"venue": costs}, profile={"account": {}, "venue": {}, "storage": {}})
 
 
-def backdated_fill(name, order, price, fee, time, rounding):
-    return Fill(name, order, price, fee, time - 5 * SECOND, rounding)
+def backdated_fill(name, order, price, fee, time, *rest):
+    return Fill(name, order, price, fee, time - 5 * SECOND, *rest)
 
 
-class LiveMarks(ProgramTest):
+class DailyAccount(ProgramTest):
     def setUp(self):
         super().setUp()
         adapter = MockAdapter()
@@ -86,6 +86,8 @@ class LiveMarks(ProgramTest):
             return status["checked_at"] > since and tuple(problem["code"] for problem in status["problems"]) == codes
         self.until(shown)
 
+
+class LiveMarks(DailyAccount):
     def closes(self):
         return {(event["day_end"] - MONDAY) // DAY - 1: int(event["marks"][0]["price"])
                 for event in self.events("md.bar", "node") if event["message"] == "ClosingMarksRecorded"}

@@ -31,7 +31,7 @@ def signed(side, quantity):
 
 
 def filled_quantity(order):
-    return plain(abs(order.quantity)) if order.status == "filled" else "0"
+    return plain(abs(order.filled))
 
 
 def date_of(moment):

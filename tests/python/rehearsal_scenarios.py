@@ -2,13 +2,18 @@
 
 import json
 import math
+from dataclasses import replace
 from datetime import datetime, timedelta
+from decimal import Decimal
 from random import Random
 from typing import NamedTuple
 
+from rehearsal_accounts import FULLY_INVESTED, init_account, tally
 from support import ROOT
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import BrokerRules
+from tallystick.rehearsal.plan import SizeLimits
+from tallystick.rehearsal.stack import strategy_setting
 
 PRODUCTS = ["AAA", "BBB", "CCC"]
 STEPS = 22
@@ -39,15 +44,18 @@ RECIPES = {
 
 
 class Scenario:
-    """Consecutive seeds take the strategies in turn. Every third seed has no faults."""
+    """Consecutive seeds take the strategies in turn. Every third seed has no faults.
 
-    def __init__(self, seed, facade=None):
+    Three of four run an account from `tally init` as one service. The others have a separate broker process.
+    """
+
+    def __init__(self, seed, facade=None, always_faults=False):
         self.random = random = Random(seed)
         names = [name for name, recipe in RECIPES.items()
                  if not facade or (recipe.daily and (facade == "alpaca" or recipe.long_only))]
         self.strategy = names[seed % len(names)]
         self.recipe = RECIPES[self.strategy]
-        self.faults = 0 if (seed // len(names) + seed % len(names)) % 3 == 0 else random.randint(2, 5)
+        self.faults = 0 if (seed // len(names) + seed % len(names)) % 3 == 0 and not always_faults else random.randint(2, 5)
         self.always_open = facade == "ccxt" or (not facade and random.random() < 0.25)
         self.has_facts = facade != "ccxt" and (self.recipe.daily or not self.always_open)
         self.currency = "USDT" if facade == "ccxt" else "USD"
@@ -56,7 +64,8 @@ class Scenario:
         rules = BrokerRules(queues_while_closed="market_hours" in features and random.random() < 0.6,
                             refuses_reversals=random.random() < 0.5, rounds_to_cents=not self.is_plain,
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
-        self.adapter = MockAdapter(rules, features)
+        self.is_from_init = not facade and seed % 4 != 1
+        self.adapter = MockAdapter(rules if self.is_plain else rules.with_noise(), features)
         self.broker_options = [] if facade else ["--closed-market", "queue" if rules.queues_while_closed else "refuse",
                                                  *([] if "quotes" in features else ["--no-quotes"])]
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
@@ -65,7 +74,7 @@ class Scenario:
         self.draw_calendar(Random(-seed - 1000), facade)
 
     def __str__(self):
-        return f"{self.strategy}, {'always open' if self.always_open else 'exchange hours'}"
+        return f"{self.strategy}, {'always open' if self.always_open else 'exchange hours'}" + ", init" * self.is_from_init
 
     def trades_at(self, time):
         in_session = self.recipe.daily or (14, 30) <= (time.hour, time.minute) < (21, 0)
@@ -120,6 +129,8 @@ class Scenario:
             ratio = math.prod(value[0] / value[1] for day, of, kind, value in facts
                               if (of, kind) == (product, "split") and day <= time)
             prices = (opening, max(opening, price) * (1 + volatility / 4), min(opening, price) * (1 - volatility / 4), price)
+            if index == 3:  # a bar without wicks, which the broker can report with a flaw
+                prices = (opening, max(opening, price), min(opening, price), price)
             rows.append(f"{time.isoformat()}Z," + ",".join(f"{one / ratio:.{self.decimals}f}" for one in prices) + ",1000000")
         return "\n".join(rows) + "\n"
 
@@ -154,6 +165,29 @@ class Scenario:
             **self.followers(bindings)}
         (directory / "scenario.yaml").write_text(json.dumps(config, indent=1))
         return directory / "scenario.yaml"
+
+    def create_account(self, directory, plan):
+        """Runs `tally init` with the plan's strategy, and adds a second investor. Returns a backtest's configuration."""
+        random = self.random
+        sizes = SizeLimits(min_notional=Decimal(5), max_quantity=Decimal(random.choice([0, 0, 400])))
+        is_cash_account = self.recipe.long_only and random.random() < 0.6
+        self.adapter.rules = replace(self.adapter.rules, sizes=dict.fromkeys(self.products, sizes),
+                                     allows_short=not is_cash_account,
+                                     allows_credit=not is_cash_account or random.random() < 0.5,
+                                     buying_power=Decimal(1 if is_cash_account else 2))
+        strategy = plan.strategies[0]
+        init_account(directory, plan, self.adapter, "--strategy", strategy_setting(strategy, directory / "strategy")["file"],
+                     *(FULLY_INVESTED if random.random() < 0.6 else []))
+        profile = directory / "data/profile.yaml"
+        profile.write_text(profile.read_text().replace(" bind:", f" parameters: {json.dumps(self.recipe.parameters)}, bind:"))
+        tally(directory, "investor", "deposit", "bob", 60000, "--data", "data")
+        for product in self.products[:2]:
+            tally(directory, "subscription", "add", f"bob-{product}", "--investor", "bob", "--product", product, "--source",
+                  strategy["definition"]["strategy"], "--capital", 30000, "--risk", 1, "--leverage", 1, "--data", "data")
+        config = json.loads((directory / "scenario.yaml").read_text())
+        market = {key: config[key] for key in ("backtest", "timeframe", "from", "bars", "facts") if key in config}
+        (directory / "account.yaml").write_text(json.dumps({**market, "data": "data", "costs": {"takerFee": 0.00075}}, indent=1))
+        return directory / "account.yaml"
 
     def followers(self, bindings):
         deposits = {"ann": 100000, "bob": 37000, "cy": 8500}

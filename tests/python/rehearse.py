@@ -3,6 +3,7 @@
 
 import argparse
 import csv
+import json
 import os
 import shutil
 import subprocess
@@ -12,8 +13,11 @@ from concurrent.futures import ProcessPoolExecutor
 from functools import partial
 from pathlib import Path
 
+from rehearsal_accounts import YEARS
 from rehearsal_scenarios import Scenario
 from support import TALLY
+from tallystick.rehearsal.clock import DAY
+from tallystick.rehearsal.invariants import Violation
 from tallystick.rehearsal.plan import Plan, RehearsalError
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
@@ -49,21 +53,51 @@ def prepare(scenario, directory):
             if scenario.splits_at_a_trade:
                 split_at = scenario.split_at_a_trade(trips[:max(1, len(trips) - 2)])
                 backtest(scenario.write(directory, split_at), out, scenario.broker_options)
+            if scenario.is_from_init:
+                backtest(scenario.create_account(directory, Plan(out)), out, [*scenario.broker_options, "--life"])
+                return BacktestRecord(TALLY.resolve().parent, Plan(out))
             return with_loss_limits(BacktestRecord(TALLY.resolve().parent, Plan(out)))
     raise RehearsalError(f"no prices made {scenario.strategy} trade")
 
 
-def run_seed(seed, facade=None, keep=False):
+def forbid_needless_calls(report, record):
+    """Only a fault, a drawdown or an entry that expires overnight may call the operator."""
+    expiries = [at for at, _ in record.events("EntryExpired")]
+    for call in report.calls:
+        if not call.cause and not any(0 <= call.time - at < 4 * DAY for at in expiries):
+            report.add(call.time, Violation("operator", f"was called without a fault, for {', '.join(call.problems)}"))
+
+
+def run_year(product, options):
+    """Runs the user's command. Its files are kept."""
+    directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-{product}-"))
+    finished = subprocess.run([TALLY.resolve(), "drill", "rehearse", *YEARS[product].create(product, directory), "--life",
+                               "--out", "run", "--json", *options], cwd=directory, capture_output=True, text=True)
+    if not finished.stdout:
+        return False, f"{product}: FAILED to start in {directory}: {finished.stderr}"
+    (directory / "report.json").write_text(finished.stdout)
+    report = json.loads(finished.stdout)
+    causes = [call["cause"] for call in report["operator_calls"]]
+    passed = report["passed"] and all(causes)
+    return passed, (f"{product} {YEARS[product].year}: {'passed' if passed else 'FAILED'}, {report['results']}, differences "
+                    f"{len(report['differences'])}, violations {len(report['violations'])}, days out of position "
+                    f"{report['days_out_of_position']}, calls {causes}. See {directory / 'report.json'}")
+
+
+def run_seed(seed, facade=None, keep=False, always_faults=False):
     """Returns whether the seed passed, and its report. The directory of a failed seed is kept."""
-    scenario = Scenario(seed, facade)
+    scenario = Scenario(seed, facade, always_faults)
     adapter, setup = scenario.adapter, f"{scenario.adapter.rules}, features {sorted(scenario.adapter.features)}"
     if facade:
         from rehearsal_facades import FACADES
         adapter, setup = FACADES[facade](), facade
     repeat = f"tests/python/rehearse.py --seed {seed}" + (f" --adapter {facade}" if facade else "")
+    repeat += " --faults" * always_faults
     directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-{seed}-"))
     try:
-        report = rehearse(TALLY.resolve().parent, prepare(scenario, directory), adapter, seed, scenario.faults)
+        record = prepare(scenario, directory)
+        report = rehearse(TALLY.resolve().parent, record, adapter, seed, scenario.faults)
+        forbid_needless_calls(report, record)
     except RehearsalError as error:
         return False, f"seed {seed}: FAILED to start in {directory}: {error}\n  To repeat: {repeat}"
     if keep or not report.passed:
@@ -79,16 +113,22 @@ def main():
     parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="the number of seeds that run at once")
     parser.add_argument("--adapter", choices=["alpaca", "ccxt"], help="reach the mock broker through this real adapter")
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed seeds, and print their reports")
+    parser.add_argument("--faults", action="store_true", help="inject faults into every run")
+    parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     options = parser.parse_args()
     if options.adapter:
         from rehearsal_facades import isolate
         isolate()
     seeds, failed = range(options.seed, options.seed + options.seeds), []
-    with ProcessPoolExecutor(min(options.jobs, options.seeds)) as pool:
-        for seed, (passed, text) in zip(seeds, pool.map(partial(run_seed, facade=options.adapter, keep=options.keep), seeds)):
+    run = partial(run_seed, facade=options.adapter, keep=options.keep, always_faults=options.faults)
+    if options.years is not None:
+        seeds = options.years or list(YEARS)
+        run = partial(run_year, options=["--seed", str(options.seed), "--faults", str(6 * options.faults)])
+    with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:
+        for seed, (passed, text) in zip(seeds, pool.map(run, seeds)):
             print(text, flush=True)
             failed += [] if passed else [seed]
-    print(f"{len(seeds) - len(failed)} of {len(seeds)} seeds passed." + (f" Failed: {failed}" if failed else ""))
+    print(f"{len(seeds) - len(failed)} of {len(seeds)} runs passed." + (f" Failed: {failed}" if failed else ""))
     return 1 if failed else 0
 
 

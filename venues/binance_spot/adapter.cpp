@@ -39,7 +39,13 @@ const BinanceProduct* BinanceSpot::product_of(ProductId product) const {
 
 void BinanceSpot::start(BrokerDesk& desk) {
   running_ = std::make_unique<Running>(settings_, key_, desk);
-  running_->connection.post([&session = running_->session](Time now) { session.start(now); });
+  running_->connection.post([this, &session = running_->session](Time now) {
+    session.on_fee_rate = [this](ProductId product, std::optional<Ratio> rate) {
+      std::lock_guard lock(fee_rates_mutex_);
+      if (rate || !fee_rates_.contains(product)) fee_rates_[product] = rate;
+    };
+    session.start(now);
+  });
 }
 
 void BinanceSpot::stop() { running_.reset(); }
@@ -85,6 +91,16 @@ void BinanceSpot::restore(const JournalExtracted&) {
 void BinanceSpot::ask(const VenueStateRequested& question) {
   if (!running_) return;
   running_->connection.post([&session = running_->session, question](Time now) { session.ask(question, now); });
+}
+
+// The market never closes, so the reply has only fee rates.
+HoursReply BinanceSpot::hours() {
+  std::lock_guard lock(fee_rates_mutex_);
+  HoursReply reply;
+  if (fee_rates_.size() < settings_.products.size()) reply = {QueryStatus::try_again, "the fee rates are not known yet"};
+  reply.terms.emplace();
+  for (const auto& [product, rate] : fee_rates_) reply.terms->push_back({product, rate});
+  return reply;
 }
 
 std::vector<BrokerCheck> BinanceSpot::check() { return check_account(settings_, key_, products_); }

@@ -2,7 +2,9 @@
 // docs/reference/brokers-binance.md says how it behaves.
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
 
 #include "venues/binance_spot/networks.hpp"
 #include "venues/binance_spot/requests.hpp"
@@ -26,6 +28,7 @@ class BinanceSpot : public BrokerAdapter {
   void restore(const JournalExtracted& extract) override;
   AdapterTerms terms() const override { return {settings_.rules.recv_window_ms}; }
   void ask(const VenueStateRequested& question) override;
+  HoursReply hours() override;
   std::vector<BrokerCheck> check() override;
   VenueTraits traits() const override { return {is_test_network(settings_.hosts), false, false}; }
 
@@ -37,6 +40,8 @@ class BinanceSpot : public BrokerAdapter {
   const BinanceSettings settings_;
   const binance_spot::ApiKey key_;
   const std::vector<ProductDefined> products_;
+  std::mutex fee_rates_mutex_;
+  std::map<ProductId, std::optional<Ratio>> fee_rates_;
   std::unique_ptr<Running> running_;
 };
 

@@ -140,8 +140,8 @@ class Checker {
                         discount->as_object().at("enabledForAccount").as_bool();
     if (in_bnb)
       return add("fees", Verdict::warning,
-                 "fees are paid in BNB while the account holds any. They are reported in BNB, which this account's books do not "
-                 "track. Turn off BNB fee payment at the venue so that the books reconcile");
+                 "fees are paid in BNB while the account holds any. Unless BNB is one of its products, no investor is "
+                 "charged for them. Turn off BNB fee payment at the venue");
     add("fees", Verdict::good, "charged in the purchased asset for buys, and in " + settings_.currency + " for sells");
   }
 

@@ -22,6 +22,9 @@ void take_filter(const boost::json::object& filter, Instrument& out) {
     if (most > Quantity{}) out.quantity_max = out.quantity_max == Quantity{} ? most : std::min(out.quantity_max, most);
   } else if (kind == "NOTIONAL" || kind == "MIN_NOTIONAL") {
     out.notional_min = std::max(out.notional_min, bound<Money>(filter, "minNotional"));
+    const boost::json::value* applies = filter.if_contains("applyMaxToMarket");
+    if (filter.contains("maxNotional") && (!applies || applies->as_bool()))
+      out.notional_max = bound<Money>(filter, "maxNotional");
   }
 }
 
@@ -52,6 +55,7 @@ InstrumentReported report_of(const Instrument& instrument, ProductId product, Ac
   report.quantity_min = instrument.quantity_min;
   report.quantity_max = instrument.quantity_max;
   report.notional_min = instrument.notional_min;
+  report.notional_max = instrument.notional_max;
   report.trades = instrument.trades();
   report.status = instrument.status;
   report.at = now;

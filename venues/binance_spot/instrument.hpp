@@ -10,6 +10,7 @@ struct Instrument {
   Quantity lot, quantity_min, quantity_max;  // the narrower of those of all orders and of market orders
   Price tick;
   Money notional_min;
+  Money notional_max{};
 
   bool trades() const { return status == "TRADING"; }
 };

@@ -252,13 +252,26 @@ void Orders::looked(const OrderSeen& found, Time now, Told& out) {
   out.say.emplace_back(kept);
 }
 
-void Orders::not_found(const std::string& name, Time now, Told& out) {
+std::optional<OrderCommanded> Orders::note_absence(const std::string& name, Time now) {
   Order* const order = order_of(name);
-  if (!order || order->closed_at) return;
+  if (!order || order->closed_at) return std::nullopt;
   order->unseen = false;
   Part& part = part_of(*order, name);
-  const Time believed = part.sent_at + (rules_.recv_window_ms + rules_.believe_after_ms) * ns_per_ms;
-  if (part.state != Part::State::sent || now < believed) return;
+  if (part.state != Part::State::sent) return std::nullopt;
+  part.absent = true;
+  if (now < grace_end(part)) {
+    sooner(*order, grace_end(part));
+    return std::nullopt;
+  }
+  OrderCommanded overdue = order->command;
+  if (part.quantity > Quantity{}) overdue.quantity = part.quantity;
+  return overdue;
+}
+
+void Orders::not_found(const std::string& name, Time now, Told& out) {
+  if (!note_absence(name, now)) return;
+  Order* const order = order_of(name);
+  Part& part = part_of(*order, name);
   part.state = Part::State::ended;
   part.end = Standing::rejected;
   part.reason =
@@ -371,7 +384,8 @@ void Orders::close(Order& order, Time now, Told& out) {
   if (order.traded() >= order.command.quantity) return;  // its trades have said so
   const Part& last = order.parts.back();
   ExecutionType type = last.end == Standing::expired ? ExecutionType::expired : ExecutionType::canceled;
-  if (last.end == Standing::rejected && !order.accepted) type = ExecutionType::rejected;
+  const bool withdrawn = last.absent && order.cancel_wanted;  // the owners of a cancelled order still get a late fill
+  if (last.end == Standing::rejected && !order.accepted && !withdrawn) type = ExecutionType::rejected;
   order.end = report(order, type, now);
   order.end->text = last.reason;
   out.say.emplace_back(*order.end);
@@ -391,11 +405,12 @@ void Orders::due(Time now, Told& out) {
         out.steps.push_back({Step::Kind::look, id, order.symbol, part.name, part.number});
       if (part.traded < part.told) out.steps.push_back({Step::Kind::trades, id, order.symbol, part.name, part.number});
       in_doubt |= part.state == Part::State::sent || part.traded < part.told;
-      if (part.state == Part::State::sent && !order.alarmed && now - part.sent_at > alarm_after_ns) {
+      if (part.state == Part::State::sent && !order.alarmed &&
+          now - (part.absent ? grace_end(part) : part.sent_at) > alarm_after_ns) {
         order.alarmed = true;
         out.troubles.push_back({id,
-                                "the order's status is unknown: the venue has not acknowledged it or responded to status "
-                                "queries. Check the order at the venue"});
+                                "the order's status is unknown: the venue has not acknowledged it, and its records do not "
+                                "rule out a fill. Check the order at the venue"});
       }
     }
     const std::int64_t wait = std::min(seldom_look_ns, first_look_ns << std::min(order.looks, 8u));
@@ -416,10 +431,13 @@ void Orders::look_at_all(Time now) {
 }
 
 bool Orders::unsettled(Time now) const {
-  constexpr std::int64_t usual_ns = 2 * ns_per_s;
+  constexpr std::int64_t usual_ns = 2 * ns_per_s, brief_ns = 15 * ns_per_s;
   return std::ranges::any_of(orders_, [&](const auto& one) {
     // After a failover the strategies wait for the account's state, so another machine's order in doubt must not hold it back.
-    const bool stays_in_doubt = one.second.sent_elsewhere && !one.second.accepted && !one.second.unseen;
+    // Nor must an order that waits for its grace time.
+    const bool waits =
+        one.second.sent_elsewhere || (one.second.parts.back().absent && now - one.second.parts.back().sent_at > brief_ns);
+    const bool stays_in_doubt = waits && !one.second.accepted && !one.second.unseen;
     if ((one.second.alarmed || stays_in_doubt) && one.second.parts.back().state == Part::State::sent) return false;
     return !one.second.closed_at && (one.second.unseen || std::ranges::any_of(one.second.parts, [&](const Part& part) {
                                        const bool sent =

@@ -66,7 +66,9 @@ class Orders {
   void unanswered(const std::string& name, const std::string& why, Time now, Told& out);
   void cancel_refused(const std::string& name, const std::string& text, Time now);
   void looked(const OrderSeen& seen, Time now, Told& out);
-  void not_found(const std::string& name, Time now, Told& out);
+  // The venue does not list the part. Returns its order, with the part's quantity, if the grace time is over.
+  std::optional<OrderCommanded> note_absence(const std::string& name, Time now);
+  void not_found(const std::string& name, Time now, Told& out);  // neither do its trades and balances show it
 
   void seen(const OrderSeen& seen, const std::string& reason, Time now, Told& out);
   // The message is `report`; false: not of an order here.
@@ -91,6 +93,7 @@ class Orders {
     Standing end = Standing::works;
     std::string reason;
     bool doubted = false;
+    bool absent = false;  // the venue has responded that it does not know it
   };
   struct Order {
     OrderCommanded command;
@@ -114,6 +117,7 @@ class Orders {
     Quantity traded() const;
   };
 
+  Time grace_end(const Part& part) const { return part.sent_at + (rules_.recv_window_ms + rules_.believe_after_ms) * ns_per_ms; }
   void forget(const ClientOrderId& order);
   Order* order_of(const std::string& name);
   static Part& part_of(Order& order, const std::string& name);

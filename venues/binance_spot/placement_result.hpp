@@ -7,6 +7,7 @@
 
 #include <string_view>
 
+#include "messages/order_cause.hpp"
 #include "venues/binance_spot/protocol.hpp"
 
 namespace tally::binance_spot {
@@ -34,6 +35,15 @@ inline PlacementResult fate_of(const Reply& reply) {
     default:
       return reply.code <= -1100 && reply.code > -1200 ? PlacementResult::refused : PlacementResult::in_doubt;
   }
+}
+
+// Binance has one code for all rejections by its matching engine, and tells them apart by fixed messages.
+inline OrderCause cause_of(const Reply& reply) {
+  if (reply.code == too_many_orders) return OrderCause::rate_limited;
+  if (reply.code == out_of_window) return OrderCause::broker_unavailable;
+  if (reply.code == -2010 && reply.text.starts_with("Account has insufficient balance")) return OrderCause::insufficient_funds;
+  if (reply.text.starts_with("Market is closed")) return OrderCause::market_closed;
+  return OrderCause::other;
 }
 
 }  // namespace tally::binance_spot

@@ -187,4 +187,13 @@ std::vector<Balance> read_balances(const json::value& from) {
   return balances;
 }
 
+std::optional<Ratio> read_fee_rate(const json::value& from) {
+  std::optional<Ratio> rate;
+  for (const char* kind : {"commissionRates", "standardCommission", "specialCommission", "taxCommission"})
+    if (const json::value* rates = from.as_object().if_contains(kind))
+      for (const char* role : {"taker", "buyer"})
+        if (rates->as_object().contains(role)) rate = rate.value_or(Ratio{}) + decimal_at<Ratio>(rates->as_object(), role);
+  return rate;
+}
+
 }  // namespace tally::binance_spot

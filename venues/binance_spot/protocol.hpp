@@ -83,4 +83,7 @@ struct Balance {
 };
 std::vector<Balance> read_balances(const boost::json::value& from);
 
+// The taker rate, from a symbol's commissions or from the account. It ignores the BNB discount, which ends with the BNB.
+std::optional<Ratio> read_fee_rate(const boost::json::value& from);
+
 }  // namespace tally::binance_spot

@@ -189,6 +189,7 @@ void Session::put(Question question, unsigned link, Time now) {
   if (link != 0) {
     Stamp window = stamp(now);
     if (question.deadline != Time{}) window.window_ms = std::min(window.window_ms, (question.deadline - now) / ns_per_ms);
+    if (question.about == About::place) window.at_ms -= clock_error_ms_;  // a stamp that is too late would extend the deadline
     std::string text = frame(id, question.request, window);
     return write(std::move(question), link, std::move(text), id, now);
   }
@@ -238,7 +239,7 @@ void Session::tick(Time now) {
     instruments_at_ = now;
     for (std::size_t i = 0; i < markets_.size(); ++i) want({About::instrument, instrument(markets_[i].symbol), i});
   }
-  if (now - clock_at_ >= clock_every_ns) {
+  if (now - clock_at_ >= clock_every_ns || now < clock_at_) {
     clock_at_ = now;
     want({About::clock, {}});
   }
@@ -364,6 +365,14 @@ void Session::take_good(const Question& question, const Reply& reply, Time now) 
     case About::balances:
       if (survey_) survey_->balances = read_balances(reply.result);
       return;
+    case About::absence_trades:
+    case About::absence_balances:
+      return take_absence_check(question, reply, now);
+    case About::commission: {
+      const std::optional<Ratio> rate = read_fee_rate(reply.result);
+      if (rate || question.request.call == Call::account) return on_fee_rate(markets_[question.market].product, rate);
+      return want({About::commission, {Call::account, {}}, question.market});
+    }
   }
   carry_out(std::move(told), now);
 }
@@ -380,14 +389,24 @@ void Session::take_bad(const Question& question, const Reply& reply, Time now) {
     case About::place:
       return take_refused_order(question, reply, now);
     case About::cancel:
-      if (reply.status != 0 && reply.status < 500 && reply.status != 429 && reply.status != 418)
+      if (reply.status != 0 && reply.status < 500 && reply.status != 429 && reply.status != 418 && reply.code != out_of_window)
         orders_.cancel_refused(question.name, reply.text, now);
       else
         orders_.unanswered(question.name, reply.text, now, told);
       return carry_out(std::move(told), now);
     case About::look:
-      if (reply.code == no_such_order) orders_.not_found(question.name, question.asked_at, told);
-      return carry_out(std::move(told), now);  // else it is looked at again
+      if (reply.code == no_such_order && orders_.note_absence(question.name, question.asked_at)) {
+        const std::string& symbol = markets_[question.market].symbol;
+        const auto& from = trades_[question.market].from;
+        want({About::absence_trades, from ? trades_from(symbol, *from) : newest_trade(symbol), question.market, question.name});
+      }
+      return;  // it is looked at again
+    case About::absence_trades:
+    case About::absence_balances:
+      return;
+    case About::commission:
+      if (question.tries + 1 >= tries_max) on_fee_rate(markets_[question.market].product, std::nullopt);
+      break;
     case About::instrument:
       if (reply.code == unknown_symbol) return take_instrument(question, reply, now);
       break;
@@ -403,6 +422,9 @@ void Session::take_bad(const Question& question, const Reply& reply, Time now) {
     waiting_.push_back(std::move(again));
   } else if (question.of_survey && survey_) {
     survey_->failed = true;
+    if (question.about == About::balances)
+      desk_.note("VENUE_UNREADABLE", Severity::warning, "binance",
+                 "cannot read the balances, so the account is not reconciled: " + reply.text);
   }
   if (question.about == About::owner && question.tries + 1 >= tries_max)
     trades_[question.market].ownerless.erase(question.number);
@@ -412,12 +434,8 @@ void Session::take_refused_order(const Question& question, const Reply& reply, T
   Told told;
   if (fate_of(reply) == PlacementResult::in_doubt)
     orders_.unanswered(question.name, reply.text, now, told);
-  else if (reply.code == too_many_orders)
-    orders_.refused(question.name, order_obstacle::text(order_obstacle::rate_limited, reply.text), now, told);
-  else if (reply.code == out_of_window)
-    orders_.refused(question.name, order_obstacle::text(order_obstacle::broker_unavailable, reply.text), now, told);
   else
-    orders_.refused(question.name, reply.text, now, told);
+    orders_.refused(question.name, order_obstacle::text(cause_of(reply), reply.text), now, told);
   if (reply.code == against_filters)  // they may have changed since morning
     want({About::instrument, instrument(markets_[question.market].symbol), question.market});
   carry_out(std::move(told), now);
@@ -452,6 +470,7 @@ void Session::greet(const Question& question, const Reply& reply, Time now) {
 void Session::set_clock(const Question& question, const Reply& reply, Time now) {
   const auto venue_ms = reply.result.as_object().at("serverTime").to_number<std::int64_t>();
   clock_ahead_ms_ = venue_ms - (question.asked_at.ns + (now - question.asked_at) / 2) / ns_per_ms;
+  clock_error_ms_ = (now - question.asked_at) / 2 / ns_per_ms;
   clock_at_ = now;
 }
 
@@ -474,6 +493,7 @@ void Session::take_instrument(const Question& question, const Reply& reply, Time
     report.at = now;
   }
   instruments_[question.market] = report;
+  if (on_fee_rate) want({About::commission, commission(market.symbol), question.market});
   say({report});
   tell_connected("");
 }

@@ -30,6 +30,9 @@ class Session : public Speaker {
   void restore(Time now);  // adopts what the desk has taken from an extract
   void ask(const VenueStateRequested& question, Time now);
 
+  // Receives each product's fee rate, or none if the venue does not report it. Set it before start().
+  std::function<void(ProductId, std::optional<Ratio>)> on_fee_rate;
+
   // ---- what the sockets say ----
   void tick(Time now) override;
   void opened(unsigned link, Time now) override;
@@ -53,7 +56,10 @@ class Session : public Speaker {
     owner,
     open_orders,
     trades,
-    balances
+    balances,
+    commission,
+    absence_trades,
+    absence_balances
   };
   struct Question {
     About about = About::clock;
@@ -120,6 +126,8 @@ class Session : public Speaker {
   void ask_trades(std::size_t market, bool of_survey);
   void take_trades(const Question& question, const Reply& reply, Time now);
   void take_owner(const Question& question, const OrderSeen& order, Time now);
+  void take_absence_check(const Question& question, const Reply& reply, Time now);
+  Quantity position_in(const std::vector<Balance>& balances, std::size_t market) const;
   void answer_survey(bool complete, Time now);
   void read_record(Time now);
 
@@ -134,6 +142,7 @@ class Session : public Speaker {
   std::vector<std::optional<InstrumentReported>> instruments_;
   std::vector<Trades> trades_;
   std::int64_t clock_ahead_ms_ = 0;  // the venue's
+  std::int64_t clock_error_ms_ = 0;  // half the round trip of that measurement
   Time clock_at_, instruments_at_;
   std::uint64_t ids_ = 0;
   std::map<std::uint64_t, Question> asked_;

@@ -29,11 +29,11 @@ struct BinanceHosts {
 BOOST_DESCRIBE_STRUCT(BinanceHosts, (), (api_host, api_port, rest_host, rest_port, ca_file))
 
 struct BinanceRules {
-  std::int64_t recv_window_ms = 5'000;    // the venue refuses what reaches it later than this after it was written
-  std::int64_t answer_within_ms = 5'000;  // else the answer counts as lost, and the venue is asked
-  std::int64_t believe_after_ms = 5'000;  // after the window: only then "no such order" is true of one in doubt
-  std::int64_t look_every_ms = 60'000;    // at each order that works: an event may have been lost
-  std::int64_t ask_within_ms = 60'000;    // for a whole answer about the account; else it is incomplete
+  std::int64_t recv_window_ms = 5'000;     // the venue refuses what reaches it later than this after it was written
+  std::int64_t answer_within_ms = 5'000;   // else the answer counts as lost, and the venue is asked
+  std::int64_t believe_after_ms = 60'000;  // after the window: only then "no such order" is true of one in doubt
+  std::int64_t look_every_ms = 60'000;     // at each order that works: an event may have been lost
+  std::int64_t ask_within_ms = 60'000;     // for a whole answer about the account; else it is incomplete
   std::int64_t instruments_every_ms = 86'400'000;
   std::int64_t weight_per_minute = 3'000;           // of the venue's 6000 an address: the rest is for others behind it
   std::int64_t backoff_ms = 500;                    // before connecting again, doubled each time ...

@@ -21,6 +21,11 @@ std::optional<std::int64_t> trade_of(const ExecutionId& execution, const std::st
   return execution_of(symbol, number) == execution ? std::optional(number) : std::nullopt;
 }
 
+Money balance_in(const std::vector<Balance>& balances, const std::string& asset) {
+  const auto found = std::ranges::find(balances, asset, &Balance::asset);
+  return found == balances.end() ? Money{} : found->total;
+}
+
 }  // namespace
 
 // Which trades the desk has: the newest of them is where to go on.
@@ -120,7 +125,31 @@ void Session::take_owner(const Question& question, const OrderSeen& order, Time 
   auto waiting = trades_[question.market].ownerless.extract(question.number);
   if (!waiting) return;
   Told told;
+  orders_.seen(order, {}, now, told);  // it may be one in doubt
   for (const TradeSeen& one : waiting.mapped()) trade(one, orders_.placed_as(order), now, told);
+  carry_out(std::move(told), now);
+}
+
+// The account still holds the coins of a symbol that the venue no longer lists.
+Quantity Session::position_in(const std::vector<Balance>& balances, std::size_t market) const {
+  const Market& its = markets_[market];
+  const std::string asset = its.base.empty() ? its.symbol.substr(0, its.symbol.rfind(settings_.currency)) : its.base;
+  return Quantity::from_units(balance_in(balances, asset).units() / 1'000'000'000);
+}
+
+// The venue's order list may lag. An order ends as absent only if neither the trades nor the balance show a fill of it.
+void Session::take_absence_check(const Question& question, const Reply& reply, Time now) {
+  if (question.about == About::absence_trades) {
+    if (trades_[question.market].from) take_trades(question, reply, now);
+    return want({About::absence_balances, {Call::account, {}}, question.market, question.name});
+  }
+  const std::optional<OrderCommanded> order = orders_.note_absence(question.name, now);
+  if (!order || !trades_[question.market].ownerless.empty()) return;
+  const Quantity held = position_in(read_balances(reply.result), question.market);
+  const Quantity moved = held - desk_.expected_position(order->batch.product).value_or(held);
+  if ((order->side == Side::buy ? moved : -moved).units() > order->quantity.units() / 200) return;  // more than a reward
+  Told told;
+  orders_.not_found(question.name, now, told);
   carry_out(std::move(told), now);
 }
 
@@ -153,13 +182,12 @@ void Session::answer_survey(bool complete, Time now) {
     open.at = now;
     open.account = account_;
   }
-  const auto held = [&](const std::string& asset) {
-    const auto found = std::ranges::find(done.balances, asset, &Balance::asset);
-    return found == done.balances.end() ? Money{} : found->total;
-  };
-  for (const Market& market : markets_)
-    report.positions.push_back({market.product, Quantity::from_units(held(market.base).units() / 1'000'000'000)});
-  report.cash = held(settings_.currency);
+  BalanceNotes& notes = report.notes.emplace();
+  for (std::size_t i = 0; i < markets_.size(); ++i) {
+    report.positions.push_back({markets_[i].product, position_in(done.balances, i)});
+    notes.coins.push_back(markets_[i].product);
+  }
+  report.cash = balance_in(done.balances, settings_.currency);
   say({report});
 }
 

@@ -8,6 +8,7 @@
 #include "actors/programs.hpp"
 #include "actors/simulated_exchange/liquidation.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally::backtest {
 
@@ -141,6 +142,15 @@ void AccountPair::bar_to_venue(const BarObserved& bar, const BarQuoted* quotes) 
 
 bool AccountPair::wants_opening() { return !way_ && !holds_prices_ && tally::wants_opening(account_); }
 
+void AccountPair::retry_at_open(ProductId product, Time now) {
+  if (awaiting_open_.erase(product) != 0) submit(EntriesUnblocked{product, 0}, now, "bars");
+}
+
+bool AccountPair::fills_at_open(ProductId product) const {
+  const FillModel fills = exchange_->settings->fills;
+  return !exchange_->book(product) && fills != FillModel::same_close && fills != FillModel::next_close;
+}
+
 void AccountPair::open(const BarObserved& bar, const BarQuoted* quotes, Time now) {
   const Opening opening{bar, quotes ? std::optional(*quotes) : std::nullopt};
   if (is_idle(bar.product)) return skipped_openings_.push_back(opening);
@@ -244,7 +254,11 @@ bool AccountPair::needs_bars(ProductId product) const { return !is_idle(product)
 
 void AccountPair::appended(bool by_venue, const Entry& entry) {
   if (!recalls_) hooks_.sink(by_venue ? venue_name_ : account_name_, entry);
-  for (const Event& event : entry.events) same_close_.take(event.body);
+  for (const Event& event : entry.events) {
+    same_close_.take(event.body);
+    const auto* deferred = std::get_if<EntryDeferred>(&event.body);
+    if (deferred && deferred->obstacle.text() == order_obstacle::market_closed) awaiting_open_.insert(deferred->product);
+  }
   for (const Event& event : entry.events)
     if (const Port port = port_of(event); port != Port::none) hops_.emplace_back(port == Port::venue, event.body);
   if (!by_venue && solvency_)

@@ -12,6 +12,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 
 #include "actors/host/backtest/active_products.hpp"
 #include "actors/host/backtest/same_close_guard.hpp"
@@ -68,6 +69,10 @@ class AccountPair {
   void show(const BarObserved& bar, std::size_t series);
   // The opening of a bar (time_step.hpp). Prices are to be held from then until its close.
   bool wants_opening();
+  // The same for entries that wait for the opening price. retry_at_open() is called once all bars are open.
+  bool has_entries_for_open() const { return !holds_prices_ && !awaiting_open_.empty(); }
+  void retry_at_open(ProductId product, Time now);
+  bool fills_at_open(ProductId product) const;
   void open(const BarObserved& bar, const BarQuoted* quotes, Time now);
   // What was said in the real market of a product that trades in a recorded book.
   void show(Message said, Time now);
@@ -168,6 +173,7 @@ class AccountPair {
   std::optional<Solvency> solvency_;
   std::optional<ActiveProducts> active_;
   std::vector<Opening> skipped_openings_;  // of idle products, until their bars close
+  std::set<ProductId> awaiting_open_;
   const SimulatedExchangeState* exchange_ = nullptr;
 
   std::unique_ptr<fast_path::FastPath> way_;             // while it is gone

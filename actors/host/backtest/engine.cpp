@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
@@ -38,7 +39,7 @@ Engine::Engine(Symbol account, Symbol venue, std::vector<ProductId> products, st
       pair_(account, venue,
             {[this](const Message& input, std::vector<Message>& captured) { capture(input, captured); }, hooks_.sink,
              [this](ProductId product) { return last_bar(series_of(product)); }, hooks_.price_source, hooks_.liquidation,
-             hooks_.liquidated, hooks_.fill, &newest_, hooks_.keeper,
+             hooks_.liquidated, hooks_.broker_terms ? nullptr : hooks_.fill, &newest_, hooks_.keeper,
              [this](std::span<const BarObserved> bars, const Message& input, std::vector<Message>& captured) {
                recall(bars, input, captured);
              },
@@ -105,7 +106,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     if (reached) stop = *reached;
     if (stop < timed.at) timed = {Timed::Kind::none, stop};
     const Time at = timed.at;
-    if (pair_.wants_opening() && open_bars(chunk, at)) continue;
+    if ((pair_.wants_opening() || (pair_.has_entries_for_open() && opens_for_entries(chunk, timed))) && open_bars(chunk, at)) continue;
     const std::size_t before = at_;
     pass(chunk, at);
     if (at_ > before && now_ == at) {
@@ -147,6 +148,12 @@ void Engine::take(const Timed& timed) {
   }
 }
 
+// Netting windows and groups first finish the last close, because a live account still has its prices then.
+bool Engine::opens_for_entries(const MarketChunk& chunk, const Timed& next) const {
+  constexpr std::int64_t closing_work_ns = 5 * ns_per_s;
+  return !next || next.at - now_ > closing_work_ns || at_ == chunk.bars.size() || next.at >= chunk.bars[at_].closed_at + -1;
+}
+
 // Opens the next bars, and returns false if that is not due before this time.
 bool Engine::open_bars(const MarketChunk& chunk, Time before) {
   if (at_ == chunk.bars.size()) return false;
@@ -159,6 +166,12 @@ bool Engine::open_bars(const MarketChunk& chunk, Time before) {
   pair_.hold_prices();
   for (std::size_t i = at_; i < end; ++i) hooks_.show(opening_price(chunk.bars[i], now_));
   for (std::size_t i = at_; i < end; ++i) pair_.open(chunk.bars[i], chunk.quotes_of(i), now_);
+  for (std::size_t i = at_; hooks_.broker_terms && i < end; ++i) {
+    const BarObserved& bar = chunk.bars[i];
+    const BarQuoted* quotes = chunk.quotes_of(i);
+    opens_[bar.product] = quotes ? quotes->ask.open : bar.open + hooks_.broker_terms(bar.product).half_spread;
+    pair_.retry_at_open(bar.product, now_);
+  }
   return true;
 }
 
@@ -167,6 +180,7 @@ void Engine::close_bars(const MarketChunk& chunk, bool trades) {
   std::size_t first = at_;
   while (first > 0 && chunk.bars[first - 1].closed_at == now_) --first;
   opened_ = false;
+  opens_.clear();
   pair_.hold_prices();
   if (trades && pair_.fills_at_next_close()) pair_.call_in_within_bars(now_);
   closing_.clear();
@@ -259,8 +273,24 @@ void Engine::act_on(StrategyIntent& intent) {
   pair_.submit(std::move(signal), word.anchor_closed_at, "strategy");
 }
 
+// Between two bars, the simulated venue is like a broker that queues orders. The time of the next open is not known yet.
+QuoteCaptured Engine::quote_of(ProductId product) const {
+  const BrokerTerms terms = hooks_.broker_terms(product);
+  if (!terms.has_quotes) return {product, {terms.has_sessions ? QuoteStatus::none_with_gaps : QuoteStatus::none, {}, terms.fee_rate}};
+  const auto open = opens_.find(product);
+  if (!pair_.fills_at_open(product) || (open != opens_.end() && open->second <= Price{}))
+    return {product, {QuoteStatus::none, {}, terms.fee_rate}};
+  if (open != opens_.end()) return {product, {QuoteStatus::current, open->second, terms.fee_rate}};
+  return {product, {QuoteStatus::queueing, {}, terms.fee_rate, now_ + entry_wait_ms_max * ns_per_ms}};
+}
+
 // A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.
 void Engine::capture(const Message& input, std::vector<Message>& captured) {
+  if (hooks_.broker_terms) {
+    if (const auto product = product_to_quote(input)) captured.emplace_back(quote_of(*product));
+    if (std::holds_alternative<EnterLate>(input))
+      for (const ProductId product : products_) captured.emplace_back(quote_of(product));
+  }
   ActiveProducts* const active = pair_.active_products();
   const bool active_suffice = active && active->prepare(input, pair_.account());
   if (const auto* signal = std::get_if<SendSignal>(&input); signal && !hooks_.rate_of) {

@@ -9,12 +9,14 @@
 //   5. the strategies are evaluated in their order, and each intent becomes a signal that is fully processed
 //   6. roles that trade contracts take their next steps
 //   7. scheduled inputs of this very time are taken, such as dividends, splits and signals from a file
-// For a same-open group, step 1 begins at the bars' open (time_step.hpp).
+// For a same-open group, and for an entry that waits for its quote, step 1 begins at the bars' open (time_step.hpp).
 // Bars that nothing waits for are skipped: the venue sees only bars of products with open orders, and the account only prices
 // that leave its entities' bounds. That changes no event of any entity, only which bars the venue's journal holds.
 //
 // Invariants: the chunk size changes no entry, and the same bars and settings give the same entries.
 #pragma once
+
+#include <map>
 
 #include "actors/host/backtest/account_pair.hpp"
 #include "actors/host/backtest/newest_bars.hpp"
@@ -46,6 +48,14 @@ struct ScheduledInputs {
   std::function<void(Time)> take;             // all that are due by then
 };
 
+// What a broker would report about a product. Entries are then capped by their cash, at the price of the bar's open.
+struct BrokerTerms {
+  std::optional<Ratio> fee_rate{};  // none: the broker does not report it
+  bool has_quotes = true;
+  bool has_sessions = false;  // the market closes
+  Price half_spread{};        // by which the ask exceeds the bar's price
+};
+
 struct EngineHooks {
   AccountPair::Capture capture;                  // the prices beside an input, of what was shown last
   std::function<void(const BarObserved&)> show;  // what prices are from here on
@@ -65,6 +75,7 @@ struct EngineHooks {
   std::function<void(ProductId, Time)> before_signal{};                             // may be empty
   // Like `capture`, but limited to these products. If it is set, idle products are skipped (active_products.hpp).
   std::function<void(const Message&, const std::vector<ProductId>&, std::vector<Message>&)> capture_only{};
+  std::function<BrokerTerms(ProductId)> broker_terms{};  // may be empty. If it is set, the fast path is not used
 };
 
 class Engine {
@@ -120,6 +131,8 @@ class Engine {
   void sample_at(Time at);
   void act_on(StrategyIntent& intent);
   void capture(const Message& input, std::vector<Message>& captured);
+  QuoteCaptured quote_of(ProductId product) const;
+  bool opens_for_entries(const MarketChunk& chunk, const Timed& next) const;
   void show_newest(std::size_t series);
   void recall(std::span<const BarObserved> bars, const Message& input, std::vector<Message>& captured);
   void record(const EntityRef& stream, Message message, Time at);
@@ -147,6 +160,7 @@ class Engine {
   std::uint64_t bars_ = 0;
   Time now_;
   bool opened_ = false;  // the next bars are open
+  std::map<ProductId, Price> opens_;  // of these bars, if there are broker terms
   Time next_sample_;
   bool to_sample_ = false;                                      // a bar came since the last sample
   Offset offset_ = 0;                                           // of the strategies' shard

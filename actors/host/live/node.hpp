@@ -58,6 +58,7 @@ struct ShardOptions {
   std::function<bool(const Deadline&)> postpones{};
   // Updates an input that was completed from the journal, immediately before it is recorded.
   std::function<void(Message& input)> readmit{};
+  bool live_clock = false;  // see ShardStarted
 };
 
 class Node {

@@ -142,7 +142,8 @@ void ShardActor::recover() {
   const bool unique_ids = options_.external_venue && options_.rules >= 6;
   const std::uint64_t generation =
       unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
-  inlet_.offer(own_input(ShardStarted{services_.node, services_.build, now, generation, options_.rules}, "node"));
+  const bool live_clock = options_.live_clock && options_.rules >= 8;
+  inlet_.offer(own_input(ShardStarted{services_.node, services_.build, now, generation, options_.rules, live_clock}, "node"));
   if (open_step) begin_step(open_step);
   pump();
 }

@@ -58,8 +58,11 @@ bool within(const PriceWatch& watch, const Worth& worth) {
   if (watch.worth_least && worth.net < *watch.worth_least) return false;
   if (watch.worth_most && worth.net > *watch.worth_most) return false;
   if (watch.gross_most && worth.gross > *watch.gross_most) return false;
-  if (!watch.leverage_most) return true;
-  return worth.gross.units() <= carried((watch.cash + worth.net).units(), *watch.leverage_most);
+  const auto holds = [&](const LeverageBound& bound) {
+    return worth.gross.units() <= carried((bound.cash + worth.net).units(), bound.most);
+  };
+  if (watch.gross_fraction_most && !holds(*watch.gross_fraction_most)) return false;
+  return !watch.leverage_most || holds({*watch.leverage_most, watch.cash});
 }
 
 // By which part of themselves prices may change until `room` is used up, rounded down.
@@ -89,12 +92,14 @@ Room room_of(const PriceWatch& watch, const Worth& worth) {
   if (watch.worth_most) room.rises = fraction((*watch.worth_most - worth.net).units(), gross);
   Int128 both = without_end;
   if (watch.gross_most) both = std::min(both, fraction((*watch.gross_most - worth.gross).units(), gross));
-  if (watch.leverage_most) {
+  const auto narrow_by = [&](const LeverageBound& bound) {
     // gross (1 + f) <= leverage (equity - f gross), in which a move costs 1 + leverage times its size.
-    const Int128 most = carried((watch.cash + worth.net).units(), *watch.leverage_most);
-    const Int128 moved = carried(gross, *watch.leverage_most);
+    const Int128 most = carried((bound.cash + worth.net).units(), bound.most);
+    const Int128 moved = carried(gross, bound.most);
     both = std::min(both, fraction(most - gross, gross / 2 + moved / 2 + 1) / 2);  // halves: their sum may not fit
-  }
+  };
+  if (watch.leverage_most) narrow_by({*watch.leverage_most, watch.cash});
+  if (watch.gross_fraction_most) narrow_by(*watch.gross_fraction_most);
   return {std::min(room.falls, both), std::min(room.rises, both)};
 }
 
@@ -118,7 +123,7 @@ bool same_but_for_marks(const PriceWatch& a, const PriceWatch& b) {
   };
   return a.worth_least == b.worth_least && a.worth_most == b.worth_most && a.gross_most == b.gross_most &&
          a.leverage_most == b.leverage_most && a.cash == b.cash && a.stale_most == b.stale_most && a.newest_at == b.newest_at &&
-         std::ranges::equal(a.held, b.held, same_holding);
+         a.gross_fraction_most == b.gross_fraction_most && std::ranges::equal(a.held, b.held, same_holding);
 }
 
 void narrow(PriceWatches::Quiet& quiet, const PriceWatches::Quiet& by) {

@@ -93,6 +93,7 @@ void Stage::capture(ProductId product, std::vector<Message>& captured) const {
   if (it == market.end()) return;
   const Market& at = it->second;
   captured.push_back(MarkCaptured{product, at.mark, "test", now, {}, at.rate});
+  if (at.quote) captured.push_back(QuoteCaptured{product, *at.quote});
   const bool two = at.book == BookState::two_sided;
   captured.push_back(MidPriceCaptured{product, at.book, at.mark - at.half_spread, at.mark + at.half_spread,
                                       two ? at.mark : Price{}, "test", 7, now + -at.age_ms * ns_per_ms});

@@ -19,6 +19,7 @@ struct Market {
   BookState book = BookState::two_sided;
   std::int64_t age_ms = 0;
   std::optional<ExchangeRate> rate{};  // of a foreign product
+  std::optional<BrokerQuote> quote{};  // none: entries are not capped by cash
 };
 
 class Stage {

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import json
-import os
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Iterator
 
 from ..rehearsal.adapter import MockAdapter
-from ..rehearsal.processes import short_path
 from .exchange import STRATEGIES, Exchange
 
 # Both strategies enter when the price rises, and exit only by a stop-loss below the entry. A new leader must know that entry.
@@ -57,9 +55,6 @@ def served(exchange: Exchange, directory: Path) -> Iterator[None]:
         (directory / name).write_text(text)
     (directory / "keys.yaml").chmod(0o600)
     with MockAdapter(exchange.rules).serve(exchange, directory) as external, exchange.publishing():
-        *relay, socket = external["command"]
-        with short_path(directory / socket) as address:
-            command = [*relay, address.replace("/self/", f"/{os.getpid()}/")]  # valid in every working directory
-            (directory / "mock.yaml").write_text(json.dumps({"broker": "external", "venue": "mock", "external": {
-                "command": command, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s"}}))
-            yield
+        (directory / "mock.yaml").write_text(json.dumps({"broker": "external", "venue": "mock", "external": {
+            **external, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s"}}))
+        yield

@@ -31,8 +31,9 @@ def run_seeds(options: argparse.Namespace) -> int:
     plan = Plan(options.directory)
     backtest = BacktestRecord(options.programs, plan)
     whole_lots = all(product.lot >= 1 for product in plan.products.values())  # a crypto exchange does not round to cents
-    adapter = MockAdapter(BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots),
-                          FEATURES - {"quotes"} if options.no_quotes else FEATURES)
+    rules = BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots).with_terms_of(plan)
+    adapter = MockAdapter(rules.with_noise() if plan.of_account else rules,
+                          FEATURES if plan.has_quotes else FEATURES - {"quotes"})
     if not options.json:
         print(f"Rehearsing {plan.timeframe} bars from {to_iso(plan.start, 'seconds')} to {to_iso(plan.end, 'seconds')}.",
               flush=True)
@@ -62,7 +63,7 @@ def main() -> int:
         parser.add_argument(name, type=int, required=True)
     parser.add_argument("--closed-market", required=True)
     parser.add_argument("--invocation", action="append", required=True)
-    for name in ("--no-quotes", "--json", "--keep"):
+    for name in ("--json", "--keep"):
         parser.add_argument(name, action="store_true")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)

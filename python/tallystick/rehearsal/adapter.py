@@ -13,15 +13,16 @@ from pathlib import Path
 from queue import Full, Queue
 from typing import Iterator, Protocol
 
-from .broker import BrokerError, BrokerRules, Event, Fill, MockBroker, Order, Posting, PublishedBar
-from .clock import from_iso, interval_length, to_iso
-from .plan import Bar, Json, plain
+from .broker import GRACE_TIME, BrokerError, BrokerRules, Event, Fill, MockBroker, Order, Posting, PublishedBar
+from .clock import MILLISECOND, from_iso, interval_length, to_iso
+from .plan import Bar, Json, SizeLimits, plain
 from .processes import short_path
 
 # The first four are capabilities. The others are optional fields of an instrument, and events other than bars.
 FEATURES = frozenset({"clock", "quotes", "adjusted_history", "paged_fills", "market_hours", "events"})
 ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unknown", "duplicate": "unknown",
-               "market_closed": "unavailable", "expired": "unavailable", "rejected": "rejected", "unsupported": "unsupported"}
+               "market_closed": "unavailable", "expired": "unavailable", "rejected": "rejected", "unsupported": "unsupported",
+               "halted": "unavailable", "insufficient_funds": "rejected", "order_too_large": "rejected"}
 BARS_PER_PAGE = 1000
 ROWS_PER_PAGE = 3
 UNSENT_LINES_MAX = 10_000
@@ -55,7 +56,8 @@ class MockAdapter:
             listener.listen()
             threading.Thread(target=self._accept, args=[listener, broker, directory / "adapter.log"], daemon=True).start()
             try:
-                yield {"command": [sys.executable, "-ISB", str(Path(__file__).with_name("relay.py")), "broker.sock"]}
+                yield {"command": [sys.executable, "-ISB", str(Path(__file__).with_name("relay.py")),
+                                   str(directory.resolve() / "broker.sock")]}
             finally:
                 listener.shutdown(socket.SHUT_RDWR)
 
@@ -71,18 +73,19 @@ def wire_bar(bar: Bar) -> Json:
 
 
 def order_terms(order: Order) -> Json:
-    return {"order_id": order.id, "client_id": order.client_id, "symbol": order.product,
+    return {"order_id": order.id, "client_id": order.client_id or None, "symbol": order.product,
             "side": "buy" if order.quantity > 0 else "sell", "quantity": plain(abs(order.quantity))}
 
 
 def wire_order(order: Order) -> Json:
-    filled = plain(abs(order.quantity)) if order.status == "filled" else "0"
-    return {**order_terms(order), "filled_quantity": filled, "status": order.status}
+    return {**order_terms(order), "filled_quantity": plain(abs(order.filled)), "status": order.status,
+            "cause": "insufficient_funds" if order.status == "rejected" else None}
 
 
-def wire_fill(fill: Fill, currency: str) -> Json:
-    return {**order_terms(fill.order), "id": fill.id, "price": plain(fill.price), "time": to_iso(fill.time),
-            "fees": [{"amount": plain(fill.fee), "currency": currency}]}
+def wire_fill(fill: Fill, broker: MockBroker) -> Json:
+    return {**order_terms(fill.order), "id": fill.id, "quantity": plain(abs(fill.quantity)), "price": plain(fill.price),
+            "time": to_iso(fill.time + broker.rules.clock_offset),
+            "fees": [{"amount": plain(fill.fee), "currency": broker.plan.currency}]}
 
 
 def wire_fact(posting: Posting) -> Json:
@@ -141,7 +144,8 @@ class Connection:
                 response = {"error": {"code": ERROR_CODES[error.kind], "message": str(error)}}
                 if error.kind == "rate_limited":
                     response["error"]["retry_after_ms"] = "1000"
-                if error.kind == "market_closed" and "market_hours" in self.features:
+                if error.kind in ("insufficient_funds", "order_too_large") or (
+                        error.kind == "market_closed" and "market_hours" in self.features):
                     response["error"]["reason"] = error.kind
             self.send(f"{name} {params}", {"id": request["id"], **response})
 
@@ -149,7 +153,7 @@ class Connection:
         if isinstance(event, PublishedBar):
             name, data = "bar", {"symbol": event.product, **wire_bar(event.bar)}
         elif isinstance(event, Fill):
-            name, data = "fill", wire_fill(event, self.broker.plan.currency)
+            name, data = "fill", wire_fill(event, self.broker)
         elif isinstance(event, Posting):
             name, data = "fact", wire_fact(event)
         else:
@@ -169,7 +173,9 @@ class Connection:
 
     def on_initialize(self, params: Json) -> Json:
         rules = self.broker.rules
-        return {"protocol": "1", "name": "rehearsal", "simulated": True, "allows_short": True, "allows_credit": True,
+        return {"protocol": "1", "name": "rehearsal", "simulated": True, "allows_short": rules.allows_short,
+                "allows_credit": rules.allows_credit,
+                "grace_ms": str(GRACE_TIME // MILLISECOND) if rules.has_grace_time else None,
                 "client_id_max_length": "32", "order_types": ["market"], "time_in_force": ["gtc", "day"],
                 "splits_reversals": rules.refuses_reversals, "late_orders": rules.late_orders or None,
                 "cash_rounding": "0.01" if rules.rounds_to_cents else None,
@@ -185,7 +191,7 @@ class Connection:
 
     def on_time(self, params: Json) -> Json:
         self.require("clock")
-        return {"time": to_iso(self.broker.clock.now())}
+        return {"time": to_iso(self.broker.clock.now() + self.broker.rules.clock_offset)}
 
     def on_instruments(self, params: Json) -> Json:
         return {"instruments": [self.instrument(product) for product in self.broker.plan.products]}
@@ -196,6 +202,9 @@ class Connection:
         row = {"symbol": product, **{key: plain(value) for key, value in self.broker.plan.products[product]._asdict().items()},
                "tradable": is_open or self.broker.rules.queues_while_closed,
                "status": "open" if is_open else "the market is closed", "next_change": to_iso(change) if change else None}
+        row["fee_rate"] = str(self.broker.plan.backtest["venue"]["taker_fee"])
+        sizes = self.broker.rules.sizes.get(product, SizeLimits())
+        row.update({key: plain(size) for key, size in sizes._asdict().items() if size})
         if "market_hours" in self.features:
             row["market_open"] = is_open
             for session in market.latest_sessions(now):
@@ -229,12 +238,13 @@ class Connection:
         return {"order": wire_order(order) if order else None}
 
     def on_open_orders(self, params: Json) -> Json:
-        return {"orders": [wire_order(order) for order in self.broker.open_orders()]}
+        return {"orders": [wire_order(order) for order in self.broker.open_orders() if self.broker.is_listed(order)]}
 
     def on_fills(self, params: Json) -> Json:
-        since = from_iso(params["since"])
-        return self.page("fills", [wire_fill(fill, self.broker.plan.currency) for fill in self.broker.fills
-                                   if fill.time >= since and params.get("symbol") in (None, fill.order.product)], params)
+        since = from_iso(params["since"]) - self.broker.rules.clock_offset
+        return self.page("fills", [wire_fill(fill, self.broker) for fill in self.broker.fills
+                                   if fill.time >= since and params.get("symbol") in (None, fill.order.product)
+                                   and self.broker.is_listed(fill)], params)
 
     def on_facts(self, params: Json) -> Json:
         since = from_iso(params["since"])

@@ -4,20 +4,25 @@ from __future__ import annotations
 
 import threading
 from collections import Counter
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
 from decimal import ROUND_CEILING, ROUND_HALF_UP, Decimal
+from functools import partial
 from typing import Callable, NamedTuple, Union
 
-from .clock import DAY, SECOND, ShiftedClock
+from .clock import DAY, MILLISECOND, SECOND, ShiftedClock
 from .market import EXCHANGE_MIDNIGHT, Market
-from .plan import Bar, Json, Plan
+from .plan import Bar, Json, Plan, SizeLimits
 
 CENT = Decimal("0.01")
+ODD_BALANCE = Decimal("0.00371829")
+ODD_FEE = Decimal("0.00000000043")
+GRACE_TIME = 60 * SECOND
 REQUESTS_PER_SECOND = {"place": 20, "history": 6, "query": 200}
 
 
 class BrokerError(Exception):
-    """`kind` is rate_limited (429), outage (503), lost (no response), market_closed, expired, duplicate or rejected."""
+    """`kind` is a key of ERROR_CODES in adapter.py. An outage is status 503, and a lost request gets no response."""
 
     def __init__(self, kind: str, message: str) -> None:
         super().__init__(message)
@@ -30,16 +35,39 @@ class BrokerRules:
     refuses_reversals: bool = False
     rounds_to_cents: bool = True
     late_orders: str = "deadline"  # deadline, unique_id, or empty
+    allows_short: bool = True
+    allows_credit: bool = True  # as declared. `buying_power` decides
+    buying_power: Decimal | None = None  # the largest gross exposure, as a multiple of the equity
+    sizes: dict[str, SizeLimits] = field(default_factory=dict, hash=False)
+    has_grace_time: bool = False  # it may process or list an order up to GRACE_TIME after its deadline
+    fills_in_parts: bool = False
+    list_lag: int = 0
+    clock_offset: int = 0
+    has_odd_amounts: bool = False  # in its balance and its fees
+    has_flawed_bars: bool = False
+
+    def with_terms_of(self, plan: Plan) -> BrokerRules:
+        leverage = max([Decimal(1), *(Decimal(command["terms"]["leverage_max"]) for command in plan.commands)])
+        return replace(self, allows_short=plan.allows_short, allows_credit=plan.allows_credit, sizes=plan.sizes,
+                       buying_power=Decimal(1) if not plan.allows_credit else 2 * leverage if plan.of_account else None)
+
+    def with_noise(self) -> BrokerRules:
+        """None of this may change a trade or need an operator."""
+        return replace(self, has_grace_time=True, fills_in_parts=True, list_lag=SECOND, clock_offset=1500 * MILLISECOND,
+                       has_odd_amounts=True, has_flawed_bars=True)
 
 
 @dataclass
 class Order:
     id: str
-    client_id: str
+    client_id: str  # empty if it was placed by hand
     product: str
     quantity: Decimal  # negative for a sale
     time: int
-    status: str = "open"  # open, filled or canceled
+    status: str = "open"  # open, filled, canceled, or rejected for lack of funds
+    filled: Decimal = Decimal(0)
+    listed_at: int = 0
+    matches_at: int = 0
 
 
 class OrderName(NamedTuple):
@@ -54,6 +82,7 @@ class Fill(NamedTuple):
     fee: Decimal
     time: int
     rounding: Decimal  # the cash that was moved, less the exact amount
+    quantity: Decimal
 
 
 class Posting(NamedTuple):
@@ -83,6 +112,14 @@ def split_ratio(fact: Json) -> Decimal:
     return Decimal(fact["new_shares"]) / Decimal(fact["old_shares"])
 
 
+def flawed(bar: Bar, tick: Decimal) -> Bar:
+    """Only a bar without a wick gets a range that is too narrow, so that a repair restores the true bar."""
+    bottom, top = sorted((bar.open, bar.close))
+    if top - bottom <= 2 * tick:
+        return bar
+    return bar._replace(high=bar.high - tick * (bar.high == top), low=bar.low + tick * (bar.low == bottom))
+
+
 class MockBroker:
     """A server holds `lock` for the whole of a request, and calls admit() first."""
 
@@ -90,7 +127,8 @@ class MockBroker:
         self.plan, self.clock, self.rules = plan, clock, rules
         self.lock = threading.Condition()
         self.markets = {product: Market(bars, plan.bar_length, plan.end) for product, bars in plan.bars.items()}
-        self.cash = Decimal(0)
+        self.cash = ODD_BALANCE if rules.has_odd_amounts else Decimal(0)
+        self.peak_equity = self.drawdown = Decimal(0)  # the largest since reset_peak()
         self.positions = dict.fromkeys(plan.products, Decimal(0))
         self.orders: list[Order] = []
         self.fills: list[Fill] = []
@@ -105,8 +143,11 @@ class MockBroker:
         self.holds_order = False
         self.held_order = OrderName("", "")
         self.unknown_order: OrderName | None = None  # every lookup of it fails
+        self.halt = ""  # of all trading: orders are "refused", or they "rest" without a fill
         self._held_message_is_lost = False
+        self._held_order_delay = self._held_order_lag = 0
 
+        self._timers: list[tuple[int, Callable[[], object]]] = []
         self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
         self._payments_due: list[tuple[int, Decimal]] = []
         self._rate_second = 0
@@ -125,23 +166,54 @@ class MockBroker:
 
     def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None) -> Order:
         """Places a market order. A fault may block this call, which then releases the lock."""
-        self._pass_network("request", OrderName(client_id, product))
-        now, held = self.clock.now(), self.positions[product]
-        if self.rules.late_orders == "deadline" and deadline is not None and now > deadline:
+        was_held = self._pass_network("request", OrderName(client_id, product))
+        now = self.clock.now()
+        if self.rules.late_orders == "deadline" and deadline is not None and now + self.rules.clock_offset > deadline:
             raise BrokerError("expired", "the order arrived after its deadline")
-        if self.rules.late_orders == "unique_id" and self.find(client_id=client_id):
-            raise BrokerError("duplicate", "the client id has been used before")
-        if not self.rules.queues_while_closed and not self.markets[product].is_open(now):
-            raise BrokerError("market_closed", "the market is closed")
-        if self.rules.refuses_reversals and held * (held + quantity) < 0:
-            raise BrokerError("rejected", "an order cannot reverse a position")
-        if not quantity or quantity % self.plan.products[product].lot:
-            raise BrokerError("rejected", "the quantity is not a whole number of lots")
-        order = Order(str(len(self.orders) + 1), client_id, product, quantity, now)
-        self.orders.append(order)
-        self._match(order)
+        if was_held and (self._held_order_delay or self._held_order_lag):
+            accept = partial(self._accept, client_id, product, quantity, self._held_order_lag)
+            self._timers.append((now + self._held_order_delay, accept))
+            raise BrokerError("lost", "504 Gateway Timeout")
+        order = self._accept(client_id, product, quantity)
         self._pass_network("response", OrderName(client_id, product))
         return order
+
+    def trade_by_hand(self, product: str, quantity: Decimal) -> None:
+        with self.lock, suppress(BrokerError):
+            self._accept("", product, quantity)
+
+    def transfer(self, amount: Decimal) -> None:
+        """A deposit or a withdrawal, which does not reduce the drawdown."""
+        with self.lock:
+            equity = self.equity()
+            self.peak_equity += max(amount, amount * self.peak_equity / equity) if equity >= CENT else amount
+            self.cash += amount
+
+    def value_of(self, product: str, quantity: Decimal) -> Decimal:
+        trade = self.markets[product].last_trade(self.clock.now())
+        if not trade or not quantity:
+            return Decimal(0)
+        for split in self._past_splits(product):
+            if self.posting_time(split) > trade[1]:
+                quantity /= split_ratio(split)
+        return quantity * trade[0] * self.plan.products[product].multiplier
+
+    def equity(self) -> Decimal:
+        return self.cash + sum(self.value_of(product, held) for product, held in self.positions.items())
+
+    def reset_peak(self) -> None:
+        self.peak_equity, self.drawdown = self.equity(), Decimal(0)
+
+    def is_too_small(self, product: str, quantity: Decimal) -> bool:
+        sizes = self.rules.sizes.get(product, SizeLimits())
+        return abs(quantity) < sizes.min_quantity or abs(self.value_of(product, quantity)) < sizes.min_notional
+
+    def can_fill(self, product: str) -> bool:
+        return not self.halt and bool(self.markets[product].trading_bar(self.clock.now()))
+
+    @property
+    def is_busy(self) -> bool:
+        return bool(self._timers)
 
     def cancel(self, order: Order) -> None:
         if order.status != "open":
@@ -152,14 +224,20 @@ class MockBroker:
     def find(self, order_id: str | None = None, client_id: str | None = None) -> Order | None:
         if self.unknown_order and client_id == self.unknown_order.client_id:
             raise BrokerError("outage", "the order cannot be looked up")
-        return next((order for order in self.orders if (order.id == order_id if order_id else order.client_id == client_id)),
-                    None)
+        return next((order for order in self.orders
+                     if (order.id == order_id if order_id else order.client_id == client_id and self.is_listed(order))), None)
+
+    def is_listed(self, row: Order | Fill) -> bool:
+        listed_at = row.listed_at if isinstance(row, Order) else max(row.order.listed_at, row.time + self.rules.list_lag)
+        return listed_at <= self.clock.now()
 
     def open_orders(self) -> list[Order]:
         return [order for order in self.orders if order.status == "open"]
 
     def history(self, product: str, start: int, end: int, adjusted: bool = False) -> list[Bar]:
         bars = self.markets[product].bars_between(start, min(end, self.published_until[product]))
+        if self.rules.has_flawed_bars:
+            bars = [flawed(bar, self.plan.products[product].tick) if bar.time < self.plan.start else bar for bar in bars]
         for split in self._past_splits(product) if adjusted else []:
             ratio = split_ratio(split)
             bars = [bar if bar.time + self.plan.bar_length > split["effective_at"] else
@@ -175,6 +253,11 @@ class MockBroker:
     def advance_to(self, moment: int) -> None:
         """Moves the clock. The caller must stop at every open and every posting time."""
         with self.lock:
+            while self._timers and (timer := min(self._timers, key=lambda timer: timer[0]))[0] <= moment:
+                self._timers.remove(timer)
+                self.clock.jump_to(timer[0])
+                with suppress(BrokerError):  # nobody waits for the response any more
+                    timer[1]()
             self.clock.jump_to(moment)
             for fact in [fact for fact in self._facts_due if self.posting_time(fact) <= moment]:
                 self._facts_due.remove(fact)
@@ -183,6 +266,7 @@ class MockBroker:
             self._payments_due = [(due, amount) for due, amount in self._payments_due if due > moment]
             for order in self.open_orders():
                 self._match(order)
+            self._track_drawdown(self.equity())
 
     def publish(self, product: str) -> None:
         """Makes the product's closed bars available. Like a real feed, it streams only the newest."""
@@ -192,22 +276,65 @@ class MockBroker:
                 self.published_until[product] = bar.time + self.plan.bar_length
                 self._emit(PublishedBar(product, bar))
 
-    def release_order(self, lost: bool) -> None:
+    def release_order(self, lost: bool, delay: int = 0, lag: int = 0) -> None:
+        """With `delay` or `lag`, the held request times out. It is processed after `delay`, and listed `lag` after that."""
         with self.lock:
             self.hold_next_order, self.holds_order, self._held_message_is_lost = "", False, lost
+            self._held_order_delay, self._held_order_lag = delay, lag
             self.lock.notify_all()
 
-    def _pass_network(self, message: str, order: OrderName) -> None:
+    def _pass_network(self, message: str, order: OrderName) -> bool:
+        """Returns whether the message was held up."""
         if self.hold_next_order != message:
-            return
+            return False
         self.hold_next_order, self.holds_order, self.held_order = "", True, order
         self.lock.wait_for(lambda: not self.holds_order)
         if self._held_message_is_lost:
             raise BrokerError("lost", "the connection was reset")
+        return True
+
+    def _accept(self, client_id: str, product: str, quantity: Decimal, lag: int = 0) -> Order:
+        now, held, sizes = self.clock.now(), self.positions[product], self.rules.sizes.get(product, SizeLimits())
+        if self.rules.late_orders == "unique_id" and client_id and any(order.client_id == client_id for order in self.orders):
+            raise BrokerError("duplicate", "the client id has been used before")
+        if not self.rules.queues_while_closed and not self.markets[product].is_open(now):
+            raise BrokerError("market_closed", "the market is closed")
+        if self.halt == "refused":
+            raise BrokerError("halted", "trading is halted")
+        if self.rules.refuses_reversals and held * (held + quantity) < 0:
+            raise BrokerError("rejected", "an order cannot reverse a position")
+        if not self.rules.allows_short and held + quantity < 0:
+            raise BrokerError("rejected", "the account cannot sell short")
+        if not quantity or quantity % self.plan.products[product].lot:
+            raise BrokerError("rejected", "the quantity is not a whole number of lots")
+        if self.is_too_small(product, quantity):
+            raise BrokerError("rejected", "the order is below the minimum size")
+        if 0 < sizes.max_quantity < abs(quantity) or 0 < sizes.max_notional < abs(self.value_of(product, quantity)):
+            raise BrokerError("order_too_large", "the order is above the maximum size")
+        if not self._can_afford(product, quantity):
+            raise BrokerError("insufficient_funds", "the order exceeds the buying power")
+        order = Order(str(len(self.orders) + 1), client_id, product, quantity, now, listed_at=now + (lag or self.rules.list_lag))
+        self.orders.append(order)
+        self._match(order)
+        return order
+
+    def _can_afford(self, product: str, quantity: Decimal) -> bool:
+        after = {**self.positions, product: self.positions[product] + quantity}
+        if self.rules.buying_power is None or after[product] * quantity <= 0:
+            return True
+        equity = self.equity() - self._fee(quantity, self.value_of(product, quantity))
+        return sum(abs(self.value_of(*position)) for position in after.items()) <= self.rules.buying_power * equity
+
+    def _track_drawdown(self, equity: Decimal) -> None:
+        self.peak_equity = max(self.peak_equity, equity)
+        if self.peak_equity > 0:
+            self.drawdown = max(self.drawdown, 1 - equity / self.peak_equity)
 
     def _emit(self, event: Event) -> None:
-        reveals_held_order = self.hold_next_order == "response" and isinstance(event, (Order, Fill))
-        if self.failure != "outage" and not reveals_held_order:
+        order = event.order if isinstance(event, Fill) else event
+        is_hidden = isinstance(order, Order) and (
+            self.hold_next_order == "response" or order.listed_at > self.clock.now() + self.rules.list_lag)
+        if self.failure != "outage" and not is_hidden:
             for listener in self.listeners:
                 listener(event)
 
@@ -215,24 +342,40 @@ class MockBroker:
         return [fact for fact in self.plan.facts
                 if (fact["kind"], fact["product"]) == ("split", product) and self.posting_time(fact) <= self.clock.now()]
 
+    def _fee(self, quantity: Decimal, notional: Decimal) -> Decimal:
+        costs = self.plan.backtest["venue"]
+        fee = max(abs(notional) * Decimal(costs["taker_fee"]) + abs(quantity) * Decimal(costs["per_unit"]),
+                  Decimal(costs["per_order_min"]))
+        return min(fee, abs(notional) * Decimal(costs["per_order_share_max"]) or fee)
+
     def _match(self, order: Order) -> None:
         """Fills at the open of the current bar, with the backtest's costs."""
-        bar = self.markets[order.product].trading_bar(self.clock.now())
-        if not bar:
+        now = self.clock.now()
+        bar = self.markets[order.product].trading_bar(now)
+        if not bar or self.halt or order.status != "open" or now < order.matches_at:
+            return
+        if not order.filled and not self._can_afford(order.product, order.quantity):
+            order.status = "rejected"
+            self._emit(order)
             return
         costs, product = self.plan.backtest["venue"], self.plan.products[order.product]
         slippage = (abs(bar.open) * Decimal(costs["slippage"]) / product.tick).to_integral_value(ROUND_CEILING)
         ticks = slippage + costs["half_spread_ticks"] + costs["slippage_ticks"]
         price = bar.open + (ticks * product.tick).copy_sign(order.quantity)
-        notional = order.quantity * price * product.multiplier
-        fee = max(abs(notional) * Decimal(costs["taker_fee"]) + abs(order.quantity) * Decimal(costs["per_unit"]),
-                  Decimal(costs["per_order_min"]))
-        fee = min(fee, abs(notional) * Decimal(costs["per_order_share_max"]) or fee)
+        quantity, unit_value = order.quantity - order.filled, price * product.multiplier
+        if self.rules.fills_in_parts and order.client_id and not order.filled and abs(quantity) >= 3 * product.lot:
+            quantity = quantity / 3 // product.lot * product.lot
+            order.matches_at = now + SECOND
+            self._timers.append((order.matches_at, partial(self._match, order)))
+        charged = self._fee(order.filled, order.filled * unit_value) if order.filled else 0
+        order.filled += quantity
+        odd_fee = ODD_FEE * self.rules.has_odd_amounts
+        fee, notional = self._fee(order.filled, order.filled * unit_value) - charged + odd_fee, quantity * unit_value
         paid = to_cents(notional) if self.rules.rounds_to_cents else notional
         self.cash -= paid + fee
-        self.positions[order.product] += order.quantity
-        order.status = "filled"
-        self.fills.append(Fill(str(len(self.fills) + 1), order, price, fee, self.clock.now(), paid - notional))
+        self.positions[order.product] += quantity
+        order.status = "filled" if order.filled == order.quantity else "open"
+        self.fills.append(Fill(str(len(self.fills) + 1), order, price, fee, now, paid - notional + odd_fee, quantity))
         self._emit(self.fills[-1])
         self._emit(order)
 

@@ -7,11 +7,16 @@ from decimal import Decimal
 from typing import Iterator, NamedTuple
 
 from .broker import CENT, MockBroker
+from .clock import MINUTE
 from .invariants import DIRECTIONS
 from .plan import plain
 from .record import AccountRecord, Signal, Trade
 
 UNKNOWN_CAUSE = "unknown"
+SIZE_LIMITS = {"BUDGET_MISSING", "BUDGET_EXCEEDED", "LIMIT_MISSING", "ORDER_QUANTITY_EXCEEDED", "ORDER_NOTIONAL_EXCEEDED",
+               "POSITION_LIMIT_EXCEEDED", "GROSS_NOTIONAL_EXCEEDED", "LEVERAGE_EXCEEDED", "OPEN_LIMIT_EXCEEDED",
+               "SHORT_NOT_ALLOWED"}
+RECOVERY_TIME = 5 * MINUTE  # after the end of a fault
 
 
 class Difference(NamedTuple):
@@ -20,7 +25,7 @@ class Difference(NamedTuple):
     backtest: str
     live: str
     cause: str
-    unavoidable: bool  # it follows a fault. Otherwise it fails the run.
+    unavoidable: bool  # a fault caused it. Otherwise it fails the run.
 
 
 class Outage(NamedTuple):
@@ -48,6 +53,9 @@ class Comparison:
     def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
         self._diverged: set[str] = set()  # investors
+        self._unexcused: set[str] = set()  # those of them with a difference that no fault caused
+        self._other_capital: set[str] = set()  # investors whose capital a fault has changed
+        self._other_position: set[str] = set()  # subscriptions whose current position a fault has changed
 
     def differences(self) -> list[Difference]:
         return sorted([*self._signals(), *self._fills(), *self._equity()], key=lambda difference: difference.time)
@@ -57,34 +65,100 @@ class Comparison:
         for key in sorted(expected.keys() | actual.keys()):
             time, source, product = key
             if expected.get(key) != actual.get(key):
-                fault = self._fault_between(time, time)
+                fault = self._fault_between(time, time + self.plan.late_bar_wait)
                 cause = f"a catch-up sends only the net signal ({fault})" if fault else self._signal_cause(*key)
                 yield Difference(time, f"signal of {source} in {product}", signal_text(expected.get(key)),
                                  signal_text(actual.get(key)), cause, bool(fault))
 
     def _fills(self) -> Iterator[Difference]:
         expected, actual = self._trades_by_bar(self.backtest), self._trades_by_bar(self.live)
+        self._other_capital.update(command["investor"] for at, command in self.plan.life
+                                   if "investor" in command and self._fault_between(at, at + MINUTE))
+        assigned = [(at, body["subscription"]) for at, body in self.live.events("DriftResolved") if body.get("subscription")]
         for key in sorted(expected.keys() | actual.keys()):
             time, name = key
+            while assigned and assigned[0][0] < time + self.plan.bar_length:
+                self._changed_by_fault(assigned.pop(0)[1])
             wanted, got = expected.get(key, []), actual.get(key, [])
-            if trades_text(wanted) != trades_text(got):
-                cause = self._sizing_cause(wanted[-1], got[-1]) if wanted and got else self._timing_cause(name, time, bool(got))
-                investor = self.plan.subscriptions[name].investor
-                cause = cause or (f"an earlier fill of {investor} differed" if investor in self._diverged else UNKNOWN_CAUSE)
-                self._diverged.add(investor)
-                follows_fault = bool(self._fault_between(self.plan.start, time + self.plan.bar_length))
-                yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, follows_fault)
+            if trades_text(wanted) == trades_text(got):
+                continue
+            investor, denial = self.plan.subscriptions[name].investor, self._limit_denial(name, time)
+            excuse = "" if denial else self._fault_since_signal(name, time)
+            if excuse:
+                self._changed_by_fault(name)
+            elif not denial:
+                excuse = self._inherited(name, wanted, got)
+            cause = denial or excuse or (
+                self._sizing_cause(wanted[-1], got[-1]) if wanted and got else self._timing_cause(name, time, bool(got)))
+            cause = cause or (f"an earlier fill of {investor} differed" if investor in self._diverged else UNKNOWN_CAUSE)
+            self._diverged.add(investor)
+            if not excuse:
+                self._unexcused.add(investor)
+            yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, bool(excuse))
+        for _, name in assigned:
+            self._changed_by_fault(name)
+
+    def _changed_by_fault(self, name: str) -> None:
+        self._other_position.add(name)
+        self._other_capital.add(self.plan.subscriptions[name].investor)
+
+    def _inherited(self, name: str, wanted: list[Trade], got: list[Trade]) -> str:
+        """After a fault, an exit may close another position, and an entry may be in proportion to another capital."""
+        investor, _, product = self.plan.subscriptions[name]
+        (wanted_exit, wanted_entry), (got_exit, got_entry) = self.backtest.exit_and_entry(wanted), self.live.exit_and_entry(got)
+        if wanted and got and {trade.price for trade in wanted} != {trade.price for trade in got}:
+            return ""
+        if wanted_exit != got_exit and name not in self._other_position:
+            return ""
+        if wanted_entry == got_entry:
+            self._other_position.discard(name)
+            return "a fault had changed the position"
+        if investor not in self._other_capital or wanted_entry * got_entry <= 0:
+            return ""
+        expected, actual = (Decimal(record.intents[trades[-1].intent]["virtual_capital"])
+                            for record, trades in ((self.backtest, wanted), (self.live, got)))
+        size = abs(wanted_entry)
+        least, most = sorted((size, size * actual / expected))  # a fixed cap does not follow the capital
+        rounding = 2 * self.plan.products[product].lot + size / 1000
+        if not least - rounding <= abs(got_entry) <= most + rounding:
+            return ""
+        self._other_position.add(name)
+        return f"a fault had changed the capital from {expected:.2f} to {actual:.2f}"
+
+    def _since_signal(self, name: str, time: int) -> tuple[int, int]:
+        """From the signal or the command that a trade in this bar follows, until the bar's end."""
+        investor, source, product = self.plan.subscriptions[name]
+        signal = self.backtest.latest_signal(source, product, time)
+        departures = [at for at, command in self.plan.life
+                      if at <= time and (command["message"], command.get("investor")) == ("CloseInvestor", investor)]
+        return min(departures, default=signal.time if signal else self.plan.start), time + self.plan.bar_length
+
+    def _fault_since_signal(self, name: str, time: int) -> str:
+        return self._fault_between(*self._since_signal(name, time))
+
+    def _limit_denial(self, name: str, time: int) -> str:
+        """A fault does not excuse a limit that binds only live, even while the fault lasts."""
+        since, until = self._since_signal(name, time)
+        expected, actual = ({body["rule"]: body["reason"] for at, body in record.events("IntentReleased")
+                             if since <= at < until and body["intent"].rpartition("#")[0] == name}
+                            for record in (self.backtest, self.live))
+        return next((f"{rule} live: {reason}" for rule, reason in actual.items()
+                     if rule in SIZE_LIMITS and rule not in expected), "")
 
     def _equity(self) -> Iterator[Difference]:
         """A backtest does not round to cents, so the two may differ by what the broker has rounded."""
         rounding = sum(abs(fill.rounding) for fill in self.broker.fills) + sum(
             CENT for posting in self.broker.postings if posting.amount)
         actual = self.live.equity()
+        recipients = {terms["recipient"] for _, body in self.backtest.events("FeeTermsSet") for terms in body["terms"]}
+        fee_rounding = 2 * CENT if recipients and rounding else 0  # a fraction of a cent can tip a fee that is rounded down
         for investor, expected in self.backtest.equity().items():
-            if abs(expected - actual[investor]) > rounding:
-                cause = "the fills differ" if investor in self._diverged else UNKNOWN_CAUSE
-                yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(actual[investor]), cause,
-                                 bool(self.outages) and investor in self._diverged)
+            equity = actual.get(investor, Decimal(0))
+            if abs(expected - equity) > rounding + fee_rounding:
+                payers = {investor, *(actual if investor in recipients else [])}
+                cause = "the fills differ" if payers & (self._diverged | self._other_capital) else UNKNOWN_CAUSE
+                excused = bool(payers & self._other_capital) and not payers & self._unexcused
+                yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}
@@ -117,9 +191,7 @@ class Comparison:
     def _timing_cause(self, name: str, time: int, traded_live: bool) -> str:
         _, source, product = self.plan.subscriptions[name]
         signal = self.backtest.latest_signal(source, product, time)
-        since, until = signal.time if signal else self.plan.start, time + self.plan.bar_length
-        if fault := self._fault_between(since, until):
-            return fault
+        since, until = self._since_signal(name, time)
         if signal != self.live.latest_signal(source, product, time):
             return "the signals differ"
         for record, side in [(self.backtest, "in the backtest")] * traded_live + [(self.live, "live")]:
@@ -131,6 +203,6 @@ class Comparison:
         return ""
 
     def _fault_between(self, since: int, until: int) -> str:
-        slack = self.plan.bar_length // 2
+        recovery = min(RECOVERY_TIME, 2 * self.plan.bar_length)
         return next((f"fault: {outage.fault}" for outage in self.outages
-                     if outage.began < until + slack and since < outage.ended + slack), "")
+                     if outage.began < until and since < outage.ended + recovery), "")

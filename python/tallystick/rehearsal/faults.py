@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 import shutil
 import uuid
 from random import Random
@@ -26,20 +25,10 @@ def settle_held_order(stack: Stack, random: Random) -> None:
     stack.broker.release_order(lost=random.random() < 0.5)
 
 
-def resolve_orders_in_doubt(stack: Stack) -> None:
-    """Does what the status tells an operator to do."""
-    stack.settle()
-    problems = stack.request("health")["accounts"][0]["hosted"]["problems"]
-    orders = {order for problem in problems if problem["code"] == "PRODUCT_STUCK"
-              for order in re.findall(r"order (\w+):", problem["text"])}
-    if orders:
-        stack.broker_process.kill()
-    stack.broker.unknown_order = None
-    for order in orders:
-        stack.operate("broker", "resolve", order, "--config", "broker.yaml", "--by", "rehearsal", "--reason",
-                      "the broker never received it", data=stack.broker_directory)
-    if orders:
-        stack.start()
+def next_open(stack: Stack, product: str) -> int:
+    """The time until just after it, or zero in an open market."""
+    market, now = stack.broker.markets[product], stack.broker.clock.now()
+    return 0 if market.is_open(now) else (market.next_change(now) or now) - now + SECOND
 
 
 def kill_node(stack: Stack, random: Random) -> Durations:
@@ -50,15 +39,14 @@ def kill_node(stack: Stack, random: Random) -> Durations:
 
 
 def kill_broker_process(stack: Stack, random: Random) -> Durations:
-    stack.broker_process.kill()
+    stack.crash_broker_process()
     settle_held_order(stack, random)
     yield short_or_long(stack, random)
     stack.start()
 
 
 def kill_adapter_and_strategy_programs(stack: Stack, random: Random) -> Durations:
-    stack.broker_process.kill_children()
-    stack.node.kill_children()
+    stack.kill_adapter_and_strategy_programs()
     settle_held_order(stack, random)
     yield SECOND
 
@@ -89,7 +77,7 @@ def sleep(stack: Stack, random: Random) -> Durations:
 def delete_broker_directory(stack: Stack, random: Random) -> Durations:
     if random.random() < 0.5:
         stack.node.kill()
-    stack.broker_process.kill()
+    stack.stop_broker_process()
     shutil.rmtree(stack.broker_directory)
     settle_held_order(stack, random)
     yield short_or_long(stack, random)
@@ -97,12 +85,12 @@ def delete_broker_directory(stack: Stack, random: Random) -> Durations:
 
 
 def restore_old_broker_directory(stack: Stack, random: Random) -> Durations:
-    stack.broker_process.kill()
+    stack.stop_broker_process()
     copy = shutil.copytree(stack.broker_directory, stack.directory / "broker-copy")
     settle_held_order(stack, random)
     stack.start()
     yield int(random.uniform(0.5, 3) * stack.broker.plan.bar_length)
-    stack.broker_process.kill()
+    stack.stop_broker_process()
     shutil.rmtree(stack.broker_directory)
     shutil.move(copy, stack.broker_directory)
     stack.start()
@@ -119,8 +107,6 @@ def move_to_another_machine(stack: Stack, random: Random) -> Durations:
     stack.start()
     yield 3 * MINUTE
     stack.broker.release_order(lost=False)
-    if not stack.broker.rules.late_orders:  # the previous fault may have lost a request
-        resolve_orders_in_doubt(stack)
 
 
 def lose_message(stack: Stack, random: Random) -> Durations:
@@ -145,7 +131,7 @@ def command(stack: Stack, message: str, **fields: object) -> list[Json]:
 
 def halt(stack: Stack, random: Random) -> Durations:
     """If it names one investor, the others' shares of an open order are sent again."""
-    investor = random.choice(list(stack.broker.plan.subscriptions.values())).investor
+    investor = random.choice(list(stack.broker.plan.deposits))
     scope = {"scope": {"kind": "investor", "name": investor}} if random.random() < 0.5 else {}
     command(stack, "HaltTrading", reason="drill", **scope)
     stack.is_halted = True
@@ -174,7 +160,47 @@ def leave_order_unknown(stack: Stack, random: Random) -> Durations:
     stack.broker.unknown_order = stack.broker.held_order
     stack.broker.release_order(lost=True)
     yield int(random.uniform(1.5, 4) * stack.broker.plan.bar_length)
-    resolve_orders_in_doubt(stack)
+
+
+def process_order_late(stack: Stack, random: Random) -> Durations:
+    """The request times out, and the broker executes it after the account's first lookups have found nothing."""
+    delay = random.randint(20, 50) * SECOND if stack.broker.rules.has_grace_time else SECOND
+    stack.broker.release_order(lost=False, delay=delay)
+    yield delay
+
+
+def list_order_late(stack: Stack, random: Random) -> Durations:
+    """The request times out, but is executed. For a while, only the position shows that."""
+    lag = random.randint(20, 50) * SECOND if stack.broker.rules.has_grace_time else SECOND
+    stack.broker.release_order(lost=False, lag=lag)
+    yield lag
+
+
+def halt_the_market(stack: Stack, random: Random) -> Durations:
+    """The broker does not announce it."""
+    stack.broker.halt = random.choice(["refused", "rest", "rest"])
+    stack.broker.release_order(lost=False)
+    yield next_open(stack, stack.broker.held_order.product) + 8 * MINUTE
+    stack.broker.halt = ""
+    stack.broker.advance_to(stack.broker.clock.now())
+
+
+def exit_by_hand(stack: Stack, random: Random) -> Durations:
+    """The machine is off, usually across an exit signal, and somebody closes one subscription's position at the broker."""
+    held = {name: position for name, position in stack.positions().items() if position}
+    fills, postings = len(stack.broker.fills), len(stack.broker.postings)
+    is_settled = not stack.broker.open_orders() and not stack.request("health")["accounts"][0]["hosted"]["problems"]
+    stack.kill()
+    yield 20 * SECOND
+    if held and is_settled:
+        name = random.choice(sorted(held))
+        product = stack.subscriptions[name].product
+        yield next_open(stack, product)
+        if stack.broker.can_fill(product) and (fills, postings) == (len(stack.broker.fills), len(stack.broker.postings)):
+            stack.hand_trades[product] = name
+            stack.broker.trade_by_hand(product, -held[name])
+            yield 5 * SECOND
+    stack.start()
 
 
 class Fault(NamedTuple):
@@ -187,18 +213,23 @@ class Fault(NamedTuple):
         return self.inject.__name__.replace("_", " ") + (f", during an order's {self.trigger}" if self.trigger else "")
 
 
+AT_EXITS: list[Injection] = [process_order_late, list_order_late, halt_the_market, exit_by_hand]
 KINDS: list[Injection] = [
     kill_node, kill_broker_process, kill_adapter_and_strategy_programs, stay_off, stay_off_for_five_bars, sleep,
     delete_broker_directory, delete_broker_directory, restore_old_broker_directory, move_to_another_machine, lose_message,
-    return_429, return_503, halt, halt_and_enter_late, leave_order_unknown]
+    return_429, return_503, halt, halt_and_enter_late, leave_order_unknown, *AT_EXITS, *AT_EXITS]
 OUTAGES: list[Injection] = [stay_off, sleep, kill_node, kill_broker_process, delete_broker_directory, return_503]
 
 
-def draw_faults(random: Random, count: int, closes: list[int], signals: list[int]) -> list[Fault]:
+def draw_faults(random: Random, count: int, closes: list[int], signals: list[int], exits: list[int]) -> list[Fault]:
     """Most faults begin within seconds of a signal, because they matter most there."""
     faults = []
     for _ in range(count if closes else 0):
         inject = random.choice(KINDS)
+        if inject in AT_EXITS:
+            close = random.choice(exits if exits and random.random() < 0.8 else signals or closes)
+            faults.append(Fault(inject, close - SECOND, "" if inject is exit_by_hand else "request"))
+            continue
         close = random.choice(signals if signals and random.random() < 0.8 else closes)
         trigger = random.choice(["request", "response"]) if inject is lose_message or random.random() < 0.4 else ""
         trigger = "request" if inject is leave_order_unknown else trigger

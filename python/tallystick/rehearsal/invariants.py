@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Iterator
 
-from .broker import MockBroker
-from .plan import Json, plain
+from .broker import ODD_BALANCE, MockBroker
+from .plan import Json, Plan, plain, subscriptions_of
 from .record import AccountRecord
-from .stack import ACCOUNT, Stack
+from .stack import Stack
 
 DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
 # The mock broker rejects no valid order for good, so a rejection is temporary too.
@@ -25,29 +25,47 @@ class Violation:
     detail: str = field(default="", compare=False)  # may change while the violation lasts
 
 
+def alarms_in(health: Json) -> list[Json]:
+    """The problems and tasks that keep the status from being green."""
+    account = health["accounts"][0]["hosted"]
+    return [row for row in (*account["problems"], *account.get("tasks", []), *health.get("problems", []))
+            if row["severity"] != "info"]
+
+
 class Observation:
     """The running account as an operator would see it."""
 
-    def __init__(self, stack: Stack) -> None:
-        self.time = stack.broker.clock.now()
-        self.problems: list[Json] = stack.request("health")["accounts"][0]["hosted"]["problems"]
+    def __init__(self, stack: Stack, previous: Observation | None) -> None:
+        self.time, self.journal_end = stack.broker.clock.now(), stack.journal_end()
+        health = stack.request("health")
+        self.problems: list[Json] = health["accounts"][0]["hosted"]["problems"]
+        self.tasks: list[Json] = health["accounts"][0]["hosted"].get("tasks", [])
+        self.alarms = alarms_in(health)
         self.strategies: list[Json] = stack.request("strategies")["strategies"]
-        self.mismatches: dict[str, Json] = {row["subscription"]: row for row in stack.request("mismatches")["mismatches"]}
-        self.positions = {name: Decimal(stack.request("state", shard=ACCOUNT, entity=f"subscription/{name}")["state"]["position"])
-                          for name in stack.broker.plan.subscriptions}
-        # A strategy that lacks history is warming up in the backtest too. The other problems must not delay any other exit.
-        self._expected = {"STRATEGY_WARMING_UP", *(["TRADING_HALTED"] if stack.is_halted else []),
-                          *(["ORDER_IN_DOUBT", "PRODUCT_STUCK"] if stack.broker.unknown_order else [])}
+        self.mismatches: dict[str, Json]
+        self.positions: dict[str, Decimal]
+        if previous and previous.journal_end == self.journal_end:
+            self.mismatches, self.positions = previous.mismatches, previous.positions
+        else:
+            self.mismatches = {row["subscription"]: row for row in stack.request("mismatches")["mismatches"]}
+            self.positions = stack.positions()
+        self.has_drawdown_halt = any(row["code"] == "TRADING_HALTED" and "--reset-peak" in row["remedy"] for row in self.problems)
+        # A strategy that lacks history is warming up in the backtest too, and the comparison judges a missed entry. The other
+        # problems must not delay any other exit.
+        self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
+                         *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
+                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "EXIT_OVERDUE", "ENTRY_DELAYED"]
+                           if stack.broker.unknown_order else [])}
 
     @property
     def has_caught_up(self) -> bool:
-        return all(problem["code"] in self._expected for problem in self.problems)
+        return all(problem["code"] in self.expected for problem in self.problems)
 
 
 def check_running_account(seen: Observation, stack: Stack, backtest: AccountRecord, overdue: bool) -> Iterator[Violation]:
     """The account may lag only while its status says so. `overdue`: it has had enough time to recover from the last fault."""
     broker = stack.broker
-    if not seen.problems and (broker.failure or not stack.broker_process.running):
+    if not seen.problems and not stack.reaches_broker:
         yield Violation("green status", "the status is green although no order can reach the broker")
         return
     if not seen.problems and (stack.is_halted or broker.unknown_order):
@@ -56,13 +74,14 @@ def check_running_account(seen: Observation, stack: Stack, backtest: AccountReco
         if not overdue:
             return
         for problem in seen.problems:
-            yield Violation("recovery", f"the status shows {problem['code']}", problem["text"])
-    if broker.failure or not stack.broker_process.running:
+            if problem["code"] not in seen.expected:
+                yield Violation("recovery", f"the status shows {problem['code']}", problem["text"])
+    if not stack.reaches_broker:
         return
     yield from check_strategies(seen, broker, backtest)
-    yield from check_positions(seen, broker, backtest)
+    yield from check_positions(seen, stack, backtest)
     for product, held in broker.positions.items():
-        booked = sum((seen.positions[name] for name, row in broker.plan.subscriptions.items() if row.product == product),
+        booked = sum((seen.positions[name] for name, row in stack.subscriptions.items() if row.product == product),
                      Decimal(0))
         if booked != held:
             yield Violation("books", f"the subscriptions hold {plain(booked)} {product}, but the broker has {plain(held)}")
@@ -86,18 +105,21 @@ def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRec
                                             f"{DIRECTIONS[direction]} in the backtest")
 
 
-def check_positions(seen: Observation, broker: MockBroker, backtest: AccountRecord) -> Iterator[Violation]:
+def check_positions(seen: Observation, stack: Stack, backtest: AccountRecord) -> Iterator[Violation]:
     evaluated = {strategy["strategy"]: strategy.get("moment", 0) for strategy in seen.strategies}
-    for name, (_, source, product) in broker.plan.subscriptions.items():
+    broker = stack.broker
+    for name, (investor, source, product) in stack.subscriptions.items():
         signal, position = backtest.latest_signal(source, product, evaluated[source]), seen.positions[name]
-        direction = signal.direction if signal else 0
-        if position.compare(0) == direction:
+        direction = signal.direction if signal and investor not in stack.departed else 0
+        if position.compare(0) == direction or (position and broker.is_too_small(product, position)):
             continue
         text = f"{name} holds {plain(position)} {product}, but {source} is {DIRECTIONS[direction]}"
         is_blocked = broker.unknown_order and broker.unknown_order.product == product
-        listed, is_open = seen.mismatches.get(name, {}), broker.markets[product].trading_bar(seen.time) and not is_blocked
+        listed, is_open = seen.mismatches.get(name, {}), broker.can_fill(product) and not is_blocked
         if position and is_open:
             yield Violation("lost exit", f"{text}, and the market is open")
+        elif investor in stack.departed:
+            continue
         elif not listed.get("reason"):
             yield Violation("position", f"{text}, and it is not listed with a reason")
         elif listed["status"] == "working" and is_open and not broker.open_orders():
@@ -109,7 +131,11 @@ def check_positions(seen: Observation, broker: MockBroker, backtest: AccountReco
 def check_halts(live: AccountRecord) -> Iterator[Violation]:
     """A signal from before the resume causes no entry after the halt. An order that was already sent may still fill."""
     signalled = {body["key"]: at for at, body in live.events("SignalReceived", "LateEntryGranted")}
-    for (began, halt), (ended, _) in zip(live.events("TradingHalted"), live.events("TradingRearmed")):
+    for began, halt in live.events("TradingHalted"):
+        ended = next((at for at, rearmed in live.events("TradingRearmed")
+                      if at >= began and rearmed.get("scope") == halt.get("scope")), None)
+        if ended is None or halt.get("until"):  # entries wait for a halt that ends by itself
+            continue
         investor = halt.get("scope", {}).get("name")
         for at, intent in live.events("IntentCreated"):
             if at > began and signalled.get(intent["signal"], ended) < ended and investor in (None, "", intent["investor"]):
@@ -118,9 +144,23 @@ def check_halts(live: AccountRecord) -> Iterator[Violation]:
                     yield Violation("halt", f"intent {intent['intent']} entered although a halt had cancelled its signal")
 
 
-def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
+def check_entry_costs(live: AccountRecord, plan: Plan, outages: list[tuple[int, int]]) -> Iterator[Violation]:
+    """An unleveraged entry is paid from its own capital, unless a fault lets the price move while its order is open."""
+    unleveraged = {name for command in plan.commands if Decimal(command["terms"]["leverage_max"]) <= 1
+                   for name in subscriptions_of(command)}
+    for at, intent in live.events("IntentCreated"):
+        trades = [trade for trade in live.trades if trade.intent == intent["intent"] and trade.subscription in unleveraged]
+        if not trades or Decimal(intent["close"]) or any(began < trades[-1].time and at < ended for began, ended in outages):
+            continue
+        cost = sum(trade.quantity * trade.price for trade in trades) * plan.products[intent["product"]].multiplier
+        if cost > Decimal(intent["virtual_capital"]):
+            yield Violation("overspent",
+                            f"intent {intent['intent']} cost {cost:.2f}, with a capital of {intent['virtual_capital']}")
+
+
+def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
     yield from check_halts(live)
-    for client_id, count in Counter(order.client_id for order in broker.orders).items():
+    for client_id, count in Counter(order.client_id for order in broker.orders if order.client_id).items():
         if count > 1:
             yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")
     traded: defaultdict[str, Decimal] = defaultdict(Decimal)
@@ -130,18 +170,20 @@ def check_final_books(live: AccountRecord, broker: MockBroker) -> Iterator[Viola
         wanted = Decimal(live.intents[intent]["close"]) + Decimal(live.intents[intent]["open"])
         if abs(quantity) > abs(wanted):
             yield Violation("doubled order", f"intent {intent} asked for {plain(wanted)}, but traded {plain(quantity)}")
-    executed = Counter((fill.order.product, fill.order.quantity, fill.price) for fill in broker.fills)
+    executed = Counter((fill.order.product, fill.quantity, fill.price) for fill in broker.fills if fill.order.client_id)
     booked = Counter((body["batch"].rpartition("#")[0], Decimal(body["quantity"]), Decimal(body["price"]))
                      for _, body in live.events("FillSplit"))
     for fills, text in ((executed - booked, "belongs to no investor"), (booked - executed, "did not happen at the broker")):
         for product, quantity, price in fills:
             yield Violation("books", f"the fill of {plain(quantity)} {product} at {plain(price)} {text}")
+    true_losses = {body["subscription"] for _, body in backtest.events("LossLimitReached")}
     for _, body in live.events("LossLimitReached"):
-        yield Violation("books", f"{body['subscription']} was closed for a loss, at an equity of {body['equity']}")
+        if body["subscription"] not in true_losses:
+            yield Violation("books", f"{body['subscription']} was closed for a loss, at an equity of {body['equity']}")
     totals = live.statement["conservation"]
     if not totals["holds"]:
         yield Violation("books", f"the investors' books differ from the account's by {totals['difference']}")
-    if Decimal(totals["account_cash"]) != broker.cash:
+    if abs(Decimal(totals["account_cash"]) - broker.cash) > 2 * ODD_BALANCE * broker.rules.has_odd_amounts:
         yield Violation("books", f"the account has {totals['account_cash']} in cash, but the broker has {plain(broker.cash)}")
     for drift in live.statement["drifts"]:
         yield Violation("books", f"reconciliation break {drift['drift']} is open",

@@ -32,6 +32,14 @@ class Product(NamedTuple):
     multiplier: Decimal
 
 
+class SizeLimits(NamedTuple):
+    """Of one order at the broker. Zero is no limit."""
+    min_quantity: Decimal = Decimal(0)
+    max_quantity: Decimal = Decimal(0)
+    min_notional: Decimal = Decimal(0)
+    max_notional: Decimal = Decimal(0)
+
+
 class Subscription(NamedTuple):
     investor: str
     source: str
@@ -42,12 +50,28 @@ def plain(number: Decimal) -> str:
     return f"{number.normalize() + 0:f}"
 
 
+def subscriptions_of(command: Json) -> dict[str, Subscription]:
+    """The active subscriptions that the command adds."""
+    if command["message"] not in ("AddSubscription", "AddGroup") or not command["terms"]["active"]:
+        return {}
+    return {command.get("subscription") or f"{command['group']}.{product}":
+            Subscription(command["investor"], command["source"], product)
+            for product in command.get("products") or [command["product"]]}
+
+
 class Plan:
     def __init__(self, directory: Path) -> None:
         plan = json.loads((directory / "plan.json").read_bytes())
         self.directory = directory.resolve()
         self.backtest: Json = json.loads((directory / "backtest/configuration.json").read_bytes())
         self.profile: Json = plan["profile"]
+        self.of_account: bool = plan["of_account"]
+        self.allows_short: bool = plan["allows_short"]
+        self.allows_credit: bool = plan["allows_credit"]
+        self.has_quotes: bool = plan["has_quotes"]
+        self.sizes = {product: SizeLimits(*map(Decimal, sizes)) for product, sizes in plan["sizes"].items()}
+        self.settings: list[Json] = plan["settings"]  # commands
+        self.life: list[tuple[int, Json]] = plan["life"]  # commands, each after a bar's close
         self.start: int = plan["start"]
         self.bar_length: int = plan["bar_length"]
         self.timeframe: str = self.backtest["timeframe"]
@@ -72,11 +96,8 @@ class Plan:
                                     Decimal(row["contract_size"]) or Decimal(row["multiplier"]))
             for row in self.product_terms}
         self.subscriptions: dict[str, Subscription] = {}
-        for command in self.commands:
-            for product in command.get("products") or [command["product"]]:
-                name = command.get("subscription") or f"{command['group']}.{product}"
-                if command["terms"]["active"]:
-                    self.subscriptions[name] = Subscription(command["investor"], command["source"], product)
+        for command in [*self.commands, *(command for _, command in self.life)]:
+            self.subscriptions.update(subscriptions_of(command))
         self._refuse_unsupported()
 
     def _refuse_unsupported(self) -> None:

@@ -114,9 +114,6 @@ class Program:
             self.process.wait()
         self.process, self.frozen = None, False
 
-    def kill_children(self) -> None:
-        send_signal(self.children(), signal.SIGKILL)
-
     def freeze(self, frozen: bool) -> None:
         self.frozen = frozen
         send_signal(self.pids(), signal.SIGSTOP if frozen else signal.SIGCONT)

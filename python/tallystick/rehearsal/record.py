@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import subprocess
 from decimal import Decimal
+from functools import cached_property
 from pathlib import Path
 from typing import Iterator, NamedTuple
 
@@ -12,7 +13,7 @@ from .plan import Json, Plan, RehearsalError
 from .processes import TIMEOUT_SECONDS
 
 EXIT_DIFFERS = 6
-TOPICS = ["strategy.*", "order.*", "risk.*", "pnl.*"]
+TOPICS = ["strategy.*", "order.*", "risk.*", "pnl.*", "system.drift"]
 
 
 class Signal(NamedTuple):
@@ -54,6 +55,7 @@ class AccountRecord:
         self.trades = [Trade(body.get("at", at), row["intent"], Decimal(row["quantity"]),
                              Decimal(body.get("mid") or body["price"]))
                        for at, body in self.events("FillSplit", "InternalNettingSettled") for row in body["rows"]]
+        self.filled_orders = len({body["batch"] for _, body in self.events("FillSplit")})
         self.intents = {body["intent"]: body for _, body in self.events("IntentCreated")}
 
     def events(self, *messages: str) -> Iterator[tuple[int, Json]]:
@@ -62,17 +64,39 @@ class AccountRecord:
     def equity(self) -> dict[str, Decimal]:
         return {row["investor"]: Decimal(row["virtual_capital"]) for row in self.statement["investors"]}
 
+    def exit_and_entry(self, trades: list[Trade]) -> tuple[Decimal, Decimal]:
+        """The signed quantities that these trades closed and opened."""
+        closed = opened = Decimal(0)
+        for intent in {trade.intent for trade in trades}:
+            traded = sum((trade.quantity for trade in trades if trade.intent == intent), Decimal(0))
+            part = min(traded, Decimal(self.intents[intent]["close"]), key=Decimal.copy_abs)
+            closed, opened = closed + part, opened + traded - part
+        return closed, opened
+
     def latest_signal(self, source: str, product: str, time: int) -> Signal | None:
         return next((signal for signal in reversed(self.signals)
                      if (signal.source, signal.product) == (source, product) and signal.time <= time), None)
 
 
 class BacktestRecord(AccountRecord):
-    def __init__(self, programs: Path, plan: Plan) -> None:
-        data = plan.directory / "backtest-account"
-        run_tally(programs, ["journal", "import", "backtest/journal"], data)
+    def __init__(self, programs: Path, plan: Plan, folder: str = "backtest") -> None:
+        data = plan.directory / f"{folder}-account"
+        run_tally(programs, ["journal", "import", f"{folder}/journal"], data)
         super().__init__(programs, data)
-        self.plan = plan
+        self.programs, self.plan = programs, plan
+
+    @cached_property
+    def plain(self) -> BacktestRecord:
+        """The backtest without the account's limits, the broker's terms and the guest."""
+        return BacktestRecord(self.programs, self.plan, "plain")
+
+    def entry_time(self, name: str, now: int) -> int | None:
+        """When the subscription enters on the signal that is the latest at `now`."""
+        _, source, product = self.plan.subscriptions[name]
+        signal = self.latest_signal(source, product, now)
+        return next((trade.time for trade in self.trades
+                     if trade.subscription == name and trade.quantity and Decimal(self.intents[trade.intent]["open"])
+                     and self.latest_signal(source, product, trade.time) == signal), None)
 
     def equity(self) -> dict[str, Decimal]:
         """At the last closes. A backtest's journal has only the prices that a decision needed."""

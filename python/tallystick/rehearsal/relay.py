@@ -8,7 +8,8 @@ import sys
 
 def relay(path: str) -> None:
     with socket.socket(socket.AF_UNIX) as server:
-        server.connect(path)
+        os.chdir(os.path.dirname(path))  # the whole path may be too long for an address
+        server.connect(os.path.basename(path))
         while True:
             for source in select.select([0, server.fileno()], [], [])[0]:
                 data = os.read(source, 1 << 16)

@@ -13,19 +13,21 @@ from typing import Callable
 from .adapter import Adapter
 from .broker import MockBroker
 from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
-from .comparison import Comparison, Outage
+from .comparison import RECOVERY_TIME, Comparison, Outage
 from .faults import Durations, Fault, draw_faults, with_outage_across_split
-from .invariants import Observation, Violation, check_final_books, check_running_account
+from .green_status import PositionWatch
+from .invariants import Observation, Violation, check_entry_costs, check_final_books, check_running_account
+from .life import Life, submit_with_money
+from .operator_calls import Operator
 from .plan import RehearsalError, plain
 from .record import AccountRecord, BacktestRecord
-from .report import Report
+from .report import Report, Result
 from .stack import Stack
 
 BAR_DELAYS = (200 * MILLISECOND, 2 * SECOND)
 # After an event the clock advances by these steps, until the account is at rest.
 TICKS = [int(seconds * SECOND) for seconds in [1.2] * 6 + [3] * 4 + [6] * 6 + [15] * 4 + [60] * 10]
 REACTION_TIME = 40 * SECOND  # a violation counts if it lasts this long
-RECOVERY_TIME = 5 * MINUTE  # after the end of a fault
 FAULT_FREE_STEPS = 4  # at the end, so that the account can catch up
 
 
@@ -36,7 +38,7 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
     broker = MockBroker(plan, ShiftedClock(report.directory / "clock", plan.start + 10 * SECOND), adapter.rules)
     with ExitStack() as cleanup:
         cleanup.callback(broker.release_order, lost=True)
-        stack = Stack(programs, report.directory, broker, adapter, cleanup)
+        stack = Stack(programs, report.directory, broker, adapter, cleanup, as_service=plan.of_account)
         open_account(stack)
         try:
             Run(stack, backtest, report, faults).play()
@@ -44,9 +46,14 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
         except RehearsalError as error:
             report.add(broker.clock.now(), Violation("process", str(error)))
             return report
-    for violation in check_final_books(live, broker):
+    for violation in check_final_books(live, backtest, broker):
         report.add(plan.end, violation)
-    report.signals, report.fills = len(live.signals), len(broker.fills)
+    if plan.of_account and plan.has_quotes:
+        for violation in check_entry_costs(live, plan, [(outage.began, outage.ended) for outage in report.outages]):
+            report.add(plan.end, violation)
+    report.signals, report.fills = len(live.signals), sum(bool(order.filled and order.client_id) for order in broker.orders)
+    report.results = {name: Result.of(record, plan)
+                      for name, record in (("live", live), ("backtest", backtest), ("plain_backtest", backtest.plain))}
     report.differences = Comparison(backtest, live, broker, report.outages).differences()
     return report
 
@@ -55,9 +62,9 @@ def open_account(stack: Stack) -> None:
     stack.start()
     stack.settle()
     for number, (investor, amount) in enumerate(stack.broker.plan.deposits.items()):
-        stack.submit({"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor, "amount": plain(amount)})
-        stack.broker.cash += amount
-    for command in stack.broker.plan.commands:
+        submit_with_money(stack, {"message": "DepositFunds", "key": f"deposit-{number}", "investor": investor,
+                                  "amount": plain(amount)})
+    for command in stack.broker.plan.commands + stack.broker.plan.settings:
         stack.submit(command)
 
 
@@ -67,11 +74,18 @@ class Run:
         self.plan, self.now, self.random = backtest.plan, stack.broker.clock.now, Random(report.seed)
         self._agenda: list[tuple[int, int, Callable[[], None] | None]] = []
         self._sequence = itertools.count()
+        self._life, self._operator = Life(stack), Operator(stack, backtest, report.calls)
+        self._positions = PositionWatch(stack, backtest, report.days_out_of_position)
+        self._seen: Observation | None = None
         self._schedule_market()
+        for moment in {moment for moment, _ in self._life.due}:
+            self._schedule(moment)
         closes = [step + self.plan.bar_length for step in self.plan.steps[:-FAULT_FREE_STEPS]]
         self._faults_end = max(closes, default=0) + self.plan.bar_length // 2
-        self._faults = draw_faults(self.random, faults, closes,
-                                   [signal.time for signal in backtest.signals if signal.time < self._faults_end])
+        signals = [signal for signal in backtest.signals if signal.time < self._faults_end]
+        exits = [signal.time for signal in signals
+                 if (previous := backtest.latest_signal(signal.source, signal.product, signal.time - 1)) and previous.direction]
+        self._faults = draw_faults(self.random, faults, closes, [signal.time for signal in signals], exits)
         self._faults = with_outage_across_split(self._faults, Random(f"split {report.seed}"), self.broker, self._faults_end)
         self._armed: Fault | None = None
         self._recovered_by: int | None = 0  # None while a fault lasts
@@ -88,6 +102,9 @@ class Run:
             if not self._agenda:
                 self._recovered_by = 0
             self._watch()
+            check = self._positions.next_check(self.now())
+            if check and self._agenda and check < self._agenda[0][0]:
+                self._schedule(check)
 
     def _schedule(self, moment: int, action: Callable[[], None] | None = None) -> None:
         heapq.heappush(self._agenda, (moment, next(self._sequence), action))
@@ -160,7 +177,7 @@ class Run:
             self._settle()
             if not self.stack.node.running:
                 return
-            seen = Observation(self.stack)
+            seen = self._seen = Observation(self.stack, self._seen)
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
             with self.broker.lock:
                 first_seen = {violation: first_seen.get(violation, seen.time)
@@ -169,11 +186,30 @@ class Run:
             for violation, since in first_seen.items():
                 if seen.time - since >= REACTION_TIME:
                     self.report.add(since, violation)
-            recovering = self._recovered_by is not None and not overdue and not seen.has_caught_up
-            if not first_seen and not recovering and not self._awaits_entry(seen) and journal_end == self.stack.journal_end():
+            self._attend(seen)
+            recovering = self._recovered_by is not None and ((not overdue and not seen.has_caught_up) or self._operator.is_busy)
+            is_busy = first_seen or recovering or self.broker.is_busy or self._awaits_entry(seen)
+            if not is_busy and journal_end == self.stack.journal_end():
                 return
+
+    def _attend(self, seen: Observation) -> None:
+        """Nobody looks after the account while a fault lasts."""
+        violations = list(self._positions.check(seen))
+        if self._recovered_by is not None:
+            is_recent = self.report.outages and seen.time < self._consequences_end(self.report.outages[-1].ended)
+            violations += self._operator.attend(seen, f"fault: {self.report.outages[-1].fault}" if is_recent else "")
+            if seen.has_caught_up:
+                self._life.go_on(seen.tasks)
+        for violation in violations:
+            self.report.add(seen.time, violation)
+
+    def _consequences_end(self, ended: int) -> int:
+        """An order that a fault has delayed may wait for the next open."""
+        opens = [market.next_change(ended) or ended for market in self.broker.markets.values() if not market.is_open(ended)]
+        return max([ended, *opens]) + 2 * RECOVERY_TIME
 
     def _awaits_entry(self, seen: Observation) -> bool:
         return self._recovered_by is not None and any(
-            row["status"] != "missed" and self.broker.markets[row["product"]].trading_bar(seen.time)
+            row["status"] != "missed" and row["rule"] != "DAILY_LOSS_PAUSE"
+            and self.broker.markets[row["product"]].trading_bar(seen.time)
             for row in seen.mismatches.values())

@@ -5,15 +5,18 @@ from __future__ import annotations
 import json
 import os
 import shutil
+import signal
+import subprocess
 import time
 from contextlib import ExitStack, closing
+from decimal import Decimal
 from pathlib import Path
 from typing import Any, Callable
 
 from .adapter import Adapter
 from .broker import MockBroker
-from .plan import Json, RehearsalError, plain
-from .processes import TIMEOUT_SECONDS, ControlClient, Program, Threads, reserve_port
+from .plan import Json, RehearsalError, Subscription, plain, subscriptions_of
+from .processes import TIMEOUT_SECONDS, ControlClient, Program, Threads, reserve_port, send_signal
 from .record import run_tally
 
 ACCOUNT = "rehearsal"
@@ -36,7 +39,8 @@ def strategy_setting(strategy: Json, directory: Path) -> Json:
         directory.mkdir(exist_ok=True)
         file = directory / file.name
         file.write_text(json.dumps(edited, indent=1))
-    return {"file": str(file), "bind": strategy["bind"], "parameters": {row["name"]: row["value"] for row in used["parameters"]}}
+    return {"file": str(file), "bind": strategy["bind"], "entryExpiryBars": strategy["entry_expiry_bars"],
+            "parameters": {row["name"]: row["value"] for row in used["parameters"]}}
 
 
 def merged_by_name(strategies: list[Json]) -> list[Json]:
@@ -52,10 +56,14 @@ def merged_by_name(strategies: list[Json]) -> list[Json]:
 
 
 class Stack:
-    def __init__(self, programs: Path, directory: Path, broker: MockBroker, adapter: Adapter, cleanup: ExitStack) -> None:
+    """With `as_service`, tallyd runs the broker process, as in an account from `tally init`."""
+
+    def __init__(self, programs: Path, directory: Path, broker: MockBroker, adapter: Adapter, cleanup: ExitStack,
+                 as_service: bool = False) -> None:
         self.directory, self.broker, self.adapter, self._cleanup = directory, broker, adapter, cleanup
-        self._programs = programs
-        self.node_directory, self.broker_directory = directory / "node", directory / "broker"
+        self._programs, self.as_service = programs, as_service
+        self.node_directory = directory / "node"
+        self.broker_directory = (self.node_directory / "service" / ACCOUNT if as_service else directory) / "broker"
         self.environment = {**os.environ, "TALLY_CLOCK_FILE": str(broker.clock.file)}
         self._threads = cleanup.enter_context(closing(Threads()))
         self._external = cleanup.enter_context(adapter.serve(broker, directory))
@@ -63,6 +71,10 @@ class Stack:
         self._strategies = [strategy_setting(strategy, directory / f"strategy-{number}")
                             for number, strategy in enumerate(merged_by_name(broker.plan.strategies), 1)]
         self.is_halted = False
+        self.subscriptions: dict[str, Subscription] = {}  # those that were added so far
+        self.departed: set[str] = set()  # investors
+        self.hand_trades: dict[str, str] = {}  # by product, the subscription for which somebody last traded by hand
+        self._broker_restarts = 0
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
                             directory / "node.log", self.environment, self._threads)
         self.broker_process = Program([str(programs / "tally"), "broker", "external", "--config", "broker.yaml", "--data",
@@ -78,28 +90,37 @@ class Stack:
         address = f"127.0.0.1:{self._cleanup.enter_context(reserve_port()).getsockname()[1]}"
         products = [{"product": name, **{key: plain(value) for key, value in terms._asdict().items()}}
                     for name, terms in plan.products.items()]
-        profile = {
+        venue = {key: value for key, value in plan.profile.get("venue", {}).items() if key != "address"}
+        profile: Json = {
             **{section: plan.profile[section] for section in PROFILE_SECTIONS if section in plan.profile},
             "account": {**plan.profile["account"], "account": ACCOUNT, "currency": plan.currency},
-            "clock": "live", "venue": {**plan.profile["venue"], "venue": "mock", "address": address},
+            "clock": "live", "venue": {**venue, "venue": "mock"},
             "products": products, "strategies": self._strategies,
-            "storage": {**plan.profile["storage"], "dataDirectory": "node", "diskReserveMb": 16}}
+            "storage": {**plan.profile.get("storage", {}), "dataDirectory": "node", "diskReserveMb": 16}}
         connection = {
-            "broker": "external", "venue": "mock", "account": ACCOUNT, "listen": address, "diskReserveMb": 16,
+            "broker": "external", "venue": "mock", "account": ACCOUNT, "diskReserveMb": 16,
             "products": [{**product, "symbol": self.adapter.symbol(product["product"])} for product in products],
             "external": {"currency": plan.currency, "bars": plan.timeframe, **self._external}}
+        if self.as_service:
+            profile["service"] = {"broker": str(self.directory / "broker.yaml")}
+            (self.broker_directory.parent / "address").unlink(missing_ok=True)
+        else:
+            profile["venue"]["address"] = connection["listen"] = address
         (self.directory / "profile.yaml").write_text(json.dumps(profile, indent=1))
         (self.directory / "broker.yaml").write_text(json.dumps(connection, indent=1))
 
     def start(self) -> None:
         """Starts the processes that are down, and waits until the node has logged in to the broker process."""
         logins = self._count_in_history("login")
-        if not self.broker_process.process:
+        if self.as_service and self.node.process:
+            return
+        if not self.as_service and not self.broker_process.process:
             starts = self._count_in_history("started")
             self.broker_process.start()
             self._wait("the broker process to start", lambda: self._count_in_history("started") > starts)
         if not self.node.process:
             self._disconnect()
+            self._broker_restarts = 0
             self.node.start()
             self._wait("the node to start", self._connect)
         self._wait("the node to log in to the broker process", lambda: self._count_in_history("login") > logins)
@@ -107,6 +128,28 @@ class Stack:
     def kill(self) -> None:
         self.node.kill()
         self.broker_process.kill()
+
+    def stop_broker_process(self) -> None:
+        """It stays down until start(). A service would restart it, and therefore stops as a whole."""
+        (self.node if self.as_service else self.broker_process).kill()
+
+    def crash_broker_process(self) -> None:
+        """A service restarts it at once. Its pauses grow in real time, so the third crash takes the service down too."""
+        if not self.as_service or self._broker_restarts == 2:
+            self.stop_broker_process()
+            return
+        self._broker_restarts += 1
+        logins, pid = self._count_in_history("login"), self._supervised_pid()
+        send_signal([pid, *self._threads.descendants(pid)], signal.SIGKILL)
+        self._wait("the service to restart the broker process", lambda: self._count_in_history("login") > logins)
+
+    def kill_adapter_and_strategy_programs(self) -> None:
+        spared = self._supervised_pid() if self.as_service else None
+        send_signal([pid for pid in self.node.children() + self.broker_process.children() if pid != spared], signal.SIGKILL)
+
+    @property
+    def reaches_broker(self) -> bool:
+        return not self.broker.failure and (self.node if self.as_service else self.broker_process).running
 
     def request(self, operation: str, **fields: Any) -> Json:
         assert self._control and self.node.running
@@ -119,11 +162,31 @@ class Stack:
         for event in events:
             if event["message"] == "CommandDenied":
                 raise RehearsalError(f"the account denied {command['message']}: {event['reason']}")
+        self.subscriptions.update(subscriptions_of(command))
         return events
 
     def operate(self, *arguments: str, data: Path | None = None) -> str:
         """Runs an operator's command."""
         return run_tally(self._programs, list(arguments), data or self.node_directory, self.environment)
+
+    def resolve_order(self, order: str) -> None:
+        """A separate broker process must be stopped. A service restarts its own."""
+        arguments = ["broker", "resolve", order, "--by", "rehearsal", "--reason", "the broker never received it"]
+        if self.as_service:
+            logins = self._count_in_history("login")
+            self.operate(*arguments)
+            self._wait("the service to restart the broker process", lambda: self._count_in_history("login") > logins)
+        else:
+            self.operate(*arguments, "--config", "broker.yaml", data=self.broker_directory)
+
+    def run_as_printed(self, words: list[str]) -> subprocess.CompletedProcess[str]:
+        """Runs a line that starts with `tally`, and adds no option."""
+        return subprocess.run([str(self._programs / "tally"), *words[1:]], cwd=self.directory, env=self.environment,
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
+
+    def positions(self) -> dict[str, Decimal]:
+        return {name: Decimal(self.request("state", shard=ACCOUNT, entity=f"subscription/{name}")["state"]["position"])
+                for name in self.subscriptions}
 
     def journal_end(self) -> int:
         return sum(shard["committed"] for shard in self.request("shards")["shards"]) if self.node.running else 0
@@ -139,6 +202,13 @@ class Stack:
             self._wait("the processes to become idle", lambda: self._threads.are_idle(pids) and self._threads.are_idle(pids))
             if (pids, requests) == (self._pids(), self.broker.requests):
                 return
+
+    def _supervised_pid(self) -> int:
+        def running() -> list[int]:
+            return [row["pid"] for row in self.request("health")["processes"]
+                    if row["name"] == "broker" and row["pid"] in self.node.children()]
+        self._wait("the service to list its broker process", lambda: bool(running()))
+        return running()[0]
 
     def _pids(self) -> list[int]:
         return [*self.broker_process.pids(), *self.node.pids(), os.getpid()]

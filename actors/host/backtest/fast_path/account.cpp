@@ -71,6 +71,11 @@ const Worth& Account::priced() const {
   return priced_.emplace(sum);
 }
 
+static Money gross_max_at(const auto& rules, Money equity) {
+  const auto& fraction = rules.equity_limits.gross_notional_fraction_max;
+  return fraction ? *lower_limit(rules.limits.gross_notional_max, fraction, equity) : *rules.limits.gross_notional_max;
+}
+
 void Account::renew_bounds() {
   risk_.drawdown_floor = risk_.peak - share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
   risk_.most = risk_.peak + Money::from_units(risk_.peak.units() / peak_parts);
@@ -78,7 +83,8 @@ void Account::renew_bounds() {
 }
 
 void Account::renew_least() {
-  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - *rules_.limits.daily_loss_max);
+  const auto loss_max = lower_limit(rules_.limits.daily_loss_max, rules_.equity_limits.daily_loss_fraction_max, risk_.day_start);
+  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - *loss_max);
   if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.drawdown_floor;
 }
 
@@ -115,7 +121,7 @@ bool Account::carries(Money gross, Money equity) const {
 // Whether it has nothing to say of losses and sizes, by the marks that it knows.
 bool Account::within_limits() const {
   const Money gross = risk_.marked.gross;
-  return equity() >= risk_.least && gross <= *rules_.limits.gross_notional_max && (risk_.held == 0 || carries(gross, equity()));
+  return equity() >= risk_.least && gross <= gross_max_at(rules_, equity()) && (risk_.held == 0 || carries(gross, equity()));
 }
 
 bool Account::opens_somewhere() const { return std::ranges::any_of(places_, is_pending); }
@@ -134,7 +140,8 @@ bool Account::knows_enough(std::size_t which) const {
 bool Account::may_open(const TradedProduct& place, Quantity net) const {
   const RiskLimits& limits = rules_.limits;
   if (abs(net) > *limits.order_quantity_max) return false;
-  if (abs(notional(place.mark, net, place.product.multiplier)) > *limits.order_notional_max) return false;
+  const auto order_max = lower_limit(limits.order_notional_max, rules_.equity_limits.order_notional_fraction_max, equity());
+  if (abs(notional(place.mark, net, place.product.multiplier)) > *order_max) return false;
   if (abs(place.position + net) > *limits.position_max && !mutated(Mutation::ignores_the_position_limit)) return false;
   Money before = risk_.marked.gross;
   std::int64_t open = risk_.held - place.holds();
@@ -145,7 +152,7 @@ bool Account::may_open(const TradedProduct& place, Quantity net) const {
       open += limits.reserve_on_open && is_pending(other);
     }
   const Money after = before + more_exposed(place, net);
-  if (after > before && (after > *limits.gross_notional_max || !carries(after, equity()))) return false;
+  if (after > before && (after > gross_max_at(rules_, equity()) || !carries(after, equity()))) return false;
   if (!place.holds() && open >= *limits.open_positions_max) return false;
   return limits.allow_short || place.position + net > Quantity{};
 }
@@ -312,7 +319,7 @@ std::optional<Reached> Account::reached(bool all, std::size_t which) const {
     if (reached.crossed != Reached::nobody || !knows_enough(i)) return std::nullopt;
     reached.crossed = i;
   }
-  if (equity < risk_.least || equity <= Money{} || gross > *rules_.limits.gross_notional_max || !carries(gross, equity))
+  if (equity < risk_.least || equity <= Money{} || gross > gross_max_at(rules_, equity) || !carries(gross, equity))
     return std::nullopt;
   if (rules_.liquidation && *rules_.liquidation > Ratio{} && share_of(gross, *rules_.liquidation) >= equity) return std::nullopt;
   reached.peak = equity > risk_.most;
@@ -357,10 +364,13 @@ void Account::compute_quiet() const {
 
 void Account::share_room() const {
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
-  const Ratio leverage = *rules_.limits.leverage_max;
-  const Int128 carried = share_of(std::max(equity - risk_.idle, Money{}), leverage).units();
-  Int128 either = std::min((*rules_.limits.gross_notional_max - gross).units(),
-                           (carried - gross.units()) / (leverage.units() / one.units() + 2));
+  const auto room_below = [&](Ratio leverage, Money carrying) {
+    return (share_of(std::max(carrying, Money{}), leverage).units() - gross.units()) / (leverage.units() / one.units() + 2);
+  };
+  Int128 either = room_below(*rules_.limits.leverage_max, equity - risk_.idle);
+  if (const auto& amount = rules_.limits.gross_notional_max) either = std::min(either, (*amount - gross).units());
+  if (const auto& fraction = rules_.equity_limits.gross_notional_fraction_max)
+    either = std::min(either, room_below(*fraction, equity));
   const bool has_margin = rules_.liquidation && *rules_.liquidation > Ratio{};
   const Int128 above_margin = (has_margin ? equity - share_of(gross, *rules_.liquidation) : equity).units() / 2 - 1;
   if (has_margin) either = std::min(either, above_margin);

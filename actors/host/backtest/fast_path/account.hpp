@@ -96,6 +96,7 @@ struct Risk {
 struct Rules {
   AccountId account;
   RiskLimits limits;
+  EquityLimits equity_limits{};
   std::uint64_t limits_version = 0;
   VenueConfigured venue;
   std::optional<Ratio> liquidation;  // the share of its positions' worth that equity must keep

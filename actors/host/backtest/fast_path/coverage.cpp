@@ -14,6 +14,7 @@ std::span<const std::string_view> covered_rules() {
       "LEVERAGE_EXCEEDED",
       "DRAWDOWN_EXCEEDED",
       "DAILY_LOSS_EXCEEDED",
+      "DAILY_LOSS_PAUSE",
       "OPEN_LIMIT_EXCEEDED",
       "NO_OPEN_POSITION",
       "SHORT_NOT_ALLOWED",
@@ -31,6 +32,7 @@ std::span<const std::string_view> covered_rules() {
       "BUDGET_MISSING",
       "BUDGET_EXCEEDED",
       "ENTITY_STOPPED",
+      "PRICE_UNCONFIRMED",
       // Ruled out because read() accepts only products in the account's currency.
       "RATE_MISSING",
       "RATE_STALE",

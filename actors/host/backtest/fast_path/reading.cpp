@@ -149,6 +149,7 @@ class StateReader {
 
   bool take(const RiskState& state) {
     rules_.limits = state.limits;
+    rules_.equity_limits = state.equity_limits;
     rules_.limits_version = state.limits_version;
     risk_.cash = state.cash;
     risk_.idle = state.idle;
@@ -160,8 +161,12 @@ class StateReader {
     return sets_only<
                "limits limits_version limits_key armed halt_count rearm_count rearm_pending rearm_key rearm_scope keys back_on "
                "subscribers cash peak day day_start seen_at rules idle marked_at day_at products totals sources unattributed "
-               "sweep_at rejections reject_alert_at withdrawing checkpoints">(state) &&
-           covers_limits(state.limits) && state.armed && state.rules == covered_rules_version && state.peak > Money{} &&
+               "sweep_at rejections reject_alert_at withdrawing checkpoints equity_limits prices">(state) &&
+           sets_only<"jump_factor">(state.prices) &&
+           sets_only<"order_notional_fraction_max gross_notional_fraction_max daily_loss_fraction_max daily_loss_halt_ends">(
+               state.equity_limits) &&
+           covers_limits(limits_at_equity(state.limits, state.equity_limits)) && state.armed &&
+           state.rules == covered_rules_version && state.peak > Money{} &&
            std::ranges::all_of(state.products, [this](const auto& known) { return take(known.first, known.second); });
   }
 

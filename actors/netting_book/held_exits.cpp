@@ -1,0 +1,150 @@
+#include "actors/netting_book/held_exits.hpp"
+
+#include <algorithm>
+
+#include "actors/given_back.hpp"
+#include "actors/netting_book/execution.hpp"
+#include "market/market_data/market_hours.hpp"
+
+namespace tally::netting {
+namespace {
+
+// A subscription retries an exit within this much open-market time. Otherwise a newer signal has cancelled the exit.
+constexpr std::int64_t exit_retry_ns_max = 180 * ns_per_s;
+constexpr std::int64_t halted_exit_retry_ns_max = 1'020 * ns_per_s;
+
+struct ExitPart {
+  std::uint64_t age = 0;
+  SubscriptionId subscription{};
+  Quantity size{};                 // > 0
+  const Member* member = nullptr;  // null between two attempts
+  const Batch* batch = nullptr;    // null if it is in no batch
+};
+
+// An intent's exit is filled before its entry, and returned after it.
+Quantity exit_within(const Member& member, Quantity rest) {
+  return abs(rest) > abs(member.wish.open) ? rest - member.wish.open : Quantity{};
+}
+
+bool is_still_wanted(const NettingBook::State& state, const NettingBook::ReturnedExit& exit, Time now) {
+  const bool halted = state.bounds && !state.bounds->trades;
+  return exit.held ||
+         open_time_between(exit.tried_at, now, state.closure) <= (halted ? halted_exit_retry_ns_max : exit_retry_ns_max);
+}
+
+std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
+  std::vector<ExitPart> parts;
+  if (state.drift == Quantity{} || state.lot == Quantity{} || !state.base_currency.empty()) return parts;
+  const auto add = [&](ExitPart part) {
+    if (sign(part.size) != sign(state.drift)) return;
+    part.size = abs(part.size);
+    parts.push_back(part);
+  };
+  for (const auto& [subscription, exit] : state.returned_exits)
+    if (is_still_wanted(state, exit, now)) add({exit.age, subscription, exit.quantity});
+  for (const NettingBook::Lane* lane : {&state.shared, &state.withdrawals})
+    for (const Member& member : lane->waiting) add({member.age, member.wish.intent.subscription, member.wish.close, &member});
+  for (const Batch& batch : state.open)
+    for (std::size_t i = 0; i < batch.members.size() && !batch.voided; ++i) {
+      const Member& member = batch.members[i];
+      add({member.age, member.wish.intent.subscription, exit_within(member, unfilled(batch, i)), &member, &batch});
+    }
+  std::ranges::stable_sort(parts, {}, &ExitPart::age);
+  Quantity left = abs(state.drift);
+  for (ExitPart& part : parts) {
+    if (part.size > left) part.size = Quantity::from_units(left.units() - left.units() % state.lot.units());
+    if (part.size < state.lot) part.size = {};
+    left -= part.size;
+  }
+  std::erase_if(parts, [](const ExitPart& part) { return part.size == Quantity{}; });
+  return parts;
+}
+
+Quantity towards_drift(const NettingBook::State& state, Quantity size) { return state.drift < Quantity{} ? -size : size; }
+
+std::string held_exit_reason(const NettingBook::State& state) {
+  return "an unassigned trade of " + state.drift.text() + " at the broker may be this exit, made by hand";
+}
+
+}  // namespace
+
+std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now) {
+  std::vector<HeldExit> held;
+  for (const ExitPart& part : matched_exits(state, now)) {
+    if (held.empty() || held.back().subscription != part.subscription) held.push_back({part.subscription, {}});
+    held.back().quantity += towards_drift(state, part.size);
+  }
+  return held;
+}
+
+Price price_of_drift(const NettingBook::State& state) {
+  const Int128 per_unit = notional(Price::whole(1), state.drift, state.multiplier).units() / Price::whole(1).units();
+  if (!state.drift_cash || per_unit == 0) return state.mark;
+  const Int128 units = -state.drift_cash->units() / per_unit;
+  return units > 0 && units < INT64_MAX ? Price::from_units(static_cast<std::int64_t>(units)) : state.mark;
+}
+
+std::string assignment_command(const NettingBook::State& state, Time now) {
+  std::vector<HeldExit> held = held_exits(state, now);
+  Quantity rest = state.drift;
+  for (const HeldExit& exit : held) rest -= exit.quantity;
+  if (held.empty() || abs(rest) >= state.lot) return "tally status";
+  held.back().quantity += rest;
+  std::string command = "tally drift resolve " + std::to_string(state.drift_number);
+  for (const HeldExit& exit : held) {
+    command.append(held.size() == 1 ? " --assign " : " --share ").append(exit.subscription.text());
+    if (held.size() > 1) command.append("=").append(exit.quantity.text());
+  }
+  return command + " --price " + price_of_drift(state).text() + " --reason 'exit made at the broker'";
+}
+
+bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment) {
+  if (state.drift == Quantity{} || !holds_back_exits(moment.rules)) return false;
+  return std::ranges::count(matched_exits(state, moment.now), &batch, &ExitPart::batch) > 0;
+}
+
+std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out) {
+  if (!holds_back_exits(moment.rules)) return std::nullopt;
+  const std::vector<ExitPart> parts = matched_exits(state, moment.now);
+  if (parts.empty()) return std::nullopt;
+  if (state.alerted_drift != state.drift_number)
+    out(AlertTriggered{exit_held, Severity::critical, std::string(moment.self.text()),
+                       "An exit of " + std::string(parts.front().subscription.text()) + " is held back, because " +
+                           held_exit_reason(state) + ". To assign the trade, run `" + assignment_command(state, moment.now) +
+                           "`.",
+                       moment.now});
+  std::map<const Member*, Quantity> sizes;
+  for (const ExitPart& part : parts) sizes[part.member] = part.size;
+  std::optional<NettingBook::State> after;
+  const auto hold = [&](BatchKind kind, const NettingBook::Lane& lane, const RuleId& why, const std::string& reason) {
+    IntentsReturned returned{{ProductId(moment.self), kind, 0}, why, reason, {}, lane.returns + 1, OrderCause::unassigned_trade};
+    for (const Member& member : lane.waiting)
+      if (const auto size = sizes.find(&member); size != sizes.end())
+        returned.rows.push_back({member.wish.intent, member.wish.open + towards_drift(state, size->second)});
+    if (returned.rows.empty()) return;
+    std::ranges::sort(returned.rows, {}, &ReturnedRow::intent);
+    if (!after) after = state;
+    NettingBook::evolve(*after, returned);
+    out(std::move(returned));
+  };
+  hold(BatchKind::shared, state.shared, drift_open, held_exit_reason(state));
+  hold(BatchKind::withdrawal, state.withdrawals, given_back::order_unfilled, "DRIFT_OPEN: " + held_exit_reason(state));
+  return after;
+}
+
+void record_exit_age(NettingBook::State& state, Member& created) {
+  if (created.wish.close != Quantity{}) created.age = ++state.exits;
+  if (state.returned_exits.empty()) return;
+  const auto earlier = state.returned_exits.extract(created.wish.intent.subscription);
+  if (earlier && sign(earlier.mapped().quantity) == sign(created.wish.close)) created.age = earlier.mapped().age;
+}
+
+// Without `tried_at`, the quantity was held back.
+void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at) {
+  const Quantity quantity = exit_within(member, unfilled);
+  if (abs(quantity) < state.lot) return;
+  NettingBook::ReturnedExit& exit = state.returned_exits[member.wish.intent.subscription];
+  exit = {member.age, exit.quantity + quantity, tried_at.value_or(exit.tried_at), exit.held || !tried_at};
+}
+
+}  // namespace tally::netting

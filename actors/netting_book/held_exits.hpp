@@ -1,0 +1,39 @@
+// Exits that are held back because an unassigned trade may be that exit, made by hand at the broker.
+//
+// The whole lots of a product's position drift are matched once with the exits in its direction, oldest exit first. An exit keeps
+// its age across retries. A matched quantity is neither crossed nor ordered, and an open order that contains it is cancelled.
+#pragma once
+
+#include "actors/netting_book/returns.hpp"
+
+namespace tally::netting {
+
+constexpr bool holds_back_exits(std::uint16_t rules) { return rules >= 8; }
+
+inline const RuleId exit_held{"EXIT_HELD"};
+
+struct HeldExit {
+  SubscriptionId subscription{};
+  Quantity quantity{};  // with the sign of the drift
+};
+
+// One row per subscription, oldest exit first.
+std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now);
+
+// The average price of the trades behind the drift, or the mark if the broker reported none.
+Price price_of_drift(const NettingBook::State& state);
+
+// The command that assigns the drift to the held exits. If they explain only a part of it, it is `tally status`.
+std::string assignment_command(const NettingBook::State& state, Time now);
+
+bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment);
+
+// Returns the held quantity of waiting exits to their subscriptions, and raises the alert. If it returned any, the result is the
+// state after that.
+std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out);
+
+// These two are part of `evolve`. Call the second before the members change.
+void record_exit_age(NettingBook::State& state, Member& created);
+void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at);
+
+}  // namespace tally::netting

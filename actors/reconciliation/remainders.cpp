@@ -1,0 +1,230 @@
+#include "actors/reconciliation/remainders.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "market/boundary/possible.hpp"
+
+namespace tally::reconciling {
+namespace {
+
+constexpr Int128 holding_per_reward = 200;               // a month's reward at 6 % a year
+constexpr Int128 holding_per_whole_reward = 10'000;      // a round amount is more likely a deposit
+constexpr Int128 coin_rounding_units = 10;               // exchanges keep at least eight decimals
+constexpr std::int64_t fee_posting_ns = 4 * ns_per_day;  // from the end of an accrual to its charge, across a long weekend
+
+bool is_spot_coin(const ComparedPosition& position) {
+  return position.remainder.is_coin && !position.margined && position.base_currency.empty();
+}
+
+bool trades_only_coins(const ReconciliationState& state) { return state.rules >= 8 && state.remainder.only_coins; }
+
+// By the newest fill; zero without one.
+Money coin_value(const ComparedPosition& position, Quantity quantity) {
+  const auto value = [&] { return abs(notional(position.remainder.price, quantity, position.multiplier)); };
+  return boundary::beyond_measure(value) ? boundary::amount_max : value();
+}
+
+// A reward may arrive after the sale of the coins that earned it.
+bool is_coin_reward(const ComparedPosition& position, Quantity surplus) {
+  const Quantity holding = std::max(position.ours, position.remainder.peak);
+  return is_spot_coin(position) && surplus > Quantity{} && surplus.units() <= holding.units() / holding_per_reward;
+}
+
+// A stockbroker reports its interest and dividends. A surplus in a new account is capital that nobody has recorded.
+bool is_cash_reward(const ReconciliationState& state, Money surplus) {
+  if (!trades_only_coins(state) || state.clean_to == Time{} || surplus <= Money{}) return false;
+  Money size = state.cash;
+  for (const auto& [product, position] : state.positions) {
+    if (position.margined) return false;  // it may be funding, which has other owners
+    if (position.ours > Quantity{} && position.currency.empty()) size += coin_value(position, position.ours);
+  }
+  const bool is_whole = surplus.units() % Money::whole(1).units() == 0;
+  return surplus.units() <= size.units() / (is_whole ? holding_per_whole_reward : holding_per_reward);
+}
+
+// On a spot market a position is a balance, and a fee in the asset can give it more decimals than the broker shows.
+Int128 shown_unit(const ReconciliationState& state, Quantity shown) {
+  const Int128 unit = state.balance_rounding.units() / Multiplier::ratio_one;
+  return unit > 0 && shown.units() % unit == 0 ? unit : 1;
+}
+
+// A surplus for which cash has left is a purchase that the broker does not list yet.
+void carry_coins(const ReconciliationState& state, ProductId product, ComparedPosition& position, bool cash_fell) {
+  CoinRemainder& carried = position.remainder;
+  const NumberedDrift* drift = drift_of(state, DriftKind::position, product);
+  const Quantity surplus = position.reported - position.ours - (drift ? drift->second.difference : Quantity{});
+  const Quantity change = surplus - carried.quantity;
+  const Int128 unit = shown_unit(state, position.reported);
+  if (abs(change).units() < unit || (drift && change == -drift->second.difference)) return;
+  const bool is_rounding = abs(change).units() <= coin_rounding_units * carried.fees_in_kind && position.reported >= Quantity{};
+  const bool was_a_fill = surplus >= Quantity{} && change < Quantity{} && -change <= carried.bought;
+  const bool is_reward = is_coin_reward(position, change) && !cash_fell;
+  if (is_rounding || (!position.moved && (was_a_fill || is_reward || surplus == Quantity{}))) carried.quantity = surplus;
+  // A manual sale of everything includes the remainder.
+  if (!position.moved && position.ours >= Quantity{})
+    carried.quantity = std::min(carried.quantity, std::max(position.reported, Quantity{}));
+}
+
+// The part of a difference that is new. An open drift has either ended or stayed.
+Money new_difference(const CashDifference& difference) {
+  const Money total = difference.found + difference.before;
+  return abs(total) < abs(difference.found) ? total : difference.found;
+}
+
+// Brokers do not say whether the balance lacks their accrued fees, so the balance has to show it.
+void carry_accrued_fees(ReconciliationState& state, Money accrued) {
+  CashRemainder& carried = state.remainder;
+  if (carried.fees <= accrued) carried.fees_seen = state.asked_at;
+  if (state.asked_at - carried.fees_seen > fee_posting_ns) carried.fees = accrued;
+  const Money unlisted = std::max(carried.fees - carried.accrued, Money{});
+  const Money most = accrued + (accrued < carried.accrued ? carried.fees : unlisted);
+  carried.accrued = accrued;
+  const Money difference = new_difference(*cash_difference(state));
+  if (abs(difference) < cash_tolerance(state)) return;
+  const Money fees = std::clamp(carried.fees - difference, Money{}, most);
+  if (abs(difference + fees - carried.fees) < cash_tolerance(state)) carried.fees = fees;
+}
+
+// The most by which the broker may have rounded the fills since the last comparison.
+Money rounding_bound(const ReconciliationState& state) {
+  const Int128 unit = state.minimum_unit.units();
+  const Int128 per_fill = state.balance->units() % unit == 0 ? unit / 2 : unit / 100;
+  return Money::from_units(per_fill * state.remainder.inexact_fills) + state.balance_rounding;
+}
+
+void carry_cash(ReconciliationState& state) {
+  CashRemainder& carried = state.remainder;
+  const CashDifference difference = *cash_difference(state);
+  const Money tolerance = cash_tolerance(state), found = new_difference(difference);
+  if (abs(found) < tolerance) {
+    carried.ignored = found;
+    return;
+  }
+  const Money change = found - carried.ignored;
+  const Money open = difference.found + difference.before - found;
+  const bool may_be_transfer = open < Money{} || state.transit.withdrawals - std::max(difference.before, Money{}) >= tolerance;
+  const bool was_recorded = found < Money{} && -found < std::min(carried.reward, carried.credited) + tolerance;
+  if (was_recorded || abs(found + carried.reward) < tolerance) {
+    carried.reward = std::max(carried.reward + change, Money{});
+    carried.older_reward = std::min(carried.older_reward, carried.reward);
+  } else if (carried.inexact_fills > 0 && abs(change) <= rounding_bound(state)) {
+    carried.rounding += found;
+    carried.ignored = {};
+  } else if (!may_be_transfer && is_cash_reward(state, change)) {
+    carried.reward += change;
+  }
+}
+
+void carry_balance(ReconciliationState& state, Money accrued_fees) {
+  CashRemainder& carried = state.remainder;
+  carry_accrued_fees(state, std::clamp(accrued_fees, Money{}, boundary::amount_max));
+  carry_cash(state);
+  carried.inexact_fills = 0;
+  carried.credited = {};
+  if (carried.older_reward != Money{}) return;
+  carried.older_reward = carried.reward;
+  carried.older_since = state.asked_at;
+}
+
+void note_coins(ReconciliationState& state, const std::vector<ProductId>& coins) {
+  for (auto& [product, position] : state.positions) position.remainder.is_coin = false;
+  for (const ProductId coin : coins)
+    if (const auto held = state.positions.find(coin); held != state.positions.end()) held->second.remainder.is_coin = true;
+  state.remainder.only_coins = !coins.empty() && std::ranges::all_of(state.positions, [](const auto& line) {
+    return line.second.remainder.is_coin || (line.second.ours == Quantity{} && line.second.last_fill == Money{});
+  });
+}
+
+// The broker's last digit may be rounded up. It stays a remainder, because an exit must never exceed the true balance.
+Quantity due_coins(const ReconciliationState& state, const ComparedPosition& position) {
+  const Quantity carried = position.remainder.quantity;
+  if (carried <= Quantity{}) return carried;
+  const Quantity due = carried - Quantity::from_units(shown_unit(state, position.reported + carried));
+  const bool has_holders = due.units() <= position.ours.units() / 10;  // and not only the dust that exits have left
+  const bool is_worthless = position.remainder.price != Price{} && coin_value(position, due) < state.minimum_unit;
+  return due > Quantity{} && has_holders && !is_worthless ? due : Quantity{};
+}
+
+}  // namespace
+
+void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash) {
+  if (state.rules < 8 || !state.balance) return;
+  CoinRemainder& coins = position.remainder;
+  coins.price = fill.last_price;
+  coins.peak = std::max({coins.peak, position.ours, position.ours - fill.change()});
+  if (fill.side == Side::buy && fill.change() <= coins.quantity) coins.bought += fill.change();
+  if (fill.kept != Quantity{}) ++coins.fees_in_kind;
+  if (const auto asset = state.positions.find(fill.fee_product); !fill.fee_product.empty() && asset != state.positions.end())
+    ++asset->second.remainder.fees_in_kind;
+  if (!position.currency.empty() || cash.units() % state.minimum_unit.units() == 0) return;
+  ++state.remainder.inexact_fills;
+  state.remainder.fills_from = std::min(state.remainder.fills_from.value_or(fill.at), fill.at);
+}
+
+void carry_remainders(ReconciliationState& state, const VenueStateFolded& report) {
+  const bool carries = state.rules >= 8 && !report.unverified;
+  const BalanceNotes notes = report.notes.value_or({});
+  if (carries) note_coins(state, notes.coins);
+  const auto cash = carries && !has_moved(state) ? cash_difference(state) : std::nullopt;
+  const bool cash_fell = cash && -new_difference(*cash) >= cash_tolerance(state) + rounding_bound(state);
+  bool positions_agree = true;
+  for (auto& [product, position] : state.positions) {
+    if (carries && is_spot_coin(position)) carry_coins(state, product, position, cash_fell);
+    const Int128 unit = shown_unit(state, position.reported);
+    if (!report.unverified) position.reported -= position.remainder.quantity;
+    if (abs(position.reported - position.ours).units() < unit) position.reported = position.ours;
+    positions_agree = positions_agree && position.reported == position.ours;
+    if (position.moved || position.reported != position.ours) continue;
+    position.remainder.fees_in_kind = 0;
+    position.remainder.bought = {};
+  }
+  if (cash && positions_agree) carry_balance(state, notes.accrued_fees);
+}
+
+std::vector<Remainder> due_remainders(const ReconciliationState& state) {
+  std::vector<Remainder> due;
+  for (const auto& line : state.positions) {
+    const auto is_open = [&](const auto& order) {
+      return order.second.product == line.first && order.second.residual == Quantity{};
+    };
+    const Quantity quantity = due_coins(state, line.second);
+    if (quantity != Quantity{} && std::ranges::none_of(state.orders, is_open)) due.push_back({line.first, quantity, {}, {}});
+  }
+  const CashRemainder& carried = state.remainder;
+  if (carried.rounding != Money{}) due.push_back({{}, {}, carried.rounding, carried.fills_from.value_or(Time{})});
+  // Until then it may be a deposit that nobody has recorded yet.
+  if (carried.older_reward > Money{} && (state.asked_at - carried.older_since) / ns_per_ms >= state.transit_ms)
+    due.push_back({{}, {}, carried.older_reward, {}});
+  return due;
+}
+
+void drop_remainder(ReconciliationState& state, const Remainder& booked) {
+  CashRemainder& carried = state.remainder;
+  if (!booked.product.empty()) {
+    ComparedPosition& position = state.positions.at(booked.product);
+    position.remainder.quantity -= booked.quantity;
+    position.reported += booked.quantity;
+  } else if (booked.fills_from) {
+    carried.rounding -= booked.amount;
+    carried.fills_from.reset();
+  } else {
+    carried.reward -= booked.amount;
+    carried.older_reward -= booked.amount;
+  }
+}
+
+bool is_small_reward(const ReconciliationState& state, const VenueFactReported& fact) {
+  if (fact.quantity == Quantity{})
+    return fact.product.empty() && (fact.currency.empty() || fact.currency == state.currency) &&
+           is_cash_reward(state, fact.amount);
+  const auto position = state.positions.find(fact.product);
+  return state.rules >= 8 && fact.price == Price{} && fact.amount == Money{} && position != state.positions.end() &&
+         is_coin_reward(position->second, fact.quantity);
+}
+
+bool is_outside_books(const ReconciliationState& state, const std::string& asset) {
+  return trades_only_coins(state) && !asset.empty() && asset != state.currency && !state.foreign.contains(asset);
+}
+
+}  // namespace tally::reconciling

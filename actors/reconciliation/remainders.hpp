@@ -1,0 +1,38 @@
+// Ordinary small differences from the broker's balances: rounding, accrued fees and unreported rewards. They open no drift.
+//
+// Each is carried exactly until the treasury books it. The next comparison expects it, so a remainder never hides a later loss.
+#pragma once
+
+#include "actors/reconciliation/drifts.hpp"
+
+namespace tally::reconciling {
+
+inline const RuleId fee_outside_books("FEE_OUTSIDE_BOOKS");
+
+// The difference in the account's own cash balance (comparison.cpp).
+struct CashDifference {
+  Money found;   // by this report
+  Money before;  // in the open drift
+};
+std::optional<CashDifference> cash_difference(const ReconciliationState& state);
+bool has_moved(const ReconciliationState& state);
+
+// A smaller difference in the cash balance is ignored.
+inline Money cash_tolerance(const ReconciliationState& state) { return std::max(state.minimum_unit, state.balance_rounding); }
+
+// `cash` is the change that the fill has made.
+void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash);
+
+// The state already has the report's balances. Afterwards, the reported positions exclude their remainders.
+void carry_remainders(ReconciliationState& state, const VenueStateFolded& report);
+
+std::vector<Remainder> due_remainders(const ReconciliationState& state);
+void drop_remainder(ReconciliationState& state, const Remainder& booked);
+
+// Whether the next comparison can carry the fact.
+bool is_small_reward(const ReconciliationState& state, const VenueFactReported& fact);
+
+// Whether `asset` is a coin in which the books keep no balance.
+bool is_outside_books(const ReconciliationState& state, const std::string& asset);
+
+}  // namespace tally::reconciling

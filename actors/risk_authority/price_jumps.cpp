@@ -1,0 +1,126 @@
+#include "actors/risk_authority/price_jumps.hpp"
+
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/trading_day.hpp"
+#include "actors/treasury/books.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::string_view price_check_prefix = "price:";
+constexpr std::int64_t price_check_pause_ns_min = 5 * ns_per_s, price_check_pause_ns_max = 300 * ns_per_s;
+
+// Such moves are ordinary for an option.
+bool doubts_jumps_of(const RiskState& state, const ProductRisk& product) {
+  const bool is_option = product.contract && product.contract->kind != ContractKind::future;
+  return state.prices.live && !is_option && !product.is_pair();
+}
+
+Money gain_of_jump(const ProductRisk& product, const UnconfirmedJump& jump) {
+  const Money gain = notional(product.mark - jump.from, product.position, product.multiplier);
+  return product.currency.empty() ? gain : in_account_currency(gain, product.rate);
+}
+
+// The gain belongs to the day of the jump.
+void confirm_jump(RiskState& state, ProductId product) {
+  const UnconfirmedJump jump = state.jumps.at(product);
+  state.jumps.erase(product);
+  take_late_close(state, product, jump.to, jump.at);
+}
+
+void raise_confirmed_peak(RiskState& state) { state.peak = std::max(state.peak, equity_without_unconfirmed_gains(state)); }
+
+}  // namespace
+
+bool gains_by_jump(const RiskState& state, const ProductRisk& product, Price from, Price to) {
+  return doubts_jumps_of(state, product) && sign(product.position) == (to > from ? 1 : -1) &&
+         is_price_jump(from, to, state.prices.jump_factor);
+}
+
+void check_new_mark(RiskState& state, ProductId product, Price price, Time at) {
+  if (!state.prices.live || price == Price{}) return;
+  const ProductRisk& held = state.products[product];
+  if (at < held.mark_at) return;
+  const auto known = state.jumps.find(product);
+  UnconfirmedJump jump = known == state.jumps.end() ? UnconfirmedJump{held.mark, held.mark_at, price, at} : known->second;
+  if (!doubts_jumps_of(state, held) || !held.is_position(held.position) ||
+      !is_price_jump(jump.from, price, state.prices.jump_factor)) {
+    state.jumps.erase(product);
+    return;
+  }
+  if (is_price_jump(jump.to, price, state.prices.jump_factor)) jump = {jump.from, jump.from_at, price, at};
+  jump.price_agrees = jump.price_agrees || at > jump.at;
+  state.jumps[product] = jump;
+  if (jump.price_agrees && (jump.split_ruled_out || held.contract)) confirm_jump(state, product);
+}
+
+void check_mark_against_fill(RiskState& state, ProductId product, Price price) {
+  if (!state.prices.live) return;
+  const ProductRisk& held = state.products.at(product);
+  if (held.position == Quantity{})
+    state.jumps.erase(product);
+  else if (gains_by_jump(state, held, price, held.mark))
+    state.jumps.try_emplace(product, UnconfirmedJump{price, held.mark_at + -1, held.mark, held.mark_at});
+}
+
+void convert_price_jump(RiskState& state, const PositionsConverted& split) {
+  const auto found = state.jumps.find(split.product);
+  if (found == state.jumps.end()) return;
+  UnconfirmedJump& jump = found->second;
+  if (jump.from_at <= split.effective_at) jump.from = price_after_split(jump.from, split.new_shares, split.old_shares);
+  if (jump.at <= split.effective_at) jump.to = price_after_split(jump.to, split.new_shares, split.old_shares);
+  if (!is_price_jump(jump.from, jump.to, state.prices.jump_factor)) state.jumps.erase(found);
+}
+
+// A difference in another product does not matter once it is a drift. Any other difference may be in this product.
+void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed) {
+  if (state.jumps.empty()) return;
+  std::uint64_t explained = completed.cash && completed.cash->missing > Money{} ? 1 : 0;
+  for (const auto& [id, product] : state.products) explained += product.drift != Quantity{} ? 1 : 0;
+  std::vector<ProductId> confirmed;
+  for (auto& [product, jump] : state.jumps) {
+    jump.split_ruled_out = completed.differences <= explained && state.products.at(product).drift == Quantity{};
+    if (jump.split_ruled_out && jump.price_agrees) confirmed.push_back(product);
+  }
+  for (const ProductId product : confirmed) confirm_jump(state, product);
+  if (!confirmed.empty()) raise_confirmed_peak(state);
+}
+
+Money equity_without_unconfirmed_gains(const RiskState& state) {
+  Money sum = equity(state);
+  for (const auto& [product, jump] : state.jumps) sum -= std::max(gain_of_jump(state.products.at(product), jump), Money{});
+  return sum;
+}
+
+Money equity_before_jumps(const RiskState& state) {
+  Money sum = equity(state);
+  for (const auto& [product, jump] : state.jumps) sum -= gain_of_jump(state.products.at(product), jump);
+  return sum;
+}
+
+void report_price_jumps(const RiskState& state, const Moment& moment, Out<RiskAuthority::Events>& out) {
+  for (const auto& [product, jump] : state.jumps) {
+    const std::string name(product.text());
+    if (!jump.reported_at)
+      out(AlertTriggered{RuleId(price_unconfirmed_code), Severity::warning, name, price_jump_text(product, jump), moment.now});
+    if (jump.price_agrees || jump.check_at > moment.now) continue;
+    const std::int64_t age = moment.now - jump.reported_at.value_or(moment.now);
+    out(DeadlineSet{{RiskAuthority::kind, moment.self},
+                    std::string(price_check_prefix) + name,
+                    moment.now + std::clamp(age, price_check_pause_ns_min, price_check_pause_ns_max)});
+  }
+}
+
+ProductId product_of_price_check(std::string_view deadline) {
+  return deadline.starts_with(price_check_prefix) ? ProductId(deadline.substr(price_check_prefix.size())) : ProductId{};
+}
+
+std::string price_jump_text(ProductId product, const UnconfirmedJump& jump) {
+  return "The price of " + std::string(product.text()) + " jumped from " + jump.from.text() + " to " + jump.to.text() +
+         ". It does not count for the peak equity until a quote or the next bar agrees and a reconciliation rules out a split.";
+}
+
+}  // namespace tally

@@ -1,0 +1,124 @@
+// The cap on an unleveraged entry at a broker: quantity x quote x (1 + fee rate + reserve) is at most the subscription's cash.
+//
+// The cap ignores the broker's credit, because a pooled account first spends the other investors' cash. The quote is no mark: it
+// never makes an entry larger, so an entry that the cap does not bind has the same size as in a backtest.
+#include <algorithm>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/subscription/wishes.hpp"
+#include "messages/order_obstacle.hpp"
+
+namespace tally::wishes {
+namespace {
+
+constexpr Ratio per_mille(std::int64_t count) { return Ratio::from_units(count * 1'000'000); }
+
+constexpr Ratio slippage_reserve = per_mille(5);
+constexpr Ratio gap_reserve = per_mille(50);     // if the entry is sent without a current price
+constexpr Ratio largest_gap = per_mille(250);    // an entry that can pay for this waits for no quote
+constexpr Ratio assumed_fee_min = per_mille(5);  // these two bound a rate that the broker does not report
+constexpr Ratio assumed_fee_max = per_mille(50);
+
+// A margined product pays no notional.
+bool is_capped(const State& state, Price price) {
+  return state.quote && leverage_allowed(state) <= Ratio::whole(1) && !state.margin && price > Price{};
+}
+
+Ratio entry_fee_rate(const State& state) {
+  if (state.quote->fee_rate) return *state.quote->fee_rate;
+  if (state.traded_notional <= Money{} || state.traded_fees <= Money{}) return assumed_fee_min;
+  const Int128 paid = (state.traded_fees.units() * 1'000 - 1) / state.traded_notional.units() + 1;
+  return std::clamp(per_mille(static_cast<std::int64_t>(std::min<Int128>(paid, 1'000))), assumed_fee_min, assumed_fee_max);
+}
+
+bool has_price_limit(const State& state) { return state.entry && has_limit(state.entry->type) && state.entry->gives_up; }
+
+// The expected price of an entry whose mark is `mark`.
+Price price_to_pay(const State& state, Price mark) {
+  const BrokerQuote& quote = *state.quote;
+  const bool is_newest = quote.status == QuoteStatus::current && state.price_at <= state.quoted_at;
+  const Price market = is_newest ? quote.price : std::max(mark, quote.price);
+  if (!state.entry || state.entry->type == OrderType::market) return market;
+  const std::int64_t ticks = std::max<std::int64_t>(state.entry->ticks + state.entry->limit_ticks, 0);
+  const Price ordered = mark + Price::from_units(state.tick.units() * ticks);
+  return has_price_limit(state) ? ordered : std::max(market, ordered);
+}
+
+Ratio price_reserve(const State& state) {
+  const QuoteStatus status = state.quote->status;
+  return status == QuoteStatus::current || status == QuoteStatus::none || has_price_limit(state) ? slippage_reserve : gap_reserve;
+}
+
+// The most that the intent can open, unsigned. Its exit is paid first, at the same price.
+Quantity payable_size(const State& state, const IntentCreated& intent, Ratio reserve, bool will_convert) {
+  constexpr Ratio whole = Ratio::whole(1);
+  const Price price = price_to_pay(state, intent.price);
+  const auto value_of = [&](Quantity quantity) { return notional(price, quantity, state.multiplier); };
+  const Ratio costs = entry_fee_rate(state) + reserve;
+  const Money released = virtual_capital(state, intent.price) - intent.virtual_capital;  // in this decision
+  Money cash = in_product_currency(state, std::max(equity(state, price) - receivables(state) - released, Money{}));
+  if (state.foreign && !state.allows_credit && !will_convert)
+    cash = std::min(cash, state.foreign->cash - state.foreign->payable + value_of(state.position));
+  cash -= abs(value_of(state.position + intent.close));
+  cash -= scaled(abs(value_of(intent.close)), entry_fee_rate(state), whole, Rounding::up);
+  const Money budget = scaled(std::max(cash, Money{}), whole, whole + costs, Rounding::down);
+  return Quantity::from_units(budget.units() / std::max<Int128>(value_of(state.lot).units(), 1) * state.lot.units());
+}
+
+// An order that the broker would queue outlives its signal's expiry, and so does the wait that replaces it.
+std::optional<QuoteWait> wait_for_open(const State& state, const Moment& moment) {
+  const Subscription::Heard& signal = *state.heard;
+  const Time opens_at = state.quote->opens_at;
+  const RuleId obstacle(order_obstacle::market_closed);
+  if (state.quote->status == QuoteStatus::closed)
+    return signal.expires_at > moment.now ? std::optional(QuoteWait{obstacle, opens_at, *signal.expires_at}) : std::nullopt;
+  if (signal.awaited_open && *signal.awaited_open < moment.now) return std::nullopt;  // the node was off for that session
+  return QuoteWait{obstacle, opens_at, std::max(signal.expires_at.value_or(opens_at), opens_at + ns_per_day)};
+}
+
+}  // namespace
+
+Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert) {
+  if (entry == Quantity{} || !is_capped(state, intent.price)) return entry;
+  const Quantity most = payable_size(state, intent, price_reserve(state), will_convert);
+  return std::clamp(entry, -most, most);
+}
+
+Money cost_with_reserve(const State& state, Quantity entry) {
+  if (!is_capped(state, state.price)) return {};
+  return scaled(notional(price_to_pay(state, state.price), entry, state.multiplier),
+                Ratio::whole(1) + entry_fee_rate(state) + price_reserve(state), Ratio::whole(1), Rounding::up);
+}
+
+std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment) {
+  const Subscription::Heard& signal = *state.heard;
+  if (entry == Quantity{} || !is_capped(state, intent.price) || has_price_limit(state) || signal.is_final) return std::nullopt;
+  const BrokerQuote& quote = *state.quote;
+  if (quote.status == QuoteStatus::none || quote.status == QuoteStatus::none_with_gaps) return std::nullopt;
+  if (state.stage == Subscription::Stage::converted) return std::nullopt;  // it waited before the conversion
+  if (abs(entry) <= payable_size(state, intent, largest_gap, state.auto_convert)) return std::nullopt;
+
+  const RuleId obstacle(quote_missing_code);
+  const std::uint32_t failures = failures_of(state, quote_missing_code);
+  if (state.quoted_at != moment.now && failures < quote_waits_max)  // the retry brings a new one
+    return QuoteWait{obstacle, moment.now, std::max(signal.expires_at.value_or(moment.now), moment.now + short_wait_ns)};
+  if (quote.status == QuoteStatus::current) return std::nullopt;
+  if (quote.status != QuoteStatus::missing) return wait_for_open(state, moment);
+  const Time retry_at = moment.now + temporary_obstacle(obstacle)->delay_ns(failures);
+  if (failures >= quote_waits_max || signal.expires_at <= retry_at + ns_per_s) return std::nullopt;
+  return QuoteWait{obstacle, retry_at, *signal.expires_at};
+}
+
+}  // namespace tally::wishes
+
+namespace tally {
+
+void Subscription::evolve(State& state, const QuoteApplied& applied) {
+  if (applied.product != state.product) return;
+  state.quote = applied.quote;
+  state.quoted_at = applied.at;
+  state.tick = applied.tick;
+  if (applied.quote.status != QuoteStatus::missing) state.failures.erase(RuleId(quote_missing_code));
+}
+
+}  // namespace tally

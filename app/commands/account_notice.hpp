@@ -1,0 +1,17 @@
+// The notices that keep a user from mistaking one account for another.
+#pragma once
+
+#include "node/config/data_directory.hpp"
+#include "node/core/where.hpp"
+
+namespace tally {
+
+// If standard error is a terminal, prints the account, its directory and its kind of money, unless `command` is known to change
+// nothing. `command` is a full name such as "tally risk set". It does not throw, and waits at most a few seconds for a node, so
+// that it cannot prevent a halt.
+void announce_account(const std::string& command, const Where& where);
+
+// Empty unless `data` has the account that tallyd creates if it finds none.
+std::string demo_account_warning(const DataDirectory& data);
+
+}  // namespace tally

@@ -1,0 +1,52 @@
+#include "app/drill/rehearsal_life.hpp"
+
+#include "app/exit_code.hpp"
+
+namespace tally::drill {
+
+std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& config, const std::vector<Time>& closes) {
+  if (closes.empty() || (config.subscriptions.empty() && config.groups.empty()))
+    throw CommandFailed(exit_usage,
+                        "--life needs a subscription, and two bars in a row without a trade. Choose a longer period.");
+  const InvestorId guest("rehearsal-guest"), manager("rehearsal-manager");
+  const InvestorId model = config.subscriptions.empty() ? config.groups.front().investor : config.subscriptions.front().investor;
+  const OperatorId by("rehearsal");
+  std::vector<std::pair<Time, Message>> commands;
+  const auto add = [&](std::size_t eighths, auto command) {
+    command.key = IdempotencyKey("life-" + std::to_string(commands.size() + 1));
+    commands.emplace_back(closes[closes.size() * eighths / 8], std::move(command));
+  };
+  std::vector<AddSubscription> subscriptions;
+  for (AddSubscription copy : config.subscriptions) {
+    if (std::exchange(copy.investor, guest) != model || copy.capital == Money{}) continue;
+    copy.subscription = SubscriptionId("rehearsal-guest-" + std::to_string(subscriptions.size() + 1));
+    subscriptions.push_back(copy);
+  }
+  std::vector<AddGroup> groups;
+  for (AddGroup copy : config.groups) {
+    if (std::exchange(copy.investor, guest) != model || copy.capital == Money{}) continue;
+    copy.group = GroupId("rehearsal-group-" + std::to_string(groups.size() + 1));
+    groups.push_back(std::move(copy));
+  }
+
+  Money deposit = Money::whole(1);
+  add(1, DepositFunds{{}, manager, deposit});  // a recipient of fees must be an investor
+  for (const AddSubscription& one : subscriptions) deposit += one.capital;
+  for (const AddGroup& one : groups) deposit += one.capital;
+  add(1, DepositFunds{{}, guest, deposit});
+  for (const AddSubscription& one : subscriptions) add(1, one);
+  for (const AddGroup& one : groups) add(1, one);
+  std::vector<FeeTerms> fees = config.profile.fees;
+  fees.push_back({FactKind::management_fee, Ratio::parse("0.02"), manager, guest});
+  fees.push_back({FactKind::performance_fee, Ratio::parse("0.2"), manager, guest});
+  add(1, SetFeeTerms{{}, by, std::move(fees)});
+
+  add(3, DepositFunds{{}, guest, deposit + deposit});  // half stays free, because accrued fees reduce what can be allotted
+  for (const AddSubscription& one : subscriptions) add(3, AllotCapital{{}, guest, one.subscription, one.capital});
+  for (const AddGroup& one : groups) add(3, ChangeGroup{{}, one.group, guest, one.capital});
+  add(5, ChargeFees{{}, by, guest});
+  add(7, CloseInvestor{{}, by, guest});
+  return commands;
+}
+
+}  // namespace tally::drill

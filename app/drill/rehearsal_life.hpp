@@ -1,0 +1,14 @@
+// The life of an account during a rehearsal: a guest joins, deposits more, is charged fees and leaves.
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "app/backtest/config.hpp"
+
+namespace tally::drill {
+
+// The guest copies the subscriptions of one investor. The commands are spread over `closes`, which ascend. Throws CommandFailed.
+std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& config, const std::vector<Time>& closes);
+
+}  // namespace tally::drill

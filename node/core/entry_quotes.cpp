@@ -1,0 +1,61 @@
+#include "node/core/entry_quotes.hpp"
+
+#include "market/market_data/market_hours.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t entry_quote_valid_ns = 10 * ns_per_s;
+constexpr std::int64_t entry_quote_shared_ns = ns_per_s / 2;  // a burst of signals needs one request
+
+}  // namespace
+
+void EntryQuotes::take(const HoursReply& reply) {
+  const std::lock_guard lock(mutex_);
+  if (reply.status != QueryStatus::try_again) has_queries_ = reply.status == QueryStatus::ok;
+  for (const MarketSession& session : reply.sessions) products_[session.product].has_sessions = session.next_change.has_value();
+  if (!reply.terms) return;
+  for (const TradingTerms& terms : *reply.terms) products_[terms.product].terms = terms;
+}
+
+void EntryQuotes::take(ProductId product, const QuoteReply& reply, Time now) {
+  if (reply.status == QueryStatus::try_again) return;
+  const std::lock_guard lock(mutex_);
+  products_[product].reply = reply;
+  products_[product].replied_at = now;
+}
+
+EntryQuotes::Known EntryQuotes::known(ProductId product) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = products_.find(product);
+  Known result = found == products_.end() ? Known{} : found->second;
+  if (!has_queries_) result.reply.status = QueryStatus::unsupported;
+  return result;
+}
+
+// In a closed market, a request only shows whether the broker has quotes.
+bool EntryQuotes::needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const {
+  const Time replied_at = known(product).replied_at;
+  if (!closures.empty() && is_closed(closures.back(), now)) return replied_at == Time{};
+  return now < replied_at || now - replied_at >= entry_quote_shared_ns;
+}
+
+BrokerQuote EntryQuotes::quote(ProductId product, std::span<const MarketClosure> closures, Time now) const {
+  const auto [terms, has_sessions, reply, replied_at] = known(product);
+  const MarketClosure closure = closures.empty() ? MarketClosure{} : closures.back();
+  BrokerQuote result{QuoteStatus::missing};
+  if (terms.fee_rate && *terms.fee_rate < Ratio::whole(1)) result.fee_rate = std::max(*terms.fee_rate, Ratio{});
+  if (reply.status == QueryStatus::unsupported) {
+    result.status = has_sessions ? QuoteStatus::none_with_gaps : QuoteStatus::none;
+  } else if (is_closed(closure, now)) {
+    result.status = terms.queues_orders ? QuoteStatus::queueing : QuoteStatus::closed;
+    result.opens_at = closure.opens_at;
+  } else if (reply.price > Price{} && now - replied_at <= entry_quote_valid_ns) {
+    result.price = reply.ask > Price{} && reply.ask >= reply.bid ? *reply.ask : reply.price;
+    const bool precedes_open = closure.closed_at < closure.opens_at && reply.at < closure.opens_at;
+    if (!precedes_open) result.status = QuoteStatus::current;
+  }
+  return result;
+}
+
+}  // namespace tally

@@ -1,0 +1,36 @@
+// The broker's newest quotes and fee rates, by which entries are capped. Any thread may call the functions.
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <span>
+
+#include "messages/pending_entries.hpp"
+#include "venues/market_queries.hpp"
+
+namespace tally {
+
+class EntryQuotes {
+ public:
+  void take(const HoursReply& reply);
+  void take(ProductId product, const QuoteReply& reply, Time now);
+
+  // In these two, `closures` are the product's, in ascending order.
+  bool needs_request(ProductId product, std::span<const MarketClosure> closures, Time now) const;
+  BrokerQuote quote(ProductId product, std::span<const MarketClosure> closures, Time now) const;
+
+ private:
+  struct Known {
+    TradingTerms terms{};
+    bool has_sessions = false;
+    QuoteReply reply{QueryStatus::try_again};
+    Time replied_at{};
+  };
+  Known known(ProductId product) const;
+
+  mutable std::mutex mutex_;
+  std::map<ProductId, Known> products_;
+  bool has_queries_ = true;  // false: the broker has neither market hours nor quotes
+};
+
+}  // namespace tally

@@ -1,0 +1,123 @@
+#include "node/operations/position_gaps.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "actors/risk_authority/risk_authority.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t gap_tolerated_ns = 300 * ns_per_s;
+constexpr std::size_t gap_names_max = 3;
+
+constexpr std::string_view rules_of_choice[] = {"ACCEPTED",           "CONTRACT_LEFT",   "DRIFT_ASSIGNED",  "FLATTENED",
+                                                "INACTIVE",           "INVESTOR_CLOSED", "INVESTOR_HALTED", "JOINED_LATE",
+                                                "LOSS_LIMIT_REACHED", "SOURCE_HALTED",   "STRATEGY_OFF",    "SUBSCRIPTION_HALTED",
+                                                "TRADING_HALTED",     "WITHDRAWAL"};
+constexpr std::string_view rules_of_design[] = {"BELOW_MIN_LOT", daily_loss_pause_code, "ENTRY_GIVEN_UP", "MARGIN_INSUFFICIENT",
+                                                "NO_FREE_SLOT",  "SHORT_NOT_ALLOWED",   "SLOT_AWAITED",   "VC_EXHAUSTED"};
+
+Quantity unfinished_exit(const Subscription::State& state) {
+  if (unwanted(state)) return -state.position;
+  const bool reduces = outstanding(state) != Quantity{} && state.intent->open == Quantity{};
+  return reduces ? outstanding(state) : Quantity{};
+}
+
+bool enters_at_market(const Subscription::State& state) { return !state.entry || state.entry->type == OrderType::market; }
+
+bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
+  const std::string_view rule = row.rule.text();
+  if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
+  if (rule == "OPENINGS_STOPPED") return !attempt.halted_by_limit;
+  if (rule == "STALE") return state.heard->while_inactive;
+  if (rule == "ORDER_CANCELED" || rule == "ORDER_EXPIRED")
+    return !enters_at_market(state) && state.entry->time_in_force != TimeInForce::until_cancelled;
+  return attempt.dry_run || std::ranges::count(rules_of_choice, rule) > 0 || std::ranges::count(rules_of_design, rule) > 0;
+}
+
+std::string gap_names(const std::vector<const PositionGap*>& group) {
+  std::string names;
+  for (std::size_t i = 0; i < std::min(group.size(), gap_names_max); ++i)
+    names.append(i == 0 ? "" : ", ").append(group[i]->row.subscription.text());
+  return group.size() > gap_names_max ? fmt::format("{} and {} more", names, group.size() - gap_names_max) : names;
+}
+
+// A limit would deny the entry again, so the command that works comes first.
+std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
+  const std::string whom = is_alone ? std::string(row.subscription.text())
+                                    : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
+  const std::string_view rule = row.rule.text();
+  const bool by_halt = rule == "DRAWDOWN_EXCEEDED" || rule == "DAILY_LOSS_EXCEEDED";
+  if (rule.ends_with("_EXCEEDED") && !by_halt)
+    return fmt::format(
+        "To accept this, run `tally subscription accept {0}`. Or raise the limit, and run `tally subscription enter {0}`.", whom);
+  return fmt::format("To enter now, run `tally subscription enter {0}`. To accept this, run `tally subscription accept {0}`.",
+                     whom);
+}
+
+HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
+  const GapKind kind = group.front()->kind;
+  const PositionMismatch& first = group.front()->row;
+  const std::string subject = fmt::format("{} {}", first.source.text(), first.product.text());
+  const auto text = [&](const char* trade, const char* state) {
+    return fmt::format("The {} of {} in {} {} for {}: {} ({}).", trade, first.source.text(), first.product.text(), state,
+                       gap_names(group), first.reason, first.rule.text());
+  };
+  constexpr const char* overdue = "is incomplete after 5 minutes of open market";
+  if (kind == GapKind::exit) return {"EXIT_OVERDUE", "critical", text("exit", overdue), subject, 0, group.front()->remedy};
+  if (kind == GapKind::waiting_entry) return {"ENTRY_DELAYED", "warning", text("entry", overdue), subject};
+  HealthProblem missed{"ENTRY_MISSED", "warning", text("entry", "is missing or incomplete"),
+                       subject,        0,         missed_entry_remedy(first, group.size() == 1)};
+  for (std::size_t i = 0; i < std::min(group.size(), subscriptions_per_problem_max); ++i)
+    missed.subscriptions.emplace_back(group[i]->row.subscription.text());
+  return missed;
+}
+
+}  // namespace
+
+std::optional<PositionGap> position_gap(const Subscription::State& state, const PositionMismatch& row,
+                                        const TradeAttempt& attempt, bool holds) {
+  if (state.ended) return std::nullopt;
+  if (const Quantity exit = unfinished_exit(state); holds && exit != Quantity{}) {
+    const bool has_intent = attempt.exit_side.value == sign(exit);  // otherwise the exit waits for the cancel of its entry
+    return PositionGap{GapKind::exit, row,
+                       has_intent ? attempt.exit_since : std::max(attempt.last_intent_at, attempt.cancelled_at), exit};
+  }
+  const bool has_entered = sign(held(state)) == row.source_direction.value && !is_partial_entry(state);
+  if (has_entered || is_intended_gap(state, row, attempt)) return std::nullopt;
+  if (row.status == MismatchStatus::missed) return PositionGap{GapKind::missed_entry, row, attempt.entry_since};
+  Time since = enters_at_market(state) ? attempt.entry_since : attempt.last_intent_at + state.entry->patience_ms * ns_per_ms;
+  if (state.stage != Subscription::Stage::none) since = state.heard->at;  // it has no intent yet
+  return PositionGap{GapKind::waiting_entry, row, since};
+}
+
+std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches,
+                                       const TradeAttempts& attempts) {
+  const RiskState& risk = reading.state<RiskAuthority>(account);
+  std::vector<PositionGap> gaps;
+  for (const PositionMismatch& row : mismatches) {
+    const Subscription::State& state = reading.state<Subscription>(row.subscription.symbol());
+    const auto product = risk.products.find(state.product);
+    const bool holds =
+        abs(held(state)) >= state.lot && (product == risk.products.end() || product->second.is_position(held(state)));
+    if (auto gap = position_gap(state, row, attempts.of(row.subscription), holds)) gaps.push_back(*std::move(gap));
+  }
+  std::ranges::stable_sort(gaps, {}, &PositionGap::since);
+  return gaps;
+}
+
+std::vector<HealthProblem> gap_problems(const std::vector<PositionGap>& gaps,
+                                        const std::function<std::int64_t(const PositionGap&)>& open_ns) {
+  std::map<std::tuple<GapKind, SignalSourceId, ProductId>, std::vector<const PositionGap*>> groups;
+  for (const PositionGap& gap : gaps)
+    if (gap.kind == GapKind::missed_entry || open_ns(gap) >= gap_tolerated_ns)
+      groups[{gap.kind, gap.row.source, gap.row.product}].push_back(&gap);
+  std::vector<HealthProblem> problems;
+  problems.reserve(groups.size());
+  for (const auto& [key, group] : groups) problems.push_back(gap_problem(group));
+  return problems;
+}
+
+}  // namespace tally

@@ -1,0 +1,55 @@
+#include "node/operations/trade_attempts.hpp"
+
+#include "actors/given_back.hpp"
+
+namespace tally {
+namespace {
+
+Direction attempt_side(Quantity quantity) { return {static_cast<std::int8_t>(sign(quantity))}; }
+
+void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) {
+  if (intent.reason == IntentReason::conversion) return;
+  const Direction exit = attempt_side(intent.close), entry = attempt_side(intent.open);
+  const bool reduces_only = exit.value != 0 && sign(intent.target) == -exit.value;
+  if (!attempt.exit_continues || exit != attempt.exit_side || reduces_only != attempt.reduces_only) attempt.exit_since = at;
+  if (!attempt.entry_continues || entry.value * attempt.entry_side.value < 0) attempt.entry_since = at;
+  attempt = {attempt.exit_since, attempt.entry_since, at, {}, exit, entry, reduces_only};
+}
+
+}  // namespace
+
+void TradeAttempts::fold(const Message& event, Time at) {
+  if (const auto* intent = std::get_if<IntentCreated>(&event)) {
+    begin_attempt(subscriptions[intent->intent.subscription], *intent, at);
+  } else if (const auto* released = std::get_if<IntentReleased>(&event)) {
+    TradeAttempt& attempt = subscriptions[released->intent.subscription];
+    attempt.exit_continues = true;
+    attempt.entry_continues = attempt.entry_continues || released->rule == given_back::ask_again;
+    attempt.dry_run = released->reason.find("DRY_RUN: ") != std::string::npos;
+    attempt.halted_by_limit = halted_by_limit;
+  } else if (const auto* cancel = std::get_if<IntentCancelRequested>(&event)) {
+    subscriptions[cancel->intent.subscription].cancelled_at = at;
+  } else if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !deferred->signal.empty()) {
+    subscriptions[deferred->subscription].entry_continues = deferred->obstacle.text() != daily_loss_pause_code;
+  } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
+    subscriptions[cancelled->subscription].entry_continues = false;
+    subscriptions[cancelled->subscription].halted_by_limit = halted_by_limit;
+  } else if (const auto* expired = std::get_if<EntryExpired>(&event)) {
+    subscriptions[expired->subscription].entry_continues = false;
+  } else if (const auto* flat = std::get_if<SignalForcedFlatHandled>(&event)) {
+    subscriptions[flat->subscription].entry_continues = false;
+  } else if (const auto* paid = std::get_if<CapitalReleased>(&event); paid && paid->last && of(paid->subscription).reduces_only) {
+    subscriptions[paid->subscription].exit_continues = false;
+  } else if (const auto* halt = std::get_if<TradingHalted>(&event)) {
+    halted_by_limit = halt->by.empty();
+  } else if (std::holds_alternative<FlattenPositions>(event) || std::holds_alternative<StrategySwitched>(event)) {
+    halted_by_limit = false;
+  }
+}
+
+TradeAttempt TradeAttempts::of(SubscriptionId subscription) const {
+  const auto found = subscriptions.find(subscription);
+  return found == subscriptions.end() ? TradeAttempt{} : found->second;
+}
+
+}  // namespace tally

@@ -1,0 +1,37 @@
+// The time since which each subscription has been trying to exit or to enter. It is folded from the journal, so neither a retry,
+// a repeated signal nor a restart resets it.
+#pragma once
+
+#include <map>
+
+#include "messages/message.hpp"
+
+namespace tally {
+
+struct TradeAttempt {
+  Time exit_since{};
+  Time entry_since{};
+  Time last_intent_at{};
+  Time cancelled_at{};  // of the last intent
+  Direction exit_side{};
+  Direction entry_side{};  // flat if the entry was not sized
+  bool reduces_only = false;
+  bool exit_continues = false;  // with the next intent
+  bool entry_continues = false;
+  bool dry_run = false;          // refused the last order
+  bool halted_by_limit = false;  // a risk limit's halt was in force when the entry ended
+};
+BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
+                      (exit_since, entry_since, last_intent_at, cancelled_at, exit_side, entry_side, reduces_only, exit_continues,
+                       entry_continues, dry_run, halted_by_limit))
+
+struct TradeAttempts {
+  std::map<SubscriptionId, TradeAttempt> subscriptions{};
+  bool halted_by_limit = false;  // the cause of the latest cancellation of entries
+
+  void fold(const Message& event, Time at);
+  TradeAttempt of(SubscriptionId subscription) const;
+};
+BOOST_DESCRIBE_STRUCT(TradeAttempts, (), (subscriptions, halted_by_limit))
+
+}  // namespace tally

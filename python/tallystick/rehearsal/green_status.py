@@ -1,0 +1,49 @@
+"""The days on which a subscription was out of position in an open market, although the status was green."""
+
+from __future__ import annotations
+
+from typing import Iterator
+
+from .clock import DAY, MINUTE
+from .invariants import Observation, Violation
+from .record import BacktestRecord
+from .stack import Stack
+
+TOLERATED_TIME = 6 * MINUTE  # the status has five
+# Flat by somebody's choice, or by the design of the strategy or the limits.
+INTENDED = {"JOINED_LATE", "FLATTENED", "OPENINGS_STOPPED", "TRADING_HALTED", "INVESTOR_HALTED", "WITHDRAWAL", "DRIFT_ASSIGNED",
+            "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT"}
+
+
+class PositionWatch:
+    def __init__(self, stack: Stack, backtest: BacktestRecord, days: set[int]) -> None:
+        self.stack, self.broker, self.backtest, self.days = stack, stack.broker, backtest, days
+        self._since: dict[tuple[str, int], int] = {}  # by subscription and signal
+
+    def next_check(self, now: int) -> int | None:
+        return min((since + TOLERATED_TIME for since in self._since.values() if since + TOLERATED_TIME > now), default=None)
+
+    def check(self, seen: Observation) -> Iterator[Violation]:
+        self._since = {key: self._since.get(key, seen.time) for key in self._out_of_position(seen)}
+        for (name, _), since in self._since.items():
+            if not seen.alarms and seen.time - since >= TOLERATED_TIME:
+                self.days.add(seen.time // DAY)
+                yield Violation("green status", f"{name} is out of position in an open market",
+                                seen.mismatches.get(name, {}).get("reason", ""))
+
+    def _out_of_position(self, seen: Observation) -> Iterator[tuple[str, int]]:
+        for name, (investor, source, product) in self.stack.subscriptions.items():
+            signal = self.backtest.latest_signal(source, product, seen.time)
+            if not signal or not self.broker.markets[product].trading_bar(seen.time):
+                continue
+            position, wanted = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
+            if position and not self.broker.is_too_small(product, position):
+                if position.compare(0) != wanted:
+                    yield name, signal.time
+            elif wanted and seen.mismatches.get(name, {}).get("rule") not in INTENDED and self._is_due(name, wanted, seen.time):
+                yield name, signal.time
+
+    def _is_due(self, name: str, direction: int, now: int) -> bool:
+        """The plain backtest counts too, because a limit that denies an entry in the reference must not hide it here."""
+        records = [self.backtest, self.backtest.plain] if direction > 0 else [self.backtest]
+        return any((time := record.entry_time(name, now)) is not None and time <= now for record in records)

@@ -1,0 +1,134 @@
+"""The simulated operator, who acts only while the status is not green, and runs the remedies that it prints."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+from bisect import bisect_right
+from decimal import Decimal
+from typing import Iterator, NamedTuple
+
+from .clock import MINUTE, SECOND
+from .invariants import Observation, Violation, alarms_in
+from .plan import Json, plain
+from .record import BacktestRecord
+from .stack import Stack
+
+RESPONSE_TIME = 12 * SECOND  # a problem that ends sooner calls nobody
+REMEDY_TIME = 40 * SECOND
+DOUBT_TIME = 2 * MINUTE  # longer than the account needs to settle an order by itself
+CALL_TIME = 3 * MINUTE  # further remedies within this time belong to the same call
+# While one of these is listed, the account may still solve the other problems by itself.
+RECOVERING = {"BROKER_DISCONNECTED", "ACCOUNT_CATCHING_UP", "STATUS_UNKNOWN"}
+DRAWDOWN = "drawdown"
+
+
+class Call(NamedTuple):
+    time: int
+    cause: str  # a fault, DRAWDOWN, or empty
+    problems: list[str]
+    commands: list[str]
+
+
+def name_of(alarm: Json) -> str:
+    return f"{alarm['code']} {alarm.get('subject', '')}".strip()
+
+
+class Operator:
+    def __init__(self, stack: Stack, backtest: BacktestRecord, calls: list[Call]) -> None:
+        self.stack, self.broker, self.backtest, self.calls = stack, stack.broker, backtest, calls
+        self._noticed: dict[str, int] = {}
+        self._treated: dict[str, tuple[int, str]] = {}  # the time and the result; an empty result if nothing is left to do
+
+    @property
+    def is_busy(self) -> bool:
+        return any(name not in self._treated or self._treated[name][1] for name in self._noticed)
+
+    def attend(self, seen: Observation, fault: str) -> Iterator[Violation]:
+        """`fault` names the one that may have caused the problems."""
+        names = [name_of(alarm) for alarm in seen.alarms]
+        self._treated = {name: result for name, result in self._treated.items() if name in names}
+        if RECOVERING & {alarm["code"] for alarm in seen.alarms} or (seen.has_drawdown_halt and not self._is_at_a_close(seen)):
+            names = []
+        self._noticed = {name: self._noticed.get(name, seen.time) for name in names}
+        for name, (time, result) in self._treated.items():
+            if result and seen.time - time > REMEDY_TIME:
+                self._treated[name] = time, ""
+                yield Violation("remedy", f"{name} did not end", result)
+        self._resolve_orders_in_doubt(seen, fault)
+        due = [name for name, since in self._noticed.items() if seen.time - since >= RESPONSE_TIME and name not in self._treated]
+        if not due:
+            return
+        cause = DRAWDOWN if seen.has_drawdown_halt else fault
+        if seen.has_drawdown_halt:
+            yield from self._check_drawdown()
+        printed = {name_of(alarm): alarm for alarm in alarms_in(json.loads(self.stack.operate("status")))}
+        for name in sorted(due, key=lambda name: not name.startswith("TRADING_HALTED")):  # a halt would deny a late entry
+            commands = self._commands_for(printed[name], seen) if name in printed else []
+            self._treated[name] = seen.time, self._run(name, commands, cause) if commands else ""
+            if commands:
+                return  # one remedy may end several problems
+
+    def _note(self, problem: str, cause: str) -> None:
+        now = self.broker.clock.now()
+        if not self.calls or now - self.calls[-1].time > CALL_TIME:
+            self.calls.append(Call(now, cause, [], []))
+        self.calls[-1].problems.append(problem)
+
+    def _resolve_orders_in_doubt(self, seen: Observation, fault: str) -> None:
+        """This remedy has a condition: the operator must first see at the broker that the order does not exist."""
+        orders = {order for alarm in seen.alarms for order in re.findall(r"`tally broker resolve (\w+)", alarm["remedy"])
+                  if self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME}
+        orders -= {order.client_id for order in self.broker.orders}
+        if orders and not self.stack.as_service:
+            self.stack.stop_broker_process()
+        for order in sorted(orders):
+            self._note(f"ORDER_IN_DOUBT {order}", fault)
+            self.calls[-1].commands.append(f"tally broker resolve {order}")
+            self.stack.resolve_order(order)
+        self.broker.unknown_order = None
+        if orders:
+            self.stack.start()
+
+    def _run(self, problem: str, alternatives: list[str], cause: str) -> str:
+        self._note(problem, cause)
+        for command in alternatives:
+            self.calls[-1].commands.append(command)
+            finished = self.stack.run_as_printed(shlex.split(command))
+            if finished.returncode == 0:
+                break
+        if "--reset-peak" in command:
+            self.broker.reset_peak()
+        return f"`{command}` exited with {finished.returncode}. {finished.stderr}".strip()
+
+    def _commands_for(self, alarm: Json, seen: Observation) -> list[str]:
+        commands: list[str] = alarm.get("commands", [])
+        if alarm["code"] == "ENTRY_MISSED" and not self._backtest_has_entered(alarm["subject"], seen):
+            return [command for command in commands if "enter" not in shlex.split(command)[:3]]
+        if alarm["code"] == "DRIFT_OPEN" and not commands and not any(row.get("commands") for row in seen.problems):
+            return self._assignment(alarm["subject"])
+        return commands
+
+    def _backtest_has_entered(self, subject: str, seen: Observation) -> bool:
+        return any(self.backtest.entry_time(name, seen.time) is not None for name, row in self.stack.subscriptions.items()
+                   if f"{row.source} {row.product}" == subject)
+
+    def _assignment(self, product: str) -> list[str]:
+        """The status cannot know for whom a trade was made by hand."""
+        prices = [fill.price for fill in self.broker.fills if not fill.order.client_id and fill.order.product == product]
+        return [shlex.join(["tally", "drift", "resolve", str(drift["drift"]), "--assign", self.stack.hand_trades[product],
+                            "--price", plain(prices[-1]), "--reason", "traded by hand", "--data", "node"])
+                for drift in json.loads(self.stack.operate("statement"))["drifts"] if prices and drift["product"] == product]
+
+    def _is_at_a_close(self, seen: Observation) -> bool:
+        """The backtest's operator can end a halt only then."""
+        plan = self.broker.plan
+        opened = seen.time - plan.bar_length
+        return 0 <= opened - plan.steps[bisect_right(plan.steps, opened) - 1] < CALL_TIME
+
+    def _check_drawdown(self) -> Iterator[Violation]:
+        """The broker knows neither accrued income nor the money in transit, so its figure may be a little lower."""
+        limit = Decimal(json.loads(self.stack.operate("risk", "show"))["limits"]["drawdown_max"])
+        if self.broker.drawdown < limit * Decimal("0.9"):
+            yield Violation("halt", f"the account halted for a drawdown, but has lost only {self.broker.drawdown:.1%}")

@@ -1,0 +1,89 @@
+// The comparison of wanted and actual positions.
+#include "node/operations/position_gaps.hpp"
+
+#include "tests/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+struct LongFollower {
+  Subscription::State state;
+  PositionMismatch row;
+  TradeAttempt attempt;
+  bool holds = true;
+
+  LongFollower() {
+    state.terms.active = true;
+    state.lot = Quantity::whole(1);
+    state.entry_size = Quantity::whole(100);
+    state.heard = Subscription::Heard{};
+    row.source_direction = state.heard->direction = Direction{1};
+  }
+};
+
+}  // namespace
+
+TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is") {
+  using enum GapKind;
+  struct Case {
+    const char* rule;
+    int position;
+    std::optional<GapKind> gap;
+    void (*change)(LongFollower&) = nullptr;
+  };
+  const Case cases[] = {
+      {"A_NEW_CAUSE", 0, missed_entry},
+      {"DRAWDOWN_EXCEEDED", 0, missed_entry},
+      {"ORDER_CANCELED", 89, missed_entry},
+      {"ORDER_CANCELED", 90, {}},
+      {"ORDER_OPEN", 50, waiting_entry, [](LongFollower& f) { f.row.status = MismatchStatus::working; }},
+      {"OPENINGS_STOPPED", 0, missed_entry, [](LongFollower& f) { f.attempt.halted_by_limit = true; }},
+      {"OPENINGS_STOPPED", 0, {}},
+      {"ORDER_REJECTED", 0, {}, [](LongFollower& f) { f.attempt.dry_run = true; }},
+      {"JOINED_LATE", 0, {}},
+      {"NO_FREE_SLOT", 0, {}},
+      {"ENTRY_GIVEN_UP", 30, {}},
+      {"ACCEPTED", 30, {}},
+      {"ACCEPTED", -30, GapKind::exit},
+      {"FLATTENED", 100, GapKind::exit, [](LongFollower& f) { f.state.heard->direction = {}; }},
+      {"TRADING_HALTED", -1, {}, [](LongFollower& f) { f.holds = false; }},
+  };
+  for (const Case& c : cases) {
+    CAPTURE(c.rule, c.position);
+    LongFollower f;
+    f.row.rule = RuleId(c.rule);
+    f.state.position = Quantity::whole(c.position);
+    if (c.change) c.change(f);
+    const auto gap = position_gap(f.state, f.row, f.attempt, f.holds);
+    CHECK((gap ? std::optional(gap->kind) : std::nullopt) == c.gap);
+  }
+}
+
+TEST_CASE("A retry keeps the time of the first attempt, and a new trade does not") {
+  TradeAttempts attempts;
+  const auto attempt_at = [&](std::int64_t ns, int close, int open) {
+    IntentCreated intent;
+    intent.close = Quantity::whole(close);
+    intent.target = intent.open = Quantity::whole(open);
+    attempts.fold(intent, Time{ns});
+    attempts.fold(IntentReleased{}, Time{ns});
+    return attempts.of({});
+  };
+  const auto defer = [&](std::string_view obstacle) {
+    EntryDeferred deferred;
+    deferred.signal = IdempotencyKey("signal");
+    deferred.obstacle = RuleId(obstacle);
+    attempts.fold(deferred, {});
+  };
+  attempt_at(1, 0, 0);
+  defer("MARKET_CLOSED");
+  CHECK(attempt_at(2, 0, 10).entry_since.ns == 1);
+  defer(daily_loss_pause_code);
+  CHECK(attempt_at(3, 0, 10).entry_since.ns == 3);
+  CHECK(attempt_at(4, -10, -10).exit_since.ns == 4);
+  attempts.fold(IntentCancelRequested{}, Time{5});
+  CHECK(attempt_at(5, -10, 0).exit_since.ns == 4);
+  CHECK(attempt_at(6, 0, 10).entry_since.ns == 6);
+  CHECK(attempt_at(7, -10, 0).exit_since.ns == 7);
+}
