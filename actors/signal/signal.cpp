@@ -47,7 +47,12 @@ SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, 
 
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out) {
-  if (moment.rules >= 8 && state.quote) out(QuoteApplied{ProductId(moment.self), *state.quote, state.tick, subscriptions, moment.now});
+  if (moment.rules < 8 || !state.quote) return;
+  BrokerQuote quote = *state.quote;
+  // One wrong tick must not cost most of an entry. If the price persists while the entry waits, it caps the entry after all.
+  const bool jumped = state.mark > Price{} && (quote.price - state.mark).units() > state.mark.units() / 2;
+  if (jumped && quote.status == QuoteStatus::current) quote.status = QuoteStatus::missing;
+  out(QuoteApplied{ProductId(moment.self), quote, state.tick, subscriptions, moment.now});
 }
 
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
