@@ -12,9 +12,9 @@ namespace {
 
 // The status has other checks for these, or they depend on when the entry comes.
 constexpr std::string_view rules_not_probed[] = {
-    "NOT_RECONCILED", "TRADING_HALTED",     "INPUT_QUARANTINED", "DRAWDOWN_EXCEEDED", "DAILY_LOSS_EXCEEDED",
-    "DRIFT_OPEN",     "MARK_MISSING",       "MARK_STALE",        "RATE_MISSING",      "RATE_STALE",
-    "STALE",          daily_loss_pause_code};
+    "NOT_RECONCILED", "TRADING_HALTED",    "INPUT_QUARANTINED",  "DRAWDOWN_EXCEEDED", "DAILY_LOSS_EXCEEDED",
+    "DRIFT_OPEN",     "MARK_MISSING",      "MARK_STALE",         "RATE_MISSING",      "RATE_STALE",
+    "STALE",          "PRICE_UNCONFIRMED", daily_loss_pause_code};
 
 struct ProbeDenial {
   std::string_view rule{};
@@ -70,6 +70,8 @@ std::optional<ProbeDenial> probe_smallest_entry(RiskState& risk, const MarketVie
 // Whether no exit, deposit or switch would lift the denial.
 bool needs_higher_limit(const ProbeDenial& denial, const RiskState& risk) {
   if (denial.rule == "STRATEGY_OFF" || denial.rule == "LEVERAGE_EXCEEDED") return false;
+  if (denial.rule == "ORDER_NOTIONAL_EXCEEDED" && order_limit(risk) != risk.limits.order_notional_max) return false;
+  if (denial.rule == "GROSS_NOTIONAL_EXCEEDED" && gross_limit(risk) != risk.limits.gross_notional_max) return false;
   return denial.rule.starts_with("ORDER_") || risk.totals.open + risk.totals.pending == 0;
 }
 

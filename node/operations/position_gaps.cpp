@@ -16,8 +16,8 @@ constexpr std::string_view rules_of_choice[] = {"ACCEPTED",           "CONTRACT_
                                                 "INACTIVE",           "INVESTOR_CLOSED", "INVESTOR_HALTED", "JOINED_LATE",
                                                 "LOSS_LIMIT_REACHED", "SOURCE_HALTED",   "STRATEGY_OFF",    "SUBSCRIPTION_HALTED",
                                                 "TRADING_HALTED",     "WITHDRAWAL"};
-constexpr std::string_view rules_of_design[] = {"BELOW_MIN_LOT", daily_loss_pause_code, "ENTRY_GIVEN_UP", "MARGIN_INSUFFICIENT",
-                                                "NO_FREE_SLOT",  "SHORT_NOT_ALLOWED",   "SLOT_AWAITED",   "VC_EXHAUSTED"};
+constexpr std::string_view rules_of_design[] = {daily_loss_pause_code, "ENTRY_GIVEN_UP", "MARGIN_INSUFFICIENT", "NO_FREE_SLOT",
+                                                "SHORT_NOT_ALLOWED",   "SLOT_AWAITED",   "VC_EXHAUSTED"};
 
 Quantity unfinished_exit(const Subscription::State& state) {
   if (unwanted(state)) return -state.position;
@@ -31,6 +31,7 @@ bool is_intended_gap(const Subscription::State& state, const PositionMismatch& r
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
   if (rule == "OPENINGS_STOPPED") return !attempt.halted_by_limit;
+  if (rule == "BELOW_MIN_LOT") return !is_partial_entry(state);  // otherwise the broker has refused the rest
   if (rule == "STALE") return state.heard->while_inactive;
   if (rule == "ORDER_CANCELED" || rule == "ORDER_EXPIRED")
     return !enters_at_market(state) && state.entry->time_in_force != TimeInForce::until_cancelled;

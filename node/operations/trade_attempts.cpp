@@ -1,5 +1,7 @@
 #include "node/operations/trade_attempts.hpp"
 
+#include <utility>
+
 #include "actors/given_back.hpp"
 
 namespace tally {
@@ -13,7 +15,14 @@ void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) 
   const bool reduces_only = exit.value != 0 && sign(intent.target) == -exit.value;
   if (!attempt.exit_continues || exit != attempt.exit_side || reduces_only != attempt.reduces_only) attempt.exit_since = at;
   if (!attempt.entry_continues || entry.value * attempt.entry_side.value < 0) attempt.entry_since = at;
-  attempt = {attempt.exit_since, attempt.entry_since, at, {}, exit, entry, reduces_only};
+  attempt = {attempt.exit_since, attempt.entry_since, at, {}, exit, entry.value != 0 ? entry : attempt.entry_side, reduces_only};
+}
+
+// An entry that waits for a quote shows its side only here.
+void defer_attempt(TradeAttempt& attempt, const EntryDeferred& deferred) {
+  attempt.entry_continues = deferred.obstacle.text() != daily_loss_pause_code;
+  const Direction side = attempt_side(deferred.target);
+  if (side.value * std::exchange(attempt.entry_side, side).value < 0) attempt.entry_since = deferred.at;
 }
 
 }  // namespace
@@ -30,7 +39,7 @@ void TradeAttempts::fold(const Message& event, Time at) {
   } else if (const auto* cancel = std::get_if<IntentCancelRequested>(&event)) {
     subscriptions[cancel->intent.subscription].cancelled_at = at;
   } else if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !deferred->signal.empty()) {
-    subscriptions[deferred->subscription].entry_continues = deferred->obstacle.text() != daily_loss_pause_code;
+    defer_attempt(subscriptions[deferred->subscription], *deferred);
   } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
     subscriptions[cancelled->subscription].entry_continues = false;
     subscriptions[cancelled->subscription].halted_by_limit = halted_by_limit;
@@ -40,8 +49,11 @@ void TradeAttempts::fold(const Message& event, Time at) {
     subscriptions[flat->subscription].entry_continues = false;
   } else if (const auto* paid = std::get_if<CapitalReleased>(&event); paid && paid->last && of(paid->subscription).reduces_only) {
     subscriptions[paid->subscription].exit_continues = false;
-  } else if (const auto* halt = std::get_if<TradingHalted>(&event)) {
+  } else if (const auto* halt = std::get_if<TradingHalted>(&event); halt && !halt->until) {
     halted_by_limit = halt->by.empty();
+    limit_halt_stands = limit_halt_stands || halted_by_limit;
+  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {  // it cancels the entries that came during the halt
+    halted_by_limit = resumed->scope.kind == ScopeKind::account && std::exchange(limit_halt_stands, false);
   } else if (std::holds_alternative<FlattenPositions>(event) || std::holds_alternative<StrategySwitched>(event)) {
     halted_by_limit = false;
   }

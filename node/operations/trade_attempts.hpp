@@ -28,10 +28,11 @@ BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
 struct TradeAttempts {
   std::map<SubscriptionId, TradeAttempt> subscriptions{};
   bool halted_by_limit = false;  // the cause of the latest cancellation of entries
+  bool limit_halt_stands = false;
 
   void fold(const Message& event, Time at);
   TradeAttempt of(SubscriptionId subscription) const;
 };
-BOOST_DESCRIBE_STRUCT(TradeAttempts, (), (subscriptions, halted_by_limit))
+BOOST_DESCRIBE_STRUCT(TradeAttempts, (), (subscriptions, halted_by_limit, limit_halt_stands))
 
 }  // namespace tally

@@ -41,6 +41,8 @@ TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is
       {"OPENINGS_STOPPED", 0, missed_entry, [](LongFollower& f) { f.attempt.halted_by_limit = true; }},
       {"OPENINGS_STOPPED", 0, {}},
       {"ORDER_REJECTED", 0, {}, [](LongFollower& f) { f.attempt.dry_run = true; }},
+      {"BELOW_MIN_LOT", 0, {}},
+      {"BELOW_MIN_LOT", 50, missed_entry},
       {"JOINED_LATE", 0, {}},
       {"NO_FREE_SLOT", 0, {}},
       {"ENTRY_GIVEN_UP", 30, {}},
