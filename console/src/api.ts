@@ -1107,6 +1107,7 @@ export interface PositionMismatch {
   rule: string;
   reason: string;
   expires_at?: Instant;
+  entry_size?: Decimal;
 }
 
 export interface PositionRow {
@@ -1178,6 +1179,7 @@ export interface ProviderShare {
 export interface RearmAsked {
   reason: string;
   scope?: ScopeAsked;
+  reset_peak?: boolean;
 }
 
 export interface RearmTold {
@@ -1247,6 +1249,9 @@ export interface RiskUsage {
   daily_loss: Decimal;
   budgets_on: boolean;
   sources: SourceExposure[];
+  gross_limit?: Decimal;
+  order_limit?: Decimal;
+  daily_loss_limit?: Decimal;
 }
 
 export interface RoleProducts {
@@ -1417,6 +1422,7 @@ export interface StatusProblem {
   subject?: string;
   more?: number;
   is_alert?: boolean;
+  subscriptions?: string[];
 }
 
 export interface StopAsked {
