@@ -1,19 +1,21 @@
 #!/bin/sh
 # Installs a bundled adapter: install.sh NAME DIRECTORY. `tally broker install` runs this.
 # The result is DIRECTORY/NAME/run. An earlier installation is replaced only after the new one has been built.
+# install.sh NAME --check only verifies that Node.js and npm are suitable.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
-[ $# -eq 2 ] || { echo "usage: $0 NAME DIRECTORY" >&2; exit 2; }
+[ $# -eq 2 ] || { echo "usage: $0 NAME DIRECTORY|--check" >&2; exit 2; }
 name=$1
 fail() { echo "cannot install the $name adapter: $1" >&2; exit 1; }
 
 required=$(sed -n 's/.*"node": *">=\([0-9.]*\)".*/\1/p' "$here/$name/package.json")
-remedy="Debian 13 has it (packages nodejs and npm). On older systems, get it from nodejs.org."
+remedy="On Debian 12 or newer, run 'sudo apt install nodejs npm'. On other systems, get both from nodejs.org."
 node=$(command -v node) || fail "Node.js is not installed. Version $required or newer is required. $remedy"
 found=$("$node" --version | tr -d v)
 [ "$(printf '%s\n' "$required" "$found" | sort -V | head -n 1)" = "$required" ] ||
   fail "Node.js $found is too old. Version $required or newer is required. $remedy"
 command -v npm > /dev/null || fail "npm is not installed. $remedy"
+[ "$2" != --check ] || exit 0
 
 mkdir -p "$2"
 staging=$(mktemp -d "$2/.$name.XXXXXX")

@@ -2,9 +2,12 @@
 
 const decimals = 18;
 const one = 10n ** BigInt(decimals);
+const pattern = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,3}))?$/i;
+
+export const isDecimal = (value: unknown): value is string | number => pattern.test(String(value));
 
 function toUnits(value: string | number): bigint {
-  const parts = /^([+-]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:e([+-]?\d{1,3}))?$/i.exec(String(value));
+  const parts = pattern.exec(String(value));
   if (!parts) throw new Error(`expected a decimal number, but got "${value}"`);
   const [, sign, whole = "", fraction = "", exponent = "0"] = parts;
   const digits = BigInt(whole + fraction);

@@ -1,6 +1,6 @@
 // Requests and responses as JSON lines on standard input and output, for adapters and for mocks.
 import { createInterface } from "node:readline";
-import { AdapterError, MarketClosed } from "./protocol.js";
+import { AdapterError, OrderRefused } from "./protocol.js";
 
 export type Methods = Record<string, (params: never) => unknown>;
 
@@ -30,7 +30,7 @@ async function respond(methods: Methods, line: string): Promise<void> {
     }
     const known = error instanceof AdapterError ? error : undefined;
     const retry_after_ms = known?.retryAfterMs === undefined ? undefined : String(Math.ceil(known.retryAfterMs));
-    const reason = error instanceof MarketClosed ? "market_closed" : undefined;
+    const reason = error instanceof OrderRefused ? error.reason : undefined;
     writeLine({ id, error: { code: known?.code ?? "unknown", message: errorText(error), retry_after_ms, reason } });
   }
 }

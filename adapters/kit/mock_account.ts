@@ -24,6 +24,11 @@ export class MockAccount {
   onFill: (fill: MockFill) => void = () => {};
   /** The unit to which the cash of each fill is rounded. */
   cashUnit = "1e-18";
+  /** The broker's clock. */
+  now = () => Date.now();
+  /** The time until a fill is listed. The order and the balances show it at once. */
+  listLagMs = 0;
+  private ordersPlaced = 0;
   private readonly balances = new Map<string, string>();
   private readonly positions = new Map<string, { quantity: string; entry: string }>();
 
@@ -59,8 +64,8 @@ export class MockAccount {
 
   /** Order ids count up from 1001. A repeated client id is accepted, so that a test can see it. */
   place(terms: MockOrderTerms): MockOrder {
-    const now = Date.now();
-    const order_id = String(1001 + this.orders.length);
+    const now = this.now();
+    const order_id = String(1001 + this.ordersPlaced++);
     const order: MockOrder = { ...terms, order_id, filled_quantity: "0", status: "open", created: now, updated: now };
     this.orders.push(order);
     return order;
@@ -70,7 +75,7 @@ export class MockAccount {
   cancel(order: MockOrder): boolean {
     if (order.status !== "open") return false;
     order.status = "canceled";
-    order.updated = Date.now();
+    order.updated = this.now();
     return true;
   }
 
@@ -79,7 +84,7 @@ export class MockAccount {
     if (order.status !== "open" || compare(filled, order.quantity) > 0)
       throw new AdapterError("rejected", `order ${order.client_id} does not have ${terms.quantity} open`);
     order.filled_quantity = filled;
-    order.updated = Date.now();
+    order.updated = this.now();
     if (compare(filled, order.quantity) === 0) order.status = "filled";
     const { order_id, client_id, symbol, side } = order;
     const fill: MockFill = {
@@ -93,17 +98,18 @@ export class MockAccount {
       time: terms.time ?? isoTime(order.updated),
       fees: this.fees(order, terms),
       liquidation: terms.liquidation,
-      late: terms.late ?? false,
+      late: terms.late || this.listLagMs > 0,
       duplicate: terms.duplicate ?? false,
     };
     this.fills.push(fill);
     this.settle(fill);
     if (!fill.late) this.publish(fill);
+    else if (!terms.late) setTimeout(() => this.release([fill]), this.listLagMs);
     return fill;
   }
 
-  release(): void {
-    for (const fill of this.fills.filter((fill) => fill.late)) {
+  release(fills = this.fills): void {
+    for (const fill of fills.filter((fill) => fill.late)) {
       fill.late = false;
       this.publish(fill);
     }

@@ -5,14 +5,17 @@ import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import type { Methods } from "./lines.js";
 import type { FillTerms, MockAccount } from "./mock_account.js";
+import { MockMatching } from "./mock_matching.js";
 import { AdapterError } from "./protocol.js";
 
-export type Fault = "none" | "reject" | "rate_limit" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
+export type RefusalKind = "reject" | "rate_limit" | "halt";
+export type Fault = RefusalKind | "none" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
 
 export interface MockStart {
   symbols: string[];
   currency: string;
   settings: Record<string, string>;
+  list_lag_ms?: string;
 }
 
 export interface MockRequest {
@@ -26,6 +29,8 @@ export interface MockRequest {
   arrival?: number;
   /** Treat a known client id as the real broker does, instead of accepting it. */
   checksClientId?: boolean;
+  /** The order will be processed late, so no stream may announce it yet. */
+  silent?: boolean;
 }
 
 export interface MockResponse {
@@ -37,10 +42,14 @@ export interface MockResponse {
 
 export interface MockBroker {
   readonly account: MockAccount;
+  /** The real broker never executes a client id twice. */
+  readonly uniqueIds?: boolean;
+  /** The terms at which a market order fills. Each part is worse than the last by `slippage`. */
+  execution(): { price: string; lot: string; slippage: string };
   /** The result of `start`, for a server at this URL. */
   describe(url: string): { settings: object; credentials: Record<string, string>; price: string; quantity: string };
   isNewOrder(request: MockRequest): boolean;
-  refusal(fault: "reject" | "rate_limit"): MockResponse;
+  refusal(fault: RefusalKind): MockResponse;
   respond(request: MockRequest): MockResponse;
   /** Adds streams to the server. */
   attach?(server: Server): void;
@@ -52,6 +61,7 @@ export class MockServer<Broker extends MockBroker> {
   private started?: Broker;
   private fault?: Fault;
   private arrival?: number;
+  private matching?: MockMatching;
   private down = false;
 
   constructor(private readonly create: (start: MockStart) => Broker) {}
@@ -71,6 +81,18 @@ export class MockServer<Broker extends MockBroker> {
         if (!order) throw new AdapterError("rejected", `no order has the client id ${params.client_id}`);
         account.fill(order, params);
       },
+      /** From now on, market orders fill by themselves. Returns the counts so far, and the first symbol's position. */
+      match: () => {
+        this.matching ??= new MockMatching(this.broker);
+        const { fills, orders, markets } = this.broker.account;
+        return {
+          ...this.matching.mishaps,
+          position: this.broker.account.position(markets[0]?.symbol ?? "").quantity,
+          fills: fills.length,
+          filled: orders.filter((order) => order.status === "filled").length,
+        };
+      },
+      credit: (params: { currency: string; amount: string }) => this.broker.account.credit(params.currency, params.amount),
       release: () => this.broker.account.release(),
       fault: (params: { kind: Fault; time?: string }) => {
         this.arrival = params.time ? Date.parse(params.time) : undefined;
@@ -94,6 +116,7 @@ export class MockServer<Broker extends MockBroker> {
 
   private async start(params: MockStart) {
     this.started = this.create(params);
+    this.started.account.listLagMs = Number(params.list_lag_ms ?? 0);
     const server = createServer((request, response) => {
       this.serve(request, response).catch((error) => {
         console.error("the mock failed:", error);
@@ -102,6 +125,7 @@ export class MockServer<Broker extends MockBroker> {
     });
     // A connection that closes while the client reuses it would be a fault that no test asked for.
     server.keepAliveTimeout = 0;
+    server.on("connection", (socket) => socket.unref());
     this.started.attach?.(server);
     await once(server.listen(0, "127.0.0.1").unref(), "listening");
     return this.started.describe(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -125,7 +149,8 @@ export class MockServer<Broker extends MockBroker> {
     if (this.down) return { status: 503, body: "Service Unavailable" };
     const fault = this.broker.isNewOrder(request) ? this.fault : undefined;
     if (fault) this.fault = undefined;
-    if (fault === "reject" || fault === "rate_limit") return this.broker.refusal(fault);
+    if (fault === "reject" || fault === "rate_limit" || fault === "halt") return this.broker.refusal(fault);
+    if (this.matching && !fault && this.broker.isNewOrder(request)) return this.matching.respond(request);
     if (fault === "lose_request") return undefined;
     const arrival = fault === "late_arrival" ? this.arrival : undefined;
     const response = this.broker.respond({ ...request, arrival, checksClientId: fault === "repeated_id" });

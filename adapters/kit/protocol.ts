@@ -5,6 +5,7 @@ export type OrderType = "market" | "limit" | "stop" | "stop_limit";
 export type TimeInForce = "gtc" | "day" | "ioc" | "fok";
 export type OrderStatus = "open" | "filled" | "canceled" | "expired" | "rejected";
 export type ErrorCode = "rejected" | "rate_limited" | "unavailable" | "unknown" | "unsupported";
+export type RefusalReason = "market_closed" | "insufficient_funds" | "order_too_large";
 
 /** A failure with a known meaning. Any other exception is reported as `unknown`. */
 export class AdapterError extends Error {
@@ -17,10 +18,13 @@ export class AdapterError extends Error {
   }
 }
 
-/** A refusal that ends when the market opens. */
-export class MarketClosed extends AdapterError {
-  constructor(message: string) {
-    super("unavailable", message);
+/** A refusal whose reason tells the host how to try again. */
+export class OrderRefused extends AdapterError {
+  constructor(
+    readonly reason: RefusalReason,
+    message: string,
+  ) {
+    super(reason === "market_closed" ? "unavailable" : "rejected", message);
   }
 }
 
@@ -32,6 +36,7 @@ export interface Setup {
   symbols: string[];
   currency: string;
   simulated: boolean;
+  order_window_ms?: string;
 }
 
 export interface Capabilities {
@@ -44,6 +49,7 @@ export interface Capabilities {
   time_in_force: TimeInForce[];
   splits_reversals?: boolean;
   late_orders?: "deadline" | "unique_id";
+  grace_ms?: string;
   clock?: boolean;
   quotes?: boolean;
   adjusted_history?: boolean;
@@ -113,6 +119,8 @@ export interface Instrument {
   min_quantity?: string;
   max_quantity?: string;
   min_notional?: string;
+  max_notional?: string;
+  fee_rate?: string;
   multiplier?: string;
   base?: string;
   currency?: string;
@@ -138,6 +146,8 @@ export interface Account {
   balances: Amount[];
   positions: Position[];
   margin?: Margin;
+  accrued_fees?: string;
+  key_expires?: string;
 }
 
 export interface Bar {

@@ -3,13 +3,15 @@ import { serveLines, writeLine } from "./lines.js";
 import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
 
-const nodeVersionMin = "20.19.0";
+const nodeVersionMin = "18.19.0";
+/** These releases precede 18.19, and lack `import.meta.resolve`. */
+const withoutResolve = /^(19|20\.[0-5])\./;
 
 export function requireNodeVersion(version: string): void {
-  if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0) return;
+  if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0 && !withoutResolve.test(version)) return;
   throw new AdapterError(
     "unsupported",
-    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin} or newer. Install it from Debian 13 or nodejs.org, ` +
+    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin} or a later release. Install it from Debian 12 or nodejs.org, ` +
       "then run `tally broker install` again",
   );
 }

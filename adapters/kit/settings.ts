@@ -35,6 +35,11 @@ export class Settings {
     return /^\d{1,9}$/.test(value) ? Number(value) : this.refuse(name, "must be a whole number");
   }
 
+  /** No broker states how long it may take to process and list an order, so the default is generous. */
+  graceMs(): string {
+    return String(this.count("graceMs") ?? 60_000);
+  }
+
   /** The address of a mock. Any other host is refused, because it would receive the keys. */
   loopbackUrl(name: string): string | undefined {
     const value = this.text(name);

@@ -1,18 +1,22 @@
 // A mock of Alpaca's trading API for a paper account. A request's path starts with the host that it was meant for.
 import type { Server } from "node:http";
 import { trading } from "@alpacahq/alpaca-trade-api";
-import { abs, add, compare, isMultiple, multiply, sign, subtract } from "../../kit/decimal.js";
+import { abs, add, compare, isMultiple, multiply, round, sign, subtract } from "../../kit/decimal.js";
 import { MockAccount, type MockOrder } from "../../kit/mock_account.js";
-import type { MockBroker, MockRequest, MockResponse } from "../../kit/mock_server.js";
+import type { MockBroker, MockRequest, MockResponse, RefusalKind } from "../../kit/mock_server.js";
 import { MockMarket } from "./market.js";
 import { credentials, MockStreams } from "./streams.js";
 import { failure, fillActivity, type MockActivity, uuid, wireActivity, wireAsset, wireOrder, wirePosition } from "./wire.js";
 
 const price = "100";
+const orderValueMax = "10000000";
+/** The regulatory fee, as a fraction of the proceeds of a sale. */
+const saleFeeRate = "0.0000278";
 const dataHost = "/data.alpaca.markets";
 
 export class MockAlpaca implements MockBroker {
   readonly account: MockAccount;
+  readonly uniqueIds = true;
   readonly market = new MockMarket();
   readonly streams = new MockStreams();
   /** The activities that are not fills. */
@@ -22,6 +26,8 @@ export class MockAlpaca implements MockBroker {
   readonly requests: string[] = [];
   /** The number of requests that the rate limit still allows. */
   remaining = 199;
+  /** The regulatory fees that have left the cash, but are no activity yet. They accrue only if this is set. */
+  accruedFees?: string;
   tradingHost = "/paper-api.alpaca.markets";
   private readonly shortSales = new Set<string>();
 
@@ -29,6 +35,11 @@ export class MockAlpaca implements MockBroker {
     const markets = symbols.map((symbol) => ({ symbol, perpetual: false }));
     this.account = new MockAccount(markets, "USD", "100000");
     this.account.cashUnit = "0.01";
+    this.account.fees = ({ side }, fill) => {
+      const fee = round(multiply(multiply(fill.quantity, fill.price), saleFeeRate), "0.01");
+      if (this.accruedFees && side === "sell") this.accruedFees = add(this.accruedFees, fee);
+      return [];
+    };
     this.account.onFill = (fill) => {
       const order = this.account.orders.find((order) => order.order_id === fill.order_id);
       const execution = { execution_id: uuid(fill.id), qty: fill.quantity, price: fill.price };
@@ -38,6 +49,10 @@ export class MockAlpaca implements MockBroker {
 
   describe(url: string) {
     return { settings: { mockUrl: url, paper: "true" }, credentials, price, quantity: "8" };
+  }
+
+  execution() {
+    return { price, lot: "1", slippage: "0.0013" };
   }
 
   attach(server: Server): void {
@@ -52,7 +67,8 @@ export class MockAlpaca implements MockBroker {
     return method === "POST" && path === `${this.tradingHost}/v2/orders`;
   }
 
-  refusal(fault: "reject" | "rate_limit"): MockResponse {
+  refusal(fault: RefusalKind): MockResponse {
+    if (fault === "halt") return failure(422, 42210000, "market order rejected due to trading halt");
     if (fault === "reject") return failure(403, 40310000, "insufficient buying power");
     return { ...failure(429, 42910000, "rate limit exceeded"), headers: this.rateLimit(0) };
   }
@@ -69,7 +85,7 @@ export class MockAlpaca implements MockBroker {
       this.account.orders.some((order) => order.client_id === JSON.parse(request.body).client_order_id)
     )
       return failure(422, 40010001, "client_order_id must be unique");
-    const response = this.respondToTrading(`${method} ${path.slice(this.tradingHost.length)}`, query, request.body);
+    const response = this.respondToTrading(`${method} ${path.slice(this.tradingHost.length)}`, query, request);
     return { ...response, headers: this.rateLimit(this.remaining) };
   }
 
@@ -86,7 +102,7 @@ export class MockAlpaca implements MockBroker {
     return resource === "bars" ? this.market.bars(symbol, query) : { status: 404, body: { message: "endpoint not found" } };
   }
 
-  private respondToTrading(route: string, query: URLSearchParams, body: string): MockResponse {
+  private respondToTrading(route: string, query: URLSearchParams, { body, silent }: MockRequest): MockResponse {
     const last = route.slice(route.lastIndexOf("/") + 1);
     const { orders } = this.account;
     const numbered = orders.find((order) => uuid(order.order_id) === last);
@@ -108,7 +124,7 @@ export class MockAlpaca implements MockBroker {
       case "GET /v2/account/activities":
         return { body: this.activities(query).map(wireActivity) };
       case "POST /v2/orders":
-        return this.place(trading.CreateOrderRequestFromJSON(JSON.parse(body)));
+        return this.place(trading.CreateOrderRequestFromJSON(JSON.parse(body)), silent);
       case "GET /v2/orders": {
         const open = orders.filter(
           (order) => order.status === "open" && uuid(order.order_id) > (query.get("after_order_id") ?? ""),
@@ -135,7 +151,7 @@ export class MockAlpaca implements MockBroker {
   }
 
   private summary(): trading.Account {
-    const cash = this.account.balance("USD");
+    const cash = subtract(this.account.balance("USD"), this.accruedFees ?? "0");
     const values = this.positions().map(({ quantity }) => multiply(quantity, price));
     const gross = add(...values.map(abs));
     return {
@@ -144,6 +160,8 @@ export class MockAlpaca implements MockBroker {
       currency: "USD",
       cash,
       equity: add(cash, ...values),
+      buyingPower: subtract(multiply(add(cash, ...values), "2"), gross),
+      pendingRegTafFees: this.accruedFees ?? "0",
       initialMargin: multiply(gross, "0.5"),
       maintenanceMargin: multiply(gross, "0.3"),
       shortingEnabled: true,
@@ -161,7 +179,7 @@ export class MockAlpaca implements MockBroker {
     return listed.sort((a, b) => a.id.localeCompare(b.id)).slice(0, Math.min(Number(query.get("page_size") ?? 100), 100));
   }
 
-  private place(request: trading.CreateOrderRequest): MockResponse {
+  private place(request: trading.CreateOrderRequest, silent = false): MockResponse {
     const { symbol = "", side, qty = "0", type, timeInForce, clientOrderId = "", positionIntent } = request;
     if (!this.symbols.includes(symbol)) return failure(422, 42210000, `asset "${symbol}" not found`);
     const valid = side && sign(qty) > 0 && type !== "trailing_stop" && timeInForce !== "opg" && timeInForce !== "cls";
@@ -185,6 +203,9 @@ export class MockAlpaca implements MockBroker {
     const available = rivals.reduce((left, order) => subtract(left, subtract(order.quantity, order.filled_quantity)), abs(held));
     if (closes && compare(qty, available) > 0)
       return failure(403, 40310000, `insufficient qty available for order (requested: ${qty}, available: ${available})`);
+    const value = multiply(qty, request.limitPrice ?? price);
+    if (compare(value, orderValueMax) > 0) return failure(403, 40310000, "order notional exceeds max notional per order");
+    if (!closes && compare(value, this.summary().buyingPower ?? "0") > 0) return this.refusal("reject");
     const shortSale = intent === "sell_to_open";
     if (shortSale && this.hardToBorrow.has(symbol)) return failure(422, 42210000, `asset "${symbol}" cannot be sold short`);
     const order = this.account.place({
@@ -199,7 +220,7 @@ export class MockAlpaca implements MockBroker {
       reduce_only: positionIntent !== undefined && closes,
     });
     if (shortSale) this.shortSales.add(order.order_id);
-    this.streams.update("new", wireOrder(order));
+    if (!silent) this.streams.update("new", wireOrder(order));
     return { body: wireOrder(order) };
   }
 }

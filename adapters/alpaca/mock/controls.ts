@@ -3,7 +3,7 @@ import { divide, multiply, negate, subtract } from "../../kit/decimal.js";
 import { MockServer } from "../../kit/mock_server.js";
 import { newYorkDate } from "../src/calendar.js";
 import { MockAlpaca } from "./broker.js";
-import { activityId, type MockActivity, uuid } from "./wire.js";
+import { activityId, type ChainedOrder, type MockActivity, uuid, wireOrder } from "./wire.js";
 
 export function createMock() {
   const server = new MockServer(({ symbols }) => new MockAlpaca(symbols));
@@ -47,6 +47,25 @@ export function createMock() {
         { activityType: "FEE", activitySubType: kind, netAmount: negate(amount), description: `${kind} fee on ${date}` },
         date,
       );
+    },
+
+    /** Posts the regulatory fees that have accrued since the last call. */
+    accrue_fees() {
+      const amount = server.broker.accruedFees ?? "0";
+      server.broker.accruedFees = "0";
+      if (amount !== "0") post({ activityType: "FEE", activitySubType: "REG", netAmount: negate(amount) });
+    },
+
+    /** Replaces an order with one whose client id has the suffix R. With `remainder`, it does not count the earlier fills. */
+    replace({ client_id, remainder }: { client_id: string; remainder?: boolean }) {
+      const { account, streams } = server.broker;
+      const old: ChainedOrder | undefined = account.orders.find((order) => order.client_id === client_id);
+      if (!old || !account.cancel(old)) throw new Error(`order ${client_id} is not open`);
+      const next: ChainedOrder = account.place({ ...old, client_id: `${client_id}R` });
+      if (remainder) next.quantity = subtract(old.quantity, old.filled_quantity);
+      else next.filled_quantity = old.filled_quantity;
+      [old.replacedBy, next.replaces] = [next.order_id, old.order_id];
+      streams.update("replaced", wireOrder(old));
     },
 
     /** Pays a dividend today on the `quantity` that was held on the ex-date. */

@@ -7,6 +7,9 @@ const holidays = ["2025-07-04"];
 const earlyCloses = ["2025-07-03"];
 /** Alpaca may return fewer bars than the limit, also before the last page. */
 const barsPerPage = 700;
+/** One daily bar in this many opens above its high. */
+const flawedDayEvery = 97;
+const clockOffsetMs = 1300;
 
 function datesBetween(from: number, to: number): string[] {
   const first = from - (from % dayMs);
@@ -19,7 +22,17 @@ const isTradingDay = (date: string): boolean => new Date(date).getUTCDay() % 6 !
 function barAt(time: number, minutes: number, splitRatio: number): marketData.StockBar {
   const cents = 10_000 + (Math.floor(time / (30 * minuteMs)) % 480);
   const price = (offset: number) => (cents + offset) / 100 / splitRatio;
-  return { t: new Date(time), o: price(0), h: price(5), l: price(-5), c: price(1), v: 100 * minutes, n: minutes, vw: price(0) };
+  const flawed = minutes > 60 && Math.floor(time / dayMs) % flawedDayEvery === 0;
+  return {
+    t: new Date(time),
+    o: price(flawed ? 6 : 0),
+    h: price(5),
+    l: price(-5),
+    c: price(1),
+    v: 100 * minutes,
+    n: minutes,
+    vw: price(0),
+  };
 }
 
 export class MockMarket {
@@ -28,6 +41,8 @@ export class MockMarket {
   nextChange = Date.now() + dayMs / 4;
   /** Makes the last two days trading days without a night, so that a test of live bars can run at any time. */
   alwaysInSession = true;
+  /** The times of bars that lack their close. */
+  readonly incompleteBars = new Set<number>();
   readonly latest = { price: 100, tradeAgeMs: 0, bid: 99.99, ask: 100.03 };
   readonly actions = { cashDividends: [], forwardSplits: [], reverseSplits: [] } as Required<
     Pick<marketData.CorporateActions, "cashDividends" | "forwardSplits" | "reverseSplits">
@@ -40,7 +55,7 @@ export class MockMarket {
     }
     const [next, later] = [new Date(this.nextChange), new Date(this.nextChange + dayMs / 4)];
     const clock: trading.LegacyClock = {
-      timestamp: new Date(),
+      timestamp: new Date(Date.now() + clockOffsetMs),
       isOpen: this.open,
       nextOpen: this.open ? later : next,
       nextClose: this.open ? next : later,
@@ -82,6 +97,7 @@ export class MockMarket {
         .map((time) => barAt(time, minutes, query.get("adjustment") === "raw" ? 1 : this.splitRatio(symbol, time))),
       nextPageToken: times[limit]?.toString() ?? null,
     };
+    for (const bar of page.bars) if (this.incompleteBars.has(bar.t.getTime())) bar.c = Number.NaN;
     return { body: marketData.StockBarsRespSingleToJSON(page) };
   }
 

@@ -13,7 +13,9 @@ export const activityId = (time: Date, serial: string | number): string =>
   `${time.toISOString().replace(/\D/g, "")}::${uuid(serial)}`;
 export const failure = (status: number, code: number, message: string): MockResponse => ({ status, body: { code, message } });
 
-export function wireOrder(order: MockOrder): unknown {
+export type ChainedOrder = MockOrder & { replaces?: string; replacedBy?: string };
+
+export function wireOrder(order: ChainedOrder): unknown {
   const open = sign(order.filled_quantity) > 0 ? "partially_filled" : "new";
   return trading.OrderToJSON({
     id: uuid(order.order_id),
@@ -31,7 +33,9 @@ export function wireOrder(order: MockOrder): unknown {
     filledQty: order.filled_quantity,
     limitPrice: order.limit_price ?? null,
     stopPrice: order.stop_price ?? null,
-    status: order.status === "open" ? open : order.status,
+    replaces: order.replaces ? uuid(order.replaces) : null,
+    replacedBy: order.replacedBy ? uuid(order.replacedBy) : null,
+    status: order.replacedBy ? "replaced" : order.status === "open" ? open : order.status,
   } satisfies Declared<trading.Order>);
 }
 

@@ -1,6 +1,6 @@
 // The adapter for US stocks at Alpaca. See docs/reference/brokers-alpaca.md.
 import type { trading } from "@alpacahq/alpaca-trade-api";
-import { abs, negate, plain, subtract } from "../../kit/decimal.js";
+import { abs, add, negate, plain, sign, subtract } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import {
   type Account,
@@ -17,11 +17,14 @@ import { Client, required, unlessMissing } from "./client.js";
 import { Facts } from "./facts.js";
 import { history } from "./history.js";
 import { readOptions } from "./options.js";
-import { fillPage, toOrder, toOrderRequest } from "./orders.js";
+import { OrderChains } from "./order_chains.js";
+import { fillPage, toOrderRequest } from "./orders.js";
 import { quote } from "./quote.js";
 import { Streams } from "./streams.js";
 
 const ordersPerPage = 500;
+/** Alpaca charges no commission, and its regulatory fee for a purchase is a small fraction of a cent per share. */
+const stockTerms = { lot: "1", tick: "0.01", currency: "USD", fee_rate: "0" };
 
 function assetBlock(asset: trading.Assets): string | undefined {
   if (asset._class !== "us_equity") return "the Alpaca adapter trades only US stocks and ETFs";
@@ -44,7 +47,7 @@ async function instruments(client: Client, symbols: string[]): Promise<Instrumen
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
-    return [{ symbol: asset.symbol, lot: "1", tick: "0.01", currency: "USD", tradable: !status, status, ...hours, shortable }];
+    return [{ symbol: asset.symbol, ...stockTerms, tradable: !status, status, ...hours, shortable }];
   });
 }
 
@@ -54,7 +57,9 @@ async function account(client: Client, symbols: string[]): Promise<Account> {
     client.query((trading) => trading.positions.getAllOpenPositions()),
   ]);
   const equity = plain(required(account.equity, "equity"));
+  const accrued = add(abs(account.pendingRegTafFees || "0"), abs(account.accruedFees || "0"));
   return {
+    accrued_fees: sign(accrued) > 0 ? accrued : undefined,
     balances: [{ currency: account.currency ?? "USD", amount: plain(required(account.cash, "cash")) }],
     positions: positions
       .filter(({ symbol }) => symbols.includes(symbol))
@@ -77,7 +82,8 @@ function findOrder({ orders }: Client["sdk"]["trading"], reference: OrderReferen
 export function createAdapter(setup: Setup, emit: Emit): Adapter {
   const { symbols } = setup;
   const client = new Client(readOptions(setup));
-  const streams = new Streams(client, symbols, emit);
+  const chains = new OrderChains(client);
+  const streams = new Streams(client, chains, symbols, emit);
   const facts = new Facts(client, symbols);
   return {
     capabilities: {
@@ -90,6 +96,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       time_in_force: ["gtc", "day", "ioc", "fok"],
       splits_reversals: true,
       late_orders: "unique_id",
+      grace_ms: client.options.graceMs,
       clock: true,
       quotes: true,
       adjusted_history: true,
@@ -104,16 +111,18 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     async place(order) {
       if (Date.now() > Date.parse(order.deadline)) throw new AdapterError("unavailable", "the order's deadline has passed");
       const placed = await client.send((sdk) => sdk.trading.orders.postOrder({ createOrderRequest: toOrderRequest(order) }));
-      return required(placed.id, "id");
+      const id = required(placed.id, "id");
+      chains.notePlaced(id, order.symbol);
+      return id;
     },
     async cancel(reference) {
       const orderId = reference.order_id ?? (await client.send((sdk) => findOrder(sdk.trading, reference)))?.id;
       if (!orderId) throw new AdapterError("rejected", "Alpaca has no such order");
-      await client.send((sdk) => sdk.trading.orders.deleteOrderByOrderID({ orderId }));
+      await chains.cancel(orderId);
     },
     async order(reference) {
       const order = await client.query((trading) => findOrder(trading, reference));
-      return order ? toOrder(order) : null;
+      return order ? chains.report(order) : null;
     },
     async openOrders() {
       const orders = await allPages(async (afterOrderId) => {
@@ -121,11 +130,15 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
         const page = await client.query((trading) => trading.orders.getAllOrders(request));
         return { rows: page, next: page.length < ordersPerPage ? undefined : page.at(-1)?.id };
       });
-      return orders.filter((order) => symbols.includes(order.symbol ?? "")).map(toOrder);
+      const own = orders.filter((order) => symbols.includes(order.symbol ?? ""));
+      const reports = await Promise.all(own.map((order) => chains.report(order)));
+      // While a replacement is pending, Alpaca lists two links of its chain.
+      return [...new Map(reports.map((order) => [order.order_id, order])).values()].filter((order) => order.status === "open");
     },
     async fills({ since, symbol, cursor }) {
       const { rows, next } = await fillPage(client, { from: Date.parse(since) }, cursor);
-      return { rows: rows.filter((fill) => (symbol ? [symbol] : symbols).includes(fill.symbol)), next };
+      const wanted = rows.filter((fill) => (symbol ? [symbol] : symbols).includes(fill.symbol));
+      return { rows: await chains.withOriginalIds(wanted), next };
     },
     facts: ({ since, cursor }) => facts.page(Date.parse(since), cursor),
     time: async () => (await client.query((trading) => trading.clock.legacyClock())).timestamp.toISOString(),

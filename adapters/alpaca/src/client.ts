@@ -1,7 +1,7 @@
 // Alpaca's SDK without its retries and its request queue, and with its errors translated.
 import { Alpaca, ApiError, AuthError, errors, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
 import { errorText } from "../../kit/lines.js";
-import { AdapterError, MarketClosed } from "../../kit/protocol.js";
+import { AdapterError, OrderRefused } from "../../kit/protocol.js";
 import type { Options } from "./options.js";
 
 const requestTimeoutMs = 10_000;
@@ -28,7 +28,13 @@ function translate(error: unknown, paper: boolean): unknown {
     const [kind, other] = paper ? ["paper", "live"] : ["live", "paper"];
     return new AdapterError("rejected", `${text}. Check that the key file has the keys of a ${kind} account, not a ${other} one`);
   }
-  if ([403, 422].includes(error.status) && /market hours|market (is )?closed/i.test(error.message)) return new MarketClosed(text);
+  if ([403, 422].includes(error.status)) {
+    // Alpaca has one code for many causes, so only the message distinguishes them.
+    if (/market hours|market (is )?closed/i.test(error.message)) return new OrderRefused("market_closed", text);
+    if (/insufficient .*(buying power|balance|funds)/i.test(error.message)) return new OrderRefused("insufficient_funds", text);
+    if (/exceeds .*max.* per order/i.test(error.message)) return new OrderRefused("order_too_large", text);
+    if (/\bhalt/i.test(error.message)) return new AdapterError("unavailable", text);
+  }
   // A repeated client id means that the order exists.
   const certain = error.status < 500 && error.status !== 408 && !/client_order_id must be unique/i.test(error.message);
   return new AdapterError(certain ? "rejected" : "unknown", text);

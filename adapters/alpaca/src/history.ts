@@ -1,5 +1,6 @@
 // Historical bars. Intraday bars are aligned to UTC, and a daily or weekly bar opens at midnight UTC of its date.
 import type { marketData } from "@alpacahq/alpaca-trade-api";
+import { readBar } from "../../kit/bar_values.js";
 import { add, plain } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
@@ -27,16 +28,14 @@ export function intervalMs(interval: string): number {
   );
 }
 
-export function toBar(time: number, { o, h, l, c, v }: Pick<marketData.StockBar, "o" | "h" | "l" | "c" | "v">): Bar {
-  return { time: isoTime(time), open: plain(o), high: plain(h), low: plain(l), close: plain(c), volume: plain(v) };
-}
-
-function combine(parts: marketData.StockBar[], openOf: (time: number) => number): Bar[] {
+function combine(symbol: string, parts: marketData.StockBar[], openOf: (time: number) => number): Bar[] {
   const bars = new Map<number, Bar>();
   for (const part of parts) {
+    const next = readBar(symbol, part.t.getTime(), [part.o, part.h, part.l, part.c, part.v]);
+    if (!next) continue;
     const time = openOf(part.t.getTime());
     const bar = bars.get(time);
-    const next = toBar(time, part);
+    next.time = isoTime(time);
     if (bar) {
       next.open = bar.open;
       next.high = plain(Math.max(Number(bar.high), part.h));
@@ -75,6 +74,6 @@ export async function history(client: Client, request: HistoryRequest): Promise<
     parts = parts.filter((part) => isRegular(days, part.t.getTime()));
   }
   const openOf = (time: number) => (intraday ? time - (time % length) : Date.parse(newYorkDate(time)));
-  const bars = combine(parts, openOf).filter((bar) => from <= Date.parse(bar.time) && Date.parse(bar.time) < to);
+  const bars = combine(request.symbol, parts, openOf).filter((bar) => from <= Date.parse(bar.time) && Date.parse(bar.time) < to);
   return { bars, next: to < end ? isoTime(to) : undefined };
 }

@@ -12,6 +12,7 @@ export interface Options {
   adjustment: "split" | "raw" | "all";
   extendedHours: boolean;
   queueWhileClosed: boolean;
+  graceMs: string;
   /** A mock that replaces all of Alpaca's hosts. */
   mockUrl?: string;
 }
@@ -20,7 +21,7 @@ export interface Options {
 const freeSipDelayMs = 16 * 60_000;
 
 export function readOptions(setup: Setup): Options {
-  const names = ["paper", "feed", "adjustment", "extendedHours", "queueWhileClosed", "mockUrl"];
+  const names = ["paper", "feed", "adjustment", "extendedHours", "queueWhileClosed", "graceMs", "mockUrl"];
   const settings: Settings = new Settings(setup.settings, names);
   const paper = settings.choice("paper", ["true", "false"]) === "true";
   if (setup.simulated && !paper)
@@ -44,6 +45,7 @@ export function readOptions(setup: Setup): Options {
     adjustment: download ? adjustment : "raw",
     extendedHours: settings.flag("extendedHours"),
     queueWhileClosed: settings.flag("queueWhileClosed"),
+    graceMs: settings.graceMs(),
     mockUrl: settings.loopbackUrl("mockUrl"),
   };
 }

@@ -1,12 +1,13 @@
 // Order updates and live bars. A stream that fails reconnects by itself, and the host's polling covers the gap.
 import { streaming } from "@alpacahq/alpaca-trade-api";
 import { type BarSource, pollBars } from "../../kit/bar_poller.js";
+import { readBar } from "../../kit/bar_values.js";
 import { errorText } from "../../kit/lines.js";
 import { type Emit, isoTime } from "../../kit/protocol.js";
 import { closureMsMax, isRegular, minuteMs, sessions } from "./calendar.js";
 import type { Client } from "./client.js";
-import { barDelayMs, history, intervalMs, toBar } from "./history.js";
-import { toOrder } from "./orders.js";
+import { barDelayMs, history, intervalMs } from "./history.js";
+import type { OrderChains } from "./order_chains.js";
 
 export class Streams {
   private updates?: streaming.TradingStream;
@@ -15,6 +16,7 @@ export class Streams {
 
   constructor(
     private readonly client: Client,
+    private readonly chains: OrderChains,
     private readonly symbols: string[],
     private readonly emit: Emit,
   ) {}
@@ -43,7 +45,11 @@ export class Streams {
     const stream = this.client.sdk.trading.stream(this.optionsFor("/stream"));
     stream.onError((error) => console.error(`order stream: ${error}`));
     stream.onTradeUpdate(({ order }) => {
-      if (this.symbols.includes(order.symbol ?? "")) this.emit("order", toOrder(order));
+      if (!this.symbols.includes(order.symbol ?? "")) return;
+      this.chains.report(order).then(
+        (report) => this.emit("order", report),
+        (error) => console.error(`skipped an order update: ${errorText(error)}`),
+      );
     });
     stream.subscribeTradeUpdates();
     return stream;
@@ -64,7 +70,8 @@ export class Streams {
   private async publish({ symbol, timestamp, open, high, low, close, volume }: streaming.StreamBar): Promise<void> {
     const time = timestamp.getTime();
     if (!this.client.options.extendedHours && !isRegular(await sessions(this.client, time, time), time)) return;
-    this.emit("bar", { symbol, ...toBar(time, { o: open, h: high, l: low, c: close, v: volume }) });
+    const bar = readBar(symbol, time, [open, high, low, close, volume]);
+    if (bar) this.emit("bar", { symbol, ...bar });
   }
 
   // Alpaca streams only minute bars. A longer one is fetched when it has closed, and so equals the downloaded one.

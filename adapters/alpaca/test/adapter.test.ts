@@ -5,7 +5,8 @@ import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { add } from "../../kit/decimal.js";
 import { allFacts, allFills } from "../../kit/pages.js";
-import { type Adapter, type Bar, isoTime, MarketClosed, type NewOrder, type Setup } from "../../kit/protocol.js";
+import { type Adapter, type Bar, isoTime, type NewOrder, type Order, type Setup } from "../../kit/protocol.js";
+import { stopClock } from "../../kit/test_clock.js";
 import { createMock } from "../mock/controls.js";
 import { createAdapter } from "../src/adapter.js";
 import { dayMs, minuteMs, newYorkDate, newYorkTime } from "../src/calendar.js";
@@ -181,15 +182,15 @@ test("the two rows of a split are one fact with a whole ratio", async () => {
 
 test("a split is reported without a position too, and for a held stock at the open at the latest", async (context) => {
   const { adapter, mock, trade } = await start();
-  context.mock.timers.enable({ apis: ["Date"], now: newYorkTime("2025-07-02", "01:00") });
+  const clock = stopClock(context, newYorkTime("2025-07-02", "01:00"));
   await trade({});
   for (const symbol of ["AAPL", "MSFT"]) mock.split_prices({ symbol });
   const symbols = async (since = "2025-07-01T00:00:00Z") => (await allFacts(adapter, { since })).map((fact) => fact.symbol);
   assert.deepEqual(await symbols(), ["MSFT"]);
-  context.mock.timers.setTime(newYorkTime("2025-07-02", "09:30"));
+  clock.now = newYorkTime("2025-07-02", "09:30");
   assert.deepEqual(await symbols(), ["AAPL", "MSFT"]);
   assert.deepEqual(await symbols(isoTime(Date.now())), []);
-  context.mock.timers.setTime(newYorkTime("2025-07-01", "23:59"));
+  clock.now = newYorkTime("2025-07-01", "23:59");
   assert.deepEqual(await symbols(), []);
 });
 
@@ -248,7 +249,7 @@ test("the streams deliver order updates and regular-hours bars, also after an ou
   assert.deepEqual(events, [["bar", { symbol: "AAPL", ...first }]]);
   mock.outage({ down: true });
   mock.outage({ down: false });
-  await adapter.place(order({ quantity: "100000" }));
+  await adapter.place(order({ quantity: "100000", type: "limit", limit_price: "1" }));
   await eventually(() => {
     mock.fill({ client_id: "T1", quantity: "1", price: "100" });
     bar("2025-07-02T13:31:00Z");
@@ -262,7 +263,7 @@ test("a client id that Alpaca knows is answered with unknown, and a closed marke
   mock.fault({ kind: "repeated_id" });
   await assert.rejects(adapter.place(order({ client_id: "A" })), { code: "unknown" });
   mock.market({ open: false });
-  await assert.rejects(adapter.place(order({ time_in_force: "ioc" })), MarketClosed);
+  await assert.rejects(adapter.place(order({ time_in_force: "ioc" })), { code: "unavailable", reason: "market_closed" });
   const [instrument] = await adapter.instruments();
   assert.deepEqual([instrument?.tradable, instrument?.market_open], [true, false]);
 });
@@ -270,11 +271,11 @@ test("a client id that Alpaca knows is answered with unknown, and a closed marke
 test("market hours name the last open and close, across a holiday weekend", async (context) => {
   const { adapter, mock, broker } = await start();
   broker.market.alwaysInSession = false;
-  context.mock.timers.enable({ apis: ["Date"], now: Date.parse("2025-07-07T13:00:00Z") });
+  const clock = stopClock(context, Date.parse("2025-07-07T13:00:00Z"));
   mock.market({ open: false, for_ms: String(30 * minuteMs) });
   const hours = async () => (await adapter.instruments()).map((row) => [row.market_open, row.last_close, row.last_open])[0];
   assert.deepEqual(await hours(), [false, "2025-07-03T17:00:00.000Z", undefined]);
-  context.mock.timers.tick(30 * minuteMs);
+  clock.now += 30 * minuteMs;
   assert.deepEqual(await hours(), [true, "2025-07-03T17:00:00.000Z", "2025-07-07T13:30:00.000Z"]);
 });
 
@@ -314,13 +315,66 @@ for (const [interval, connected, expected] of [
   test(`a ${interval} bar is emitted when it is complete, also after a sleep, and equals the historical one`, async (context) => {
     const { adapter, broker, events } = await start({}, ["AAPL"]);
     broker.market.alwaysInSession = false;
-    context.mock.timers.enable({ apis: ["Date"], now: Date.parse(connected) });
+    const clock = stopClock(context, Date.parse(connected));
     await adapter.connect({ bar_interval: interval });
     for (const [step, advanceMs] of [0, 200, 4 * dayMs].entries()) {
-      context.mock.timers.tick(advanceMs);
+      clock.now += advanceMs;
       await eventually(() => events.length > 0);
       const newest = (await download(adapter, interval, "2025-06-30T00:00:00Z", "2025-08-01T00:00:00Z")).at(-1);
       assert.equal(newest?.time.slice(5, 16), expected[step]);
       assert.deepEqual(events.splice(0).at(-1), ["bar", { symbol: "AAPL", ...newest }]);
     }
+  });
+
+test("a refusal has a typed cause, and a halt is temporary", async () => {
+  const { adapter, mock, order, trade } = await start();
+  assert.equal(adapter.capabilities.grace_ms, "60000");
+  await assert.rejects(adapter.place(order({ quantity: "2001" })), { code: "rejected", reason: "insufficient_funds" });
+  await assert.rejects(adapter.place(order({ quantity: "100001" })), { code: "rejected", reason: "order_too_large" });
+  mock.fault({ kind: "halt" });
+  await assert.rejects(adapter.place(order()), { code: "unavailable" });
+  await trade({});
+  await assert.rejects(adapter.place(order({ side: "sell", quantity: "11" })), (error: object) => !("reason" in error));
+});
+
+test("regulatory fees are reported as accrued until they are posted", async () => {
+  const { adapter, mock, trade } = await start();
+  mock.accrue_fees();
+  await trade({ side: "sell", quantity: "1000" });
+  assert.equal((await adapter.account()).accrued_fees, "2.78");
+  mock.accrue_fees();
+  assert.equal((await adapter.account()).accrued_fees, undefined);
+});
+
+test("a bar without a price is skipped, and its page is kept", async () => {
+  const { adapter, broker } = await start();
+  broker.market.incompleteBars.add(newYorkTime("2025-07-02"));
+  const bars = await download(adapter, "1d", "2025-07-01T00:00:00Z", "2025-07-04T00:00:00Z");
+  assert.deepEqual(
+    bars.map((bar) => bar.time.slice(5, 10)),
+    ["07-01", "07-03"],
+  );
+});
+
+for (const remainder of [false, true])
+  test(`a replaced order stays one open order, if its replacement is for the ${remainder ? "remainder" : "whole"}`, async () => {
+    const { adapter, mock, broker, order } = await start();
+    const order_id = await adapter.place(order({ client_id: "A" }));
+    const reference = { symbol: "AAPL", client_id: "A", order_id, since };
+    const state = (row?: Order | null) => [row?.order_id, row?.client_id, row?.status, row?.filled_quantity, row?.quantity];
+    mock.fill({ client_id: "A", quantity: "2", price: "100" });
+    mock.replace({ client_id: "A", remainder });
+    mock.fill({ client_id: "AR", quantity: "3", price: "100" });
+    assert.deepEqual(
+      (await allFills(adapter, { since })).map((fill) => fill.order_id),
+      [order_id, order_id],
+    );
+    assert.deepEqual((await adapter.openOrders()).map(state), [[order_id, "A", "open", "5", "10"]]);
+    mock.replace({ client_id: "AR", remainder });
+    await adapter.cancel(reference);
+    assert.equal(broker.account.orders[2]?.status, "canceled");
+    assert.deepEqual(state(await adapter.order(reference)), [order_id, "A", "canceled", "5", "10"]);
+    await assert.rejects(adapter.cancel(reference), { code: "rejected" });
+    Object.assign(broker.account.orders[2] ?? {}, { replacedBy: "1001" });
+    await assert.rejects(adapter.order(reference), { code: "unknown", message: /more than 50 times/ });
   });

@@ -13,6 +13,8 @@ import {
   listedAt,
   MockExchange,
   maintenanceRate,
+  type Objection,
+  orderLimits,
   type Params,
   Refusal,
 } from "./exchange.js";
@@ -30,11 +32,17 @@ function refuse(code: number, msg: string, status = 400): never {
 }
 
 export class MockBinance extends MockExchange {
+  protected override readonly lot = "0.00001";
+  protected override readonly maximums = ["quantity" as const];
+
   isNewOrder({ method, path }: MockRequest) {
     return method === "POST" && path.endsWith("/order");
   }
 
-  refusal(fault: "reject" | "rate_limit") {
+  refusal(fault: Objection) {
+    if (fault === "halt") return { status: 400, body: { code: -1013, msg: "Market is closed." } };
+    if (fault === "too_small") return { status: 400, body: { code: -1013, msg: "Filter failure: NOTIONAL" } };
+    if (fault === "too_large") return { status: 400, body: { code: -1013, msg: "Filter failure: MARKET_LOT_SIZE" } };
     if (fault === "rate_limit")
       return { status: 429, headers: { "retry-after": "1" }, body: { code: -1003, msg: "Too many requests." } };
     if (this.perpetual) return { status: 400, body: { code: -2019, msg: "Margin is insufficient." } };
@@ -47,8 +55,9 @@ export class MockBinance extends MockExchange {
     this.pay("clearance", symbol, negate(multiply(notional, "0.0125")));
   }
 
-  protected override fee(order: MockOrder, quantity: string, price: string) {
-    if (!this.conditions.feesInBnb) return super.fee(order, quantity, price);
+  protected override fee(order: MockOrderTerms, quantity: string, price: string) {
+    const { currency, amount } = super.fee(order, quantity, price);
+    if (!this.conditions.feesInBnb) return { currency, amount: truncate(amount, 8) };
     return { currency: "BNB", amount: truncate(multiply(multiply(quantity, price), "0.00000125"), 8) };
   }
 
@@ -84,6 +93,10 @@ export class MockBinance extends MockExchange {
   private spotRoutes(params: Params): Record<string, () => unknown> {
     return {
       "GET /api/v3/myTrades": () => this.trades(params, dayMs),
+      "GET /api/v3/account/commission": () => ({
+        symbol: this.market(params).id,
+        standardCommission: { taker: this.feeRate, buyer: "0" },
+      }),
       "GET /api/v3/allOrders": () => this.ordersOf(params).map((order) => this.order(order)),
       "GET /api/v3/account": () => ({
         accountType: "SPOT",
@@ -107,6 +120,7 @@ export class MockBinance extends MockExchange {
     };
     return {
       "GET /fapi/v1/userTrades": () => this.trades(params, 7 * dayMs),
+      "GET /fapi/v1/commissionRate": () => ({ symbol: this.market(params).id, takerCommissionRate: this.feeRate }),
       "GET /fapi/v1/income": () => this.income(params),
       "GET /fapi/v1/forceOrders": () => {
         const forced = this.ordersOf(params).filter((order) => this.isForced(order));
@@ -143,7 +157,9 @@ export class MockBinance extends MockExchange {
       { filterType: "PRICE_FILTER", minPrice: "0.10000000", maxPrice: "1000000.00000000", tickSize: "0.10000000" },
       { filterType: "LOT_SIZE", minQty: stepSize, maxQty: "1000", stepSize },
       { filterType: "MARKET_LOT_SIZE", minQty: "0", maxQty: "120", stepSize: "0" },
-      this.perpetual ? { filterType: "MIN_NOTIONAL", notional: "5" } : { filterType: "NOTIONAL", minNotional: "5.00000000" },
+      this.perpetual
+        ? { filterType: "MIN_NOTIONAL", notional: "5" }
+        : { filterType: "NOTIONAL", minNotional: "5.00000000", maxNotional: orderLimits.valueMax, applyMaxToMarket: false },
     ];
     const common = {
       symbol: id,
@@ -204,10 +220,8 @@ export class MockBinance extends MockExchange {
       time_in_force: (params.timeInForce ?? "GTC").toLowerCase() as TimeInForce,
       reduce_only: params.reduceOnly === "true",
     };
-    const objection = this.objection(terms);
-    if (objection === "reduce_only") refuse(-2022, "ReduceOnly Order is rejected.");
-    if (objection) throw new Refusal(this.refusal("reject"));
-    return this.account.place(terms);
+    if (this.reducesNothing(terms)) refuse(-2022, "ReduceOnly Order is rejected.");
+    return this.admit(terms);
   }
 
   private isForced(order: MockOrder): boolean {

@@ -1,6 +1,6 @@
 // Bybit's V5 REST API for a unified trading account, after bybit-exchange/docs.
 import { createHmac } from "node:crypto";
-import { abs, add, multiply, negate, sign, subtract } from "../../kit/decimal.js";
+import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
 import type { MockRequest } from "../../kit/mock_server.js";
 import type { TimeInForce } from "../../kit/protocol.js";
@@ -12,6 +12,7 @@ import {
   leverage,
   listedAt,
   MockExchange,
+  type Objection,
   type Params,
   type Payment,
   Refusal,
@@ -33,13 +34,18 @@ function refuse(code: number, message: string): never {
 }
 
 export class MockBybit extends MockExchange {
+  protected override readonly lot = "0.000001";
+  protected override readonly maximums = ["quantity" as const];
   private readonly category = this.perpetual ? "linear" : "spot";
 
   isNewOrder({ path }: MockRequest) {
     return path === "/v5/order/create";
   }
 
-  refusal(fault: "reject" | "rate_limit") {
+  refusal(fault: Objection) {
+    if (fault === "halt") return { body: envelope(170151, "The pair is not open") };
+    if (fault === "too_small") return { body: envelope(170140, "Order value is too low") };
+    if (fault === "too_large") return { body: envelope(170381, "Order quantity is too large") };
     if (fault === "rate_limit") return { body: envelope(10006, "Too many visits!") };
     return {
       body: this.perpetual ? envelope(110007, "Available balance is insufficient") : envelope(170131, "Balance insufficient"),
@@ -62,6 +68,7 @@ export class MockBybit extends MockExchange {
         };
       },
       "GET /v5/user/query-api": () => this.keyInformation(),
+      "GET /v5/account/fee-rate": () => ({ list: [{ symbol: this.market(params).id, takerFeeRate: this.feeRate }] }),
       "GET /v5/account/info": () => ({ marginMode: "REGULAR_MARGIN", unifiedMarginStatus: 5 }),
       "GET /v5/account/wallet-balance": () => this.wallet(params),
       "GET /v5/position/list": () => this.page(this.positions(this.market(params)), params, 20, 200),
@@ -152,6 +159,7 @@ export class MockBybit extends MockExchange {
     const Wallet = this.conditions.withdrawals ? ["Withdraw"] : [];
     return {
       readOnly: 0,
+      expiredAt: this.conditions.keyExpires,
       uta: 1,
       unified: 0,
       permissions: { ContractTrade: ["Order", "Position"], Spot: ["SpotTrade"], Wallet },
@@ -166,7 +174,7 @@ export class MockBybit extends MockExchange {
         currency === this.account.currency ? this.totalExposure(field) : "0";
       return {
         coin: currency,
-        walletBalance: amount,
+        walletBalance: truncate(amount, 8),
         equity: add(amount, total("unrealized")),
         unrealisedPnl: total("unrealized"),
         locked: this.locked(currency),
@@ -225,10 +233,8 @@ export class MockBybit extends MockExchange {
       time_in_force: (params.timeInForce ?? "GTC").toLowerCase() as TimeInForce,
       reduce_only: String(params.reduceOnly) === "true",
     };
-    const objection = this.objection(terms);
-    if (objection === "reduce_only") refuse(110017, "orderQty will be truncated to zero");
-    if (objection) throw new Refusal(this.refusal("reject"));
-    return this.account.place(terms);
+    if (this.reducesNothing(terms)) refuse(110017, "orderQty will be truncated to zero");
+    return this.admit(terms);
   }
 
   private acknowledge(order: MockOrder) {

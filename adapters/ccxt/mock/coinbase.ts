@@ -2,9 +2,19 @@
 import { generateKeyPairSync, verify } from "node:crypto";
 import { multiply, subtract } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest } from "../../kit/mock_server.js";
+import type { MockRequest, MockStart } from "../../kit/mock_server.js";
 import { isoTime } from "../../kit/protocol.js";
-import { dayMs, formParams, type Listing, MockExchange, type Params, Refusal } from "./exchange.js";
+import {
+  dayMs,
+  formParams,
+  type Listing,
+  MockExchange,
+  type Objection,
+  orderLimits,
+  type Params,
+  Refusal,
+  wholeSecondOffsetMs,
+} from "./exchange.js";
 
 const intervals: Record<string, number> = { ONE_MINUTE: 60_000, FIFTEEN_MINUTE: 900_000, ONE_HOUR: 3_600_000, ONE_DAY: dayMs };
 const configurations: Record<string, Pick<MockOrderTerms, "type" | "time_in_force">> = {
@@ -16,6 +26,7 @@ const configurations: Record<string, Pick<MockOrderTerms, "type" | "time_in_forc
 const statuses = { open: "OPEN", filled: "FILLED", canceled: "CANCELLED", expired: "EXPIRED", rejected: "FAILED" };
 const keyName = "organizations/mock-organization/apiKeys/mock-key";
 const candlesMax = 350;
+const leewayMs = 5000;
 
 function refuse(error: string, message: string, status = 400): never {
   throw new Refusal({ status, body: { error, message } });
@@ -27,7 +38,14 @@ const orderFailure = (error: string, message: string) => ({
 });
 
 export class MockCoinbase extends MockExchange {
+  readonly uniqueIds = true;
+  protected override readonly feeRate = "0.006";
   private readonly key = generateKeyPairSync("ec", { namedCurve: "P-256" });
+
+  constructor(start: MockStart) {
+    super(start);
+    this.conditions.clockOffsetMs = wholeSecondOffsetMs;
+  }
 
   override describe(url: string) {
     const secret = String(this.key.privateKey.export({ type: "sec1", format: "pem" }));
@@ -38,7 +56,10 @@ export class MockCoinbase extends MockExchange {
     return method === "POST" && path.endsWith("/orders");
   }
 
-  refusal(fault: "reject" | "rate_limit") {
+  refusal(fault: Objection) {
+    if (fault === "halt") return orderFailure("ORDER_ENTRY_DISABLED", "Trading is halted");
+    if (fault === "too_small") return orderFailure("PREVIEW_INVALID_QUOTE_SIZE_TOO_SMALL", "The order is too small");
+    if (fault === "too_large") return orderFailure("PREVIEW_INVALID_BASE_SIZE_TOO_LARGE", "The order is too large");
     return fault === "reject" ? orderFailure("INSUFFICIENT_FUND", "Insufficient balance") : { status: 429 };
   }
 
@@ -46,8 +67,8 @@ export class MockCoinbase extends MockExchange {
     return `${base}-${quote}`;
   }
 
-  protected override fee(order: MockOrder, quantity: string, price: string) {
-    return { currency: this.listing(order.symbol).quote, amount: multiply(multiply(quantity, price), "0.006") };
+  protected override fee(order: MockOrderTerms, quantity: string, price: string) {
+    return { currency: this.listing(order.symbol).quote, amount: multiply(multiply(quantity, price), this.feeRate) };
   }
 
   protected route(request: MockRequest): unknown {
@@ -67,7 +88,7 @@ export class MockCoinbase extends MockExchange {
         return { trades: [trade], best_bid: bid, best_ask: ask };
       },
       "GET key_permissions": () => ({ can_view: true, can_trade: true, can_transfer: this.conditions.withdrawals }),
-      "GET transaction_summary": () => ({ fee_tier: { taker_fee_rate: "0.006", maker_fee_rate: "0.006" } }),
+      "GET transaction_summary": () => ({ fee_tier: { taker_fee_rate: this.feeRate, maker_fee_rate: "0.006" } }),
       "GET accounts": () => this.accounts(params),
       "POST orders": () => this.place(request),
       "POST orders/batch_cancel": () => ({ results: JSON.parse(request.body).order_ids.map((id: string) => this.cancel(id)) }),
@@ -86,8 +107,13 @@ export class MockCoinbase extends MockExchange {
     const key = { key: this.key.publicKey, dsaEncoding: "ieee-p1363" } as const;
     const bytes = Buffer.from(signature, "base64url");
     const signed = bytes.length === 64 && verify("sha256", Buffer.from(`${header}.${payload}`), key, bytes);
-    const { sub, uri = "", exp } = signed ? JSON.parse(Buffer.from(payload, "base64url").toString()) : ({} as Params);
-    if (sub !== keyName || !uri.startsWith(`${method} `) || !uri.endsWith(path) || !(this.now() < exp * 1000))
+    const { sub, uri = "", nbf, exp } = signed ? JSON.parse(Buffer.from(payload, "base64url").toString()) : ({} as Params);
+    if (
+      sub !== keyName ||
+      !uri.startsWith(`${method} `) ||
+      !uri.endsWith(path) ||
+      !(nbf * 1000 - leewayMs < this.now() && this.now() < exp * 1000)
+    )
       throw new Refusal({ status: 401 });
   }
 
@@ -114,6 +140,7 @@ export class MockCoinbase extends MockExchange {
       base_min_size: "0.00000001",
       base_max_size: "120",
       quote_min_size: "5",
+      quote_max_size: orderLimits.valueMax,
       status: "online",
       trading_disabled: this.conditions.halted,
     };
@@ -160,8 +187,7 @@ export class MockCoinbase extends MockExchange {
       reduce_only: false,
     };
     const first = this.account.orders.find((order) => checksClientId && order.client_id === client_order_id);
-    if (!first && this.objection(terms)) throw new Refusal(this.refusal("reject"));
-    const { order_id } = first ?? this.account.place(terms);
+    const { order_id } = first ?? this.admit(terms);
     return { success: true, success_response: { order_id, product_id, side, client_order_id }, order_configuration };
   }
 

@@ -1,7 +1,8 @@
 // The part of a mock exchange that does not depend on its API: markets, prices, margin and the checks of a new order.
 import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
-import { MockAccount, type MockOrder, type MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockBroker, MockRequest, MockResponse, MockStart } from "../../kit/mock_server.js";
+import { MockAccount, type MockOrderTerms } from "../../kit/mock_account.js";
+import type { MockBroker, MockRequest, MockResponse, MockStart, RefusalKind } from "../../kit/mock_server.js";
+import type { Amount } from "../../kit/protocol.js";
 import { RateLimits } from "./rate_limits.js";
 
 export interface Listing {
@@ -36,6 +37,8 @@ export interface Conditions {
   restarted: boolean;
   /** OKX has issued the key for demo trading. */
   demoKey: boolean;
+  /** Bybit writes 1970 for a key that does not expire. */
+  keyExpires: string;
   /** The next request to a path that ends with `path` gets this response. */
   nextResponse?: MockResponse & { path: string };
 }
@@ -49,6 +52,14 @@ export const dayMs = 86_400_000;
 export const listedAt = Date.parse("2024-01-01T00:00:00Z");
 export const leverage = "10";
 export const maintenanceRate = "0.005";
+/** The limits of a market order. */
+export const orderLimits = { valueMin: "5", valueMax: "1000000", quantityMax: "120" };
+/** The default offset of a clock that reports whole seconds. With their error, it stays within the tolerance of conformance. */
+export const wholeSecondOffsetMs = -900;
+/** One candle in this many opens above its high. */
+const flawedCandleEvery = 97;
+
+export type Objection = RefusalKind | "too_small" | "too_large";
 
 /** An error response, thrown from the depth of a request. */
 export class Refusal extends Error {
@@ -70,12 +81,18 @@ export abstract class MockExchange implements MockBroker {
     hedged: false,
     withdrawals: false,
     halted: false,
-    clockOffsetMs: 0,
+    clockOffsetMs: -1300,
     rateLimits: false,
     feesInBnb: false,
     restarted: false,
     demoKey: false,
+    keyExpires: "1970-01-01T00:00:00Z",
   };
+
+  requests = 0;
+  protected readonly feeRate: string;
+  protected readonly lot: string = "0.00000001";
+  protected readonly maximums: ("quantity" | "value")[] = ["quantity", "value"];
 
   /** The time at which the current request arrives, if a fault has delayed it. */
   private arrival?: number;
@@ -83,6 +100,7 @@ export abstract class MockExchange implements MockBroker {
 
   constructor({ symbols, currency }: MockStart) {
     this.perpetual = symbols.some((symbol) => symbol.includes(":"));
+    this.feeRate = this.perpetual ? "0.0005" : "0.001";
     this.listings = symbols.map((symbol) => {
       const [base = "", quote = ""] = symbol.split(/[/:]/);
       return { symbol, id: this.marketId(base, quote), base, quote };
@@ -90,11 +108,12 @@ export abstract class MockExchange implements MockBroker {
     const { perpetual } = this;
     const markets = this.listings.map(({ symbol, base }) => ({ symbol, perpetual, base: perpetual ? undefined : base }));
     this.account = new MockAccount(markets, currency, "1000000");
+    this.account.now = () => Date.now() + this.conditions.clockOffsetMs;
     this.account.fees = (order, fill) => [this.fee(order, fill.quantity, fill.price)];
   }
 
   abstract isNewOrder(request: MockRequest): boolean;
-  abstract refusal(fault: "reject" | "rate_limit"): MockResponse;
+  abstract refusal(fault: Objection): MockResponse;
   /** Returns the body of a successful response, or throws a Refusal. */
   protected abstract route(request: MockRequest): unknown;
 
@@ -102,7 +121,12 @@ export abstract class MockExchange implements MockBroker {
     return { settings: { url, rateLimitMs: "0" }, credentials, price: this.conditions.price, quantity: "0.04" };
   }
 
+  execution() {
+    return { price: this.conditions.price, lot: this.perpetual ? "0.001" : this.lot, slippage: "0.1" };
+  }
+
   respond(request: MockRequest): MockResponse {
+    this.requests++;
     const { nextResponse } = this.conditions;
     if (nextResponse && request.path.endsWith(nextResponse.path)) {
       this.conditions.nextResponse = undefined;
@@ -144,7 +168,7 @@ export abstract class MockExchange implements MockBroker {
   }
 
   protected now(): number {
-    return this.arrival ?? Date.now() + this.conditions.clockOffsetMs;
+    return this.arrival ?? this.account.now();
   }
 
   protected ticker() {
@@ -156,11 +180,11 @@ export abstract class MockExchange implements MockBroker {
     return this.listings.find((listing) => listing.symbol === symbol) as Listing;
   }
 
-  /** 0.1 % of what a spot order receives, and 0.05 % of a perpetual's notional. */
-  protected fee(order: MockOrder, quantity: string, price: string) {
+  /** A part of what a spot order receives, or of a perpetual's notional. It is not rounded. */
+  protected fee(order: MockOrderTerms, quantity: string, price: string): Amount {
     const { base, quote } = this.listing(order.symbol);
-    if (!this.perpetual && order.side === "buy") return { currency: base, amount: truncate(multiply(quantity, "0.001"), 8) };
-    return { currency: quote, amount: truncate(multiply(multiply(quantity, price), this.perpetual ? "0.0005" : "0.001"), 8) };
+    if (!this.perpetual && order.side === "buy") return { currency: base, amount: multiply(quantity, this.feeRate) };
+    return { currency: quote, amount: multiply(multiply(quantity, price), this.feeRate) };
   }
 
   protected pay(kind: Payment["kind"], symbol: string, amount: string, rate = "0"): void {
@@ -168,14 +192,32 @@ export abstract class MockExchange implements MockBroker {
     this.account.credit(this.account.currency, amount);
   }
 
-  /** Why the exchange would refuse the order. */
-  protected objection(order: MockOrderTerms): "funds" | "reduce_only" | undefined {
-    const held = this.account.position(order.symbol).quantity;
-    const reducible = order.side === "sell" ? held : negate(held);
-    if (this.perpetual) return order.reduce_only && sign(reducible) <= 0 ? "reduce_only" : undefined;
-    if (order.side === "sell") return compare(order.quantity, held) > 0 ? "funds" : undefined;
-    const cost = multiply(order.quantity, order.limit_price ?? this.conditions.price);
-    return compare(cost, this.account.balance(this.account.currency)) > 0 ? "funds" : undefined;
+  protected reducesNothing(order: MockOrderTerms): boolean {
+    return order.reduce_only && sign(this.account.position(order.symbol).quantity) !== (order.side === "sell" ? 1 : -1);
+  }
+
+  /** Places the order, or throws the exchange's refusal. */
+  protected admit(order: MockOrderTerms) {
+    const objection = this.objection(order);
+    if (objection) throw new Refusal(this.refusal(objection));
+    return this.account.place(order);
+  }
+
+  private objection(order: MockOrderTerms): Objection | undefined {
+    const price = order.limit_price ?? this.conditions.price;
+    const size = { quantity: order.quantity, value: multiply(order.quantity, price) };
+    const exceeds = (kind: keyof typeof size) => compare(size[kind], orderLimits[`${kind}Max`]) > 0;
+    if (this.conditions.halted) return "halt";
+    if (compare(size.value, orderLimits.valueMin) < 0 && !order.reduce_only) return "too_small";
+    if (order.type === "market" && this.maximums.some(exceeds)) return "too_large";
+    const { base, quote } = this.listing(order.symbol);
+    const lacks = (asset: string, ...needs: string[]) =>
+      compare(add(this.locked(asset), ...needs), this.account.balance(asset)) > 0 ? "reject" : undefined;
+    if (this.perpetual)
+      return order.reduce_only ? undefined : lacks(quote, this.totalExposure("initial"), divide(size.value, leverage));
+    if (order.side === "sell") return lacks(base, order.quantity);
+    const fee = this.fee(order, order.quantity, price);
+    return lacks(quote, size.value, fee.currency === quote ? fee.amount : "0");
   }
 
   /** The part of a spot balance that open limit orders and sales hold. */
@@ -221,8 +263,9 @@ export abstract class MockExchange implements MockBroker {
     const priceAt = (at: number) =>
       Number(this.conditions.price) + (this.now() - at < 600_000 ? 0 : Math.round(2000 * Math.sin(at / dayMs)));
     const [open, close] = [priceAt(time), priceAt(time + ms)];
+    const flawed = (time / ms) % flawedCandleEvery === 0 && this.now() - time > 600_000;
     return [
-      open.toFixed(1),
+      (flawed ? Math.max(open, close) + 5.1 : open).toFixed(1),
       (Math.max(open, close) + 5).toFixed(1),
       (Math.min(open, close) - 5).toFixed(1),
       close.toFixed(1),

@@ -2,9 +2,18 @@
 import { createHash, createHmac } from "node:crypto";
 import { divide, multiply, truncate } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest } from "../../kit/mock_server.js";
+import type { MockRequest, MockStart } from "../../kit/mock_server.js";
 import type { OrderType, TimeInForce } from "../../kit/protocol.js";
-import { credentials, formParams, type Listing, MockExchange, type Params, Refusal } from "./exchange.js";
+import {
+  credentials,
+  formParams,
+  type Listing,
+  MockExchange,
+  type Objection,
+  type Params,
+  Refusal,
+  wholeSecondOffsetMs,
+} from "./exchange.js";
 
 const orderTypes: Record<string, OrderType> = {
   market: "market",
@@ -17,6 +26,13 @@ const assetId = (asset: string) => legacyAssetIds[asset] ?? asset;
 const altname = (asset: string) => (asset === "BTC" ? "XBT" : asset);
 const pairName = ({ base, quote }: Listing) => altname(base) + altname(quote);
 const rowsPerPage = 50;
+const refusals: Record<Objection, string> = {
+  reject: "EOrder:Insufficient funds",
+  rate_limit: "EOrder:Rate limit exceeded",
+  halt: "EService:Market in cancel_only mode",
+  too_small: "EOrder:Cost minimum not met",
+  too_large: "EGeneral:Invalid arguments:volume",
+};
 
 /** Kraken reports errors with HTTP status 200. */
 function refuse(error: string): never {
@@ -24,23 +40,30 @@ function refuse(error: string): never {
 }
 
 export class MockKraken extends MockExchange {
+  protected override readonly feeRate = "0.0025";
+  protected override readonly maximums = [];
   private lastNonce = 0;
   /** Orders whose fee is taken in the base asset, which is the default for a sale. */
-  private readonly feeInBase = new Set<MockOrder>();
+  private readonly feeInBase = new Set<MockOrderTerms>();
+
+  constructor(start: MockStart) {
+    super(start);
+    this.conditions.clockOffsetMs = wholeSecondOffsetMs;
+  }
 
   isNewOrder({ path }: MockRequest) {
     return path === "/0/private/AddOrder";
   }
 
-  refusal(fault: "reject" | "rate_limit") {
-    return { body: { error: [fault === "reject" ? "EOrder:Insufficient funds" : "EOrder:Rate limit exceeded"] } };
+  refusal(fault: Objection) {
+    return { body: { error: [refusals[fault]] } };
   }
 
   protected override marketId(base: string, quote: string): string {
     return legacyAssetIds[base] && legacyAssetIds[quote] ? assetId(base) + assetId(quote) : altname(base) + altname(quote);
   }
 
-  protected override fee(order: MockOrder, quantity: string, price: string) {
+  protected override fee(order: MockOrderTerms, quantity: string, price: string) {
     const { base, quote } = this.listing(order.symbol);
     const amount = this.quoteFee(quantity, price);
     return this.feeInBase.has(order)
@@ -65,6 +88,9 @@ export class MockKraken extends MockExchange {
         return { [this.market(params).id]: { a: [ask, "1", "1.000"], b: [bid, "1", "1.000"], c: [last, "0.01"] } };
       },
       "POST /0/private/BalanceEx": () => this.balances(),
+      "POST /0/private/TradeVolume": () => ({
+        fees: Object.fromEntries(this.listings.map(({ id }) => [id, { fee: multiply(this.feeRate, "100") }])),
+      }),
       "POST /0/private/AddOrder": () => this.place(params),
       "POST /0/private/CancelOrder": () => {
         const order = this.find(params);
@@ -95,7 +121,7 @@ export class MockKraken extends MockExchange {
   }
 
   private quoteFee(quantity: string, price: string): string {
-    return truncate(multiply(multiply(quantity, price), "0.0025"), 5);
+    return truncate(multiply(multiply(quantity, price), this.feeRate), 5);
   }
 
   private market(params: Params): Listing {
@@ -111,7 +137,7 @@ export class MockKraken extends MockExchange {
   /** Newest first. */
   private page<Row>(rows: Row[], params: Params): Row[] {
     const offset = Number(params.ofs ?? 0);
-    return rows.toReversed().slice(offset, offset + rowsPerPage);
+    return [...rows].reverse().slice(offset, offset + rowsPerPage);
   }
 
   private assets() {
@@ -129,7 +155,7 @@ export class MockKraken extends MockExchange {
       pair_decimals: 1,
       lot_decimals: 8,
       leverage_buy: [],
-      fees: [[0, 0.25]],
+      fees: [[0, 0.4]],
       fees_maker: [[0, 0.25]],
       ordermin: "0.00005",
       costmin: "5",
@@ -153,7 +179,10 @@ export class MockKraken extends MockExchange {
   private balances() {
     const balances = this.account.allBalances();
     return Object.fromEntries(
-      balances.map((row) => [assetId(row.currency), { balance: row.amount, hold_trade: this.locked(row.currency) }]),
+      balances.map((row) => [
+        assetId(row.currency),
+        { balance: truncate(row.amount, row.currency === "USD" ? 4 : 10), hold_trade: this.locked(row.currency) },
+      ]),
     );
   }
 
@@ -183,8 +212,7 @@ export class MockKraken extends MockExchange {
       time_in_force: (params.timeinforce ?? "GTC").toLowerCase() as TimeInForce,
       reduce_only: false,
     };
-    if (this.objection(terms)) throw new Refusal(this.refusal("reject"));
-    const order = this.account.place(terms);
+    const order = this.admit(terms);
     if (order.side === "sell" && !params.oflags?.includes("fciq")) this.feeInBase.add(order);
     return { descr: { order: this.description(order) }, txid: [order.order_id] };
   }

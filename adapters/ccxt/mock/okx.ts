@@ -3,7 +3,18 @@ import { createHmac } from "node:crypto";
 import { negate, sign, subtract } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
 import type { MockRequest } from "../../kit/mock_server.js";
-import { credentials, dayMs, formParams, type Listing, listedAt, MockExchange, type Params, Refusal } from "./exchange.js";
+import {
+  credentials,
+  dayMs,
+  formParams,
+  type Listing,
+  listedAt,
+  MockExchange,
+  type Objection,
+  orderLimits,
+  type Params,
+  Refusal,
+} from "./exchange.js";
 
 /** "1D" would open at midnight in Hong Kong. */
 const intervals: Record<string, number> = { "1m": 60_000, "15m": 900_000, "1H": 3_600_000, "1Dutc": dayMs };
@@ -24,7 +35,10 @@ export class MockOkx extends MockExchange {
     return method === "POST" && /\/trade\/(order|batch-orders)$/.test(path);
   }
 
-  refusal(fault: "reject" | "rate_limit") {
+  refusal(fault: Objection) {
+    if (fault === "halt") return orderFailure("51022", "Trading is suspended");
+    if (fault === "too_small") return orderFailure("51020", "The order is below the minimum");
+    if (fault === "too_large") return orderFailure("51201", "The market order's value is above the maximum");
     if (fault === "reject") return orderFailure("51008", "Order failed. Insufficient balance");
     return { status: 429, body: { code: "50011", msg: "Too Many Requests" } };
   }
@@ -48,6 +62,7 @@ export class MockOkx extends MockExchange {
       "GET market/candles": () => this.candles(params, recentCandlesMax),
       "GET market/history-candles": () => this.candles(params, Infinity),
       "GET account/config": () => [{ acctLv: "1", perm: `read_only,${this.conditions.withdrawals ? "withdraw," : ""}trade` }],
+      "GET account/trade-fee": () => [{ instType: "SPOT", taker: negate(this.feeRate) }],
       "GET account/balance": () => [{ uTime: String(this.now()), details: this.balances() }],
       "POST trade/order": () => [this.place(params)],
       "POST trade/batch-orders": () =>
@@ -92,7 +107,7 @@ export class MockOkx extends MockExchange {
   }
 
   private instrument({ id, base, quote }: Listing) {
-    const sizes = { tickSz: "0.1", lotSz: "0.00000001", minSz: "0.00001", maxLmtSz: "120", maxMktSz: "1000000" };
+    const sizes = { tickSz: "0.1", lotSz: "0.00000001", minSz: "0.00001", maxLmtSz: "120", maxMktSz: orderLimits.valueMax };
     const state = this.conditions.halted ? "suspend" : "live";
     return {
       instType: "SPOT",
@@ -151,8 +166,7 @@ export class MockOkx extends MockExchange {
       time_in_force: ordType === "ioc" || ordType === "fok" ? ordType : "gtc",
       reduce_only: false,
     };
-    if (this.objection(terms)) throw new Refusal(this.refusal("reject"));
-    return this.acknowledge(this.account.place(terms));
+    return this.acknowledge(this.admit(terms));
   }
 
   private acknowledge(order: MockOrder) {

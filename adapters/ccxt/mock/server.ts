@@ -38,7 +38,7 @@ export function createMock() {
     configure(conditions: Partial<Conditions>) {
       Object.assign(server.broker.conditions, conditions);
     },
-    credit: (params: { currency: string; amount: string }) => server.broker.account.credit(params.currency, params.amount),
+    requests: () => ({ count: server.broker.requests }),
     funding: (params: { symbol: string; rate: string }) => server.broker.payFunding(params.symbol, params.rate),
     liquidate: (params: { symbol: string; price: string }) => server.broker.liquidate(params.symbol, params.price),
     manual_order: (terms: ManualTerms) => void placeManually(terms),

@@ -19,6 +19,7 @@ import {
   type Order,
   type OrderReference,
 } from "../../kit/protocol.js";
+import { AccountTerms } from "./account_terms.js";
 import { barSource, findTimeframe, historyPage } from "./bars.js";
 import type { Dialect } from "./dialect.js";
 import { listPage } from "./paging.js";
@@ -27,26 +28,29 @@ import { optional, required, toOrder } from "./translate.js";
 import type { Transport } from "./transport.js";
 
 const marketsAgeMsMax = 60_000;
-/** Binance and Bybit refuse a request whose timestamp is more than a second ahead. */
-const clockOffsetMsMax = 1000;
 /** The limit of an order that stands in for a market order, relative to the ask or the bid. */
 const marketableLimitRatio = { buy: "1.01", sell: "0.99" };
 const hedgeModeText = "the account is in hedge mode. Switch it to one-way mode at the exchange";
 
+const isStale = (loadedAt: number): boolean => Math.abs(Date.now() - loadedAt) > marketsAgeMsMax;
+
 export class CcxtAdapter implements Adapter {
   readonly capabilities: Capabilities;
   private readonly exchange: ccxt.Exchange;
+  private readonly terms: AccountTerms;
   private marketsLoadedAt = 0;
+  private feesLoadedAt = 0;
   private followsBars = false;
 
   constructor(
     private readonly dialect: Dialect,
     private readonly transport: Transport,
     private readonly symbols: string[],
-    identity: Pick<Capabilities, "name" | "simulated">,
+    identity: Pick<Capabilities, "name" | "simulated" | "grace_ms">,
     private readonly emit: Emit,
   ) {
     this.exchange = dialect.exchange;
+    this.terms = new AccountTerms(dialect, transport);
     this.capabilities = {
       ...identity,
       allows_short: dialect.perpetual,
@@ -73,8 +77,13 @@ export class CcxtAdapter implements Adapter {
 
   instruments(): Promise<Instrument[]> {
     return this.transport.run(async () => {
-      if (Date.now() - this.marketsLoadedAt > marketsAgeMsMax) await this.loadMarkets();
+      if (isStale(this.marketsLoadedAt))
+        await Promise.all([this.loadMarkets(), this.transport.synchronize(), this.terms.refreshKey()]);
       const symbols = this.knownSymbols();
+      if (isStale(this.feesLoadedAt)) {
+        await this.terms.refreshFees(symbols);
+        this.feesLoadedAt = Date.now();
+      }
       const leverages = this.dialect.perpetual ? await this.dialect.leverages(symbols) : {};
       return symbols.map((symbol) => this.instrument(symbol, optional(leverages[symbol]?.longLeverage)));
     });
@@ -97,7 +106,7 @@ export class CcxtAdapter implements Adapter {
   }
 
   order(reference: OrderReference & { since: string }): Promise<Order | null> {
-    return this.transport.run(() => this.lookUp(reference, Date.parse(reference.since)));
+    return this.transport.run(() => this.lookUp(reference, this.dialect.clock.earliest(reference.since)));
   }
 
   openOrders() {
@@ -110,9 +119,16 @@ export class CcxtAdapter implements Adapter {
 
   async fills({ since, symbol, cursor }: FillQuery) {
     const symbols = symbol ? [symbol] : this.knownSymbols();
-    const from = Date.parse(since);
-    const { rows, next } = await this.transport.run(() => listPage(this.dialect.fills(symbols), from, cursor));
-    return { rows: rows.filter((fill) => symbols.includes(fill.symbol) && Date.parse(fill.time) >= from), next };
+    return this.transport.run(async () => {
+      const from = this.dialect.clock.earliest(since);
+      const { rows, next } = await listPage(
+        this.dialect.fills(symbols),
+        from,
+        cursor,
+        Math.max(Date.now(), this.dialect.clock.now()),
+      );
+      return { rows: rows.filter((fill) => symbols.includes(fill.symbol) && Date.parse(fill.time) >= from), next };
+    });
   }
 
   async facts({ since, cursor }: ListQuery) {
@@ -123,7 +139,7 @@ export class CcxtAdapter implements Adapter {
   }
 
   time() {
-    return this.transport.run(async () => isoTime(required(await this.exchange.fetchTime(), "time")));
+    return this.transport.run(async () => isoTime(await this.dialect.clock.read()));
   }
 
   quote({ symbol }: { symbol: string }) {
@@ -134,19 +150,20 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(async () => {
       const { perpetual, currency } = this.dialect;
       const symbols = this.knownSymbols();
+      await this.dialect.clock.requireUsable();
       const { totals, margin } = await this.dialect.wallet();
       const baseOf = (symbol: string) => this.exchange.market(symbol).base ?? "";
       const positions = perpetual
         ? await this.dialect.positions(symbols)
-        : symbols.map((symbol) => ({ symbol, quantity: totals[baseOf(symbol)] ?? "0" }));
+        : symbols.map((symbol) => ({ symbol, quantity: totals.total(baseOf(symbol)) }));
       // Exchanges omit an empty balance, but the host compares only the currencies that are listed.
       const currencies = new Set([currency, ...symbols.map((symbol) => this.exchange.market(symbol).quote ?? currency)]);
-      for (const [asset, amount] of Object.entries(totals))
-        if (sign(amount) !== 0 && (perpetual || !symbols.map(baseOf).includes(asset))) currencies.add(asset);
+      for (const asset of totals.heldAssets()) if (perpetual || !symbols.map(baseOf).includes(asset)) currencies.add(asset);
       return {
-        balances: [...currencies].map((currency) => ({ currency, amount: totals[currency] ?? "0" })),
+        balances: [...currencies].map((currency) => ({ currency, amount: totals.total(currency) })),
         positions: positions.filter((position) => sign(position.quantity) !== 0),
         margin,
+        ...(this.terms.keyExpires && { key_expires: this.terms.keyExpires }),
       };
     });
   }
@@ -178,18 +195,14 @@ export class CcxtAdapter implements Adapter {
     });
     if (!loggedIn) return checks;
     await attempt("key permissions", () => this.dialect.checks());
+    checks.push(...this.terms.checks());
     if (this.dialect.perpetual) await attempt("position mode", async () => [await this.checkPositionMode()]);
     return checks;
   }
 
   private async checkClock(): Promise<Check> {
-    const before = Date.now();
-    const time = Number(await this.exchange.fetchTime());
-    // The exchange read its clock during the request. Kraken's has whole seconds.
-    const resolution = time % 1000 === 0 ? 999 : 0;
-    const offset = Math.max(0, time - Date.now(), before - time - resolution);
-    if (offset < clockOffsetMsMax) return { name: "clock", result: "good", text: "within a second of the exchange's" };
-    return { name: "clock", result: "missing", text: `differs from the exchange's by ${offset} ms. Synchronize it with NTP` };
+    await this.dialect.clock.read();
+    return this.dialect.clock.check();
   }
 
   private async checkPositionMode(): Promise<Check> {
@@ -205,8 +218,10 @@ export class CcxtAdapter implements Adapter {
 
   private async logIn(): Promise<void> {
     if (!this.marketsLoadedAt) await this.loadMarkets();
+    await this.transport.synchronize();
     await this.dialect.prepare();
     await this.dialect.wallet();
+    await this.terms.refreshKey();
   }
 
   /** Always reloads, because ccxt keeps the failure of an earlier attempt. A failed reload leaves the old markets in use. */
@@ -246,6 +261,7 @@ export class CcxtAdapter implements Adapter {
       status: tradable ? undefined : String(market.info.status ?? "inactive"),
       min_quantity: optional(market.limits.amount?.min),
       min_notional: optional(market.limits.cost?.min),
+      fee_rate: this.terms.feeRates.get(symbol),
       multiplier: market.swap ? plain(market.contractSize) : undefined,
       base: market.spot ? market.base : undefined,
       currency: market.quote,

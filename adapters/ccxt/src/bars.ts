@@ -1,6 +1,6 @@
 // Closed bars from an exchange's candles: pages of history, and the source of live bars.
 import type { BarSource } from "../../kit/bar_poller.js";
-import { plain } from "../../kit/decimal.js";
+import { readBar } from "../../kit/bar_values.js";
 import { AdapterError, type Bar, type HistoryPage, type HistoryRequest, isoTime } from "../../kit/protocol.js";
 import type { Dialect } from "./dialect.js";
 import type { Transport } from "./transport.js";
@@ -25,19 +25,12 @@ export function findTimeframe({ exchange }: Dialect, interval: string): Timefram
 }
 
 async function closedBars(dialect: Dialect, symbol: string, timeframe: Timeframe, from: number, limit: number): Promise<Bar[]> {
-  const requested = Date.now();
+  const requested = Math.min(Date.now(), dialect.clock.now());
   const candles = await dialect.candles(symbol, timeframe.name, from, limit);
   const closed = candles.filter(
     ([time], row) => row < candles.length - 1 || Number(time) + timeframe.ms + closeDelayMs <= requested,
   );
-  return closed.map(([time, open, high, low, close, volume]) => ({
-    time: isoTime(Number(time)),
-    open: plain(open),
-    high: plain(high),
-    low: plain(low),
-    close: plain(close),
-    volume: plain(volume ?? 0),
-  }));
+  return closed.flatMap(([time, ...values]) => readBar(symbol, Number(time), values) ?? []);
 }
 
 export async function historyPage(dialect: Dialect, timeframe: Timeframe, request: HistoryRequest): Promise<HistoryPage> {

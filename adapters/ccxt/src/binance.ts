@@ -1,10 +1,12 @@
 // Binance spot and USD-M perpetuals.
 import type * as ccxt from "ccxt";
-import { plain } from "../../kit/decimal.js";
+import { add, plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
-import { Dialect, permissionChecks, unlessNotFound, type Wallet } from "./dialect.js";
+import { Balances } from "./balances.js";
+import { Dialect, eachSymbol, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
+import { unlessNotFound } from "./errors.js";
 import { dayMs, halvedIfFull, type Listing, listAll, newestWindow, type Range, type Slice } from "./paging.js";
-import { toFill, toFunding } from "./translate.js";
+import { required, toFill, toFunding } from "./translate.js";
 
 const rowsMax = 1000;
 const forcedOrdersMax = 100;
@@ -25,6 +27,7 @@ export class BinanceDialect extends Dialect {
   override readonly lateErrors = /"code":\s*-(1021|5028)\b/;
   override readonly uncertainErrors = /"code":\s*-100[01678]\b|Duplicate order/;
   override readonly certainErrors = /"code":\s*-(11\d\d|20\d\d|4\d{3}|502[12])\b/;
+  override readonly tooLargeErrors = /"code":\s*-4005\b|MARKET_LOT_SIZE/;
   private readonly binance = this.exchange as ccxt.binance;
   /** Whether an order is a liquidation, by symbol and id. The query for it is too heavy to repeat at each poll. */
   private readonly forced = new Map<string, boolean>();
@@ -43,6 +46,21 @@ export class BinanceDialect extends Dialect {
 
   override orderParams(order: NewOrder) {
     return { ...super.orderParams(order), ...(order.stop_price && { triggerPrice: order.stop_price }) };
+  }
+
+  override rules(market: ccxt.MarketInterface) {
+    const exempt = market.info.filters?.some((filter: { applyMaxToMarket?: boolean }) => filter.applyMaxToMarket === false);
+    return { ...super.rules(market), ...(exempt && { max_notional: undefined }) };
+  }
+
+  /** ccxt's spot endpoint omits taxes, and the test networks do not have it. The discount for BNB ends with that balance. */
+  override feeRates(symbols: string[]): Promise<FeeRate[]> {
+    if (this.perpetual) return super.feeRates(symbols);
+    return eachSymbol(symbols, async (symbol) => {
+      const rates = await this.binance.privateGetAccountCommission({ symbol: this.exchange.market(symbol).id });
+      const parts = [required(rates.standardCommission, "commission"), rates.specialCommission, rates.taxCommission];
+      return [[symbol, add(...parts.flatMap((part) => (part ? [part.taker, part.buyer ?? "0"] : [])))]];
+    });
   }
 
   override orderById(symbol: string, id: string) {
@@ -73,11 +91,15 @@ export class BinanceDialect extends Dialect {
 
   /** For perpetuals, ccxt's total is the margin balance, which includes unrealized P&L. */
   override async wallet(): Promise<Wallet> {
-    if (!this.perpetual) return super.wallet();
+    if (!this.perpetual) {
+      const { balances } = (await this.binance.privateGetAccount()) as { balances: Record<string, string>[] };
+      return { totals: Balances.from(balances, (row) => [this.exchange.safeCurrencyCode(row.asset), row.free, row.locked]) };
+    }
     const { assets } = (await this.binance.fapiPrivateV3GetAccount()) as { assets: Record<string, string>[] };
+    const totals = Balances.from(assets, (row) => [row.asset, row.walletBalance]);
     const own = assets.find((row) => row.asset === this.currency);
     return {
-      totals: Object.fromEntries(assets.map((row) => [row.asset, plain(row.walletBalance)])),
+      totals,
       margin: own && {
         equity: plain(own.marginBalance),
         available: plain(own.availableBalance),

@@ -11,7 +11,8 @@ import {
   type OrderType,
   type Position,
 } from "../../kit/protocol.js";
-import { Dialect, eachSymbol, permissionChecks, type Wallet } from "./dialect.js";
+import { Balances } from "./balances.js";
+import { Dialect, eachSymbol, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
 import { continuedAt, dayMs, type Listing, listAll, type Range } from "./paging.js";
 import { optional, toFill, toFunding, toPosition } from "./translate.js";
 
@@ -40,6 +41,23 @@ export class BybitDialect extends Dialect {
   override readonly lateErrors = /"retCode":\s*10002\b/;
   override readonly retryAfterMs = 1000;
   override readonly uncertainErrors = /"retCode":\s*(10000|10016|110072|170007|170141|170146|170147)\b/;
+  override readonly tooLargeErrors = /"retCode":\s*(170124|17019[78]|170341|17038[12])\b/;
+  override readonly haltErrors = /"retCode":\s*170151\b/;
+  override readonly ban = {
+    durationMs: 600_000,
+    text:
+      "Bybit has blocked this IP address (403), so no request is sent for ten minutes. " +
+      "If this recurs, raise settings.rateLimitMs, and check settings.region and that Bybit serves your country",
+  };
+  override readonly regions = {
+    ae: "bybit.ae",
+    eu: "bybit.eu",
+    ge: "bybitgeorgia.ge",
+    id: "bybit.id",
+    kz: "bybit.kz",
+    nl: "bybit.nl",
+    tr: "bybit.tr",
+  };
   private readonly bybit = this.exchange as ccxt.bybit;
 
   override configure(): void {
@@ -67,6 +85,19 @@ export class BybitDialect extends Dialect {
     const { maxMktOrderQty, maxMarketOrderQty } = market.info.lotSizeFilter;
     const rules = super.rules(market);
     return { ...rules, max_quantity: optional(maxMktOrderQty ?? maxMarketOrderQty) ?? rules.max_quantity };
+  }
+
+  /** Demo trading has neither this endpoint nor the next. */
+  override async feeRates(symbols: string[]): Promise<FeeRate[]> {
+    return this.exchange.options.enableDemoTrading ? [] : super.feeRates(symbols);
+  }
+
+  /** A key that is restricted to IP addresses does not expire, and has a date in 1970. */
+  override async keyExpiry(): Promise<number | undefined> {
+    if (this.exchange.options.enableDemoTrading) return undefined;
+    const { expiredAt, deadlineDay } = (await this.bybit.privateGetV5UserQueryApi()).result;
+    if (Date.parse(expiredAt) > 0) return Date.parse(expiredAt);
+    return deadlineDay > 0 ? this.clock.now() + deadlineDay * dayMs : undefined;
   }
 
   override orderById(symbol: string, orderId: string, since: number) {
@@ -110,8 +141,8 @@ export class BybitDialect extends Dialect {
 
   override async wallet(): Promise<Wallet> {
     const response = await this.bybit.privateGetV5AccountWalletBalance({ accountType: "UNIFIED" });
-    const coins: Record<string, string>[] = response.result.list[0].coin;
-    const totals = Object.fromEntries(coins.map((row) => [row.coin, plain(row.walletBalance)]));
+    const coins: Record<string, string>[] = response.result?.list?.[0]?.coin;
+    const totals = Balances.from(coins, (row) => [row.coin, row.walletBalance]);
     const own = coins.find((row) => row.coin === this.currency);
     // In portfolio margin mode, the margin fields are empty.
     if (!this.perpetual || !own?.totalPositionMM) return { totals };

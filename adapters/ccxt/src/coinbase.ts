@@ -1,12 +1,15 @@
 // Coinbase spot, through the Advanced Trade API.
 import type * as ccxt from "ccxt";
+import { add, multiply } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Check, type Fill, isoTime, type NewOrder, type TimeInForce } from "../../kit/protocol.js";
-import { Dialect, permissionChecks } from "./dialect.js";
+import { Balances } from "./balances.js";
+import { Dialect, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
 import { continuedAt, type Listing, type Range } from "./paging.js";
-import { toFill } from "./translate.js";
+import { required, toFill } from "./translate.js";
 
 const limit = 100;
+const accountsPerPage = 250;
 /** Covers an exchange's clock that is behind ours. */
 const clockMarginMs = 120_000;
 const limitConfigurations: Partial<Record<TimeInForce, string>> = {
@@ -14,6 +17,16 @@ const limitConfigurations: Partial<Record<TimeInForce, string>> = {
   ioc: "sor_limit_ioc",
   fok: "limit_limit_fok",
 };
+
+interface AccountRow {
+  type?: string;
+  currency?: string;
+  available_balance?: { value?: string; currency?: string };
+  hold?: { value?: string };
+}
+
+const nextCursor = ({ has_next, cursor }: { has_next?: boolean; cursor?: string }) =>
+  (has_next ?? cursor) ? required(cursor || undefined, "cursor for its next page") : undefined;
 
 /** A list that Coinbase withholds must not be taken for an empty one. */
 function requireComplete(response: { proof_token_required?: boolean }): void {
@@ -30,15 +43,32 @@ export class CoinbaseDialect extends Dialect {
   override readonly retryAfterMs = 1000;
   override readonly uncertainErrors = /DUPLICATE_CLIENT_ORDER_ID|"success":\s*true/;
   override readonly certainErrors = /"(PREVIEW_)?(INSUFFICIENT_|INVALID_|UNSUPPORTED_|INELIGIBLE_|UNTRADABLE_|PERMISSION_DENIED)/;
+  override readonly tooLargeErrors = /_SIZE_TOO_LARGE/;
+  override readonly haltErrors = /ORDER_ENTRY_DISABLED|TRADING_DISABLED/;
+  override readonly feeSymbolsMax = Infinity;
   private readonly coinbase = this.exchange as ccxt.coinbase;
 
-  /** By default ccxt reads balances from the retail API, which does not follow the key's portfolio. */
   override configure(): void {
     this.exchange.has.fetchCurrencies = false;
-    Object.assign(this.exchange.options, {
-      fetchBalance: "v3PrivateGetBrokerageAccounts",
-      fetchTime: "v3PublicGetBrokerageTime",
+    this.exchange.options.fetchTime = "v3PublicGetBrokerageTime";
+  }
+
+  /** One tier applies to all pairs. Some countries add a sales tax to the fee. */
+  override async feeRates(symbols: string[]): Promise<FeeRate[]> {
+    const summary = await this.coinbase.v3PrivateGetBrokerageTransactionSummary({ product_type: "SPOT" });
+    const tax = summary.goods_and_services_tax?.type === "EXCLUSIVE" ? summary.goods_and_services_tax.rate : "0";
+    return symbols.map((symbol) => [symbol, multiply(summary.fee_tier.taker_fee_rate, add("1", tax))]);
+  }
+
+  /** ccxt reads only the first page, and skips a row whose type or fields it does not know. */
+  override async wallet(): Promise<Wallet> {
+    const accounts = await allPages<AccountRow>(async (cursor) => {
+      const response = await this.coinbase.v3PrivateGetBrokerageAccounts({ limit: accountsPerPage, cursor });
+      return { rows: required(response.accounts, "list of balances"), next: nextCursor(response) };
     });
+    const tradable = accounts.filter((row) => !/VAULT|FUTURES/.test(row.type ?? ""));
+    const assetOf = (row: AccountRow) => this.exchange.safeCurrencyCode(row.currency ?? row.available_balance?.currency);
+    return { totals: Balances.from(tradable, (row) => [assetOf(row), row.available_balance?.value, row.hold?.value]) };
   }
 
   /** ccxt replaces the client id with a random one, and sizes a market buy in money, although Coinbase takes a quantity. */
@@ -92,7 +122,7 @@ export class CoinbaseDialect extends Dialect {
     return allPages(async (cursor) => {
       const response = await this.coinbase.v3PrivateGetBrokerageOrdersHistoricalBatch({ ...filter, limit, cursor });
       requireComplete(response);
-      return { rows: response.orders.map(this.parseOrder, this), next: response.has_next ? response.cursor : undefined };
+      return { rows: response.orders.map(this.parseOrder, this), next: nextCursor(response) };
     });
   }
 

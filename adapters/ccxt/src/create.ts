@@ -1,4 +1,5 @@
 // Builds the adapter from its settings, without using the network.
+import { webcrypto } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import type { Exchange } from "ccxt";
 import { errorText } from "../../kit/lines.js";
@@ -27,6 +28,12 @@ const spotDialects = new Map<string, typeof Dialect>([
   ["okx", OkxDialect],
 ]);
 
+// ccxt signs with this global, which Node.js 18 lacks.
+if (!("crypto" in globalThis)) Object.assign(globalThis, { crypto: webcrypto });
+
+/** The part of the order window that an order needs to reach the exchange. */
+const transitMs = 500;
+
 const ccxtEntry = import.meta.resolve("ccxt");
 
 /** Imports one exchange's module, which is several times faster and smaller than importing all of ccxt. */
@@ -35,8 +42,8 @@ async function loadExchange(settings: Settings): Promise<Exchange> {
   const module = new URL(`src/${id}.js`, ccxtEntry);
   if (!/^[a-z0-9]+$/.test(id) || !existsSync(module))
     settings.refuse("exchange", `"${id}" is not an exchange of ccxt. Use its lowercase id, such as binance, bybit or kraken`);
-  // `number: String` keeps prices and quantities as the exchange wrote them. `milliseconds` makes ccxt follow a test's clock.
-  return new (await import(module.href)).default({ number: String, milliseconds: () => Date.now() });
+  // `number: String` keeps prices and quantities as the exchange wrote them.
+  return new (await import(module.href)).default({ number: String });
 }
 
 function redirect(urls: unknown, origin: string): unknown {
@@ -51,6 +58,9 @@ function selectHost(dialect: Dialect, settings: Settings, setup: Setup): boolean
   const mock = settings.loopbackUrl("url");
   if (environment !== "live" && !dialect.selectEnvironment(environment))
     settings.refuse("environment", `cannot be ${environment}: ccxt knows no separate ${environment} host for ${exchange.id}`);
+  const domain = dialect.regions[settings.choice("region", ["global", ...Object.keys(dialect.regions)])];
+  // Only the live environment has regional hosts.
+  if (domain && environment === "live") exchange.hostname = domain;
   if (mock) exchange.urls.api = redirect(exchange.urls.api, mock) as typeof exchange.urls.api;
   if (setup.simulated && environment === "live" && !mock && setup.purpose !== "history")
     settings.refuse(
@@ -104,7 +114,8 @@ async function vet(disposable: Dialect): Promise<OrderForm> {
 }
 
 export async function createAdapter(setup: Setup, emit: Emit): Promise<Adapter> {
-  const settings = new Settings(setup.settings, ["exchange", "environment", "allowUntested", "rateLimitMs", "url"]);
+  const names = ["exchange", "environment", "region", "allowUntested", "rateLimitMs", "graceMs", "url"];
+  const settings = new Settings(setup.settings, names);
   const exchange = await loadExchange(settings);
   const trades = setup.purpose !== "history";
   const perpetual = trades ? arePerpetuals(setup) : setup.symbols.some((symbol) => symbol.includes(":"));
@@ -123,9 +134,11 @@ export async function createAdapter(setup: Setup, emit: Emit): Promise<Adapter> 
       );
     applyCredentials(exchange, setup);
   }
+  if (dialect.guarantees.late_orders === "deadline")
+    dialect.clock.lagMsMax = Math.max(Number(setup.order_window_ms ?? 5000) - dialect.receiveWindowMsMin - transitMs, transitMs);
   const simulated = selectHost(dialect, settings, setup);
   exchange.rateLimit = settings.count("rateLimitMs") ?? exchange.rateLimit;
   const { version } = JSON.parse(readFileSync(new URL("../package.json", ccxtEntry), "utf8"));
-  const identity = { name: `ccxt ${version} (${exchange.id})`, simulated };
+  const identity = { name: `ccxt ${version} (${exchange.id})`, simulated, grace_ms: settings.graceMs() };
   return new CcxtAdapter(dialect, new Transport(dialect), setup.symbols, identity, emit);
 }

@@ -1,7 +1,7 @@
 // An exchange as ccxt's unified API describes it. This class serves untested exchanges. Its subclasses correct it where a tested
 // exchange's documentation differs from the unified API.
 import type * as ccxt from "ccxt";
-import { add, plain } from "../../kit/decimal.js";
+import { plain } from "../../kit/decimal.js";
 import {
   AdapterError,
   type Capabilities,
@@ -15,16 +15,19 @@ import {
   type Position,
   type TimeInForce,
 } from "../../kit/protocol.js";
+import { Balances } from "./balances.js";
 import { ClientIds } from "./client_ids.js";
+import { ExchangeClock } from "./clock.js";
 import { dayMs, halvedIfFull, type Listing } from "./paging.js";
-import { optional, toFill, toFunding, toPosition } from "./translate.js";
-import { isError } from "./transport.js";
+import { lowest, optional, toFill, toFunding, toPosition } from "./translate.js";
 
 export interface Wallet {
   /** By asset, without unrealized P&L. */
-  totals: Record<string, string>;
+  totals: Balances;
   margin?: Margin;
 }
+
+export type FeeRate = [symbol: string, taker: unknown];
 
 export interface OrderForm {
   /** The exchange's class puts this before each client id. */
@@ -64,7 +67,18 @@ export class Dialect {
   readonly certainErrors?: RegExp;
   /** Refusals of an order that arrived after its deadline. */
   readonly lateErrors?: RegExp;
+  /** Refusals of an order above the maximum size or value. */
+  readonly tooLargeErrors?: RegExp;
+  /** Refusals during a trading halt. */
+  readonly haltErrors?: RegExp;
+  /** The silence that the exchange demands after HTTP status 403. */
+  readonly ban?: { durationMs: number; text: string };
+  /** Domains by the setting `region`. */
+  readonly regions: Record<string, string> = {};
+  /** The number of symbols that one call of `feeRates` can serve within the rate limit. */
+  readonly feeSymbolsMax: number = 4;
   readonly clientIds: ClientIds;
+  readonly clock: ExchangeClock;
 
   constructor(
     readonly exchange: ccxt.Exchange,
@@ -74,6 +88,7 @@ export class Dialect {
   ) {
     exchange.options.defaultType = perpetual ? "swap" : "spot";
     this.clientIds = new ClientIds(exchange.id, perpetual);
+    this.clock = new ExchangeClock(exchange);
   }
 
   configure(): void {}
@@ -134,13 +149,25 @@ export class Dialect {
     return {};
   }
 
-  rules(market: ccxt.MarketInterface): Pick<Instrument, "lot" | "tick" | "max_quantity"> {
+  rules(market: ccxt.MarketInterface): Pick<Instrument, "lot" | "tick" | "max_quantity" | "max_notional"> {
     const { precision, limits } = market;
     return {
       lot: plain(precision.amount),
       tick: plain(precision.price),
-      max_quantity: optional(limits.market?.max) ?? optional(limits.amount?.max),
+      max_quantity: lowest(limits.market?.max, limits.amount?.max),
+      max_notional: optional(limits.cost?.max),
     };
+  }
+
+  /** The account's own rates, as fractions of the notional. */
+  async feeRates(symbols: string[]): Promise<FeeRate[]> {
+    if (!this.exchange.has.fetchTradingFee) return [];
+    return eachSymbol(symbols, async (symbol) => [[symbol, (await this.exchange.fetchTradingFee(symbol)).taker]]);
+  }
+
+  /** Returns nothing if the key does not expire, or if the exchange does not report it. */
+  async keyExpiry(): Promise<number | undefined> {
+    return undefined;
   }
 
   /** Called for perpetuals only. */
@@ -204,12 +231,7 @@ export class Dialect {
 
   async wallet(): Promise<Wallet> {
     const { total } = await this.exchange.fetchBalance();
-    const totals: Wallet["totals"] = {};
-    for (const [code, amount] of Object.entries(total ?? {})) {
-      const asset = this.tradableAsset(code);
-      totals[asset] = add(totals[asset] ?? "0", plain(amount ?? 0));
-    }
-    return { totals };
+    return { totals: Balances.from(total && Object.entries(total), (row) => row) };
   }
 
   /** Called for perpetuals only. */
@@ -237,11 +259,6 @@ export class Dialect {
     return [{ name: "exchange", result: "warning", text }];
   }
 
-  /** The asset that a balance can be traded as. */
-  protected tradableAsset(code: string): string {
-    return code;
-  }
-
   private features(method: string): Features {
     const { spot, swap } = this.exchange.features ?? {};
     return (this.perpetual ? swap?.linear : spot)?.[method] ?? {};
@@ -252,11 +269,6 @@ export async function eachSymbol<Row>(symbols: string[], list: (symbol: string) 
   const lists: Row[][] = [];
   for (const symbol of symbols) lists.push(await list(symbol));
   return lists.flat();
-}
-
-export function unlessNotFound(error: unknown): undefined {
-  if (isError(error, "OrderNotFound")) return undefined;
-  throw error;
 }
 
 export function permissionChecks(trades: boolean, withdraws: boolean): Check[] {

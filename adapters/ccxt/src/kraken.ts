@@ -1,7 +1,9 @@
 // Kraken spot.
 import type * as ccxt from "ccxt";
+import { divide } from "../../kit/decimal.js";
 import { type Check, type Fill, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
-import { Dialect } from "./dialect.js";
+import { Balances } from "./balances.js";
+import { Dialect, type FeeRate, type Wallet } from "./dialect.js";
 import { continuedAt, type Listing, type Range } from "./paging.js";
 import { optional, toFill } from "./translate.js";
 
@@ -18,7 +20,14 @@ export class KrakenDialect extends Dialect {
   override readonly receiveWindowMsMin = 2000;
   override readonly uncertainErrors = /EService:(Unavailable|Busy)|Internal error/;
   override readonly certainErrors = /"(EOrder:|EGeneral:Invalid arguments)/;
-  override readonly lateErrors = /EService:Deadline elapsed/;
+  override readonly lateErrors = /EService:Deadline elapsed|Invalid arguments:deadline/;
+  override readonly feeSymbolsMax = Infinity;
+  private readonly kraken = this.exchange as ccxt.kraken;
+
+  /** A nonce only has to grow, also from one process to the next, so it does not follow the measured offset. */
+  override configure(): void {
+    this.exchange.nonce = () => Date.now();
+  }
 
   override orderTypes(): OrderType[] {
     return ["market", "limit", "stop", "stop_limit"];
@@ -40,6 +49,13 @@ export class KrakenDialect extends Dialect {
   override rules(market: ccxt.MarketInterface) {
     const rules = super.rules(market);
     return { ...rules, tick: optional(market.info.tick_size) ?? rules.tick };
+  }
+
+  /** Kraken states percentages. */
+  override async feeRates(symbols: string[]): Promise<FeeRate[]> {
+    const pair = symbols.map((symbol) => this.exchange.market(symbol).id).join();
+    const fees: Record<string, { fee: string }> = (await this.kraken.privatePostTradeVolume({ pair })).result.fees;
+    return Object.entries(fees).map(([id, { fee }]) => [this.exchange.safeSymbol(id), divide(fee, "100")]);
   }
 
   /** An order only moves from the open list to the closed one, so reading them in this order cannot miss it. */
@@ -74,7 +90,9 @@ export class KrakenDialect extends Dialect {
   }
 
   /** A balance that earns rewards automatically has the suffix .F, and can still be traded. */
-  protected override tradableAsset(code: string): string {
-    return code.replace(/\.F$/, "");
+  override async wallet(): Promise<Wallet> {
+    const { result } = (await this.kraken.privatePostBalanceEx()) as { result?: Record<string, { balance?: string }> };
+    const assetOf = (id: string) => this.exchange.safeCurrencyCode(id)?.replace(/\.F$/, "");
+    return { totals: Balances.from(result && Object.entries(result), ([id, row]) => [assetOf(id), row?.balance]) };
   }
 }

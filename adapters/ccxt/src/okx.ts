@@ -1,11 +1,12 @@
 // OKX spot, without margin.
 import type * as ccxt from "ccxt";
-import { plain } from "../../kit/decimal.js";
 import { allPages } from "../../kit/pages.js";
 import { AdapterError, type Check, type Fill, type NewOrder } from "../../kit/protocol.js";
-import { Dialect, permissionChecks, unlessNotFound, type Wallet } from "./dialect.js";
+import { Balances } from "./balances.js";
+import { Dialect, permissionChecks, type Wallet } from "./dialect.js";
+import { unlessNotFound } from "./errors.js";
 import { continuedAt, dayMs, type Listing, type Range } from "./paging.js";
-import { toFill } from "./translate.js";
+import { lowest, toFill } from "./translate.js";
 
 const limit = 100;
 /** Spot mode and futures mode. The two margin modes take no cash orders, and may borrow. */
@@ -18,7 +19,9 @@ export class OkxDialect extends Dialect {
   override readonly retryAfterMs = 2000;
   override readonly uncertainErrors = /"(code|sCode)":\s*"(50004|50013|50026|51016|51149)"/;
   override readonly certainErrors = /"sCode":\s*"51\d{3}"/;
-  override readonly lateErrors = /"(code|sCode)":\s*"(50036|50102)"/;
+  override readonly lateErrors = /"(code|sCode)":\s*"(50036|50102|50112)"/;
+  override readonly tooLargeErrors = /"sCode":\s*"(51185|5120[123])"/;
+  override readonly haltErrors = /"sCode":\s*"51022"/;
   private readonly okx = this.exchange as ccxt.okx;
 
   override configure(): void {
@@ -45,6 +48,12 @@ export class OkxDialect extends Dialect {
 
   override deadlineFields(deadline: number) {
     return { headers: { expTime: String(deadline) } };
+  }
+
+  /** On spot, both limits of a market order are values in dollars. Against another currency, only a refusal reveals them. */
+  override rules(market: ccxt.MarketInterface) {
+    const inDollars = market.quote?.startsWith("USD");
+    return { ...super.rules(market), max_notional: inDollars ? lowest(market.info.maxMktSz, market.info.maxMktAmt) : undefined };
   }
 
   override orderById(symbol: string, id: string) {
@@ -79,8 +88,7 @@ export class OkxDialect extends Dialect {
   /** ccxt's total is the equity, which includes the P&L of derivatives and the funds of OKX's trading bots. */
   override async wallet(): Promise<Wallet> {
     const { data } = (await this.okx.privateGetAccountBalance()) as { data: { details: Record<string, string>[] }[] };
-    const rows = data.flatMap((account) => account.details);
-    return { totals: Object.fromEntries(rows.map((row) => [this.exchange.safeCurrencyCode(row.ccy), plain(row.cashBal)])) };
+    return { totals: Balances.from(data?.[0]?.details, (row) => [this.exchange.safeCurrencyCode(row.ccy), row.cashBal]) };
   }
 
   override async checks(): Promise<Check[]> {

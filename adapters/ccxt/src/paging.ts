@@ -44,9 +44,9 @@ export function newestWindow(range: Range, spanMs: number): [Range, ...Range[]] 
 }
 
 /** One page of everything from `since` until the time of the first page. */
-export async function listPage<Row>(listing: Listing<Row>, since: number, cursor?: string): Promise<Page<Row>> {
+export async function listPage<Row>(listing: Listing<Row>, since: number, cursor?: string, now = Date.now()): Promise<Page<Row>> {
   const { keys = [""], spanMs = Infinity, retentionMs = Infinity } = listing;
-  const whole = { from: Math.max(since, Date.now() - retentionMs), to: Date.now() + clockMarginMs };
+  const whole = { from: Math.max(since, now - retentionMs), to: now + clockMarginMs };
   const [first, ...others]: Range[] = cursor ? JSON.parse(cursor) : keys.map((key) => ({ key, ...whole }));
   if (!first || first.from > first.to) return { rows: [] };
   const [window, ...older] = newestWindow(first, spanMs);

@@ -8,6 +8,10 @@ export function optional(value: string | number | undefined): string | undefined
   return value && sign(plain(value)) !== 0 ? plain(value) : undefined;
 }
 
+/** The strictest of the limits that are present. */
+export const lowest = (...limits: (string | number | undefined)[]): string | undefined =>
+  limits.flatMap((limit) => optional(limit) ?? []).sort(compare)[0];
+
 export function required<Value>(value: Value | undefined, name: string): Value {
   if (value === undefined) throw new Error(`the exchange's response has no ${name}`);
   return value;
@@ -55,7 +59,8 @@ export function toFill(trade: ccxt.Trade): Fill {
 }
 
 export function toPosition(position: ccxt.Position): Position {
-  const size = plain(position.contracts ?? 0);
+  const size = plain(required(position.contracts, "position size"));
+  if (sign(size) > 0) required(position.side, "position side");
   return {
     symbol: required(position.symbol, "symbol"),
     quantity: position.side === "short" ? negate(size) : size,

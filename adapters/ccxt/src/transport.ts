@@ -1,10 +1,11 @@
-// Every HTTP request of ccxt passes through here. The transport paces queries, enforces an order's deadline, and decides whether
-// a failed request may have been executed.
+// Every HTTP request of ccxt passes through here. The transport paces queries, signs by the exchange's clock, enforces an order's
+// deadline, and decides whether a failed request may have been executed.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { errorText } from "../../kit/lines.js";
-import { AdapterError, MarketClosed, type NewOrder } from "../../kit/protocol.js";
+import { AdapterError, type NewOrder, OrderRefused } from "../../kit/protocol.js";
 import { RequestBudget } from "./budget.js";
 import type { Dialect } from "./dialect.js";
+import { isError } from "./errors.js";
 
 interface Call {
   /** Orders and cancels are not paced, so that queries never hold them back. */
@@ -14,23 +15,24 @@ interface Call {
   sent?: boolean;
   /** The newest request was a query on behalf of an order, such as for a price or an account id. */
   sideQuery?: boolean;
+  /** The order was held back, because its deadline had passed by one of the two clocks. */
+  expired?: boolean;
+  /** The exchange refused the signature, which a wrong timestamp can cause. */
+  unauthorized?: boolean;
   budget?: RequestBudget;
   response?: { status: number; body: string; retryAfterMs?: number };
 }
 
 const receiveWindowMsMax = 60_000;
 const retryAfterMsDefault = 5_000;
+/** A smaller change of the offset may be noise, because some clocks have whole seconds. */
+const clockStepMsMin = 1000;
 const nonceAttemptsMax = 4;
 const neverConnected = /\b(ECONNREFUSED|ENOTFOUND|EAI_AGAIN)\b|connect ENETUNREACH/;
 const marketClosed = /market is closed|EService:Market in/i;
+/** ccxt gives some of these responses a more general class. */
+const lacksFunds = /insufficient[ _](fund|balance|margin)|(balance|margin) (is )?insufficient/i;
 const refusals = ["InvalidOrder", "InsufficientFunds", "BadRequest", "AuthenticationError", "InvalidNonce", "OperationRejected"];
-
-/** Whether the error is of one of these ccxt classes. */
-export function isError(error: unknown, ...names: string[]): boolean {
-  for (let type = error; type instanceof Error; type = Object.getPrototypeOf(type))
-    if (names.includes(type.constructor.name)) return true;
-  return false;
-}
 
 /** Another process with the same key, such as `tally broker check`, can overtake a query. Orders are never repeated. */
 async function retryNonce(query: () => Promise<unknown>): Promise<unknown> {
@@ -48,6 +50,7 @@ export class Transport {
   private readonly budget: RequestBudget;
   private readonly publicBudget: RequestBudget;
   private lastSigned: Promise<unknown> = Promise.resolve();
+  private bannedUntil = 0;
 
   constructor(private readonly dialect: Dialect) {
     const { exchange } = dialect;
@@ -56,10 +59,13 @@ export class Transport {
     this.budget = new RequestBudget(dialect.burstMs);
     this.publicBudget = dialect.publicBurstMs ? new RequestBudget(dialect.publicBurstMs) : this.budget;
     exchange.enableRateLimit = false;
+    exchange.milliseconds = () => dialect.clock.now();
+    exchange.seconds = () => Math.floor(exchange.milliseconds() / 1000);
     exchange.fetch2 = async (path, api = ["public"], method = "GET", params = {}, config = {}) => {
       const call = this.calls.getStore() ?? {};
       const costMs = Number(exchange.calculateRateLimiterCost(api, method, path, params, config)) * (exchange.rateLimit ?? 0);
       call.budget = api[0] === "public" ? this.publicBudget : this.budget;
+      this.requireNoBan();
       if (!call.urgent) await call.budget.spend(costMs);
       call.sideQuery =
         call.order && method === "GET" && !JSON.stringify(params).includes(dialect.clientIds.toExchange(call.order.client_id));
@@ -74,17 +80,42 @@ export class Transport {
       const call = this.calls.getStore();
       const seconds = Number(headers["Retry-After"]);
       if (call) call.response = { status, body, retryAfterMs: seconds >= 0 ? seconds * 1000 : undefined };
+      if (status === 403 && dialect.ban) this.bannedUntil = Date.now() + dialect.ban.durationMs;
       return receive(status, reason, url, method, headers, body, ...request);
     };
   }
 
-  /** Runs ccxt calls, and turns their failure into an AdapterError. */
+  /** Runs ccxt calls, and turns their failure into an AdapterError. An order that has left is never repeated. */
   async run<Result>(work: () => Promise<Result>, options: Pick<Call, "urgent" | "order"> = {}): Promise<Result> {
+    const { clock, lateErrors } = this.dialect;
     const call: Call = { ...options };
+    const { offsetMs } = clock;
+    try {
+      return await this.attempt(work, call);
+    } catch (error) {
+      const late = call.expired || lateErrors?.test(call.response?.body ?? "");
+      if (!(error instanceof AdapterError && (late || call.unauthorized))) throw error;
+      await this.synchronize();
+      const stepped = Math.abs(clock.offsetMs - offsetMs) >= clockStepMsMin;
+      if (!stepped && !late) throw error;
+      if (!call.order || (stepped && !call.sent)) return this.attempt(work, { ...options });
+      const code = error.code === "rejected" ? "unavailable" : error.code;
+      throw new AdapterError(code, [error.message, clock.advice()].filter(Boolean).join("; "), error.retryAfterMs);
+    }
+  }
+
+  /** Measures the offset of the exchange's clock. After a failure, the previous offset stays in use. */
+  async synchronize(): Promise<void> {
+    if (this.dialect.exchange.has.fetchTime)
+      await this.attempt(() => this.dialect.clock.read(), { urgent: true }).catch(() => {});
+  }
+
+  private async attempt<Result>(work: () => Promise<Result>, call: Call): Promise<Result> {
     try {
       return await this.calls.run(call, work);
     } catch (error) {
       if (error instanceof AdapterError) throw error;
+      call.unauthorized = !this.dialect.orderedNonces && isError(error, "AuthenticationError", "InvalidNonce");
       const failure = this.classify(error, call);
       // Exchanges ban a client that goes on after a 429. A limit on orders is a separate one.
       if (failure.retryAfterMs && !call.urgent) call.budget?.pause(failure.retryAfterMs);
@@ -92,15 +123,28 @@ export class Transport {
     }
   }
 
+  /** Any request would prolong a ban, so orders and cancels wait too. */
+  private requireNoBan(): void {
+    const { ban } = this.dialect;
+    const remainingMs = this.bannedUntil - Date.now();
+    if (ban && remainingMs > 0) throw new AdapterError("rate_limited", ban.text, remainingMs);
+  }
+
   private send(call: Call, request: (params?: object) => Promise<unknown>): Promise<unknown> {
+    this.requireNoBan();
     call.response = undefined;
     if (!call.order || call.sideQuery) {
       call.sent ||= !call.sideQuery;
       return request();
     }
-    const now = Date.now();
-    const windowMs = Math.min(Date.parse(call.order.deadline) - now, receiveWindowMsMax);
-    if (!(windowMs > this.dialect.receiveWindowMsMin))
+    // If the host relies on the exchange to enforce the deadline, it must hold by both clocks.
+    const { clock, guarantees } = this.dialect;
+    const { deadline } = call.order;
+    const end = guarantees.late_orders === "deadline" ? clock.earliest(deadline) : Date.parse(deadline) + clock.offsetMs;
+    const now = clock.now();
+    const windowMs = Math.min(end - now, receiveWindowMsMax);
+    call.expired = !(windowMs > this.dialect.receiveWindowMsMin);
+    if (call.expired)
       throw new AdapterError(call.sent ? "unknown" : "unavailable", "the order's deadline passed before it could be sent");
     const { exchange } = this.dialect;
     const { headers, milliseconds, options } = exchange;
@@ -128,11 +172,17 @@ export class Transport {
     if (!response) return new AdapterError(neverConnected.test(text) ? "unavailable" : "unknown", text);
     const uncertain = response.status >= 500 || this.dialect.uncertainErrors?.test(response.body);
     if (uncertain || isError(error, "DuplicateOrderId")) return new AdapterError("unknown", text);
+    const { ban, tooLargeErrors, haltErrors } = this.dialect;
+    if (ban && response.status === 403) return new AdapterError("rate_limited", `${ban.text}. ${text}`, ban.durationMs);
     if (response.status === 429 || isError(error, "RateLimitExceeded", "DDoSProtection"))
       return new AdapterError("rate_limited", text, response.retryAfterMs ?? this.dialect.retryAfterMs ?? retryAfterMsDefault);
-    if (isError(error, "MarketClosed") || marketClosed.test(response.body)) return new MarketClosed(text);
+    if (isError(error, "MarketClosed") || marketClosed.test(response.body)) return new OrderRefused("market_closed", text);
     if (order && this.dialect.lateErrors?.test(response.body)) return new AdapterError("unavailable", text);
+    if (order && haltErrors?.test(response.body)) return new AdapterError("unavailable", text);
+    if (order && tooLargeErrors?.test(response.body)) return new OrderRefused("order_too_large", text);
     const refused = isError(error, ...refusals) || this.dialect.certainErrors?.test(response.body);
+    if (order && refused && (isError(error, "InsufficientFunds") || lacksFunds.test(response.body)))
+      return new OrderRefused("insufficient_funds", text);
     return new AdapterError(refused ? "rejected" : "unknown", text);
   }
 }

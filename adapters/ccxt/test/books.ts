@@ -77,6 +77,11 @@ for (const [exchange, symbol] of markets) {
       currency: "USDT",
     });
     has(instrument, { max_quantity: exchange === "kraken" ? undefined : "120" });
+    const rates = { binance: "0.001", bybit: "0.001", kraken: "0.0025", okx: "0.001", coinbase: "0.006" };
+    has(instrument, {
+      fee_rate: symbol === spot ? rates[exchange] : "0.0005",
+      max_notional: ["okx", "coinbase"].includes(exchange) ? "1000000" : undefined,
+    });
     if (symbol === spot) has(instrument, { lot: lots[exchange], base: "BTC", shortable: false, margin_rate: undefined });
     else has(instrument, { lot: "0.001", base: undefined, shortable: true, margin_rate: "0.1", multiplier: "1" });
   });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { allPages } from "../../kit/pages.js";
+import { stopClock } from "../../kit/test_clock.js";
 import { RequestBudget } from "../src/budget.js";
 import { ago, fails, hourMs, markets, spot, start } from "./rig.js";
 
@@ -11,8 +12,10 @@ const waitMsMax = 15_000;
 
 for (const [exchange, first] of markets)
   test(`${exchange} ${first}: thirty pairs catch up on five days within the rate limit, and no request times out`, async (context) => {
-    context.mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-03-02T12:00:00Z") });
-    context.mock.method(RequestBudget, "sleep", async (ms: number) => context.mock.timers.tick(Math.ceil(ms)));
+    const clock = stopClock(context, Date.parse("2026-03-02T12:00:00Z"));
+    context.mock.method(RequestBudget, "sleep", async (ms: number) => {
+      clock.now += Math.ceil(ms);
+    });
     async function timed<Result>(request: () => Promise<Result>): Promise<Result> {
       const sent = Date.now();
       const result = await request();

@@ -3,7 +3,7 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 import type { Exchange } from "ccxt";
 import { allFills } from "../../kit/pages.js";
-import { isoTime, MarketClosed, type NewOrder } from "../../kit/protocol.js";
+import { isoTime, type NewOrder } from "../../kit/protocol.js";
 import { RequestBudget } from "../src/budget.js";
 import { KrakenDialect } from "../src/kraken.js";
 import { Transport } from "../src/transport.js";
@@ -43,6 +43,8 @@ for (const [exchange, symbol] of markets) {
 
   test(`${name}: a late order is harmless in the way that the adapter declares`, async () => {
     const { mock, adapter, place } = await connect(exchange, symbol);
+    mock.configure({ clockOffsetMs: 0 });
+    await adapter.time();
     const deadline = ago(-25_000);
     mock.fault({ kind: "late_arrival", time: deadline });
     const first = await place({ deadline });
@@ -134,7 +136,7 @@ test("a closed market is a temporary refusal", async () => {
   ] as const) {
     const { mock, place } = await connect(exchange, spot);
     mock.configure({ nextResponse });
-    await assert.rejects(place(), MarketClosed);
+    await assert.rejects(place(), { code: "unavailable", reason: "market_closed" });
   }
 });
 

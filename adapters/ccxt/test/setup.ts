@@ -26,6 +26,8 @@ const refusedSetups: [Partial<Setup>, RegExp][] = [
   [{ settings: { exchange: "kraken" }, symbols: [perpetual] }, /kraken has no perpetuals/],
   [{ settings: { exchange: "okx" }, symbols: [perpetual] }, /okx has not been tested with perpetuals.*allowUntested/],
   [{ settings: { exchange: "okx" }, credentials: { ...credentials, password: "" } }, /okx needs password in the key file/],
+  [{ settings: { ...bybit, region: "mars" } }, /region must be one of global, ae, eu/],
+  [{ settings: { exchange: "okx", region: "eu" } }, /region must be one of global$/],
   [{ settings: bybit, simulated: true }, /is live, but the configuration has simulated: true/],
   [{ settings: bybit, symbols: ["BTCUSDT"] }, /not a ccxt symbol/],
   [{ settings: bybit, symbols: ["BTC/USDT:USDT-260327"] }, /not a ccxt symbol/],
@@ -98,8 +100,9 @@ test("orders are still sent after a reload of the markets has failed", async (co
 });
 
 test("an old Node.js is named", () => {
-  for (const version of ["18.19.0", "20.9.0"]) assert.throws(() => requireNodeVersion(version), /is too old.*20\.19/);
-  for (const version of ["20.19.0", "20.100.1", "22.0.0"]) requireNodeVersion(version);
+  for (const version of ["16.20.2", "18.9.0", "19.9.0", "20.5.1"])
+    assert.throws(() => requireNodeVersion(version), /is too old.*18\.19/);
+  for (const version of ["18.19.0", "18.100.1", "20.6.0", "22.0.0"]) requireNodeVersion(version);
 });
 
 test("decimals are exact and plain", () => {

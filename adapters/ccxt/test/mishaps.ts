@@ -1,0 +1,161 @@
+// Wrong clocks, refusals, bans and malformed responses.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { allFills } from "../../kit/pages.js";
+import { isoTime } from "../../kit/protocol.js";
+import { stopClock } from "../../kit/test_clock.js";
+import { createAdapter } from "../src/create.js";
+import { ago, connect, fails, has, hourMs, markets, perpetual, setupOf, spot } from "./rig.js";
+
+for (const [exchange, symbol] of markets) {
+  test(`${exchange} ${symbol}: requests follow a step of the clock, and no deadline is extended`, async () => {
+    const { mock, adapter, place, trade } = await connect(exchange, symbol);
+    const since = ago(2000);
+    mock.configure({ clockOffsetMs: -hourMs });
+    await fails(place(), "unavailable", /s ahead of the exchange's/);
+    await trade();
+    assert.equal((await allFills(adapter, { since })).length, 1);
+    mock.configure({ clockOffsetMs: hourMs });
+    await adapter.openOrders();
+    if (adapter.capabilities.late_orders !== "deadline") return trade();
+    await fails(place(), "unavailable", /s behind the exchange's/);
+    await fails(adapter.account(), "unavailable", /every order would miss its deadline/);
+    mock.configure({ clockOffsetMs: 0 });
+    await place();
+    await adapter.account();
+    for (const clockOffsetMs of [-8000, 8000]) {
+      mock.configure({ clockOffsetMs });
+      await adapter.time();
+      const deadline = ago(-20_000);
+      mock.fault({ kind: "late_arrival", time: isoTime(Date.parse(deadline) + (clockOffsetMs < 0 ? -1000 : 1)) });
+      await fails(place({ deadline }), "unavailable", /recvWindow|time window|Deadline|expTime/);
+    }
+    assert.equal(mock.books().orders.length, 2);
+  });
+
+  test(`${exchange} ${symbol}: a refusal has a typed cause, and a halt is temporary`, async () => {
+    const { mock, adapter, place } = await connect(exchange, symbol);
+    has(adapter.capabilities, { grace_ms: "60000" });
+    mock.credit({ currency: "USDT", amount: "-999900" });
+    await assert.rejects(place(), { code: "rejected", reason: "insufficient_funds" });
+    if (exchange !== "kraken") await assert.rejects(place({ quantity: "121" }), { code: "rejected", reason: "order_too_large" });
+    if (symbol === spot) await fails(place({ quantity: "0.0001" }), "rejected");
+    mock.configure({ halted: true });
+    await fails(place(), "unavailable");
+  });
+}
+
+for (const [exchange, symbol, path, wrap, row] of [
+  ["binance", spot, "/account", (balances?: object[]) => ({ balances }), { asset: "BTC", free: "1" }],
+  ["binance", perpetual, "/account", (assets?: object[]) => ({ assets }), { walletBalance: "1" }],
+  [
+    "bybit",
+    spot,
+    "/wallet-balance",
+    (coin?: object[]) => ({ retCode: 0, result: { list: [{ coin }] } }),
+    { coin: "USDT", walletBalance: "" },
+  ],
+  ["kraken", spot, "/BalanceEx", (rows?: object[]) => ({ error: [], result: rows?.[0] }), { XXBT: "1.5" }],
+  [
+    "okx",
+    spot,
+    "/balance",
+    (details?: object[]) => ({ code: "0", data: details ? [{ details }] : [] }),
+    { ccy: "BTC", cashBal: null },
+  ],
+  [
+    "coinbase",
+    spot,
+    "/accounts",
+    (accounts?: object[]) => ({ accounts }),
+    { currency: "BTC", available_balance: { value: "1" } },
+  ],
+] as const)
+  test(`${exchange} ${symbol}: a missing list or an unreadable balance is an error`, async () => {
+    const { mock, adapter } = await connect(exchange, symbol);
+    for (const body of [wrap(), wrap([row])]) {
+      mock.configure({ nextResponse: { path, body } });
+      await fails(adapter.account(), "unknown", /balance/);
+    }
+  });
+
+test("coinbase: a balance counts on any page and with any spot type, and an unreadable one of another asset is ignored", async () => {
+  const { mock, adapter } = await connect("coinbase", spot);
+  const row = { currency: "USDT", available_balance: { value: "1" }, hold: { value: "2" } };
+  const accounts = [{ ...row, type: "FIAT" }, { ...row, type: "ACCOUNT_TYPE_VAULT" }, { currency: "AIRDROP" }];
+  mock.configure({ nextResponse: { path: "/accounts", body: { accounts, has_next: true, cursor: "1" } } });
+  has(await adapter.account(), { balances: [{ currency: "USDT", amount: "1000003" }] });
+});
+
+test("okx: a fee and a balance keep all their decimals", async () => {
+  const { adapter, trade } = await connect("okx", spot);
+  await trade({ quantity: "0.00192834" });
+  has((await allFills(adapter, { since: ago(hourMs) }))[0], { fees: [{ amount: "0.00000192834", currency: "BTC" }] });
+  has((await adapter.account()).positions[0], { quantity: "0.00192641166" });
+});
+
+test("fee rates are fetched in turns, and a failure keeps the known ones", async (context) => {
+  const clock = stopClock(context, Date.now());
+  const { mock, adapter } = await connect("okx", spot, { symbols: [..."ABCDE"].map((coin) => `${coin}/USDT`) });
+  for (const [known, down] of [
+    [4, false],
+    [5, false],
+    [5, true],
+  ]) {
+    if (down) mock.configure({ nextResponse: { path: "/trade-fee", status: 503, body: "" } });
+    assert.equal((await adapter.instruments()).filter((row) => row.fee_rate).length, known);
+    clock.now += 61_000;
+  }
+});
+
+test("a candle without a price is skipped, and a contradictory one is left to the host", async () => {
+  const { mock, adapter } = await connect("binance", spot);
+  const from = "2025-01-01T00:00:00Z";
+  const body = ["9", null, "NaN", "4"].map((open, row) => [Date.parse(from) + row * hourMs, open, "5", "3", "4", ""]);
+  mock.configure({ nextResponse: { path: "/klines", body } });
+  const { bars } = await adapter.history({ symbol: spot, interval: "1h", from, to: ago(0) });
+  assert.deepEqual(
+    bars.map((bar) => bar.open),
+    ["9", "4"],
+  );
+});
+
+test("bybit: no request leaves for ten minutes after a 403", async (context) => {
+  const clock = stopClock(context, Date.now());
+  const { mock, adapter, place } = await connect("bybit", spot);
+  const order = await place();
+  mock.configure({ nextResponse: { path: "/create", status: 403, body: "access too frequent" } });
+  await assert.rejects(place(), { code: "rate_limited", retryAfterMs: 600_000 });
+  const requests = mock.requests();
+  clock.now += 599_999;
+  const calls = [place(), adapter.cancel(order), adapter.connect({}), adapter.instruments(), adapter.quote(order)];
+  await Promise.all(calls.map((call) => fails(call, "rate_limited", /ten minutes/)));
+  assert.deepEqual(mock.requests(), requests);
+  clock.now += 1;
+  await place();
+  await adapter.instruments();
+});
+
+test("bybit: the key's expiry is reported, also if it is set after the login", async (context) => {
+  const clock = stopClock(context, Date.now());
+  const { mock, adapter } = await connect("bybit", spot);
+  has(await adapter.account(), { key_expires: undefined });
+  const keyExpires = ago(-48 * hourMs);
+  mock.configure({ keyExpires });
+  clock.now += 61_000;
+  await adapter.instruments();
+  has(await adapter.account(), { key_expires: keyExpires });
+  has((await adapter.check()).at(-1), { name: "key expiry", result: "warning" });
+});
+
+test("bybit: the region selects the live host", async (context) => {
+  const type = (await import(new URL("src/bybit.js", import.meta.resolve("ccxt")).href)).default.prototype;
+  context.mock.method(type, "fetch", (url: string) => Promise.reject(new Error(new URL(url).host)));
+  for (const [environment, message] of [
+    ["live", "api.bybit.kz"],
+    ["demo", "api-demo.bybit.com"],
+  ]) {
+    const adapter = await createAdapter(setupOf({ settings: { exchange: "bybit", region: "kz", environment } }), () => {});
+    await assert.rejects(adapter.time(), { message });
+  }
+});

@@ -1,0 +1,56 @@
+// A market in which a mock's market orders fill by themselves, with the mishaps of a real broker in a fixed cycle.
+import { setTimeout as sleep } from "node:timers/promises";
+import { add, divide, round, sign, subtract } from "./decimal.js";
+import type { MockOrder } from "./mock_account.js";
+import type { MockBroker, MockRequest, MockResponse } from "./mock_server.js";
+
+/** The mishaps come first, so that a short run meets them all. The length is odd, so they hit entries and exits in turn. */
+const cycle: ("late" | "halt" | "none")[] = ["none", "late", "halt", ...Array(22).fill("none")];
+const lateMs = 400;
+const fillPauseMs = 15;
+const partsMax = 5;
+
+export class MockMatching {
+  readonly mishaps = { late: 0, halt: 0, none: 0 };
+  private requests = 0;
+
+  constructor(private readonly broker: MockBroker) {}
+
+  respond(request: MockRequest): MockResponse {
+    const { orders } = this.broker.account;
+    const mishap = cycle[this.requests++ % cycle.length] ?? "none";
+    this.mishaps[mishap]++;
+    if (mishap === "halt") return this.broker.refusal("halt");
+    const known = orders.length;
+    const response = this.broker.respond({ ...request, checksClientId: true, silent: mishap === "late" });
+    const order = orders[known];
+    if (order?.type !== "market") return response;
+    if (mishap === "none") {
+      void this.fillInParts(order);
+      return response;
+    }
+    orders.pop();
+    setTimeout(() => this.processLate(order), lateMs);
+    return { status: 504, body: "Gateway Timeout" };
+  }
+
+  private processLate(order: MockOrder): void {
+    const { orders } = this.broker.account;
+    if (this.broker.uniqueIds && orders.some((other) => other.client_id === order.client_id)) return;
+    orders.push(order);
+    void this.fillInParts(order);
+  }
+
+  private async fillInParts(order: MockOrder): Promise<void> {
+    const { account } = this.broker;
+    const { price, lot, slippage } = this.broker.execution();
+    let worse = "0";
+    for (let parts = partsMax - (Number(order.order_id) % partsMax); order.status === "open"; parts--) {
+      const open = subtract(order.quantity, order.filled_quantity);
+      const quantity = parts === 1 ? open : round(divide(open, String(parts)), lot);
+      worse = add(worse, slippage);
+      if (sign(quantity) > 0) account.fill(order, { quantity, price: (order.side === "buy" ? add : subtract)(price, worse) });
+      await sleep(fillPauseMs);
+    }
+  }
+}
