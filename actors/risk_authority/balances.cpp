@@ -117,6 +117,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
     if (converted.kind == FactKind::spin_off && !is_late && converted.mark != Price{}) product.mark = converted.mark;
   });
   add_cash(state, converted.currency, cash);
+  drop_jump_if_flat(state, converted.product);
   if (!converted.into.empty()) deliver(state, converted);
   if (converted.kind == FactKind::spin_off && state.previous_day) state.previous_day->positions.erase(converted.product);
   if (is_split) remember_split(state, converted);
@@ -139,6 +140,7 @@ void RiskAuthority::evolve(State& state, const PositionsSettled& settled) {
     }
   });
   risk_balances::add_cash(state, settled.currency, cash);
+  drop_jump_if_flat(state, settled.product);
   ++state.conversions;
 }
 

@@ -79,6 +79,7 @@ void trade(RiskState& state, ProductId id, Quantity quantity, Price price, Money
   });
   add_cash(state, product.currency, -notional(price, quantity, product.multiplier) - fee);
   add_pair_cash(state, product, quantity, price);
+  drop_jump_if_flat(state, id);
   raise_peak_if_flat(state);
 }
 
@@ -364,6 +365,7 @@ void RiskAuthority::evolve(State& state, const FillCorrected& corrected) {
     product.position += corrected.change_of(corrected.quantity);
     for (const SourceQuantity& part : corrected.sources) add_to(product.sources, part.source, corrected.change_of(part.quantity));
   });
+  drop_jump_if_flat(state, corrected.product);
   raise_peak_if_flat(state);
 }
 

@@ -65,7 +65,7 @@ bool awaits_second_price(const RiskState& state) {
 
 std::vector<Violation> violations_of(const RiskState& state) {
   std::vector<Violation> all;
-  if (drawdown_exceeded(state) && !state.halts.contains(drawdown_rule))
+  if (drawdown_confirmed(state) && !state.halts.contains(drawdown_rule))
     all.push_back(
         {drawdown_rule.text(), true, drawdown(state), drawdown_allowed(state),
          worded(state.rules, legacy::drawdown_halt,
@@ -106,7 +106,8 @@ void RiskAuthority::watches(const State& state, PriceWatch& out) {
   const Money cash = watch_positions(state, out);
   const RiskLimits& limits = state.limits;
   const auto at_least = [&](Money equity) { out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash); };
-  if (limits.drawdown_max && !state.halts.contains(drawdown_rule)) at_least(state.peak - drawdown_allowed(state));
+  if (limits.drawdown_max && !state.halts.contains(drawdown_rule))
+    at_least(state.peak - drawdown_allowed(state) - loss_in_doubt(state));
   if (const auto loss_max = daily_loss_limit(state); loss_max && !state.pause && !state.halts.contains(daily_loss_rule))
     at_least(state.day_start - *loss_max);
   const Money whole = state.peak > Money{} ? state.peak : state.totals.exposed;

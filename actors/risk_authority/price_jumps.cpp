@@ -60,10 +60,13 @@ void check_new_mark(RiskState& state, ProductId product, Price price, Time at) {
 void check_mark_against_fill(RiskState& state, ProductId product, Price price) {
   if (!state.prices.live) return;
   const ProductRisk& held = state.products.at(product);
-  if (held.position == Quantity{})
-    state.jumps.erase(product);
-  else if (gains_by_jump(state, held, price, held.mark))
+  if (held.is_position(held.position) && gains_by_jump(state, held, price, held.mark))
     state.jumps.try_emplace(product, UnconfirmedJump{price, held.mark_at + -1, held.mark, held.mark_at});
+}
+
+void drop_jump_if_flat(RiskState& state, ProductId product) {
+  if (!state.jumps.contains(product)) return;
+  if (const ProductRisk& held = state.products.at(product); !held.is_position(held.position)) state.jumps.erase(product);
 }
 
 void convert_price_jump(RiskState& state, const PositionsConverted& split) {
@@ -101,6 +104,16 @@ Money equity_before_jumps(const RiskState& state) {
   return sum;
 }
 
+Money loss_in_doubt(const RiskState& state) {
+  if (state.jumps.empty() || !state.equity_limits.daily_loss_halt_ends) return {};
+  return equity_before_jumps(state) - equity_without_unconfirmed_gains(state);
+}
+
+bool drawdown_confirmed(const RiskState& state) {
+  return drawdown_exceeded(state) &&
+         drawdown(state) - loss_in_doubt(state) > share_of(std::max(state.peak, Money{}), *state.limits.drawdown_max);
+}
+
 void report_price_jumps(const RiskState& state, const Moment& moment, Out<RiskAuthority::Events>& out) {
   for (const auto& [product, jump] : state.jumps) {
     const std::string name(product.text());
@@ -120,7 +133,7 @@ ProductId product_of_price_check(std::string_view deadline) {
 
 std::string price_jump_text(ProductId product, const UnconfirmedJump& jump) {
   return "The price of " + std::string(product.text()) + " jumped from " + jump.from.text() + " to " + jump.to.text() +
-         ". It does not count for the peak equity until a quote or the next bar agrees and a reconciliation rules out a split.";
+         ". It is in doubt until a quote or the next bar agrees and a reconciliation rules out a split.";
 }
 
 }  // namespace tally

@@ -1,7 +1,8 @@
 // Price jumps of held products that may be wrong prices or stock splits. They exist only on the live clock.
 //
 // A jump is confirmed once a later price agrees and a reconciliation has ruled out a split. Until then its gain counts neither
-// for the peak nor for the day's opening equity, so that the return to the true price is no loss. Its loss counts at once.
+// for the peak nor for the day's opening equity, so that the return to the true price is no loss. Its loss stops entries at
+// once.
 #pragma once
 
 #include "actors/risk_authority/risk_authority.hpp"
@@ -14,6 +15,7 @@ inline constexpr std::string_view price_unconfirmed_code = "PRICE_UNCONFIRMED";
 void check_new_mark(RiskState& state, ProductId product, Price price, Time at);
 // Call it after the fill is booked. A wrong price may have caused the entry, and then only the fill contradicts it.
 void check_mark_against_fill(RiskState& state, ProductId product, Price price);
+void drop_jump_if_flat(RiskState& state, ProductId product);
 void convert_price_jump(RiskState& state, const PositionsConverted& split);
 void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed);
 
@@ -21,6 +23,10 @@ void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed)
 bool gains_by_jump(const RiskState& state, const ProductRisk& product, Price from, Price to);
 Money equity_without_unconfirmed_gains(const RiskState& state);
 Money equity_before_jumps(const RiskState& state);
+// The unconfirmed loss that makes entries wait instead of causing a drawdown halt. It is zero unless daily-loss halts end by
+// themselves, since the same loss would otherwise need an operator anyway.
+Money loss_in_doubt(const RiskState& state);
+bool drawdown_confirmed(const RiskState& state);
 
 // Raises the alert for each new jump, and sets the deadlines at which the node fetches a quote and records the newest price.
 void report_price_jumps(const RiskState& state, const Moment& moment, Out<RiskAuthority::Events>& out);

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/risk_authority/legacy_wording.hpp"
+#include "actors/risk_authority/price_jumps.hpp"
 #include "market/market_data/market_hours.hpp"
 
 namespace tally {
@@ -221,7 +222,7 @@ string leverage_reason(const BatchCase& asked) {
 }
 
 Sides drawdown_beyond(const BatchCase& asked) {
-  return if_so(asked.state.halts.contains(drawdown_halt) || drawdown_exceeded(asked.state));
+  return if_so(asked.state.halts.contains(drawdown_halt) || drawdown_confirmed(asked.state));
 }
 string drawdown_reason(const BatchCase& asked) {
   if (cites_halt(asked, drawdown_halt)) return standing_halt_reason(asked, drawdown_halt);
@@ -241,6 +242,13 @@ string daily_loss_reason(const BatchCase& asked) {
                 "The account has lost {} today (UTC), above the daily loss limit of {}. Entries stay halted until you run `tally "
                 "risk resume`.",
                 daily_loss(asked.state), *daily_loss_limit(asked.state));
+}
+
+Sides drawdown_in_doubt(const BatchCase& asked) {
+  return if_so(loss_in_doubt(asked.state) > Money{} && drawdown_exceeded(asked.state));
+}
+string drawdown_in_doubt_reason(const BatchCase&) {
+  return "An unconfirmed price jump takes the drawdown above its limit. The entry waits for the next price.";
 }
 
 // It comes after the other rules, so that an entry waits only if nothing else denies it.
@@ -390,6 +398,9 @@ constexpr auto table = std::to_array<OpeningRule>({
     {daily_loss_pause_code,
      "The daily loss limit was exceeded today, and `daily_loss_halt_ends` is set. The entry is tried again at 00:00 UTC.", paused,
      paused_reason},
+    {price_unconfirmed_code,
+     "`daily_loss_halt_ends` is set, and only an unconfirmed price jump takes the drawdown above its limit. The entry is retried.",
+     drawdown_in_doubt, drawdown_in_doubt_reason},
     {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 

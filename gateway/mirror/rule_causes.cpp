@@ -75,6 +75,7 @@ std::string cause_of_rule(RuleId rule) {
       {"COST_UNPRICED", "the broker charged a cost in another currency, and an operator must assign the cost first"},
       {"ENTITY_STOPPED", "a component of the server has stopped, and an operator must resume the component first"},
       {"FUNDS_HELD_BACK", "part of your equity is held back. Your statement shows how much you can withdraw"},
+      {"PRICE_UNCONFIRMED", "a price jumped, and entries wait until it is confirmed or corrected"},
       {"PRICE_JUMP", "a price jumped as in a stock split, and the broker or an operator must confirm the position first"},
       {"RECONCILIATION_PENDING", "the account is being reconciled with the broker"},
       {"CURRENCY_DEBT", "a debt in another currency must be repaid first. An immediate withdrawal does that"},

@@ -37,16 +37,19 @@ TEST_CASE("A limit that was set by hand stays through changes of others in the p
     ChangeLimits by_hand{fresh_key(), OperatorId("ada"), first, PickerKey::account_and_source};
     by_hand.limits.order_notional_max = Money::whole(100);
     by_hand.limits.daily_loss_max.reset();
+    by_hand.equity_limits.daily_loss_fraction_max = Ratio::parse("0.03");
     story.say(by_hand);
   });
   CHECK(tight.limits.order_notional_max == Money::whole(100));
 
   starts.profile.limits.leverage_max = Ratio::whole(3);
+  starts.profile.equity_limits.daily_loss_halt_ends = true;
   for (int i = 0; i < 3; ++i) {  // and through what follows
     const RiskState now = starts.live();
     CHECK(now.limits.leverage_max == Ratio::whole(3));
     CHECK(now.limits.order_notional_max == Money::whole(100));
     CHECK_FALSE(now.limits.daily_loss_max);
+    CHECK(now.equity_limits == EquityLimits{{}, {}, Ratio::parse("0.03"), true});
     CHECK(now.picker_key == PickerKey::account_and_source);
   }
   starts.profile.limits.order_notional_max = Money::whole(200);

@@ -242,10 +242,33 @@ TEST_CASE("A true jump counts for the peak once a later price agrees and a split
   CHECK(account.state().peak == money(was_split ? "100000" : "200000"));
 }
 
-TEST_CASE("A backtest believes every price, and a live crash halts at once") {
+TEST_CASE("Entries wait while a crash is in doubt, and only a confirmed one halts them") {
+  GrowingAccount account(1'000);
+  account.now = account.midnight();
+  account.price_at(10, account.now);
+  CHECK(account.entry(1) == "PRICE_UNCONFIRMED");
+  account.reconcile();
+  const bool is_true = GENERATE(false, true);
+  account.price(is_true ? 11 : 100);
+  CHECK(account.state().halts.size() == (is_true ? 1 : 0));
+  CHECK(account.entry(1) == (is_true ? "DRAWDOWN_EXCEEDED" : ""));
+}
+
+TEST_CASE("A jump is forgotten when its product is settled") {
+  GrowingAccount account(1'000);
+  account.price(200);
+  PositionsSettled settled;
+  settled.product = account.btc;
+  settled.rows.emplace_back().quantity = quantity("-1000");
+  account.give(settled);
+  CHECK(account.state().jumps.empty());
+}
+
+TEST_CASE("A backtest believes every price, and a live crash halts at once if halts do not end by themselves") {
   GrowingAccount backtest(1'000, false), live(1'000);
   CHECK(backtest.price(200).empty());
   CHECK(backtest.state().peak == money("200000"));
+  live.set_only("daily_loss_halt_ends", {});
   live.price(10);
   CHECK(live.entry(1) == "DRAWDOWN_EXCEEDED");
   live.deposit(money("100000"));
