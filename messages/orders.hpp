@@ -275,7 +275,7 @@ inline constexpr std::int64_t order_stall_ns = 15 * ns_per_s;
 
 // An order is in doubt, or is still open long after it should have ended. Other subscriptions' exits no longer wait for it.
 struct OrderStalled {
-  static constexpr About about{520, 1, Layer::execution, "order.stalled", "order", all_fields, Speaker::shard, 8};
+  static constexpr About about{520, 1, Layer::execution, "order.stalled", "order in_doubt", all_fields, Speaker::shard, 8};
   ClientOrderId order{};
   BatchId batch{};
   bool in_doubt = false;

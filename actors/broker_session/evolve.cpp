@@ -1,5 +1,6 @@
 // How the broker session records: its inputs, then its own events.
 #include <ranges>
+#include <utility>
 
 #include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
@@ -203,7 +204,6 @@ void BrokerSession::evolve(State& state, const OrderRejected& event) {
 }
 
 void BrokerSession::evolve(State& state, const OrderSubmitted& event) { note(state, event); }
-void BrokerSession::evolve(State& state, const OrderAccepted& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderFilled& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderCanceled& event) { note(state, event); }
 void BrokerSession::evolve(State& state, const OrderCancelRejected& event) { note(state, event); }
@@ -217,6 +217,14 @@ void BrokerSession::evolve(State& state, const OrderCancelCommanded& event) {
 void BrokerSession::evolve(State& state, const OrderChangeCommanded& event) {
   note(state, event);
   expect_end_after(state, event.order, event.commanded_at);
+}
+
+// If the order has stalled, a second OrderStalled reports the end of its doubt.
+void BrokerSession::evolve(State& state, const OrderAccepted& event) {
+  note(state, event);
+  const auto open = state.open.find(event.order);
+  if (open != state.open.end() && std::exchange(open->second.stalled, false))
+    expect_end(state, event.order, open->second, open->second.commanded_at);
 }
 
 void BrokerSession::evolve(State& state, const OrderInDoubt& event) {

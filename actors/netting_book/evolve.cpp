@@ -407,6 +407,7 @@ void NettingBook::evolve(State& state, const AlertTriggered& alert) {
 }
 
 void NettingBook::evolve(State& state, const DeadlineSet& set) {
+  netting::record_hold_time(state, set);
   if (set.name == netting::stall_deadline) state.stall_check_at = set.at;
   if (set.name == entry_expiry_deadline) state.expiry_check_at = set.at;
   if (set.name == window_deadline(state.windows + 1)) {

@@ -13,6 +13,8 @@ namespace {
 constexpr std::int64_t exit_retry_ns_max = 180 * ns_per_s;
 constexpr std::int64_t halted_exit_retry_ns_max = 1'020 * ns_per_s;
 
+constexpr const char* hold_deadline = "hold";
+
 struct ExitPart {
   std::uint64_t age = 0;
   SubscriptionId subscription{};
@@ -26,10 +28,9 @@ Quantity exit_within(const Member& member, Quantity rest) {
   return abs(rest) > abs(member.wish.open) ? rest - member.wish.open : Quantity{};
 }
 
-bool is_still_wanted(const NettingBook::State& state, const NettingBook::ReturnedExit& exit, Time now) {
+bool is_still_retried(const NettingBook::State& state, const NettingBook::ReturnedExit& exit, Time now) {
   const bool halted = state.bounds && !state.bounds->trades;
-  return exit.held ||
-         open_time_between(exit.tried_at, now, state.closure) <= (halted ? halted_exit_retry_ns_max : exit_retry_ns_max);
+  return open_time_between(exit.tried_at, now, state.closure) <= (halted ? halted_exit_retry_ns_max : exit_retry_ns_max);
 }
 
 std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
@@ -40,8 +41,6 @@ std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
     part.size = abs(part.size);
     parts.push_back(part);
   };
-  for (const auto& [subscription, exit] : state.returned_exits)
-    if (is_still_wanted(state, exit, now)) add({exit.age, subscription, exit.quantity});
   for (const NettingBook::Lane* lane : {&state.shared, &state.withdrawals})
     for (const Member& member : lane->waiting) add({member.age, member.wish.intent.subscription, member.wish.close, &member});
   for (const Batch& batch : state.open)
@@ -49,7 +48,11 @@ std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
       const Member& member = batch.members[i];
       add({member.age, member.wish.intent.subscription, exit_within(member, unfilled(batch, i)), &member, &batch});
     }
-  std::ranges::stable_sort(parts, {}, &ExitPart::age);
+  std::set<SubscriptionId> exiting;  // a held part is retried only after the rest of its exit
+  for (const ExitPart& part : parts) exiting.insert(part.subscription);
+  for (const auto& [subscription, exit] : state.returned_exits)
+    if (exiting.contains(subscription) || is_still_retried(state, exit, now)) add({exit.age, subscription, exit.quantity});
+  std::ranges::stable_sort(parts, {}, [](const ExitPart& part) { return std::pair(part.age, part.member != nullptr); });
   Quantity left = abs(state.drift);
   for (ExitPart& part : parts) {
     if (part.size > left) part.size = Quantity::from_units(left.units() - left.units() % state.lot.units());
@@ -110,8 +113,8 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
   if (state.alerted_drift != state.drift_number)
     out(AlertTriggered{exit_held, Severity::critical, std::string(moment.self.text()),
                        "An exit of " + std::string(parts.front().subscription.text()) + " is held back, because " +
-                           held_exit_reason(state) + ". To assign the trade, run `" + assignment_command(state, moment.now) +
-                           "`.",
+                           held_exit_reason(state) + ". If it is, assign the trade with `" +
+                           assignment_command(state, moment.now) + "`.",
                        moment.now});
   std::map<const Member*, Quantity> sizes;
   for (const ExitPart& part : parts) sizes[part.member] = part.size;
@@ -129,6 +132,10 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
   };
   hold(BatchKind::shared, state.shared, drift_open, held_exit_reason(state));
   hold(BatchKind::withdrawal, state.withdrawals, given_back::order_unfilled, "DRIFT_OPEN: " + held_exit_reason(state));
+  if (!after) return after;
+  DeadlineSet lapse{{NettingBook::kind, moment.self}, hold_deadline, moment.now + exit_retry_ns_max + 1};
+  NettingBook::evolve(*after, lapse);
+  out(std::move(lapse));
   return after;
 }
 
@@ -145,6 +152,12 @@ void record_returned_exit(NettingBook::State& state, const Member& member, Quant
   if (abs(quantity) < state.lot) return;
   NettingBook::ReturnedExit& exit = state.returned_exits[member.wish.intent.subscription];
   exit = {member.age, exit.quantity + quantity, tried_at.value_or(exit.tried_at), exit.held || !tried_at};
+}
+
+void record_hold_time(NettingBook::State& state, const DeadlineSet& set) {
+  if (set.name != hold_deadline) return;
+  for (auto& [subscription, exit] : state.returned_exits)
+    if (exit.held && exit.tried_at == Time{}) exit.tried_at = set.at + -(exit_retry_ns_max + 1);
 }
 
 }  // namespace tally::netting

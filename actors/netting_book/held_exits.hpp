@@ -32,8 +32,9 @@ bool contains_held_exit(const NettingBook::State& state, const Batch& batch, con
 // state after that.
 std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& state, const Moment& moment, Output& out);
 
-// These two are part of `evolve`. Call the second before the members change.
+// These are part of `evolve`. Call the second before the members change.
 void record_exit_age(NettingBook::State& state, Member& created);
 void record_returned_exit(NettingBook::State& state, const Member& member, Quantity unfilled, std::optional<Time> tried_at);
+void record_hold_time(NettingBook::State& state, const DeadlineSet& set);
 
 }  // namespace tally::netting

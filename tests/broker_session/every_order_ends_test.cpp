@@ -215,7 +215,7 @@ TEST_CASE("An order whose last fill never comes is over when the venue was asked
   start(session);
   const ClientOrderId id = working(session);
   session.take(ended(id, 2));
-  CHECK(session.state().looks.empty());  // the venue is asked by who compares
+  CHECK(next_follow_up(session.at(id)) == Time{});  // the venue is asked by who compares
   CHECK(only<OrderCanceled>(answer(session, 1, venue_state(1))).at(0).unfilled == lots(5));
   CHECK(has<OrderFilled>(session.take(trade(id, "e1", lots(2)))));
 }

@@ -105,3 +105,41 @@ TEST_CASE("Only a leading code makes a refusal temporary") {
     CHECK(order_obstacle::of(RuleId(row.rule), row.reason).text() == row.obstacle);
   }
 }
+
+TEST_CASE("A rejection carries the cause that the broker process states, whatever the broker's words are") {
+  for (const OrderCause cause : {OrderCause::other, OrderCause::market_closed, OrderCause::insufficient_funds}) {
+    SessionAtBroker session;
+    ExecutionReported refusal = report(session.id, ExecutionType::rejected);
+    refusal.text = order_obstacle::text(cause, "RATE_LIMITED: the broker's words");
+    const OrderRejected rejected = only<OrderRejected>(session.take(refusal)).at(0);
+    CHECK(rejected.cause == cause);
+    CHECK(order_obstacle::of(rejected.rule, "RATE_LIMITED: reworded", cause).text() == order_obstacle::code_of(cause));
+  }
+}
+
+TEST_CASE("An order stalls after five seconds in doubt or fifteen without a fill") {
+  for (const bool in_doubt : {true, false}) {
+    SessionAtBroker session;
+    const Time sent_at = session.now;
+    if (!in_doubt) session.take(report(session.id, ExecutionType::accepted));
+    std::vector<std::pair<std::int64_t, bool>> stalls;
+    while (session.state().watch_at != Time{}) {
+      session.now = session.state().watch_at;
+      for (const OrderStalled& stalled : only<OrderStalled>(session.take(DeadlineReached{{}, "orders", session.now})))
+        stalls.emplace_back((session.now - sent_at) / ns_per_s, stalled.in_doubt);
+    }
+    CHECK(stalls == decltype(stalls){{in_doubt ? 5 : 15, in_doubt}});
+    if (!in_doubt) continue;
+    session.take(report(session.id, ExecutionType::accepted));
+    CHECK_FALSE(only<OrderStalled>(session.take(DeadlineReached{{}, "orders", session.now})).at(0).in_doubt);
+  }
+}
+
+TEST_CASE("The cancel of an order in doubt is repeated with each reconciliation, and when the order turns up") {
+  SessionAtBroker session;
+  session.sent(session.id, SendOutcome::ambiguous);
+  CHECK(has<OrderCancelCommanded>(session.take(CancelRequested{batch(1)})));
+  CHECK(has<OrderCancelCommanded>(session.report_without_it(session.now + 1)));
+  CHECK(session.status(session.id) == OrderStatus::unknown);
+  CHECK(has<OrderCancelCommanded>(session.take(report(session.id, ExecutionType::accepted))));
+}

@@ -1,0 +1,127 @@
+"""An exit sells only its owner's position, although orders time out and somebody trades by hand."""
+
+import json
+import re
+import shlex
+import time
+from datetime import datetime
+
+from external_rig import ExternalTest
+from support import main
+
+TIMEOUT = 504, {"error": "timed out"}
+
+
+class ExitSafety(ExternalTest):
+    def start_two_holders(self, **capabilities):
+        """Ann follows the source `s`, and Bob follows `t`. Each holds 20 shares."""
+        self.edit("broker.yaml", "pollMs: 20", "pollMs: 300\n  orderWindowMs: 3000")
+        self.edit("adapter.py", '"late_orders": "deadline"', f"**{capabilities!r}")
+        self.placed, self.refusal, self.lists_fills, route = [], None, True, self.broker.route
+
+        def failing_route(verb, path, query, key):
+            if verb == "POST":
+                self.placed.append(query)
+            if path == "/trades" and not self.lists_fills:
+                return TIMEOUT
+            return verb == "POST" and self.refusal or route(verb, path, query, key)
+        self.broker.route = failing_route
+        self.start_account()
+        self.buy()
+        self.node("investor", "deposit", "bob", 10000)
+        self.broker.cash += 10000
+        self.node(*"subscription add b --investor bob --source t --product SPY --capital 10000 --risk 0.02 --leverage 1".split())
+        self.send("t", "long", "--stop", "0.1")
+        self.fill()
+        self.await_fills()
+
+    def send(self, source, *direction):
+        self.start("tally", "signal", "send", "--data", "data", "--source", source, "--product", "SPY", "--direction", *direction)
+
+    def lose_order(self, *direction):
+        self.placed, self.refusal = [], TIMEOUT
+        self.send("s", *direction)
+        lost = self.eventually(lambda: self.placed)[0]
+        with self.broker.lock:
+            self.refusal = None
+        return lost
+
+    def execute(self, tag, side, size, listed=True):
+        with self.broker.lock:
+            self.broker.place({"tag": tag, "symbol": "SPY", "side": side, "size": size})
+            self.broker.control("fill", client_id=tag, quantity=size, price="100", late=not listed)
+            if not listed:
+                self.broker.orders[-1]["tag"] = "unlisted"
+
+    def test_with_unique_ids_an_exit_is_repeated_under_its_id(self):
+        self.start_two_holders(late_orders="unique_id", grace_ms="600000")
+        lost = self.lose_order("flat")
+        self.assertEqual(self.fill()["tag"], lost["tag"])
+
+    def test_a_new_id_waits_for_the_grace_time(self):
+        self.start_two_holders(grace_ms="8000")
+        lost = self.lose_order("flat")
+        self.assertNotEqual(self.fill()["tag"], lost["tag"])
+        self.assertGreater(time.time(), datetime.fromisoformat(lost["expires"]).timestamp() + 8)
+
+    def test_an_exit_that_only_the_position_shows_stays_in_doubt_and_blocks_no_other(self):
+        self.start_two_holders()
+        lost = self.lose_order("flat")
+        self.execute(lost["tag"], "sell", "20", listed=False)
+        self.assertIn("position has moved by 20", self.eventually(lambda: self.status().get("stuck"))[0]["reason"])
+        self.send("t", "flat")
+        self.fill()
+        self.broker.orders[2]["tag"] = lost["tag"]
+        self.broker.control("release")
+        self.await_fills()
+        self.await_clean_books()
+        self.assertEqual((len(self.placed), self.broker.stocks["SPY"]), (2, 0))
+
+    def test_an_unwanted_entry_ends_and_its_late_fill_goes_to_its_owner(self):
+        self.start_two_holders(late_orders="unique_id")
+        self.send("s", "flat")
+        self.fill()
+        self.await_fills()
+        lost = self.lose_order("long", "--stop", "0.1")
+        self.refusal = TIMEOUT
+        self.await_event("order.unknown", lost["tag"])
+        self.send("s", "flat")
+        self.await_event("order.canceled", lost["tag"])
+        self.refusal = None
+        self.execute(lost["tag"], "buy", lost["size"])
+        self.fill()
+        self.await_fills()
+        self.assertEqual((self.broker.stocks["SPY"], self.events("order.mismatch")), (20, []))
+
+    def test_a_sale_by_hand_while_nothing_runs_is_not_repeated_and_the_remedy_assigns_it(self):
+        self.start_two_holders()
+        self.refusal = 400, {"error": "no"}
+        self.send("s", "flat")
+        self.await_event("order.rejected", "VENUE_REJECTED")
+        self.kill(self.node_process)
+        self.kill(self.host)
+        self.refusal = None
+        self.execute("web", "sell", "15")
+        self.start_host()
+        self.start_node("data", "--profile", "profile.yaml")
+        self.assertEqual(self.fill()["size"], "5")
+        remedy = re.search(r"`tally (drift resolve[^`]*exit made[^`]*)`", json.dumps(self.events("system.alert")))[1]
+        self.node(*shlex.split(remedy))
+        self.send("t", "flat")
+        self.fill()
+        self.assertEqual(self.broker.stocks["SPY"], 0)
+
+    def test_if_the_fills_cannot_be_read_an_exit_waits_and_then_goes_with_an_alert(self):
+        self.start_two_holders()
+        self.kill(self.host)
+        self.lists_fills = False
+        self.start_host()
+        time.sleep(17)  # of the 30 s that an exit waits
+        self.send("s", "flat")
+        self.await_event("order.rejected", "latest trades")
+        self.assertEqual(self.fill()["size"], "20")
+        self.await_event("system.alert", "EXIT_UNCHECKED")
+
+
+if __name__ == "__main__":
+    main()
