@@ -123,6 +123,7 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   if (moved.reason != LedgerReason::deposit && moved.reason != LedgerReason::withdrawal) return;
   state.cash += moved.amount;
   note_credit(state, moved.amount);
+  if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
   note_transfer(state.transit, moved, state.transit_ms);
   note_cash_moved(state);
 }

@@ -70,12 +70,13 @@ struct CashRemainder {
   Money ignored;                    // the last difference within the tolerance
   std::uint32_t inexact_fills = 0;  // since the last comparison, with a fraction of the minimum unit
   Money credited;                   // to the books since the last comparison
+  std::optional<Money> withdrawal;  // the smallest one since the balance last agreed
 
   Money total() const { return rounding + reward - fees; }
 };
 BOOST_DESCRIBE_STRUCT(CashRemainder, (),
                       (only_coins, rounding, fills_from, reward, older_reward, older_since, fees, accrued, fees_seen, ignored,
-                       inexact_fills, credited))
+                       inexact_fills, credited, withdrawal))
 
 // The fees that were paid in a coin in which the books keep no balance.
 struct OutsideFees {

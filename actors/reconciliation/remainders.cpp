@@ -40,7 +40,8 @@ bool is_cash_reward(const ReconciliationState& state, Money surplus) {
     if (position.ours > Quantity{} && position.currency.empty()) size += coin_value(position, position.ours);
   }
   const bool is_whole = surplus.units() % Money::whole(1).units() == 0;
-  return surplus.units() <= size.units() / (is_whole ? holding_per_whole_reward : holding_per_reward);
+  if (is_whole && surplus.units() > size.units() / holding_per_whole_reward) return false;
+  return (state.remainder.reward + surplus).units() <= size.units() / holding_per_reward;
 }
 
 // On a spot market a position is a balance, and a fee in the asset can give it more decimals than the broker shows.
@@ -93,6 +94,14 @@ Money rounding_bound(const ReconciliationState& state) {
   return Money::from_units(per_fill * state.remainder.inexact_fills) + state.balance_rounding;
 }
 
+// Whether a surplus may be a part of an awaited deposit, a withdrawal that has not left, or the rest of an older surplus.
+bool may_be_transfer(const ReconciliationState& state, const CashDifference& difference) {
+  if (difference.found + difference.before < Money{}) return true;
+  const std::optional<Money> withdrawal = state.remainder.withdrawal;
+  if (!withdrawal) return difference.found < Money{};
+  return new_difference(difference) + cash_tolerance(state) + rounding_bound(state) > *withdrawal;
+}
+
 void carry_cash(ReconciliationState& state) {
   CashRemainder& carried = state.remainder;
   const CashDifference difference = *cash_difference(state);
@@ -102,8 +111,6 @@ void carry_cash(ReconciliationState& state) {
     return;
   }
   const Money change = found - carried.ignored;
-  const Money open = difference.found + difference.before - found;
-  const bool may_be_transfer = open < Money{} || state.transit.withdrawals - std::max(difference.before, Money{}) >= tolerance;
   const bool was_recorded = found < Money{} && -found < std::min(carried.reward, carried.credited) + tolerance;
   if (was_recorded || abs(found + carried.reward) < tolerance) {
     carried.reward = std::max(carried.reward + change, Money{});
@@ -111,7 +118,7 @@ void carry_cash(ReconciliationState& state) {
   } else if (carried.inexact_fills > 0 && abs(change) <= rounding_bound(state)) {
     carried.rounding += found;
     carried.ignored = {};
-  } else if (!may_be_transfer && is_cash_reward(state, change)) {
+  } else if (!may_be_transfer(state, difference) && is_cash_reward(state, change)) {
     carried.reward += change;
   }
 }
@@ -120,6 +127,8 @@ void carry_balance(ReconciliationState& state, Money accrued_fees) {
   CashRemainder& carried = state.remainder;
   carry_accrued_fees(state, std::clamp(accrued_fees, Money{}, boundary::amount_max));
   carry_cash(state);
+  if (const CashDifference left = *cash_difference(state); abs(left.found + left.before) < cash_tolerance(state))
+    carried.withdrawal.reset();
   carried.inexact_fills = 0;
   carried.credited = {};
   if (carried.older_reward != Money{}) return;
@@ -167,7 +176,7 @@ void carry_remainders(ReconciliationState& state, const VenueStateFolded& report
   const BalanceNotes notes = report.notes.value_or({});
   if (carries) note_coins(state, notes.coins);
   const auto cash = carries && !has_moved(state) ? cash_difference(state) : std::nullopt;
-  const bool cash_fell = cash && -new_difference(*cash) >= cash_tolerance(state) + rounding_bound(state);
+  const bool cash_fell = cash && -new_difference(*cash) >= cash_tolerance(state) + rounding_bound(state) + state.transit.deposits;
   bool positions_agree = true;
   for (auto& [product, position] : state.positions) {
     if (carries && is_spot_coin(position)) carry_coins(state, product, position, cash_fell);

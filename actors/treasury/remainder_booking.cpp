@@ -47,9 +47,13 @@ void book_remainder(const Remainder& remainder, TreasuryDraft& draft) {
   }
   if (remainder.fills_from || remainder.quantity < Quantity{}) return;
   const std::string asset(remainder.product.empty() ? std::string_view(state.currency) : remainder.product.text());
+  const std::string remedy = remainder.product.empty()
+                                 ? " If it was a deposit, reverse fact " + std::to_string(state.facts.count + 1) +
+                                       " (see `tally fact reverse`) and record the deposit."
+                                 : "";
   draft.alert("REWARD_BOOKED", Severity::info, asset,
               "The broker holds " + (remainder.product.empty() ? remainder.amount.text() : remainder.quantity.text()) + ' ' +
-                  asset + " more than its reports explain. This was booked to the holders as a reward (see `tally fact list`).");
+                  asset + " more than its reports explain. This was booked to the holders as a reward." + remedy);
 }
 
 }  // namespace tally
