@@ -69,6 +69,7 @@ Coverage run_without_failure(const SeedRange& range, const std::string& test) {
 void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
   const auto check_reached = coverage_check(coverage);
   check_reached(produced_by(generators()), 3);
+  check_reached({"exit held back", "exit beside a stalled order"}, 2);
   check_reached(
       {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
       seeds);
@@ -81,6 +82,8 @@ void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
                  "pending entry ended",
                  "EntryExpired",
                  "LateEntryGranted",
+                 "entry capped by cash",
+                 "entry waits: INSUFFICIENT_FUNDS",
                  "position flattened",
                  "position reduced for a withdrawal",
                  "withdrawal paid in part",

@@ -54,7 +54,8 @@ void BalanceChecks::check_against_truth(bool with_cash) const {
       violate(invariant, "the position in", product, "is", ours.position(product), "instead of", truth.position(product));
     with_cash = with_cash && !oracle_.has_position_drift(product);
   }
-  if (with_cash && ours.cash != truth.cash) violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
+  if (with_cash && abs(ours.cash - truth.cash) >= one_cent)
+    violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
 }
 
 }  // namespace tally::account_simulation

@@ -84,6 +84,7 @@ void report_instrument(World& world, Random& random) {
   if (random.chance(40)) report.quantity_max = fraction_of(report.lot, 200, 1);
   if (random.chance(40)) report.notional_min = Money::whole(150);
   report.trades = random.chance(85);
+  if (random.chance(30)) report.notional_max = Money::whole(5'000);
   world.report(report);
 }
 

@@ -21,14 +21,22 @@ void EntryChecks::take(const Message& event, Time at) {
     directions_[{signal->source, signal->product}] = signal->direction;
     for (const SubscriptionId subscription : signal->subscriptions) take_signal(*signal, subscription);
   }
+  if (const auto* applied = std::get_if<QuoteApplied>(&event)) {
+    for (const SubscriptionId subscription : applied->subscriptions) {
+      Follower& follower = followers_.at(subscription);
+      if (follower.terms.product != applied->product) continue;
+      follower.quote = applied->quote;
+      follower.quoted_at = applied->at;
+    }
+  }
+  if (const auto* accepted = std::get_if<MissedEntryAccepted>(&event)) end_entry(accepted->subscription);
   if (const auto* late = std::get_if<LateEntryGranted>(&event)) {
     if (late->signal.direction != directions_[{late->signal.source, late->signal.product}])
       violate("a late entry has its source's direction", late->subscription);
     take_signal(late->signal, late->subscription);
   }
 
-  if (const auto* halted = std::get_if<TradingHalted>(&event)) end_entries(halted->scope);
-  if (const auto* resumed = std::get_if<TradingRearmed>(&event)) end_entries(resumed->scope);
+  take_halts(event, at);
   if (const auto* reached = std::get_if<LossLimitReached>(&event)) end_entry(reached->subscription);
   if (const auto* flatten = std::get_if<FlattenPositions>(&event)) std::ranges::for_each(flatten->subscriptions, end_entry);
   if (const auto* withdrawal = std::get_if<WithdrawalRequested>(&event))
@@ -62,6 +70,26 @@ void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subsc
   follower.ended.insert(std::exchange(follower.signal, signal.key));
   if (signal.window) follower.may_wait[signal.key] = signal.window->until;
   if (follower.terms.group) follower.may_wait[signal.key] = signal.received_at + 4 * ns_per_day;
+  if (follower.deferred && follower.deferred->obstacle.text() == daily_loss_pause_code)  // a repeated signal inherits the wait
+    follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.deferred->expires_at);
+}
+
+// A daily-loss pause ends no entry, and neither does a resume that ends only a pause.
+void EntryChecks::take_halts(const Message& event, Time at) {
+  if (const auto* halted = std::get_if<TradingHalted>(&event); halted && halted->until) {
+    if (*halted->until > at + ns_per_day) violate("a pause lasts at most a day", halted->key);
+    paused_until_ = std::max(paused_until_, *halted->until);
+  } else if (halted) {
+    account_halted_ = account_halted_ || halted->scope.kind == ScopeKind::account;
+    end_entries(halted->scope);
+  } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {
+    if (resumed->scope.kind != ScopeKind::account || std::exchange(account_halted_, false)) end_entries(resumed->scope);
+    if (resumed->peak) log_.coverage.count("peak reset");
+  } else if (const auto* denied = std::get_if<RiskRejected>(&event); denied && denied->rule.text() == daily_loss_pause_code) {
+    if (at >= paused_until_) violate("a pause ends with its day", denied->batch.product);
+  } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
+    if (cancelled->rule.text() == daily_loss_pause_code) violate("a pause ends no entry", cancelled->subscription);
+  }
 }
 
 void EntryChecks::end_entries(const TradingScope& scope) {
@@ -75,7 +103,33 @@ void EntryChecks::end_entries(const TradingScope& scope) {
   }
 }
 
+// These obstacles have a wait of their own, whatever the signal allows.
+void EntryChecks::extend_wait(const EntryDeferred& deferred) {
+  Follower& follower = followers_.at(deferred.subscription);
+  const std::string obstacle(deferred.obstacle.text());
+  const auto allow = [&](Time until) {
+    follower.may_wait[deferred.signal] = std::max(follower.may_wait[deferred.signal], until);
+    log_.coverage.count("entry waits: " + obstacle);
+  };
+  if (obstacle == daily_loss_pause_code) allow(deferred.at + 8 * ns_per_day);
+  if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") allow(deferred.at + 60 * ns_per_s);
+  if (obstacle == "MARKET_CLOSED" && follower.quote.status == QuoteStatus::queueing) allow(follower.quote.opens_at + ns_per_day);
+}
+
+void EntryChecks::check_cash(const IntentCreated& intent, Time at) {
+  const Follower& follower = followers_.at(intent.intent.subscription);
+  const bool is_from_flat = intent.close == Quantity{} && intent.target == intent.open;
+  if (follower.quote.status != QuoteStatus::current || follower.quoted_at != at || !is_from_flat) return;
+  if (follower.terms.terms.leverage_max > Ratio::whole(1) || (intent.entry && intent.entry->gives_up)) return;
+  const Money value = abs(market_value(intent.product, follower.quote.price, intent.open));
+  if (value + fraction_of(value, follower.quote.fee_rate->units(), Ratio::whole(1).units()) > intent.virtual_capital)
+    violate("an unleveraged entry and its fee cost at most its own cash", intent.intent.subscription, value,
+            intent.virtual_capital);
+  if (value > fraction_of(intent.virtual_capital, 97, 100)) log_.coverage.count("entry capped by cash");
+}
+
 void EntryChecks::check_deferral(const EntryDeferred& deferred) {
+  extend_wait(deferred);
   Follower& follower = followers_.at(deferred.subscription);
   const auto allowed = follower.may_wait.find(deferred.signal);
   if (allowed != follower.may_wait.end() && deferred.obstacle.text() == split_code && deferred.at >= allowed->second) {
@@ -90,6 +144,7 @@ void EntryChecks::check_deferral(const EntryDeferred& deferred) {
 
 void EntryChecks::check_intent(const IntentCreated& intent, Time at) {
   if (intent.open == Quantity{}) return;
+  check_cash(intent, at);
   const SubscriptionId subscription = intent.intent.subscription;
   Follower& follower = followers_.at(subscription);
   const std::optional<EntryDeferred> deferred = std::exchange(follower.deferred, {});

@@ -26,18 +26,25 @@ class EntryChecks {
     std::optional<EntryDeferred> deferred{};       // until the next attempt
     std::map<std::uint64_t, Quantity> unfilled{};  // by intent
     std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
+    BrokerQuote quote{};
+    Time quoted_at{};
   };
 
   void take_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void take_halts(const Message& event, Time at);
   void end_entries(const TradingScope& scope);
   void check_deferral(const EntryDeferred& deferred);
   void check_intent(const IntentCreated& intent, Time at);
+  void extend_wait(const EntryDeferred& deferred);
+  void check_cash(const IntentCreated& intent, Time at);
   void reduce(const IntentId& intent, Quantity quantity);
 
   HistoryLog& log_;
   std::map<SubscriptionId, Follower> followers_;
   std::map<std::pair<SignalSourceId, ProductId>, Direction> directions_;
   std::set<std::string> unalerted_;  // products with an expired entry
+  bool account_halted_ = false;      // until an operator resumes
+  Time paused_until_{};
 };
 
 }  // namespace tally::account_simulation

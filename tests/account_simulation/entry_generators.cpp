@@ -5,7 +5,8 @@ namespace tally::account_simulation {
 namespace {
 
 void end_orders_temporarily(World& world, Random& random) {
-  static const std::vector<std::string> texts{"RATE_LIMITED: 429", "BROKER_UNAVAILABLE: 503", "MARKET_CLOSED: holiday"};
+  static const std::vector<std::string> texts{"RATE_LIMITED: 429", "BROKER_UNAVAILABLE: 503", "MARKET_CLOSED: holiday",
+                                              "ORDER_TOO_LARGE: limit", "INSUFFICIENT_FUNDS: 403"};
   ModelBroker& broker = world.broker();
   for (const ClientOrderId& id : broker.open_orders()) {
     broker.close(id, broker.order(id).filled == Quantity{} ? ExecutionType::rejected : ExecutionType::canceled);
@@ -34,7 +35,23 @@ void send_obstructed_signal(World& world, Random& random) {
 
 void enter_late(World& world, Random& random) {
   const SubscriptionId subscription = some_subscription(world, random);
-  world.command(EnterLate{world.next_key(), universe().operator_name, subscription, random.below(60'000)});
+  const bool accepts = random.chance(25);
+  world.command(EnterLate{world.next_key(), universe().operator_name, subscription, random.below(60'000), accepts});
+}
+
+// The stop is so tight that only the leverage and the cash limit the entry.
+void send_quoted_signal(World& world, Random& random) {
+  using enum QuoteStatus;
+  static const std::vector statuses{current, current, missing, closed, queueing, none_with_gaps};
+  const auto found = world.oracle().subscriptions().find(some_subscription(world, random));
+  if (found == world.oracle().subscriptions().end()) return;
+  SendSignal signal{world.next_key(), found->second.source, found->second.product, {1}, Ratio::parse("0.001")};
+  if (random.chance(35)) signal.direction = {-1};
+  if (random.chance(70)) signal.window = EntryWindow{world.now(), world.now() + 60 * ns_per_s};
+  world.set_price(signal.product, world.broker().price(signal.product));
+  world.node().set_quote_status(random.one_of(statuses));
+  world.command(signal);
+  if (random.chance(70)) world.node().set_quote_status(current);
 }
 
 }  // namespace
@@ -43,6 +60,7 @@ std::vector<Generator> entry_generators() {
   return {
       {"signal that meets an obstacle", 10, Usage::sometimes, {"SendSignal"}, send_obstructed_signal},
       {"temporary rejections", 3, Usage::sometimes, {"ExecutionReported"}, end_orders_temporarily},
+      {"signal with a quote", 6, Usage::sometimes, {"SendSignal"}, send_quoted_signal},
       {"late entry", 4, Usage::sometimes, {"EnterLate"}, enter_late},
   };
 }

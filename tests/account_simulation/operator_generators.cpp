@@ -20,7 +20,7 @@ TradingScope some_scope(const World& world, Random& random) {
 
 void change_risk_limits(World& world, Random& random) {
   ChangeLimits change{world.next_key(), by_operator(), generous_limits()};
-  switch (random.below(6)) {
+  switch (random.below(9)) {
     case 0:
       change.limits.order_notional_max = some_amount(random, 60'000);
       break;
@@ -35,6 +35,14 @@ void change_risk_limits(World& world, Random& random) {
       break;
     case 4:
       change.limits.leverage_max = Ratio::whole(-1);
+      break;
+    case 5:
+      change.limits.drawdown_max = Ratio::parse("0.001");
+      break;
+    case 6:
+    case 7:
+      change.limits.order_notional_max = change.limits.gross_notional_max = change.limits.daily_loss_max = std::nullopt;
+      change.equity_limits = {Ratio::whole(4), Ratio::parse(random.chance(80) ? "2" : "0.1"), Ratio::parse("0.00001"), true};
       break;
     default:
       change.picker_key = PickerKey::account_and_source;
@@ -57,6 +65,7 @@ void resume_trading(World& world, Random& random) {
   if (random.chance(70)) world.command(ChangeLimits{world.next_key(), by_operator(), generous_limits()});
   for (const TradingScope& scope : std::set(world.halts())) {
     world.command(RequestRearm{world.next_key(), by_operator(), "drill", scope});
+    if (random.chance(50)) world.command(RequestRearm{world.next_key(), by_operator(), "loss accepted", scope, true});
     world.command(ConfirmRearm{world.next_key(), by_operator(), world.last_resume_request() + (random.chance(10) ? 1 : 0)});
   }
 }

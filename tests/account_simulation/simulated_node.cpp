@@ -1,5 +1,6 @@
 #include "tests/account_simulation/simulated_node.hpp"
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/host/shard/replayer.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
@@ -34,9 +35,20 @@ bool SimulatedNode::complete(Message& input) {
   return true;
 }
 
+// The ask is 2 % above the mark.
+void SimulatedNode::capture_quote(ProductId product, std::vector<Message>& captured) const {
+  const std::optional<MarkCaptured> mark = market_.mark(product);
+  if (!quote_status_ || !mark) return;
+  const Price ask = quote_status_ == QuoteStatus::current ? Price::from_units(mark->price.units() / 50 * 51) : Price{};
+  captured.emplace_back(QuoteCaptured{product, {*quote_status_, ask, Ratio::parse("0.012"), clock_ + 20 * ns_per_s}});
+}
+
 void SimulatedNode::sequence(Message input) {
   std::vector<Message> messages;
   market_.capture(input, messages);
+  for (const ProductDefined& product : universe_.products)
+    if (product_to_quote(input) == product.product || std::holds_alternative<EnterLate>(input))
+      capture_quote(product.product, messages);
   host_->watches().complete(input, messages);
   messages.push_back(std::move(input));
   host_->submit(std::move(messages), clock_);

@@ -24,6 +24,8 @@ class SimulatedNode {
   // Runs the input's cascade, and then everything that falls due at the same moment.
   void submit(Message input);
   void show_price(ProductId product, Price price, BookState book);
+  // From now on, entries are capped as at a broker whose quotes have this status.
+  void set_quote_status(QuoteStatus status) { quote_status_ = status; }
   void run_due_inputs();
   std::optional<Deadline> next_deadline() const { return host_->core().next_deadline(); }
 
@@ -48,11 +50,13 @@ class SimulatedNode {
  private:
   std::unique_ptr<DeterministicHost> make_host();
   void sequence(Message input);
+  void capture_quote(ProductId product, std::vector<Message>& captured) const;
 
   const Time& clock_;
   const Universe& universe_;
   MemoryJournal journal_;
   MarketView market_;
+  std::optional<QuoteStatus> quote_status_;
   SubscriptionNames names_;
   std::unique_ptr<DeterministicHost> host_;
 };

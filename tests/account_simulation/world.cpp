@@ -8,6 +8,7 @@
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/formats.hpp"
+#include "tests/account_simulation/exit_checks.hpp"
 #include "tests/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
@@ -50,7 +51,7 @@ void World::start() {
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
-  node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
+  node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
   node_.submit(account);
   for (const ProductDefined& product : universe().products) {
     node_.submit(product);
@@ -262,6 +263,7 @@ void World::observe(const Message* input) {
     solvency_.check_statement(now);
     mandates_.check_loss_limits();
     entries_.check_at_rest(node_);
+    if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
     isolation_.check(input, events, now, tables_changed);
   } else {
     isolation_.skip();
