@@ -1,0 +1,208 @@
+// Entries at a broker: the cap by cash, smaller retries, and an operator's completion or acceptance.
+#include "tests/groups/entry_account.hpp"
+
+using namespace tally;
+
+namespace {
+
+struct QuotedAccount : account::EntryAccount {
+  void quote(QuoteStatus status, const char* ask, const char* fee = "0", const char* product = "A") {
+    const auto fee_rate = fee ? std::optional(Ratio::parse(fee)) : std::nullopt;
+    rig.market[ProductId(product)].quote = BrokerQuote{status, Price::parse(ask), fee_rate, rig.now + 3'600 * ns_per_s};
+  }
+  void set_leverage(const char* leverage) {
+    ChangeSubscription change{key(), SubscriptionId("A"), ann, terms()};
+    change.terms.leverage_max = Ratio::parse(leverage);
+    REQUIRE(submit(change).empty());
+  }
+  void end_order(ExecutionType type, const char* text) {
+    ExecutionReported report = rig.venue.cancel(rig.last<OrderCommanded>().order, rig.now);
+    report.type = type;
+    report.text = text;
+    submit(report);
+  }
+  void enter_in_part(const char* product) {
+    unfilled.insert(product);
+    quote(QuoteStatus::current, "100", "0", product);
+    submit(timed(product, 1));
+    wait_seconds(2);
+    fill(rig.last<OrderCommanded>().order, Quantity::whole(40));
+    end_order(ExecutionType::canceled, "no liquidity");
+    unfilled.clear();
+  }
+  std::string enter(const char* name) { return submit(EnterLate{key(), ada, SubscriptionId(name)}); }
+  std::string accept(const char* name) { return submit(EnterLate{key(), ada, SubscriptionId(name), 0, true}); }
+};
+
+}  // namespace
+
+TEST_CASE("An unleveraged entry and its fee cost at most the subscription's cash at the quote") {
+  using enum QuoteStatus;
+  struct Case {
+    QuoteStatus status;
+    const char *ask, *fee, *leverage, *position;
+  };
+  for (const Case& row : std::initializer_list<Case>{{current, "100", "0", "1", "99"},
+                                                     {current, "110", "0", "1", "90"},
+                                                     {current, "90", "0", "1", "100"},
+                                                     {current, "100", "0.012", "1", "98"},
+                                                     {current, "100.4", "0", "1", "99"},
+                                                     {current, "100.4", nullptr, "1", "98"},
+                                                     {current, "110", "0", "0.5", "50"},
+                                                     {current, "110", "0", "2", "200"},
+                                                     {current, "10000", "0", "1", "0"},
+                                                     {none, "0", "0", "1", "99"},
+                                                     {none_with_gaps, "0", "0", "1", "95"},
+                                                     {missing, "0", "0", "1", "95"},
+                                                     {queueing, "0", "0", "0.8", "80"}}) {
+    CAPTURE(static_cast<int>(row.status), row.ask, row.leverage);
+    QuotedAccount account;
+    account.set_leverage(row.leverage);
+    account.quote(row.status, row.ask, row.fee);
+    account.signal("A", 1);
+    CHECK(account.position("A") == row.position);
+    CHECK_FALSE(account.of("A").pending);
+  }
+}
+
+TEST_CASE("A fee rate that the broker does not report is learned from the fills") {
+  QuotedAccount account;
+  account.rig.venue = scenario::HandVenue(30'000);
+  account.quote(QuoteStatus::current, "100", nullptr);
+  account.signal("A", 1);
+  REQUIRE(account.of("A").cash < Money{});
+  account.signal("A", 0);
+  account.signal("A", 1);
+  CHECK(account.position("A") == "90");
+  CHECK(account.of("A").cash >= Money{});
+}
+
+TEST_CASE("A full entry waits for the opening quote, also across a restart and a split") {
+  for (const QuoteStatus status : {QuoteStatus::closed, QuoteStatus::queueing}) {
+    QuotedAccount account;
+    account.quote(status, "0");
+    account.submit(account.timed("A", 1, status == QuoteStatus::closed ? 86'400 : 60));
+    CHECK(account.orders() == 0);
+    account.restart();
+    account.split_in_two();
+    account.quote(QuoteStatus::current, "55");
+    account.wait_seconds(3'600);
+    CHECK(account.position("A") == "180");
+    account.check_books();
+  }
+}
+
+TEST_CASE("An entry that waits for the open is not sent after a halt") {
+  QuotedAccount account;
+  account.quote(QuoteStatus::queueing, "0");
+  account.submit(HaltTrading{account.key(), account.ada, "test", {}});
+  account.submit(account.timed("A", 1));
+  account.submit(RequestRearm{account.key(), account.ada, "test", {}});
+  REQUIRE(account.submit(ConfirmRearm{account.key(), account.ada, account.rig.last<RearmRequested>().request}).empty());
+  account.quote(QuoteStatus::current, "100");
+  account.wait_seconds(3'600);
+  CHECK(account.orders() == 0);
+}
+
+TEST_CASE("The exit of a reversal does not wait for a quote") {
+  QuotedAccount account;
+  account.signal("A", -1);
+  account.quote(QuoteStatus::missing, "0");
+  account.submit(account.timed("A", 1));
+  CHECK(account.position("A") == "0");
+  SECTION("the quote arrives") {
+    account.quote(QuoteStatus::current, "102");
+    account.wait_seconds(1);
+    CHECK(account.position("A") == "97");
+  }
+  SECTION("a wrong tick comes first") {
+    account.quote(QuoteStatus::current, "1020");
+    account.wait_seconds(1);
+    account.quote(QuoteStatus::current, "102");
+    account.wait_seconds(2);
+    CHECK(account.position("A") == "97");
+  }
+  SECTION("it never arrives, so the entry leaves room for a gap") {
+    for (int second = 0; second < 15; ++second) account.wait_seconds(1);
+    CHECK(account.position("A") == "95");
+  }
+}
+
+TEST_CASE("A rotation is capped at the quote after its sale") {
+  QuotedAccount account;
+  account.add_group();
+  account.signal("B", 1);
+  account.wait_seconds(2);
+  account.unfilled = {"B"};
+  account.quote(QuoteStatus::current, "100", "0", "C");
+  account.signal("B", 0);
+  account.signal("C", 1);
+  account.wait_seconds(5);
+  account.quote(QuoteStatus::current, "110", "0", "C");
+  account.unfilled.clear();
+  account.wait_seconds(1);
+  CHECK(account.position("g.C") == "90");
+  account.check_books();
+}
+
+TEST_CASE("Insufficient funds are retried four times with a smaller size, but the same words without the cause are final") {
+  for (const bool typed : {true, false}) {
+    QuotedAccount account;
+    account.unfilled = {"A"};
+    account.signal("A", 1);
+    std::string sizes;
+    for (int attempt = 0; attempt < 9 && outstanding(account.of("A")) != Quantity{}; ++attempt) {
+      sizes += outstanding(account.of("A")).text() + ' ';
+      account.end_order(ExecutionType::rejected, typed ? "INSUFFICIENT_FUNDS: no" : "insufficient funds");
+      account.wait_seconds(10);
+    }
+    CHECK(sizes == (typed ? "100 98 93 83 62 " : "100 "));
+    CHECK(account.of("A").entry_size == Quantity::whole(100));
+    CHECK_FALSE(account.of("A").pending);
+    account.check_books();
+  }
+}
+
+TEST_CASE("An operator completes a partial entry, in a group too") {
+  for (const auto& [name, product] : {std::pair("A", "A"), std::pair("g.B", "B")}) {
+    QuotedAccount account;
+    account.add_group();
+    account.enter_in_part(product);
+    account.submit(account.timed(product, 1));  // a repeated signal changes nothing
+    REQUIRE(is_partial_entry(account.of(name)));
+    CHECK(account.enter(name).empty());
+    CHECK(account.position(name) == "99");
+    CHECK(account.enter(name) == "ALREADY_ENTERED");
+    CHECK(account.accept(name) == "NOTHING_MISSED");
+    account.check_books();
+  }
+}
+
+TEST_CASE("An operator can accept a missed entry, but not an open order or a missed exit") {
+  QuotedAccount account;
+  SECTION("a member then returns the unused cash to its group") {
+    account.add_group();
+    account.enter_in_part("B");
+    CHECK(account.accept("g.B").empty());
+    CHECK(account.of("g.B").entry_accepted);
+    CHECK(account.of("g.B").cash == Money{});
+  }
+  SECTION("a pending entry ends") {
+    account.defer_long();
+    CHECK(account.accept("A").empty());
+    account.set_open("A", true);
+    CHECK(account.orders() == 0);
+  }
+  SECTION("an open order") {
+    account.unfilled = {"A"};
+    account.signal("A", 1);
+    CHECK(account.accept("A") == "ORDER_OPEN");
+  }
+  SECTION("a missed exit") {
+    account.signal("A", 1);
+    account.rejected = {"A"};
+    account.signal("A", 0);
+    CHECK(account.accept("A") == "EXIT_INCOMPLETE");
+  }
+  account.check_books();
+}
