@@ -185,11 +185,12 @@ void Run::set_up_account() {
   submit(SetFeeTerms{IdempotencyKey("fees"), OperatorId("backtest"), config_.profile.fees}, "the fees");
 }
 
+// The maximums are left out. A live account sends the parts of a large order within seconds, but here each would take a bar.
 void Run::report_order_sizes(const BrokerSection& broker) {
   for (const ProductAtBroker& terms : broker.products) {
     const ProductDefined& product = *config_.product(terms.product);
     submit(InstrumentReported{terms.product, config_.profile.account.account, product.lot, product.tick, terms.quantity_min,
-                              terms.quantity_max, terms.notional_min, true, "", *began_, terms.notional_max},
+                              {}, terms.notional_min, true, "", *began_},
            "the broker's terms");
   }
 }

@@ -30,7 +30,8 @@ Assignment with_other_roles(Assignment run, const StrategyDefinition& definition
 }  // namespace
 
 std::filesystem::path strategy_file(const std::string& named) {
-  if (std::error_code unreadable; std::filesystem::exists(named, unreadable)) return named;
+  if (std::error_code unreadable; std::filesystem::exists(named, unreadable) && !std::filesystem::is_directory(named))
+    return named;
   const std::filesystem::path folder = profile_file({}, {}).parent_path() / "strategies";
   std::filesystem::path ours = folder / (named + ".yaml");
   if (named.find('/') == std::string::npos && std::filesystem::exists(ours)) return ours;
