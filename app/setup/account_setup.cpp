@@ -111,6 +111,8 @@ class AccountSetup {
     for (int attempt = 1;; ++attempt) try {
         return step();
       } catch (const std::runtime_error& error) {
+        // The input has ended, or the broker demands a pause.
+        if (const auto* failed = dynamic_cast<const CommandFailed*>(&error); failed && failed->code == exit_failed) throw;
         const Questions repeat = interactive_ && attempt < typed_attempts_max ? correction(error.what()) : nullptr;
         if (!repeat) throw;
         std::cerr << "  " << error.what() << '\n';

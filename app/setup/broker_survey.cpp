@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/exit_code.hpp"
 #include "app/setup/builtin_binance.hpp"
 #include "node/core/failure.hpp"
 #include "node/external/adapter_link.hpp"
@@ -78,6 +79,8 @@ BrokerSurvey survey_external_broker(const BrokerConfig& config) try {
   survey.terms.asks = capabilities.quotes && quotes_an_ask(link, config.products.front().symbol);
   return survey;
 } catch (const AdapterError& error) {
+  if (error.code == AdapterError::Code::rate_limited)
+    throw CommandFailed(exit_failed, std::string("the broker limits its requests: ") + error.what() + ". Try again later");
   fail_survey(config, error);
 }
 

@@ -21,11 +21,14 @@ boost::json::value binance_result(const BinanceSettings& settings, const binance
   return std::move(reply.result);
 }
 
-// By asset, without the empty ones.
-std::map<std::string, Money> binance_balances(const BinanceSettings& settings, const binance_spot::ApiKey& key) {
+boost::json::value binance_account(const BinanceSettings& settings, const binance_spot::ApiKey& key) {
   const auto time = binance_result(settings, binance_spot::http({binance_spot::Call::time}, {}, {}), settings.hosts.rest_host);
   const binance_spot::Stamp stamp{time.at("serverTime").to_number<std::int64_t>(), settings.rules.recv_window_ms};
-  const auto account = binance_result(settings, binance_spot::http({binance_spot::Call::account}, key, stamp), "the API key");
+  return binance_result(settings, binance_spot::http({binance_spot::Call::account}, key, stamp), "the API key");
+}
+
+// By asset, without the empty ones.
+std::map<std::string, Money> binance_balances(const boost::json::value& account) {
   std::map<std::string, Money> balances;
   for (const auto& [asset, total] : binance_spot::read_balances(account))
     if (total != Money{}) balances[asset] = total;
@@ -81,7 +84,8 @@ std::string BinanceAddresses::feed_file_text(const std::vector<BrokerProduct>& p
 
 BrokerSurvey survey_builtin_binance(const BrokerConfig& config) {
   const BinanceSettings settings = read_binance_settings(config.settings);
-  auto balances = binance_balances(settings, read_binance_key(config.folder / settings.key_file));
+  const auto account = binance_account(settings, read_binance_key(config.folder / settings.key_file));
+  auto balances = binance_balances(account);
   BrokerSurvey survey{is_test_network(settings.hosts), balances[settings.currency]};
   survey.terms = {.simulated = survey.simulated, .allow_short = false, .allow_credit = false, .quotes = false};
   balances.erase(settings.currency);
@@ -90,6 +94,7 @@ BrokerSurvey survey_builtin_binance(const BrokerConfig& config) {
     const auto listed = binance_result(settings, binance_spot::http(binance_spot::instrument(symbol), {}, {}), symbol);
     const auto instrument = binance_spot::read_instrument(listed, symbol);
     survey.terms.of(product.defined.product).take_bounds(binance_spot::report_of(instrument, {}, {}, {}));
+    survey.terms.of(product.defined.product).fee_rate = binance_spot::read_fee_rate(account);
     const auto held = balances.extract(instrument.base);
     if (!held) continue;
     const auto ticker = binance_result(settings, {"GET", "/api/v3/ticker/price?symbol=" + symbol, ""}, symbol);

@@ -17,6 +17,7 @@ from support import ROOT, TALLY, ProgramTest, contents, main
 from tallystick.drills.exchange import ENTRY_PRICE, Exchange
 from tallystick.drills.inputs import INIT_OPTIONS, served
 from tallystick.rehearsal.adapter import Connection
+from tallystick.rehearsal.broker import BrokerError
 
 
 class InitTest(ProgramTest):
@@ -68,7 +69,46 @@ class WithoutBroker(InitTest):
         terminal.answer(("", "1000"))
         terminal.expect("ann follows crossing on B with 500 USD")
         self.assertEqual(self.investors()["ann"]["virtual_capital"], "3000")
-        self.assertRegex(self.tally("risk", "show"), r"dailyLossMax +90\b")
+        self.assertRegex(self.tally("risk", "show"), r"dailyLossFractionMax +0.03\b")
+
+    def test_a_terminal_user_chooses_the_size_and_a_rotation_gets_a_group(self):
+        terminal = Terminal(self, "init", "--broker=none", "--product=A", "--strategy=trend", "--investor=me", "--data=trend")
+        terminal.answer(("deposit", ""), ("How much to invest", "all"), ("each entry invests", "200%"), ("at most 1", ""))
+        terminal.expect("with 100000 USD")
+        terminal.expect("invests all of it")
+        terminal = Terminal(self, "init", "--broker=none", "--deposit=1000", "--capital=all", "--data=grouped")
+        terminal.answer(("Products", "SPY"), ("Strategy", "rotation"), ("needs 3 products", "SPY,QQQ,EEM"),
+                        ("First investor", "a" * 60), ("First investor", ""))
+        terminal.expect("The group me-rotation has 2 slots of 500 USD")
+        self.assertIn("me-rotation.QQQ", self.tally("subscription", "list", "--data=grouped"))
+        scripted = self.init("--product=SPY,QQQ,EEM", "--strategy=rotation", "--json")
+        self.assertCountEqual(json.loads(scripted)["subscriptions"], ["me-SPY", "me-QQQ", "me-EEM"])
+
+    def test_an_old_node_js_is_reported_before_the_first_question(self):
+        self.write("node", "#!/bin/sh\necho v16.0.0\n").chmod(0o755)
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}", TALLY_ADAPTERS=str(self.folder)))
+        terminal = Terminal(self, "init")
+        terminal.expect("sudo apt install nodejs npm")
+        terminal.answer(("Broker", "alpaca"), ("needs Node.js", "none"))
+        terminal.expect("Products, separated by commas [DEMO]")
+        self.assert_refused("--broker alpaca --data other", 1, "16.0.0 is too old")
+
+    def test_a_demo_account_is_flagged_at_every_start(self):
+        for starts in (1, 2):
+            node = self.start_node("data")
+            self.assertIn("DEMO ACCOUNT", self.run_tally("status").stderr)
+            self.eventually(lambda: (self.folder / "data/log/node.log").read_text().count("DEMO ACCOUNT") == starts)
+            self.kill(node)
+
+    def test_only_a_change_names_its_account_and_only_in_a_terminal(self):
+        self.init()
+        for command in ("halt", "config apply --yes", "investor deposit bob 5"):
+            terminal = Terminal(self, *command.split())
+            terminal.expect(f"Account main in {self.folder}/data: paper trading")
+            self.assertEqual(terminal.process.wait(), 0)
+        terminal = Terminal(self, "subscription", "list")
+        terminal.expect("me-DEMO")
+        self.assertNotIn("Account main", terminal.screen + self.run_tally("halt").stderr)
 
     def sizing(self, body, *options):
         """Returns the output of `tally init`, and the terms of its subscription."""
@@ -99,25 +139,17 @@ class WithoutBroker(InitTest):
 
     def test_the_limits_allow_every_subscription_to_be_fully_invested(self):
         self.sizing("rules: {main: {long: close > 100}}", "--product", "A,B")
-        written = (self.folder / "data/profile.yaml").read_text()
-        self.write("limits.yaml", "\n".join([
-            "backtest: b", "timeframe: 1m", "strategies: [{file: s.yaml, bind: {main: A}}, {file: s.yaml, bind: {main: B}}]",
-            "products: [{product: A, lot: 0.001, tick: 0.01}, {product: B, lot: 0.001, tick: 0.01}]",
-            "bars: [{product: A, file: A.csv}, {product: B, file: B.csv}]", "investors: [{investor: me, deposit: 100000}]",
-            written[written.index("tradepicker:"):], "subscriptions:",
-            *(f"  - {{subscription: {name}, investor: me, source: s, product: {name}, capital: 25000, riskFraction: 1, "
-              "leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: false, active: true}" for name in "AB")]))
         for name, closes in (("A", (101, 101, 101, 101)), ("B", (99, 99, 101, 101))):
             self.write(f"{name}.csv", "time,open,high,low,close,volume\n" + "".join(
                 f"2024-01-02T10:0{minute}:00Z,{close},102,98,{close},1000\n" for minute, close in enumerate(closes)))
-        self.tally("backtest", "--config", "limits.yaml", "--out", "out")
+        self.tally("backtest", "--data=data", "--bars=A.csv", "--bars=B.csv", "--out", "out")
         self.assertEqual((self.folder / "out/trades.csv").read_text().count("buy"), 2)
 
     def test_invalid_options_leave_nothing_behind(self):
         for arguments, text in {"--money real": "need a broker", "--product A,A": "twice", "--strategy pairs": "2 products",
                                 "--strategy crossing=X": "not one of", "--deposit 0": "greater than zero",
                                 "--capital 100001": "has only 100000", "--strategy nothing": "Bundled examples",
-                                "--risk 2": "at most 1", "--broker fix": "init.md#fix"}.items():
+                                "--risk 2": "at most 1", "--slots 2": "from 1 to 1", "--broker fix": "init.md#fix"}.items():
             self.assert_refused(arguments, 2, text)
             self.assertEqual(list((self.folder / "data").iterdir()), [])
 
@@ -180,6 +212,29 @@ class WithBroker(InitTest):
         self.exchange = Exchange("deadline")
         self.enterContext(served(self.exchange, self.folder))
 
+    def assert_announces(self, money):
+        terminal = Terminal(self, "investor", "name", "ann", "Ann")
+        terminal.expect(f"/data: {money}")
+        terminal.process.wait()
+
+    def test_answers_that_only_the_broker_finds_wrong_are_asked_again(self):
+        (self.folder / "keys.yaml").rename(self.folder / "typed.yaml")
+        self.write("wrong.csv", "investor,cash\nann,5\n")
+        self.exchange.positions["BBB"] = Decimal(10)
+        terminal = Terminal(self, "init", "--broker=mock.yaml", "--strategy=rules.yaml", "--capital=all", "--risk=1")
+        with mock.patch.object(Connection, "on_connect", side_effect=BrokerError("rejected", "invalid key")):
+            terminal.answer(("Money", "real"), ("Products", "CCC"), ("Private file", "typed.yaml"))
+            terminal.expect("invalid key")
+        terminal.answer(("Private file", "typed.yaml"), ("does not list 'CCC'", "BBB"), ("reports a paper account", "paper"),
+                        ("First investor", "ann"), ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"), ("yes", "yes"))
+        terminal.expect("ann follows rules on BBB with 100000 USD")
+
+    def test_a_download_takes_the_broker_file_of_the_account(self):
+        self.init()
+        since = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - 30))
+        self.tally("data", "download", "AAA", "--config=data/broker.yaml", "--timeframe=1s", "--from", since, "--out=a.csv")
+        self.assertIn(",100,100,100,100,", (self.folder / "a.csv").read_text())
+
     def test_history_pages_that_barely_advance_end_in_a_warning(self):
         def crawl(params):
             later = datetime.fromisoformat(params["from"]) + timedelta(milliseconds=1)
@@ -205,7 +260,7 @@ class WithBroker(InitTest):
         self.tally("investor", "deposit", "bob", 40000)
         self.tally("reconcile")
         await_status(self)
-        self.tally("risk", "set", "grossNotionalMax=none")
+        self.tally("risk", "set", "grossNotionalFractionMax=none")
         await_status(self, "LIMIT_MISSING")
         self.assertIn("\nexternal:\n", (self.folder / "data/broker.yaml").read_text())
         holders = [file for file in (self.folder / "data").rglob("*") if file.is_file() and b"key-of-the-mock" in contents(file)]
@@ -218,13 +273,18 @@ class WithBroker(InitTest):
         self.assert_refused("", 2, "--money real")
         self.assert_refused("--money real", 2, "--opening-balances")
         self.assertEqual(json.loads(self.init("--money", "real", "--opening-balances", "all", "--json"))["mode"], "dry_run")
-        self.start_node("data")
+        self.assert_announces("REAL MONEY")
+        node = self.start_node("data")
         self.assertEqual(await_status(self, "DRY_RUN")["mode"], "dry_run")
         self.assertEqual(self.investors()["ann"]["virtual_capital"], "101000")
         self.tally("broker", "approve", "--by", "ada", "--reason", "test")
         self.assertEqual(await_status(self)["mode"], "real")
         self.exchange.move(ENTRY_PRICE, "AAA")
         self.eventually(lambda: self.exchange.positions == {"AAA": 49, "BBB": 10})
+        node.terminate()
+        node.wait()
+        (self.folder / "data/broker-terms.yaml").unlink()
+        self.assert_announces("REAL MONEY")
 
 
 if __name__ == "__main__":
