@@ -90,6 +90,18 @@ void mark(ProductRisk& product, Price price, Time at, std::uint16_t rules) {
   product.mark_at = at;
 }
 
+// After a gap, the last close would show a new position with a gain or a loss that it never had. A backtest has the bar's close by
+// then. The mark becomes just young enough that the old one cannot replace it again.
+void mark_at_entry_fill(RiskState& state, const OrderFilled& fill) {
+  const ProductId id = fill.batch.product;
+  const ProductRisk& product = state.products[id];
+  const bool enters = sign(product.position + fill.change()) == sign(fill.change());
+  if (!enters || product.is_pair() || product.mark_at == Time{} || fill.at <= product.mark_at || fill.last_price == Price{}) return;
+  const Time at = product.mark_at + 1;
+  check_new_mark(state, id, fill.last_price, at);
+  change_product(state, id, [&](ProductRisk& entered) { mark(entered, fill.last_price, at, state.rules); });
+}
+
 // Drift given to a subscription belongs to the source it trades for, which its next row tells.
 void place_assigned(ProductRisk& product, const std::vector<BatchRow>& rows) {
   const auto assigned = std::exchange(product.assigned, {});
@@ -313,6 +325,7 @@ void RiskAuthority::evolve(State& state, const OrderCommanded& order) {
 
 void RiskAuthority::evolve(State& state, const OrderFilled& fill) {
   const bool buys = fill.side == Side::buy;
+  if (state.prices.live) mark_at_entry_fill(state, fill);
   trade(state, fill.batch.product, fill.change(), fill.last_price, fill.fee);
   check_mark_against_fill(state, fill.batch.product, fill.last_price);
   change_reservation(state, fill.batch, [&](Reservation& reservation) {

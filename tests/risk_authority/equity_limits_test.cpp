@@ -226,6 +226,16 @@ TEST_CASE("A wrong price that causes the entry is no peak") {
   CHECK(account.price(100).empty());
 }
 
+TEST_CASE("An entry after a gap is neither a loss nor a peak at the last close") {
+  GrowingAccount account;
+  const Time close = account.now;
+  account.pass(3'000);
+  account.hold("BTC", 700, GENERATE(70, 140));
+  CHECK(account.price_at(100, close).empty());
+  CHECK(equity(account.state()) == money("100000"));
+  CHECK(account.state().peak == money("100000"));
+}
+
 TEST_CASE("A true jump counts for the peak once a later price agrees and a split is ruled out") {
   GrowingAccount account(1'000);
   const Time before = account.now;

@@ -104,7 +104,7 @@ class StateReader {
 
   // The product has had at most one subscription.
   bool take(ProductId, const Signal::State& state) {
-    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions">(state) &&
+    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick">(state) &&
            state.owners.size() <= 1;
   }
 
@@ -120,7 +120,7 @@ class StateReader {
     const bool covered =
         sets_only<
             "investor source product terms version cash buffer position lots realized fees stop_loss_ratio stop_alerted price "
-            "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed">(state) &&
+            "price_source price_at lot multiplier heard intent intents flat_retries answered taken missed entry_size">(state) &&
         covers_terms(state.terms) && !state.investor.empty() && place && place->subscription.empty() &&
         outstanding(state) == Quantity{} && state.lots.size() == (state.position == Quantity{} ? 0 : 1) &&
         (state.position != Quantity{} || state.cash + state.buffer >= Money{});
@@ -139,11 +139,12 @@ class StateReader {
     return true;
   }
 
+  // The ages of exits matter only with a drift or a stalled order.
   bool take(ProductId product, const NettingBook::State& state) {
     if (TradedProduct* place = place_of(product)) place->batches = state.shared.formed;
     return sets_only<
-               "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick">(
-               state) &&
+               "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick "
+               "exits returned_exits">(state) &&
            sets_only<"formed returns">(state.shared) && sets_only<"formed returns">(state.withdrawals);
   }
 
@@ -185,7 +186,7 @@ class StateReader {
     return sets_only<
         "overlap_ms request_count clean asked_at folded_to drift_count positions subscriptions investors currency minimum_unit "
         "facts "
-        "rules answered cash balance transit transit_ms clean_to">(state);
+        "rules answered cash balance transit transit_ms clean_to remainder">(state);
   }
 
   // A price jump or a doubt about the books only delays payouts, and the fast path takes none. Bookings serve only reversals.
