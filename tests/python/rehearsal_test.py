@@ -3,16 +3,19 @@
 import json
 import shlex
 from datetime import date, timedelta
+from decimal import Decimal
+from subprocess import CompletedProcess
 from unittest import mock
 
+from rehearsal_accounts import FULLY_INVESTED, init_account
 from rehearsal_scenarios import RECIPES
 from rehearse import run_seed
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import MockAdapter
-from tallystick.rehearsal.broker import MockBroker
-from tallystick.rehearsal.clock import DAY
-from tallystick.rehearsal.faults import Fault, stay_off
-from tallystick.rehearsal.plan import Plan
+from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
+from tallystick.rehearsal.clock import DAY, SECOND, ShiftedClock
+from tallystick.rehearsal.faults import Fault, exit_by_hand, halt_the_market, kill_node, stay_off
+from tallystick.rehearsal.plan import Plan, SizeLimits
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
@@ -40,15 +43,78 @@ class DrillTest(ProgramTest):
         self.command = ["drill", "rehearse", "--bars", "ABC=prices.csv", "--strategy", "breakout", "--param", "channel=5",
                         "--from", "2024-01-09"]
 
-    def violated(self):
-        self.tally(*self.command, "--prepare-only", "--out", "out")
+    def prepare(self, *options):
+        self.tally(*self.command, *options, "--prepare-only", "--out", "out")
+        return Plan(self.folder / "out")
+
+    def run_plan(self, plan, *faults):
         programs = TALLY.resolve().parent
-        report = rehearse(programs, BacktestRecord(programs, Plan(self.folder / "out")), MockAdapter(), 1, 0)
+        with mock.patch("tallystick.rehearsal.run.draw_faults", return_value=list(faults)):
+            return rehearse(programs, BacktestRecord(programs, plan), MockAdapter(), 1, len(faults))
+
+    def violated(self):
+        report = self.run_plan(self.prepare())
         self.assertFalse(report.passed)
         return {violation.invariant for violation in report.violations}
 
     def test_a_strategy_and_a_price_file_are_enough(self):
         self.assertIn("passed (bars 4, signals 2, fills 2, faults 0, differences 0, violations 0)", self.tally(*self.command))
+
+    def test_a_copy_of_an_account_pays_for_a_gap_up_and_leaves_the_original_alone(self):
+        self.write("s.yaml", "{strategy: s, universe: [a], timeframes: {anchor: 1d}, "
+                             "rules: {a: {long: close > 103, exit: close < 99}}}")
+        init_account(self.folder, self.prepare(), MockAdapter(BrokerRules(allows_short=False, allows_credit=False)),
+                     "--strategy", "s.yaml", *FULLY_INVESTED)
+
+        def files():
+            return {file: file.read_bytes() for file in (self.folder / "data").rglob("*") if file.is_file()}
+        before = files()
+        report = json.loads(self.tally("drill", "rehearse", "--data", "data", "--bars", "ABC=prices.csv", "--from", "2024-01-09",
+                                       "--json"))
+        self.assertEqual([report[key] for key in ("fills", "differences", "operator_calls", "days_out_of_position")],
+                         [2, [], [], 0])
+        profits = {name: Decimal(result["profit"]) for name, result in report["results"].items()}
+        self.assertEqual(profits["live"], profits["backtest"])
+        self.assertLess(profits["plain_backtest"], profits["live"] - 100)  # it has bought more, on credit
+        self.assertEqual(files(), before)
+
+    def test_the_mock_broker_refuses_orders_outside_its_terms(self):
+        plan = self.prepare()
+        rules = BrokerRules(allows_short=False, buying_power=Decimal(1), sizes={"ABC": SizeLimits(2, 50, 0, 0)})
+        broker = MockBroker(plan, ShiftedClock(self.folder / "clock", plan.start + SECOND), rules)
+        broker.transfer(Decimal("1042.60"))  # ten shares, but not their fee
+        for quantity, reason in ((1, "minimum"), (51, "maximum"), (10, "buying power"), (-2, "short")):
+            with self.assertRaisesRegex(BrokerError, reason):
+                broker.place("A", "ABC", Decimal(quantity))
+        self.assertEqual(broker.place("A", "ABC", Decimal(9)).filled, 9)
+
+    def test_a_fault_does_not_excuse_a_later_difference(self):
+        plan = self.prepare()
+        plan.bars["ABC"][-1] = plan.bars["ABC"][-1]._replace(open=Decimal(91))
+        with mock.patch("tallystick.rehearsal.run.FAULT_FREE_STEPS", 1):
+            report = self.run_plan(plan, Fault(kill_node, plan.steps[1] - SECOND, "", plan.steps[1] + 20 * SECOND))
+        self.assertEqual((len(report.outages), report.violations), (1, {}))
+        self.assertEqual([row.unavoidable for row in report.differences], [False, False])
+
+    def run_with_fault_at_the_exit(self, inject, trigger):
+        plan = self.prepare()
+        with mock.patch("tallystick.rehearsal.run.FAULT_FREE_STEPS", 1):
+            return self.run_plan(plan, Fault(inject, plan.steps[3] - SECOND, trigger))
+
+    def test_the_operator_assigns_an_exit_by_hand_with_the_printed_remedy(self):
+        report = self.run_with_fault_at_the_exit(exit_by_hand, "")
+        self.assertEqual((report.passed, report.fills, [call.cause for call in report.calls]),
+                         (True, 1, ["fault: exit by hand"]), report.text(""))
+
+    def test_a_remedy_that_changes_nothing_is_noticed(self):
+        with mock.patch.object(Stack, "run_as_printed", return_value=CompletedProcess([], 0, "", "")):
+            report = self.run_with_fault_at_the_exit(exit_by_hand, "")
+        self.assertIn("remedy", {violation.invariant for violation in report.violations})
+
+    def test_an_unfilled_exit_under_a_green_status_counts_as_a_day_out_of_position(self):
+        with mock.patch("tallystick.rehearsal.invariants.alarms_in", return_value=[]):
+            report = self.run_with_fault_at_the_exit(halt_the_market, "request")
+        self.assertEqual((report.passed, len(report.days_out_of_position)), (False, 1))
 
     def test_a_program_with_one_role_runs_on_each_product_of_a_group(self):
         self.write("other.csv", (self.folder / "prices.csv").read_text().replace(",104,1000", ",103,1000"))
@@ -92,7 +158,8 @@ class DrillTest(ProgramTest):
         outage = Fault(stay_off, plan.steps[1] + DAY // 2, "", plan.steps[7])
         with mock.patch("tallystick.rehearsal.run.draw_faults", return_value=[outage]):
             report = rehearse(programs, backtest, MockAdapter(), 1, 1)
-        self.assertEqual((report.passed, report.fills), (True, 2), report.text(""))
+        self.assertEqual((report.passed, report.fills), (True, 3), report.text(""))  # the operator enters late
+        self.assertEqual([call.problems for call in report.calls], [["ENTRY_MISSED crossing ABC"]])
 
     def test_a_difference_names_its_cause_and_the_command_that_repeats_it(self):
         self.write("tight.yaml", (ROOT / "cfg/default.yaml").read_text().replace("positionMax: 1000000", "positionMax: 5"))
@@ -109,6 +176,7 @@ class DrillTest(ProgramTest):
     def test_bad_input_is_refused_with_its_cause(self):
         self.write("facts.csv", "date,product,kind,rate\n2024-01-11,ABC,funding,0.001\n")
         for options, cause in ((["--out", "."], "is not empty"), (["--profile", "missing.yaml"], "missing.yaml"),
+                               (["--data", "data", "--profile", "a.yaml"], "cannot be combined"), (["--life"], "longer period"),
                                (["--prepare-only"], "requires --out"), (["--facts", "facts.csv"], "does not support facts")):
             finished = self.run_tally(*self.command, *options)
             self.assertNotEqual(finished.returncode, 0)

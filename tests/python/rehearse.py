@@ -87,10 +87,10 @@ def run_year(product, options):
 def run_seed(seed, facade=None, keep=False, always_faults=False):
     """Returns whether the seed passed, and its report. The directory of a failed seed is kept."""
     scenario = Scenario(seed, facade, always_faults)
-    adapter, setup = scenario.adapter, f"{scenario.adapter.rules}, features {sorted(scenario.adapter.features)}"
+    adapter = scenario.adapter
     if facade:
         from rehearsal_facades import FACADES
-        adapter, setup = FACADES[facade](), facade
+        adapter = FACADES[facade]()
     repeat = f"tests/python/rehearse.py --seed {seed}" + (f" --adapter {facade}" if facade else "")
     repeat += " --faults" * always_faults
     directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-{seed}-"))
@@ -101,7 +101,7 @@ def run_seed(seed, facade=None, keep=False, always_faults=False):
     except RehearsalError as error:
         return False, f"seed {seed}: FAILED to start in {directory}: {error}\n  To repeat: {repeat}"
     if keep or not report.passed:
-        return report.passed, f"{report.text(repeat)}\n  Scenario in {directory}: {scenario}, {setup}"
+        return report.passed, f"{report.text(repeat)}\n  Scenario in {directory}: {scenario}, {facade or adapter}"
     shutil.rmtree(directory)
     return True, f"{report.summary()} {scenario}"
 

@@ -16,7 +16,7 @@ from .plan import Bar, Json, Plan, SizeLimits
 
 CENT = Decimal("0.01")
 ODD_BALANCE = Decimal("0.00371829")
-ODD_FEE = Decimal("0.00000000043")
+ODD_FEE = Decimal("0.00000000043000000007")
 GRACE_TIME = 60 * SECOND
 REQUESTS_PER_SECOND = {"place": 20, "history": 6, "query": 200}
 
@@ -367,7 +367,7 @@ class MockBroker:
             quantity = quantity / 3 // product.lot * product.lot
             order.matches_at = now + SECOND
             self._timers.append((order.matches_at, partial(self._match, order)))
-        charged = self._fee(order.filled, order.filled * unit_value) if order.filled else 0
+        charged = self._fee(order.filled, order.filled * unit_value) if order.filled else Decimal(0)
         order.filled += quantity
         odd_fee = ODD_FEE * self.rules.has_odd_amounts
         fee, notional = self._fee(order.filled, order.filled * unit_value) - charged + odd_fee, quantity * unit_value

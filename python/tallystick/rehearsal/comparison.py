@@ -9,7 +9,7 @@ from typing import Iterator, NamedTuple
 from .broker import CENT, MockBroker
 from .clock import MINUTE
 from .invariants import DIRECTIONS
-from .plan import plain
+from .plan import Json, plain
 from .record import AccountRecord, Signal, Trade
 
 UNKNOWN_CAUSE = "unknown"
@@ -53,6 +53,7 @@ class Comparison:
     def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
         self._diverged: set[str] = set()  # investors
+        self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
         self._unexcused: set[str] = set()  # those of them with a difference that no fault caused
         self._other_capital: set[str] = set()  # investors whose capital a fault has changed
         self._other_position: set[str] = set()  # subscriptions whose current position a fault has changed
@@ -74,11 +75,11 @@ class Comparison:
         expected, actual = self._trades_by_bar(self.backtest), self._trades_by_bar(self.live)
         self._other_capital.update(command["investor"] for at, command in self.plan.life
                                    if "investor" in command and self._fault_between(at, at + MINUTE))
-        assigned = [(at, body["subscription"]) for at, body in self.live.events("DriftResolved") if body.get("subscription")]
+        assigned = [(at, body) for at, body in self.live.events("DriftResolved") if body["resolution"] == "assigned"]
         for key in sorted(expected.keys() | actual.keys()):
             time, name = key
             while assigned and assigned[0][0] < time + self.plan.bar_length:
-                self._changed_by_fault(assigned.pop(0)[1])
+                self._note_assignment(assigned.pop(0)[1])
             wanted, got = expected.get(key, []), actual.get(key, [])
             if trades_text(wanted) == trades_text(got):
                 continue
@@ -95,8 +96,16 @@ class Comparison:
             if not excuse:
                 self._unexcused.add(investor)
             yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, bool(excuse))
-        for _, name in assigned:
-            self._changed_by_fault(name)
+        for _, drift in assigned:
+            self._note_assignment(drift)
+
+    def _note_assignment(self, drift: Json) -> None:
+        """Only a trade by hand, and its fee, may need one."""
+        if all(order.client_id for order in self.broker.orders):
+            return
+        self._other_capital.add(drift.get("investor") or self.plan.subscriptions[drift["subscription"]].investor)
+        if drift["kind"] == "position":
+            self._other_position.add(drift["subscription"])
 
     def _changed_by_fault(self, name: str) -> None:
         self._other_position.add(name)
@@ -112,18 +121,25 @@ class Comparison:
             return ""
         if wanted_entry == got_entry:
             self._other_position.discard(name)
-            return "a fault had changed the position"
-        if investor not in self._other_capital or wanted_entry * got_entry <= 0:
+            return "the position was already different"
+        if wanted_entry * got_entry <= 0:
             return ""
-        expected, actual = (Decimal(record.intents[trades[-1].intent]["virtual_capital"])
-                            for record, trades in ((self.backtest, wanted), (self.live, got)))
-        size = abs(wanted_entry)
-        least, most = sorted((size, size * actual / expected))  # a fixed cap does not follow the capital
+        expected, actual = self.backtest.intents[wanted[-1].intent], self.live.intents[got[-1].intent]
+        size, causes = abs(wanted_entry), []
+        least = most = size  # a fixed cap follows neither the capital nor the price
+        if investor in self._other_capital:
+            ratio = Decimal(actual["virtual_capital"]) / Decimal(expected["virtual_capital"])
+            least, most = sorted((size, size * ratio))
+            causes.append(f"an earlier difference had changed the capital by {ratio - 1:+.2%}")
+        if any(trade.intent in self._sliced for trade in got):
+            prices = Decimal(actual["price"]), Decimal(expected["price"])
+            least *= min(prices) / max(prices)
+            causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
         rounding = 2 * self.plan.products[product].lot + size / 1000
-        if not least - rounding <= abs(got_entry) <= most + rounding:
+        if not causes or not least - rounding <= abs(got_entry) <= most + rounding:
             return ""
-        self._other_position.add(name)
-        return f"a fault had changed the capital from {expected:.2f} to {actual:.2f}"
+        self._changed_by_fault(name)
+        return "; ".join(causes)
 
     def _since_signal(self, name: str, time: int) -> tuple[int, int]:
         """From the signal or the command that a trade in this bar follows, until the bar's end."""
@@ -151,7 +167,7 @@ class Comparison:
             CENT for posting in self.broker.postings if posting.amount)
         actual = self.live.equity()
         recipients = {terms["recipient"] for _, body in self.backtest.events("FeeTermsSet") for terms in body["terms"]}
-        fee_rounding = 2 * CENT if recipients and rounding else 0  # a fraction of a cent can tip a fee that is rounded down
+        fee_rounding = 2 * CENT if recipients and rounding else Decimal(0)  # a fraction of a cent can tip a rounded fee
         for investor, expected in self.backtest.equity().items():
             equity = actual.get(investor, Decimal(0))
             if abs(expected - equity) > rounding + fee_rounding:

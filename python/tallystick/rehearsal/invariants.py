@@ -50,10 +50,12 @@ class Observation:
             self.mismatches = {row["subscription"]: row for row in stack.request("mismatches")["mismatches"]}
             self.positions = stack.positions()
         self.has_drawdown_halt = any(row["code"] == "TRADING_HALTED" and "--reset-peak" in row["remedy"] for row in self.problems)
+        awaits_bar = not stack.broker.plan.has_quotes and any(row["rule"] == "MARK_STALE" for row in self.mismatches.values())
         # A strategy that lacks history is warming up in the backtest too, and the comparison judges a missed entry. The other
         # problems must not delay any other exit.
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
+                         *(["ENTRY_DELAYED"] if awaits_bar else []),
                          *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "EXIT_OVERDUE", "ENTRY_DELAYED"]
                            if stack.broker.unknown_order else [])}
 

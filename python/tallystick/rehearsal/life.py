@@ -34,7 +34,7 @@ class Life:
             self._pay_out()
 
     def _pay_out(self) -> None:
-        for transfer in map(json.loads, self.stack.operate("transfer", "list").splitlines()):
+        for transfer in json.loads(self.stack.operate("transfer", "list")):
             if transfer["status"] == "collected":
                 self.stack.broker.transfer(-Decimal(transfer["amount"]))
                 for step in ("sent", "confirm"):

@@ -62,7 +62,9 @@ class AccountRecord:
         return ((event["at"], event["body"]) for event in self._events if event["body"]["message"] in messages)
 
     def equity(self) -> dict[str, Decimal]:
-        return {row["investor"]: Decimal(row["virtual_capital"]) for row in self.statement["investors"]}
+        """Including payouts, so that it also covers an investor who has left."""
+        return {row["investor"]: Decimal(row["virtual_capital"]) + Decimal(row["withdrawals"])
+                for row in self.statement["investors"]}
 
     def exit_and_entry(self, trades: list[Trade]) -> tuple[Decimal, Decimal]:
         """The signed quantities that these trades closed and opened."""

@@ -23,7 +23,7 @@ class Result(NamedTuple):
     def of(record: AccountRecord, plan: Plan) -> Result:
         equity = record.equity()
         return Result(record.filled_orders, sum((
-            equity[row["investor"]] + Decimal(row["withdrawals"]) - Decimal(row["deposits"])
+            equity[row["investor"]] - Decimal(row["deposits"])
             for row in record.statement["investors"] if row["investor"] in plan.deposits), Decimal(0)))
 
 
