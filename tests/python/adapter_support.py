@@ -12,6 +12,8 @@ from pathlib import Path
 
 from support import ROOT, main
 
+LIST_LAG_MS = "100"  # from a fill until a mock lists it
+
 
 def skip(reason):
     print("SKIPPED:", reason)

@@ -11,16 +11,17 @@ import shlex
 import subprocess
 from decimal import Decimal
 
-from adapter_support import MockProcess, adapter_main, compiled
+from adapter_soak import Soak
+from adapter_support import LIST_LAG_MS, MockProcess, adapter_main, compiled
 from broker_rig import BrokerTest
-from support import ROOT, contents
+from support import ROOT, ProgramTest, contents
 
 
 class Alpaca(BrokerTest):
     def setUp(self):
         super().setUp()
         self.mock = MockProcess(self, "alpaca")
-        started = self.mock("start", symbols=["SPY"], currency="USD", settings={})
+        started = self.mock("start", symbols=["SPY"], currency="USD", settings={}, list_lag_ms=LIST_LAG_MS)
         self.url, self.keys = started["settings"]["mockUrl"], started["credentials"]
         self.write("alpaca-keys.yaml", json.dumps(self.keys)).chmod(0o600)
         text = (ROOT / "cfg/brokers/alpaca.yaml").read_text() + f"    mockUrl: {self.url}\n"
@@ -85,6 +86,7 @@ class Alpaca(BrokerTest):
             else:
                 self.tally(*words, *([f"--setting=mockUrl={self.url}", "--yes"] if words[0] == "init" else []))
         self.assertEqual(statuses, ["paper trading", "REAL MONEY"])
+        self.eventually(lambda: "TRADING_HALTED" in self.run_tally("status", "--data", "live").stdout)
         self.assertRegex(self.tally("risk", "show"), r"drawdownMax +0.1\b")
 
     def test_the_adapter_translates_orders_facts_and_bars(self):
@@ -92,7 +94,7 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 22 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 27 ")
 
     def test_conformance(self):
         finished = subprocess.run(
@@ -137,6 +139,13 @@ class Alpaca(BrokerTest):
                    "--out", "SPY.csv")
         self.assertIn("SPY", self.tally("backtest", "--bars", "SPY=SPY.csv", "--strategy", "crossing"))
         self.assertEqual(len((self.folder / "SPY.csv").read_text().splitlines()), 1 + 13 * 5 * 7)
+
+
+class SoakTest(ProgramTest):
+    def test_alpaca(self):
+        soak = Soak(self, "alpaca", "SPY", "USD")
+        soak.mock("accrue_fees")
+        soak.run(capital=99000, end_day=lambda: soak.mock("accrue_fees"))
 
 
 if __name__ == "__main__":

@@ -3,6 +3,8 @@
 TALLY_KILLS sets the number of random kills in each conformance run.
 """
 
+import datetime
+import itertools
 import json
 import os
 import subprocess
@@ -11,9 +13,10 @@ from decimal import Decimal
 from pathlib import Path
 
 from accounts import AccountTest
-from adapter_support import MockProcess, adapter_main, compiled
+from adapter_soak import Soak
+from adapter_support import LIST_LAG_MS, MockProcess, adapter_main, compiled
 from setup_support import Terminal
-from support import ROOT, TALLY, children_of, contents, free_port
+from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
 MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT), ("okx", SPOT),
@@ -32,7 +35,7 @@ class CcxtTest(AccountTest):
 
     def start_mock(self, exchange, symbol):
         self.mock = MockProcess(self, "ccxt")
-        started = self.mock("start", symbols=[symbol], currency="USDT", settings={"exchange": exchange})
+        started = self.mock("start", symbols=[symbol], currency="USDT", settings={"exchange": exchange}, list_lag_ms=LIST_LAG_MS)
         self.keys = started["credentials"]
         self.write("keys.yaml", json.dumps(self.keys)).chmod(0o600)
         # The long window keeps a loaded machine from missing an order's deadline.
@@ -87,7 +90,7 @@ class CcxtTest(AccountTest):
                 self.assertNotIn(key.encode(), contents(path), path)
 
     def test_init_prompts_for_the_keys_and_takes_a_perpetuals_terms_from_the_exchange(self):
-        terminal = Terminal(self, "init", "--setting", "url=" + self.start_mock("bybit", PERPETUAL))
+        terminal = Terminal(self, "init", "--risk=0.01", "--setting", "url=" + self.start_mock("bybit", PERPETUAL))
         terminal.answer(("Broker", "bybit"), ("Money", ""), ("Products", PERPETUAL), ("Strategy", "breakout"),
                         ("apiKey: ", self.keys["apiKey"]), ("secret: ", self.keys["secret"]), ("First investor", ""),
                         ("deposit in USDT", ""), ("strategies trade", ""))
@@ -97,7 +100,7 @@ class CcxtTest(AccountTest):
             self.assertIn(term, (self.folder / "data/profile.yaml").read_text())
 
     def test_translation(self):
-        tests = ["node", "--test", "--test-force-exit", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]
+        tests = ["node", "--test-reporter=tap", compiled("ccxt") / "test/main.js"]
         finished = subprocess.run(tests, capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertRegex(finished.stdout, r"# pass [1-9]\d\d\n")
@@ -212,6 +215,35 @@ class CcxtTest(AccountTest):
         self.assertEqual(finished.returncode, 6)
         self.assertIn("origin_string", finished.stdout)  # Bybit quotes the API key in this error
         self.assertNotIn(self.keys["apiKey"], finished.stdout + finished.stderr)
+
+
+class SoakTest(ProgramTest):
+    """The subscription has 1 % of the equity, so that the fees of a thousand fills in one day stay below the daily loss limit."""
+
+    def test_binance_with_fees_in_a_third_coin(self):
+        soak = Soak(self, "binance", SPOT, "USDT")
+        soak.mock("credit", currency="BNB", amount="100")
+        in_bnb = itertools.cycle((True, False))
+        soak.run(capital=10000, end_day=lambda: soak.mock("configure", feesInBnb=next(in_bnb)))
+
+    def test_bybit_until_its_key_is_about_to_expire(self):
+        soak = Soak(self, "bybit", SPOT, "USDT")
+        soak.run(capital=10000)
+        soak.mock("configure", keyExpires=f"{datetime.date.today() + datetime.timedelta(days=10)}T00:00:00Z")
+        self.kill(soak.node)
+        self.start_node("data")
+        soak.wait(lambda: "KEY_EXPIRING" in soak.status().stdout, pause=0.5)
+
+    def test_coinbase(self):
+        Soak(self, "coinbase", "BTC/USD", "USD").run(capital=10000)
+
+    def test_kraken(self):
+        Soak(self, "kraken", "BTC/USD", "USD").run(capital=10000)
+
+    def test_okx(self):
+        soak = Soak(self, "okx", SPOT, "USDT")
+        soak.mock("configure", demoKey=True)
+        soak.run(capital=10000)
 
 
 if __name__ == "__main__":

@@ -84,8 +84,8 @@ export class MockMarket {
     const minutes = Number(timeframe[1] ?? 960);
     const times: number[] = [];
     for (const date of datesBetween(Date.parse(newYorkDate(from)), end)) {
-      if (times.length > limit || this.isLiveDay(date)) break;
-      if (timeframe[0] === "1Week" ? new Date(date).getUTCDay() !== 1 : !isTradingDay(date)) continue;
+      if (times.length > limit || (timeframe[1] && this.isLiveDay(date))) break;
+      if (timeframe[0] === "1Week" ? new Date(date).getUTCDay() !== 1 : !isTradingDay(date) && !this.isLiveDay(date)) continue;
       const first = newYorkTime(date, timeframe[1] ? "04:00" : "00:00");
       const day = Array.from({ length: 960 / minutes }, (_, index) => first + index * minutes * minuteMs);
       times.push(...day.filter((time) => from <= time && time <= end));
@@ -113,7 +113,7 @@ export class MockMarket {
     return { body: marketData.StockLatestQuotesRespSingleToJSON({ symbol, quote }) };
   }
 
-  /** A test streams its own prices on these days. They have no history, which would contradict those prices. */
+  /** A test streams its own prices on these days. They have no intraday history, which would contradict those prices. */
   private isLiveDay(date: string): boolean {
     return this.alwaysInSession && Date.parse(date) > Date.now() - 2 * dayMs;
   }
