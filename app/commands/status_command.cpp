@@ -90,6 +90,16 @@ void print_with_remedies(const char* heading, const std::vector<HealthProblem>& 
   }
 }
 
+// A missed entry is also a task, which need not be printed beside its problem.
+std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
+  std::vector<HealthProblem> tasks = hosted.tasks;
+  for (const HealthProblem& problem : hosted.problems)
+    std::erase_if(tasks, [&](const HealthProblem& task) {
+      return task.code == "POSITIONS_DIFFER" && std::ranges::count(problem.subscriptions, task.subject) > 0;
+    });
+  return tasks;
+}
+
 bool has_something_wrong(const AccountHealth& account) {
   return !account.hosted.problems.empty() ||
          std::ranges::any_of(account.hosted.tasks, [](const HealthProblem& task) { return task.severity != "info"; });
@@ -135,7 +145,7 @@ void print_node_health(CommandLine& line) {
     if (&account != &health.accounts.front()) std::cout << '\n';
     print_account_summary(health, account);
     print_with_remedies("Problems", account.hosted.problems);
-    print_with_remedies("Waiting for an operator", account.hosted.tasks);
+    print_with_remedies("Waiting for an operator", tasks_beside_problems(account.hosted));
   }
   print_with_remedies("Problems of the nodes", health.problems);
   if (line.exit_code == exit_done) std::cout << "\nNo problems.\n";

@@ -70,6 +70,8 @@ void HealthMonitor::run(const std::stop_token& stop) {
       health.problems.push_back({"STATUS_UNKNOWN", "critical",
                                  std::string("The health check failed, so the status may be out of date: ") + error.what()});
     }
+    // An approval restarts the broker process.
+    if (health_.mode == "dry_run" && health.mode != "dry_run") tracker_.note_start(began);
     health.checked_at = began.ns;
     for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
     {

@@ -63,8 +63,8 @@ HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
   const PositionMismatch& first = group.front()->row;
   const std::string subject = fmt::format("{} {}", first.source.text(), first.product.text());
   const auto text = [&](const char* trade, const char* state) {
-    return fmt::format("The {} of {} in {} {} for {}: {} ({}).", trade, first.source.text(), first.product.text(), state,
-                       gap_names(group), first.reason, first.rule.text());
+    return fmt::format("The {} of {} in {} {} for {} ({}): {}", trade, first.source.text(), first.product.text(), state,
+                       gap_names(group), first.rule.text(), first.reason);
   };
   constexpr const char* overdue = "is incomplete after 5 minutes of open market";
   if (kind == GapKind::exit) return {"EXIT_OVERDUE", "critical", text("exit", overdue), subject, 0, group.front()->remedy};
@@ -88,7 +88,11 @@ std::optional<PositionGap> position_gap(const Subscription::State& state, const 
   }
   const bool has_entered = sign(held(state)) == row.source_direction.value && !is_partial_entry(state);
   if (has_entered || is_intended_gap(state, row, attempt)) return std::nullopt;
-  if (row.status == MismatchStatus::missed) return PositionGap{GapKind::missed_entry, row, attempt.entry_since};
+  if (row.status == MismatchStatus::missed) {
+    PositionGap missed{GapKind::missed_entry, row, attempt.entry_since};
+    if (!attempt.denial.empty()) missed.row.reason = attempt.denial;
+    return missed;
+  }
   Time since = enters_at_market(state) ? attempt.entry_since : attempt.last_intent_at + state.entry->patience_ms * ns_per_ms;
   if (state.stage != Subscription::Stage::none) since = state.heard->at;  // it has no intent yet
   return PositionGap{GapKind::waiting_entry, row, since};

@@ -36,6 +36,8 @@ void TradeAttempts::fold(const Message& event, Time at) {
     attempt.entry_continues = attempt.entry_continues || released->rule == given_back::ask_again;
     attempt.dry_run = released->reason.find("DRY_RUN: ") != std::string::npos;
     attempt.halted_by_limit = halted_by_limit;
+  } else if (const auto* denied = std::get_if<RiskRejected>(&event)) {
+    for (const IntentId& id : denied->intents) subscriptions[id.subscription].denial = denied->reason;
   } else if (const auto* cancel = std::get_if<IntentCancelRequested>(&event)) {
     subscriptions[cancel->intent.subscription].cancelled_at = at;
   } else if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && !deferred->signal.empty()) {

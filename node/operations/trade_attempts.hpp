@@ -20,10 +20,11 @@ struct TradeAttempt {
   bool entry_continues = false;
   bool dry_run = false;          // refused the last order
   bool halted_by_limit = false;  // a risk limit's halt was in force when the entry ended
+  std::string denial{};          // of the last intent, with the limit. Investors must not see it
 };
 BOOST_DESCRIBE_STRUCT(TradeAttempt, (),
                       (exit_since, entry_since, last_intent_at, cancelled_at, exit_side, entry_side, reduces_only, exit_continues,
-                       entry_continues, dry_run, halted_by_limit))
+                       entry_continues, dry_run, halted_by_limit, denial))
 
 struct TradeAttempts {
   std::map<SubscriptionId, TradeAttempt> subscriptions{};

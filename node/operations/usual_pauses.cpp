@@ -10,6 +10,8 @@ constexpr std::int64_t usual_pause_ns_max = 5 * ns_per_day;
 constexpr std::int64_t pause_retry_ns = 30 * ns_per_s;
 constexpr int empty_history_pages_max = 20;
 
+bool has_length(const MarketClosure& closure) { return closure.closed_at < closure.opens_at; }
+
 // The first page that has a bar, or the last one.
 HistoryReply first_history_page(BarTape& tape, ProductId product, Time from) {
   BarQuery query{product, "", from, from + usual_pause_ns_max};
@@ -41,7 +43,6 @@ std::map<ProductId, MarketClosure> UsualPauses::under_way(BarTape& tape, const H
   std::set<ProductId> products = seen.account.traded;
   for (const StrategyProgress& strategy : seen.strategies)
     for (const StrategyProgress::Product& role : strategy.products) products.insert(role.product);
-  const auto has_length = [](const MarketClosure& closure) { return closure.closed_at < closure.opens_at; };
   std::map<ProductId, MarketClosure> pauses;
   for (const ProductId product : products) {
     const LastBar last = seen.market.last_bar(product);
@@ -62,7 +63,7 @@ std::set<ProductId> UsualPauses::with_hidden_sessions(BarTape& tape, const Healt
   for (const PositionGap& gap : seen.account.gaps) {
     const ProductId product = gap.row.product;
     if (gap.kind == GapKind::missed_entry || seen.market.last_bar(product).length_ns < ns_per_day ||
-        !seen.market.closures(product).empty())
+        std::ranges::any_of(seen.market.closures(product), has_length))
       continue;
     if (next_open(tape, product, {saturday}, seen.now, deadline, weekends_[product]) - saturday >= ns_per_day)
       products.insert(product);

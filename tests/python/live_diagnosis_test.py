@@ -53,8 +53,9 @@ class OldAdapterTest(ProgramTest):
     def test_a_weekend_is_no_stall_but_a_missing_monday_is(self):
         self.close_friday()
         self.await_health(lambda _: self.broker.orders)
-        self.broker.advance_to(self.plan.start + 3 * DAY + HOUR)
-        self.await_problems()
+        for day in (1, 3):
+            self.broker.advance_to(self.plan.start + day * DAY + HOUR)
+            self.await_problems()
         self.broker.advance_to(self.plan.start + 4 * DAY + HOUR)
         self.await_problems("STRATEGY_STALLED", "PRICES_STALE")
 
@@ -62,8 +63,10 @@ class OldAdapterTest(ProgramTest):
         with mock.patch.object(MockBroker, "place", side_effect=BrokerError("rejected", "no buying power")):
             self.close_friday()
             self.await_health(lambda health: "rejected: no buying power" in json.dumps(health["mismatches"]))
+        self.await_problems("ENTRY_MISSED")
         state = self.stack.request("state", shard="rehearsal", entity="subscription/me-1")  # which its investor may read
         self.assertNotIn("buying power", json.dumps(state))
+        self.stack.operate("subscription", "accept", "me-1")
         self.stack.submit({**self.plan.commands[0], "key": "typo", "subscription": "typo", "source": "braekout", "capital": "0"})
         self.await_problems("SUBSCRIPTION_IDLE")
         self.stack.operate("subscription", "change", "typo", "--active", "false")

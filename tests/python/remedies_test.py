@@ -1,0 +1,83 @@
+"""The status finds the positions that differ from the wanted ones, and its printed remedies end the problems."""
+
+import json
+import shlex
+from decimal import Decimal
+from unittest import mock
+
+import live_marks_test
+from support import main
+from tallystick.rehearsal.adapter import Connection
+from tallystick.rehearsal.broker import BrokerError, MockBroker
+from tallystick.rehearsal.clock import SECOND
+
+
+class Remedies(live_marks_test.DailyAccount):
+    def problem(self, code):
+        hosted = json.loads(self.run_tally("status", "--json", "--data", "node").stdout)["accounts"][0]["hosted"]
+        return next(row for row in hosted["problems"] if row["code"] == code)
+
+    def run_remedy(self, code, choice=0):
+        return self.run_tally(*shlex.split(self.problem(code)["commands"][choice])[1:])
+
+    def alerts(self, rule):
+        return [(row["subject"], row["severity"]) for row in json.loads(self.command("alert", "list", "--all", "--json"))
+                if row["rule"] == rule]
+
+    def test_a_missed_entry_is_one_problem_until_it_is_entered_or_accepted(self):
+        self.command("subscription", "add", "bob-2", "--investor", "bob", "--source", "ann", "--product", "SPY",
+                     "--capital", 50000, "--risk", "0.02", "--leverage", 1)
+        self.command("risk", "set", "grossNotionalMax=5000")
+        self.signal("ann", "long")
+        self.await_problems("ENTRY_MISSED")
+        self.assertRegex(self.problem("ENTRY_MISSED")["text"], "ann, bob-2.*GROSS_NOTIONAL_EXCEEDED.*limit is 5,000")
+        self.assertEqual(self.alerts("ENTRY_MISSED"), [("ann SPY", "warning")])
+        self.assertEqual(self.run_remedy("ENTRY_MISSED", 1).returncode, 3)
+        self.assertEqual(self.run_remedy("ENTRY_MISSED").returncode, 0)
+        self.await_problems()
+        for code, *options in ((2, "--source", "ann"), (5, "--source", "ann", "--product", "SPY")):
+            self.assertEqual(self.run_tally("subscription", "enter", *options, "--data", "node").returncode, code)
+
+        self.command("risk", "set", "grossNotionalMax=50000")
+        with mock.patch.object(MockBroker, "place", side_effect=BrokerError("rejected", "account restricted")):
+            rejected = self.run_tally("subscription", "enter", "ann", "--data", "node")
+        self.assertEqual((rejected.returncode, "account restricted" in rejected.stderr), (3, True))
+        self.await_problems("ENTRY_MISSED")
+        self.assertEqual((self.run_remedy("ENTRY_MISSED").returncode, self.broker.positions["SPY"]), (0, 100))
+
+        self.command("halt", "--investor", "bob")
+        self.signal("bob", "long")
+        self.await_problems("TRADING_HALTED")
+        self.assertEqual(self.run_remedy("TRADING_HALTED").returncode, 0)
+        self.await_problems()
+
+    def test_an_overdue_exit_cannot_be_accepted_and_ends_when_the_trade_by_hand_is_assigned(self):
+        for name, total in (("ann", 100), ("bob", 200)):
+            self.signal(name, "long")
+            self.until(lambda: self.broker.positions["SPY"] == total)
+        with mock.patch.object(MockBroker, "place", side_effect=BrokerError("rejected", "account restricted")):
+            self.signal("ann", "flat")
+            self.await_problems("PRODUCT_STUCK")
+            self.broker.advance_to(self.broker.clock.now() + 300 * SECOND)
+            self.until(lambda: self.alerts("EXIT_OVERDUE") == [("ann SPY", "critical")])
+            self.assertIn("EXIT_INCOMPLETE", self.run_tally("subscription", "accept", "ann", "--data", "node").stderr)
+            self.broker.trade_by_hand("SPY", Decimal(-110))
+            self.await_problems("EXIT_HELD", "EXIT_OVERDUE", "DRIFT_OPEN")
+            self.assertEqual(self.run_remedy("EXIT_OVERDUE").returncode, 0)
+        self.await_problems()
+        self.broker.trade_by_hand("SPY", Decimal(-20))
+        self.await_problems("DRIFT_OPEN")
+        self.assertEqual(self.run_remedy("DRIFT_OPEN").returncode, 0)
+        self.await_problems()
+        self.assertEqual([row["position"] for row in json.loads(self.command("subscription", "list", "--json"))], ["0", "70"])
+
+    def test_a_key_that_expires_soon_is_a_problem_until_it_is_replaced(self):
+        account = Connection.on_account
+        for expiry, *codes in (("2024-02-05T00:00:00Z", "KEY_EXPIRING"), ("2024-04-05T00:00:00Z",)):
+            with mock.patch.object(Connection, "on_account", lambda *request: {**account(*request), "key_expires": expiry}):
+                self.command("reconcile")
+                self.await_problems(*codes)
+
+
+if __name__ == "__main__":
+    main()
