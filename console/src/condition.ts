@@ -66,6 +66,13 @@ const labels: Record<string, string> = {
   CASH_MISSING: 'Cash missing',
   NEGATIVE_EQUITY: 'Negative equity',
   POSITIONS_DIFFER: 'Missed signal',
+  EXIT_OVERDUE: 'Exit overdue',
+  EXIT_HELD: 'Exit held back',
+  ENTRY_MISSED: 'Entry missed',
+  ENTRY_DELAYED: 'Entry delayed',
+  DAILY_LOSS_PAUSE: 'Paused for the day',
+  PRICE_UNCONFIRMED: 'Price unconfirmed',
+  KEY_EXPIRING: 'API key expiring',
   PERIOD_TO_CLOSE: 'Period to close',
 };
 export const label_of = ({ code, is_alert }: StatusProblem): string => (is_alert ? 'Alert' : (labels[code] ?? 'Needs attention'));

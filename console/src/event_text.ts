@@ -104,6 +104,7 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   SignalForcedFlatHandled: () => 'Received an exit signal',
   EntryDeferred: ({ signal, product, obstacle }) =>
     `Postponed the ${signal ? 'entry in' : 'exit from'} ${product}${cause(obstacle)}`,
+  MissedEntryAccepted: ({ by }) => `${by} accepted the missed entry`,
   EntryExpired: ({ product, obstacle }) =>
     `The entry in ${product} expired${cause(obstacle) || ' (the signal arrived too late)'}`,
   PendingEntryCancelled: ({ product, rule }) => `Cancelled the pending entry in ${product}${cause(rule)}`,

@@ -7,7 +7,7 @@ const unit_seconds: Record<string, number> = { m: 60, h: 3600, d: 86_400, w: 604
 
 /** The returned function counts a page, and gives the reason if the download must end. */
 export function progress_check(timeframe: string): (from: string, next: string, has_bars: boolean) => string | undefined {
-  const interval_ms = parseInt(timeframe) * (unit_seconds[timeframe.slice(-1)] ?? 1) * 1000;
+  const interval_ms = Number.parseInt(timeframe, 10) * (unit_seconds[timeframe.slice(-1)] ?? 1) * 1000;
   const pages: { ms: number; has_bars: boolean }[] = [];
   let empty_groups = 0;
   return (from, next, has_bars) => {

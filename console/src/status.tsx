@@ -123,15 +123,14 @@ export function Explanation({ of }: { of: StatusProblem }): JSX.Element {
   const remedy = remedy_of(of).text;
   return (
     <>
-      {sentence(capitalized(of.text))}
-      {remedy && (
-        <span className="remedy">
-          {remedy.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part))}
-        </span>
-      )}
+      {with_code(sentence(capitalized(of.text)))}
+      {remedy && <span className="remedy">{with_code(remedy)}</span>}
     </>
   );
 }
+
+const with_code = (text: string): (JSX.Element | string)[] =>
+  text.split('`').map((part, index) => (index % 2 ? <code key={part}>{part}</code> : part));
 
 function RemedyLink({ of }: { of: StatusProblem }): JSX.Element | null {
   const shown = useRoute().screen || 'now';

@@ -5,10 +5,12 @@ import { below, request, useRequest } from './request';
 import { Flatten } from './flatten';
 import { useLatestStatus } from './latest_status';
 import { operates, useMe } from './me';
+import { CheckField } from './parts/command_dialog';
 import { Dialog } from './parts/dialog';
 import { Quantity } from './parts/figures';
 import { Refused } from './parts/shown';
 import { useRoute } from './route';
+import { useWatch } from './watch';
 import type { Problem } from './wire';
 
 const halt = (key: string, account: string): Promise<StopTold> =>
@@ -141,10 +143,14 @@ function WhatStopped({ answer }: { answer: StopTold }): JSX.Element {
 
 function Rearm({ done }: { done?: () => void }): JSX.Element {
   const [reason, set_reason] = useState('');
-  const rearm = useRequest((key, why: string) => below<RearmTold>('/rearm', { reason: why }, key));
+  const [reset_peak, set_reset_peak] = useState(false);
+  const in_drawdown = useWatch('', {}, 'now').row?.halts.some(({ rule }) => rule === 'DRAWDOWN_EXCEEDED');
+  const rearm = useRequest((key, why: string, resets: boolean) =>
+    below<RearmTold>('/rearm', { reason: why, ...(resets && { reset_peak: true }) }, key),
+  );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await rearm.run(reason)) done?.();
+    if (await rearm.run(reason, reset_peak)) done?.();
   };
   if (rearm.answer)
     return (
@@ -158,7 +164,7 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
       </div>
     );
   return (
-    <form className="row" onSubmit={submit}>
+    <form className={in_drawdown ? 'fields' : 'row'} onSubmit={submit}>
       <input
         aria-label="Reason"
         placeholder="Reason for resuming"
@@ -166,6 +172,11 @@ function Rearm({ done }: { done?: () => void }): JSX.Element {
         onChange={(event) => set_reason(event.target.value)}
         required
       />
+      {in_drawdown && (
+        <CheckField on={reset_peak} set={set_reset_peak}>
+          Measure the drawdown from the present equity
+        </CheckField>
+      )}
       <button disabled={rearm.busy}>Resume</button>
       {rearm.problem && <Refused problem={rearm.problem} />}
     </form>

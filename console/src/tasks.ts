@@ -5,17 +5,17 @@ import { ms_of } from './time';
 
 const codes_by_screen: Record<string, string[]> = {
   transfers: ['MONEY_TO_SEND', 'APPROVAL_PENDING', 'TRANSFER_OPEN'],
-  reconciliation: ['DRIFT_OPEN', 'CASH_UNASSIGNED', 'CASH_MISSING', 'NOT_RECONCILED'],
+  reconciliation: ['DRIFT_OPEN', 'CASH_UNASSIGNED', 'CASH_MISSING', 'NOT_RECONCILED', 'EXIT_HELD'],
   investors: ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'POSITIONS_DIFFER', 'POSITION_UNPROTECTED', 'SUBSCRIPTION_IDLE'],
-  orders: ['ORDER_IN_DOUBT', 'PRODUCT_STUCK'],
+  orders: ['ORDER_IN_DOUBT', 'PRODUCT_STUCK', 'EXIT_OVERDUE', 'ENTRY_DELAYED', 'ENTRY_MISSED'],
   strategies: ['STRATEGY_PAUSED', 'STRATEGY_STALLED', 'STRATEGY_MISSING', 'STRATEGY_WARMING_UP', 'STRATEGIES_OFF'],
-  risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED', 'NO_ENTRY_POSSIBLE', 'MARGIN_LOW'],
+  risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED', 'NO_ENTRY_POSSIBLE', 'MARGIN_LOW', 'DAILY_LOSS_PAUSE'],
   products: ['RATE_MISSING', 'RATE_STALE', 'PRICES_NOT_PLAYED'],
   cluster: ['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'CONFIRMATION_NEEDED'],
   statements: ['PERIOD_TO_CLOSE'],
   people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE'],
   actors: ['ACTOR_STOPPED'],
-  charts: ['PRICES_STALE'],
+  charts: ['PRICES_STALE', 'PRICE_UNCONFIRMED'],
 };
 
 export const screen_for = ({ code, is_alert }: StatusProblem): string =>
@@ -32,7 +32,9 @@ const remedies: Record<string, string> = {
   ENTRIES_DENIED: 'Review the limits and budgets.',
   ACTOR_STOPPED: 'Resume the stopped actors.',
   ORDER_IN_DOUBT: 'If this lasts, make sure at the broker that the order cannot fill, and resolve it on the overview.',
-  PRODUCT_STUCK: 'Check its orders and alerts. If you must exit now, do so at the broker.',
+  PRODUCT_STUCK: 'Check its orders and alerts. If you must exit now, trade at the broker and then assign that trade.',
+  EXIT_HELD: 'If that trade was the exit, assign it to the subscriptions that wait.',
+  ENTRY_MISSED: 'Enter late, or accept the missed entry.',
   STRATEGY_PAUSED: 'Fix the cause, or close the strategy’s positions.',
   STRATEGY_STALLED: 'Restore the strategy’s prices, or close its positions.',
   STRATEGY_MISSING: 'Deploy it again under that name, or close its positions.',
@@ -44,14 +46,21 @@ const remedies: Record<string, string> = {
 export function remedy_of(problem: StatusProblem): { text: string | undefined; screen?: string } {
   const text = problem.remedy && !problem.is_alert ? remedies[problem.code] : undefined;
   if (!text) return { text: problem.remedy };
-  return { text, screen: ['ORDER_IN_DOUBT', 'DRY_RUN'].includes(problem.code) ? 'now' : screen_for(problem) };
+  return { text, screen: ['ORDER_IN_DOUBT', 'DRY_RUN', 'ENTRY_MISSED'].includes(problem.code) ? 'now' : screen_for(problem) };
 }
 
 const severities = ['critical', 'warning', 'info'];
 
+const is_covered = ({ code, subject = '' }: StatusProblem, problems: StatusProblem[]): boolean =>
+  code === 'POSITIONS_DIFFER' && problems.some(({ subscriptions }) => subscriptions?.includes(subject));
+
 /** Worst first. Nothing is listed while the data is not current. */
 export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
-  current ? [...problems, ...tasks].sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity)) : [];
+  current
+    ? [...problems, ...tasks.filter((task) => !is_covered(task, problems))].sort(
+        (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
+      )
+    : [];
 
 /** The overview counts everything. */
 export const count_for = (screen: string, waiting: StatusProblem[]): number =>
@@ -69,7 +78,9 @@ export function has_ended(
 
 /** A problem that this page does not know counts as an obstacle. */
 const allows_trading = ({ code, severity }: StatusProblem): boolean =>
-  severity !== 'critical' && (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN'].includes(code) || code.startsWith('CONFIG_'));
+  severity !== 'critical' &&
+  (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'ENTRY_MISSED', 'KEY_EXPIRING', 'PRICE_UNCONFIRMED'].includes(code) ||
+    code.startsWith('CONFIG_'));
 
 export const not_reconciled = 'New positions are blocked until the account is reconciled with the broker';
 
@@ -83,6 +94,7 @@ export function trading_obstacle({ problems, tasks }: Pick<Condition, 'problems'
   if (present('MARGIN_LOW')) return 'Entries are rejected, because the margin is low';
   if (present('RATE_MISSING') || present('RATE_STALE')) return 'Entries in a foreign currency are denied without a current rate';
   const listed = (code: string): StatusProblem | undefined => tasks.find((task) => task.code === code);
+  if (listed('DAILY_LOSS_PAUSE')) return 'Entries wait until midnight UTC, because the daily loss limit is reached';
   if (listed('NO_ENTRY_POSSIBLE')) return 'The risk limits leave no room for another entry';
   if (listed('STRATEGIES_OFF')) return 'Every followed strategy is switched off';
   if (listed('PRICES_NOT_PLAYED')) return 'Every entry is denied until a followed product has prices';

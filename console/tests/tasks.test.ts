@@ -3,7 +3,12 @@ import { test } from 'node:test';
 import type { StatusProblem } from '../src/api';
 import { count_for, has_ended, remedy_of, trading_obstacle, waiting_in } from '../src/tasks';
 
-const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => ({ code, severity: 'warning', text: '', ...rest });
+const row = (code: string, rest: Partial<StatusProblem> = {}): StatusProblem => ({
+  code,
+  severity: 'warning',
+  text: '',
+  ...rest,
+});
 
 test('The menu counts each task at its screen, including those that are not listed', () => {
   const tasks = [row('MONEY_TO_SEND', { more: 4 }), row('NODE_LOST', { is_alert: true })];
@@ -38,4 +43,15 @@ test('A remedy leads to a screen if the console can apply it, and investors get 
   assert.doesNotMatch(remedy_of(row('DRIFT_OPEN', { remedy })).text ?? '', /tally/);
   assert.deepEqual(remedy_of(row('NODE_LOST', { remedy })), { text: remedy });
   assert.deepEqual(remedy_of(row('DRIFT_OPEN')), { text: undefined });
+});
+
+test('A missed entry is listed once, and only a pause is an obstacle to trading', () => {
+  const problems = [row('ENTRY_MISSED', { severity: 'warning', subject: 'trend SPY', subscriptions: ['ann'] })];
+  const tasks = ['ann', 'bob'].map((subject) => row('POSITIONS_DIFFER', { severity: 'info', subject }));
+  assert.deepEqual(
+    waiting_in({ current: true, problems, tasks }).map(({ subject }) => subject),
+    ['trend SPY', 'bob'],
+  );
+  assert.equal(trading_obstacle({ problems, tasks }), undefined);
+  assert.match(trading_obstacle({ problems, tasks: [row('DAILY_LOSS_PAUSE')] }) ?? '', /midnight/);
 });

@@ -29,7 +29,7 @@ export function useBudgets(): Budgets | undefined {
   const sources = new Map(risk.usage.sources.map((row) => [row.source, row]));
   return {
     on: risk.usage.budgets_on,
-    all: limit_of(risk, 'grossNotionalMax'),
+    all: risk.usage.gross_limit,
     share: (source) => sources.get(source)?.weight,
     of: (source) => sources.get(source)?.budget,
     open_of: (source) => sources.get(source)?.exposure ?? '0',

@@ -52,18 +52,44 @@ export function Mismatches(): JSX.Element {
           />
         </section>
       )}
-      {entering && <LateEntry row={entering} close={() => set_entering(undefined)} />}
+      {entering && <LateEntry rows={[entering]} close={() => set_entering(undefined)} />}
     </>
   );
 }
 
-export function LateEntry({ row, close }: { row: PositionMismatch; close: () => void }): JSX.Element {
-  const request = useRequest((key) => command({ message: 'EnterLate', subscription: row.subscription }, key));
+/** The rows share a source and a product. */
+export function LateEntry({
+  rows,
+  accept,
+  close,
+}: {
+  rows: PositionMismatch[];
+  accept?: boolean;
+  close: () => void;
+}): JSX.Element | null {
+  const request = useRequest(async (key) => {
+    const refusals: unknown[] = []; // one refusal must not keep the others from being served
+    for (const [index, { subscription }] of rows.entries())
+      await command({ message: 'EnterLate', subscription, ...(accept && { accept }) }, `${key}-${index}`).catch((refusal) =>
+        refusals.push(refusal),
+      );
+    if (refusals.length > 0) throw refusals[0];
+    return true;
+  });
+  const [row] = rows;
+  if (!row) return null;
+  const whom = rows.length === 1 ? row.subscription : `${rows.length} subscriptions`;
+  const investors = [...new Set(rows.map(({ investor }) => investor))].join(', ');
+  const entry = row.entry_size ? 'Complete the entry in' : `Go ${direction_of(row)}`;
   return (
-    <Dialog title={`Late entry for ${row.subscription}`} close={close}>
+    <Dialog title={`${accept ? 'Missed' : 'Late'} entry for ${whom}`} close={close}>
       {request.answer ? (
         <>
-          <p role="status">The entry was requested. If it is denied or has to wait, the list shows the reason.</p>
+          <p role="status">
+            {accept
+              ? 'The missed entry was accepted.'
+              : 'The entry was requested. If it is denied or has to wait, the list shows the reason.'}
+          </p>
           <button className="main" onClick={close}>
             Done
           </button>
@@ -71,14 +97,15 @@ export function LateEntry({ row, close }: { row: PositionMismatch; close: () => 
       ) : (
         <>
           <p>
-            Go {direction_of(row)} {row.product} for {row.investor}? The entry is sized at the current price, and must pass the
-            risk checks.
+            {accept
+              ? `Leave ${row.product} as it is for ${investors} until the next signal? No order is sent, and you can still enter later.`
+              : `${entry} ${row.product} for ${investors}? The entry is sized at the current price, and must pass the risk checks.`}
           </p>
           {request.problem && <Refused problem={request.problem} />}
           <div className="row">
             <button onClick={close}>Cancel</button>
             <button className="main" disabled={request.busy} onClick={() => void request.run()}>
-              Confirm entry
+              {accept ? 'Accept' : 'Confirm entry'}
             </button>
           </div>
         </>

@@ -48,7 +48,7 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
     {
       name: 'Gross exposure',
       now: row.usage.gross_exposure,
-      limit: limit_of(row, 'grossNotionalMax'),
+      limit: row.usage.gross_limit,
       as: (value) => money(value, places),
       means: 'Market value of long positions plus short positions. A written option counts by its potential cost',
     },
@@ -62,7 +62,7 @@ function Room({ of: row }: { of: RiskRow }): JSX.Element {
     {
       name: 'Daily loss',
       now: row.usage.daily_loss,
-      limit: limit_of(row, 'dailyLossMax'),
+      limit: row.usage.daily_loss_limit,
       as: (value) => money(value, places),
       means: 'Decline in equity since midnight UTC',
     },

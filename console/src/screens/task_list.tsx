@@ -75,10 +75,17 @@ function useActions(close: () => void): (task: StatusProblem) => Action[] {
       }));
     const drift =
       (code === 'CASH_UNASSIGNED' && drifts.find((one) => one.drift === subject)) ||
-      (code === 'DRIFT_OPEN' && drifts.find(({ kind, product }) => kind === 'position' && product === subject));
+      (['DRIFT_OPEN', 'EXIT_HELD'].includes(code) &&
+        drifts.find(({ kind, product }) => kind === 'position' && product === subject));
     if (drift) return [{ label: 'Assign', dialog: <AssignDrift drift={drift} close={close} /> }];
     const missed = code === 'POSITIONS_DIFFER' && mismatches.find(({ subscription }) => subscription === subject);
-    if (missed && can_enter_late(missed)) return [{ label: 'Enter now', dialog: <LateEntry row={missed} close={close} /> }];
+    if (missed && can_enter_late(missed)) return [{ label: 'Enter now', dialog: <LateEntry rows={[missed]} close={close} /> }];
+    const group = mismatches.filter(({ subscription }) => task.subscriptions?.includes(subscription));
+    if (group.length > 0)
+      return [
+        { label: group[0]?.entry_size ? 'Complete entry' : 'Enter now', dialog: <LateEntry rows={group} close={close} /> },
+        { label: 'Accept', dialog: <LateEntry rows={group} accept close={close} /> },
+      ];
     if (code === 'NEGATIVE_EQUITY') return [{ label: 'Record a deposit', dialog: <PayIn investor={subject} close={close} /> }];
     if (code === 'TRADING_HALTED') return [{ label: 'Resume trading', dialog: <ResumeDialog close={close} /> }];
     const decision = broker_decision(code, subject);
