@@ -115,6 +115,48 @@ TEST_CASE("An order that never arrived is given back once it cannot arrive any m
   });
 }
 
+TEST_CASE("An order that the lists lack ends only after the grace time, and only if the balance shows no fill") {
+  BinanceSettings settings = test::quick_settings();
+  settings.rules.believe_after_ms = BinanceRules{}.believe_after_ms;
+  const auto rig = test::virtual_rig(settings);
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  for (const bool cancelled : {false, true}) {
+    rig->venue.misbehave([](Misbehaviour& bad) { bad.lose_orders = 1; });
+    const auto lost = rig->sell("0.01");
+    rig->pass(59'000);
+    CHECK(rig->desk().end_of(lost).empty());
+    if (cancelled) rig->cancel(lost);
+    rig->ends(lost, cancelled ? "canceled" : "rejected");
+  }
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 0);
+
+  rig->venue.misbehave([](Misbehaviour& bad) {
+    bad.lose_answers = 1;
+    bad.lose_events = 2;
+    bad.lists_lag = true;
+  });
+  const auto hidden = rig->sell("0.01");
+  rig->pass(130'000);
+  CHECK(rig->desk().end_of(hidden).empty());
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 1);
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.lists_lag = false; });
+  rig->agree();
+  rig->ends(hidden, "filled");
+}
+
+TEST_CASE("A balance that cannot be read makes the account's state incomplete, and is never zero") {
+  const auto rig = test::virtual_rig();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.garbles_balances = true; });
+  CHECK_FALSE(rig->ask().complete);
+  CHECK(rig->desk().noted("VENUE_UNREADABLE") == 1);
+}
+
+TEST_CASE("The adapter reports the account's fee rate, including taxes") {
+  const auto rig = test::loopback_rig();
+  REQUIRE(rig->until([&] { return rig->hours().status != QueryStatus::try_again; }));
+  CHECK(rig->hours().terms->at(0).fee_rate == Ratio::parse("0.001"));
+}
+
 TEST_CASE("A venue that says 429 or 418 is asked nothing until it allows it") {
   on_both([](Rig& rig) {
     rig.venue.misbehave([](Misbehaviour& bad) { bad.too_many_requests = 1; });
@@ -330,7 +372,7 @@ TEST_CASE("What the venue refuses is refused, with its words") {
   on_both([](Rig& rig) {
     const auto poor = rig.buy("1000");
     rig.ends(poor, "rejected");
-    CHECK(rig.desk().end_text_of(poor) == "Account has insufficient balance for requested action.");
+    CHECK(rig.desk().end_text_of(poor) == "INSUFFICIENT_FUNDS: Account has insufficient balance for requested action.");
     OrderCommanded order = test::order_of("TIOC", Side::buy, "0.01", "49000");
     order.time_in_force = TimeInForce::immediate;
     rig.ends(rig.place(order), "expired");

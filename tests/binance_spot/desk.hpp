@@ -20,6 +20,7 @@ class MemoryDesk : public BrokerDesk {
   void name(const ClientOrderId& order, const std::string& name) override;
   std::vector<VenuePosition> positions() const override { return {}; }
   std::vector<ExecutionReported> executions(Time from) const override;
+  std::optional<Quantity> expected_position(ProductId) const override { return Quantity::whole(2) + bought(); }
   void connected(bool yes, const std::string& why) override;
   void note(std::string_view rule, Severity, std::string subject, std::string text) override;
   void show(std::vector<BarObserved>) override {}

@@ -46,6 +46,7 @@ class LoopbackRig : public Rig {
   ~LoopbackRig() override { adapter_.reset(); }
 
   MemoryDesk& desk() override { return desk_; }
+  HoursReply hours() override { return adapter_->hours(); }
   void restart() override {
     adapter_.reset();
     desk_.connected(false, "");

@@ -83,13 +83,17 @@ bool Rig::ends(const ClientOrderId& order, const std::string& how) {
   return ended;
 }
 
-void Rig::agree() {
+VenueStateReported Rig::ask() {
   const std::uint64_t request = ++questions_;
   VenueStateRequested question;
   question.request = request;
   send(question);
   REQUIRE(until([&] { return desk().state() && desk().state()->request == request; }, 30));
-  const VenueStateReported state = *desk().state();
+  return *desk().state();
+}
+
+void Rig::agree() {
+  const VenueStateReported state = ask();
   REQUIRE(state.complete);
   CHECK(state.positions.at(0).quantity == Quantity::whole(2) + desk().bought());
   CHECK(*state.cash == Money::whole(100'000) + desk().cash());

@@ -35,6 +35,8 @@ class Rig {
   // Asks the venue for everything: the answer is whole, and says what the desk's messages add up to, to the last unit; no order
   // was placed twice, and both know of the same open ones.
   void agree();
+  VenueStateReported ask();
+  virtual HoursReply hours() { return {}; }
 
  protected:
   virtual void send(const OrderCommanded& order) = 0;

@@ -217,6 +217,8 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   }
   if (method == "order.place") return place(fields, now_ms);
   if (method == "order.cancel") return cancel(fields, now_ms);
+  if (method == "order.status" && bad_.lists_lag) throw Problem{400, -2013, "Order does not exist."};
+  if (method == "myTrades" && bad_.lists_lag) return json::array{};
   if (method == "order.status") return json_of(order_by(fields));
   if (method == "order.test") return json::object{};
   if (method == "myTrades") return trades(fields);
@@ -225,6 +227,8 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
         {"ipRestrict", true}, {"enableReading", true}, {"enableWithdrawals", true}, {"enableSpotAndMarginTrading", true}};
   if (method == "account.commission")
     return json::object{{"symbol", symbol},
+                        {"standardCommission", json::object{{"maker", "0.0005"}, {"taker", "0.0008"}, {"buyer", "0"}}},
+                        {"taxCommission", json::object{{"taker", "0.0001"}, {"buyer", "0.0001"}}},
                         {"discount", json::object{{"enabledForAccount", bad_.fees_in_bnb}, {"discountAsset", "BNB"}}}};
   if (method == "openOrders.status") {
     json::array rows;
@@ -235,7 +239,7 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   if (method != "account.status") throw Problem{400, -1100, "Unknown method " + method};
   json::array balances;
   for (const auto& [asset, total] : balances_)
-    balances.push_back(json::object{{"asset", asset}, {"free", total.text()}, {"locked", "0"}});
+    balances.push_back(json::object{{"asset", asset}, {"free", bad_.garbles_balances ? "n/a" : total.text()}, {"locked", "0"}});
   return json::object{{"accountType", "SPOT"}, {"canTrade", true}, {"canWithdraw", true}, {"balances", balances}};
 }
 

@@ -32,6 +32,8 @@ struct Misbehaviour {
   std::int64_t wait_ms = 300;  // of all three
   std::int64_t clock_ahead_ms = 0;
   bool fees_in_bnb = false;
+  bool lists_lag = false;  // queries show no order and no trade
+  bool garbles_balances = false;
   bool refuse_key = false;
   bool refuse_streams = false;  // the WebSocket API is away; REST answers
   int market_parts = 1;         // trades that a market order is filled by
