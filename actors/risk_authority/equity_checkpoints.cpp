@@ -53,7 +53,8 @@ Money replay_checkpoints(std::span<EquityCheckpoint> since, const EquityCheckpoi
 
 Money peak_after_flow(Money peak, Money equity_before, Money amount) {
   const Money after = equity_before + amount;
-  return equity_before > Money{} && after >= Money{} ? scaled(peak, after, equity_before) : peak + amount;
+  const bool scales = peak >= Money{} && equity_before > Money{} && after >= Money{};  // a reset peak may be negative
+  return scales ? scaled(peak, after, equity_before) : peak + amount;
 }
 
 EquityCheckpoint equity_checkpoint(const RiskState& state, EquityCause cause, std::uint64_t number, Money amount) {

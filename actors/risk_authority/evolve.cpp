@@ -394,6 +394,7 @@ void RiskAuthority::evolve(State& state, const ShardStarted& started) {
   state.armed = false;
   state.rules = started.rules;
   state.prices.live = started.live_clock;
+  if (!started.live_clock) state.jumps.clear();
 }
 
 void RiskAuthority::evolve(State& state, const SubscriptionUpdated& updated) {

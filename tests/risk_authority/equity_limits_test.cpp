@@ -200,6 +200,16 @@ TEST_CASE("A drawdown halt outlasts its day, and ends when an operator resets th
   CHECK(account.entry(1) == "DRAWDOWN_EXCEEDED");
 }
 
+TEST_CASE("A deposit restores an account whose peak was reset to a negative equity") {
+  GrowingAccount account(-1'000);
+  account.set_only("daily_loss_halt_ends", {});
+  account.price(500);
+  account.next_day();
+  CHECK(only<TradingRearmed>(account.resume(true)).peak == money("-300000"));
+  account.deposit(money("400000"));
+  CHECK(account.state().peak == money("100000"));
+}
+
 TEST_CASE("One wrong price raises an alert, and its correction is neither a drawdown nor a daily loss") {
   const bool is_long = GENERATE(true, false);
   GrowingAccount account(is_long ? 1'000 : -1'000);
