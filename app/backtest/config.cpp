@@ -113,8 +113,9 @@ class Reader {
         choice.parameters.insert(setting.parameters.begin(), setting.parameters.end());
         load(top_, choice);
         if (!fits_timeframe(choice))
-          top_.refuse("data", "strategy '" + std::string(choice.source().text()) + "' runs on " + choice.program->definition.anchor +
-                                  " bars, but these are " + config_.timeframe + " bars. Pass bars of its timeframe");
+          top_.refuse("data", "strategy '" + std::string(choice.source().text()) + "' runs on " +
+                                  choice.program->definition.anchor + " bars, but these are " + config_.timeframe +
+                                  " bars. Pass bars of its timeframe");
         check_strategy(top_, top_, choice);
         config_.strategies.push_back(std::move(choice));
       }

@@ -47,7 +47,8 @@ BrokerTerms entry_terms_at_broker(const Config& config, ProductId product) {
   const auto listed = std::ranges::find(broker.products, product, &ProductAtBroker::product);
   const ProductAtBroker terms = listed == broker.products.end() ? ProductAtBroker{} : *listed;
   const std::int64_t ticks = broker.asks ? config.profile.venue.half_spread_ticks : 0;
-  return {terms.fee_rate, broker_has_quotes(config), terms.sessions, Price::from_units(config.product(product)->tick.units() * ticks)};
+  return {terms.fee_rate, broker_has_quotes(config), terms.sessions,
+          Price::from_units(config.product(product)->tick.units() * ticks)};
 }
 
 }  // namespace
@@ -100,7 +101,7 @@ std::vector<std::string> Run::warnings() const {
   all.insert(all.end(), config_.notes.begin(), config_.notes.end());
   const auto needs_operator = [](const TradingStop& stop) { return !stop.until && stop.rule == RuleId("DRAWDOWN_EXCEEDED"); };
   if (config_.account && !config_.resume_after_ns && std::ranges::any_of(record_.denials().stops(), needs_operator))
-    all.emplace_back("A drawdown halt lasts until an operator resumes. To simulate one, add --resume-after 0, or a delay like 5d.");
+    all.emplace_back("A drawdown halt lasts until an operator resumes. To simulate one, add --resume-after 0.");
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));
@@ -277,7 +278,8 @@ EngineHooks Run::hooks() {
   if (!config_.groups.empty() && config_.bars.size() > fully_recorded_products_max)
     hooks.capture_only = std::bind_front(&MarketView::capture_only, &market_);
   hooks.show = [this](const BarObserved& bar) { show(bar); };
-  if (config_.broker || config_.broker_terms) hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };
+  if (config_.broker || config_.broker_terms)
+    hooks.broker_terms = [this](ProductId product) { return entry_terms_at_broker(config_, product); };
   const bool has_operator = config_.resume_after_ns || !config_.commands.empty();
   if (!config_.facts.empty() || !config_.signals.empty() || has_operator)
     hooks.scheduled = {[this] { return next_input(); }, [this](Time now) { take_inputs(now); }};

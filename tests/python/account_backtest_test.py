@@ -85,8 +85,8 @@ class AccountBacktest(ProgramTest):
         self.init()
         self.prices((99, 100), (100, 110), (110, 120))
         self.tally("investor", "deposit", "bob", 1000)
-        self.tally("subscription", "add", "bob-1", "--investor=bob", "--source=tips", "--product=AAA", "--capital=1000", "--risk=1",
-                   "--leverage=1", "--stop-required=false")
+        self.tally("subscription", "add", "bob-1", "--investor=bob", "--source=tips", "--product=AAA", "--capital=1000",
+                   "--risk=1", "--leverage=1", "--stop-required=false")
         self.assertIn("--signals tips=FILE", " ".join(self.backtest()["warnings"]))
         self.write("tips.csv", "ts_utc,product,direction\n2024-01-03T00:00:00Z,AAA,long\n")
         self.backtest("--signals=tips=tips.csv")

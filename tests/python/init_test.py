@@ -86,7 +86,8 @@ class WithoutBroker(InitTest):
 
     def test_an_old_node_js_is_reported_before_the_first_question(self):
         self.write("node", "#!/bin/sh\necho v16.0.0\n").chmod(0o755)
-        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}", TALLY_ADAPTERS=str(self.folder)))
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}",
+                                          TALLY_ADAPTERS=str(self.folder)))
         terminal = Terminal(self, "init")
         terminal.expect("sudo apt install nodejs npm")
         terminal.answer(("Broker", "alpaca"), ("needs Node.js", "none"))
@@ -226,7 +227,8 @@ class WithBroker(InitTest):
             terminal.answer(("Money", "real"), ("Products", "CCC"), ("Private file", "typed.yaml"))
             terminal.expect("invalid key")
         terminal.answer(("Private file", "typed.yaml"), ("does not list 'CCC'", "BBB"), ("reports a paper account", "paper"),
-                        ("First investor", "ann"), ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"), ("yes", "yes"))
+                        ("First investor", "ann"), ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"),
+                        ("yes", "yes"))
         terminal.expect("ann follows rules on BBB with 100000 USD")
 
     def test_a_download_takes_the_broker_file_of_the_account(self):
