@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <utility>
 
 #include "node/admission/position_history.hpp"
 
@@ -24,6 +26,7 @@ class DriftTrail {
   void take(const Entry& entry, const Message& event) {
     positions_.take(entry, event);
     if (const auto* found = std::get_if<DriftDetected>(&event)) note_drift(entry, *found);
+    if (const auto* resolved = std::get_if<DriftResolved>(&event)) note_assignment(*resolved);
   }
 
   std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
@@ -36,7 +39,7 @@ class DriftTrail {
         for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
       if (const auto* trade = positions_.trade(fact.trade)) {
         fact.part.holders = *trade;
-      } else {
+      } else if (fact.part.holders.empty()) {
         for (const auto& [subscription, position] : positions)
           if (position != Quantity{}) fact.part.holders.push_back({subscription, position});
       }
@@ -56,9 +59,28 @@ class DriftTrail {
     all.back().amount += part.amount;
   }
 
+  // The event with the command's key names the whole drift, and precedes those of its shares.
+  void note_assignment(const DriftResolved& resolved) {
+    if (resolved.kind != DriftKind::position) return;
+    if (resolved.reverses != 0) return void(reversed_.insert(resolved.reverses));
+    if (resolved.subscription && !reversed_.contains(resolved.drift))
+      shares_.push_back({*resolved.subscription, resolved.quantity});
+    if (!resolved.key.empty()) takers_[resolved.drift] = std::exchange(shares_, {});
+  }
+
+  // The fee of a trade that was made at the broker belongs to those who were assigned that trade.
+  void note_assigned_trade(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
+    auto takers = takers_.extract(drift);
+    if (!takers) return;
+    if (drift + 1 == last_found_ && facts_.back().when == EffectiveTime{origin.last_at, entry.offset})
+      facts_.back().part.holders = takers.mapped();
+    takers_[origin.replaces] = std::move(takers.mapped());
+  }
+
   void note_drift(const Entry& entry, const DriftDetected& found) {
     const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
-    if (found.drift != wanted_) return;
+    if (found.drift != wanted_) return note_assigned_trade(entry, found.drift, origin);
+    last_found_ = found.drift;
     if (!facts_.empty()) {  // each drift states the sum so far
       facts_.back().part.quantity -= found.difference;
       facts_.back().part.amount -= found.amount;
@@ -73,6 +95,10 @@ class DriftTrail {
   PositionTrail positions_;
   Time oldest_;
   std::vector<RecordedFact> facts_;
+  std::uint64_t last_found_ = 0;
+  std::map<std::uint64_t, std::vector<DriftHolder>> takers_;  // by position drift
+  std::vector<DriftHolder> shares_;                           // of the assignment that is being read
+  std::set<std::uint64_t> reversed_;
 };
 
 }  // namespace

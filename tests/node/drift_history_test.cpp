@@ -85,3 +85,27 @@ TEST_CASE("A trade's fee in another currency is shared by that trade, and a fact
   account.submit(TradeReported{fill.execution, fill, {}, "BNB", Money::parse("0.002")});
   CHECK(shares_of(account) == "ann=-0.002 ");
 }
+
+TEST_CASE("The fee of a trade made at the broker goes to the subscription that was assigned the trade") {
+  PooledAccount account;
+  for (const char* name : {"ann", "bob"}) {
+    account.join(name, 1'000);
+    trade(account, name, 1);
+  }
+  account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(-10));
+  account.submit(VenueFactReported{ExecutionId("manual"),
+                                   {},
+                                   account.product,
+                                   Quantity::whole(-10),
+                                   Price::whole(100),
+                                   Money::whole(-3),
+                                   "",
+                                   "manual trade",
+                                   account.rig.now});
+  ResolveDrift assignment = account.resolution();
+  assignment.drift = 1;
+  assignment.subscription = SubscriptionId("ann");
+  assignment.price = Price::whole(100);
+  REQUIRE(account.submit(assignment).empty());
+  CHECK(shares_of(account) == "ann=-3 ");
+}
