@@ -65,12 +65,17 @@ void add_shortfall_task(const std::string& investor, Money shortfall, Money unit
 }
 
 // Only the operator knows whose money it is, if there are several investors and it concerns no product.
-std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t number, bool has_product, bool is_foreign) {
+std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t number, ProductId product, bool is_foreign) {
+  const auto is_its_trade = [&](const auto& other) {
+    return other.second.kind == DriftKind::position && other.second.product == product;
+  };
+  if (std::ranges::any_of(treasury.drifts, is_its_trade))
+    return "Assign the product's position first, because this may be that trade's fee.";
   const std::string deposit = "If it is a deposit, record it once, and the next reconciliation closes the break. Otherwise ";
   if (is_foreign) return deposit + "assign it as `tally drift resolve --help` describes.";
   const std::string investor(treasury.accounts.size() == 1 ? treasury.accounts[0].investor.text() : "INVESTOR");
   return deposit + "run `tally drift resolve " + std::to_string(number) +
-         (has_product ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
+         (!product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }
 
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
@@ -89,7 +94,7 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
                 "A cash difference of " + drift.amount.text() + ' ' +
                     (drift.currency.empty() ? treasury.currency : drift.currency) +
                     " with the broker belongs to no investor yet.",
-                cash_drift_remedy(treasury, number, !drift.product.empty(), !drift.currency.empty()));
+                cash_drift_remedy(treasury, number, drift.product, !drift.currency.empty()));
   for (const auto& [investor, payout] : treasury.payouts)
     if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }

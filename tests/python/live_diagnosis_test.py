@@ -57,7 +57,8 @@ class OldAdapterTest(ProgramTest):
             self.broker.advance_to(self.plan.start + day * DAY + HOUR)
             self.await_problems()
         self.broker.advance_to(self.plan.start + 4 * DAY + HOUR)
-        self.await_problems("STRATEGY_STALLED", "PRICES_STALE")
+        self.await_problems("STRATEGY_STALLED", "PRICES_STALE", "ENTRY_DELAYED")
+        self.assertFalse(self.broker.fills)
 
     def test_the_status_quotes_a_rejection_and_names_a_mistyped_source(self):
         with mock.patch.object(MockBroker, "place", side_effect=BrokerError("rejected", "no buying power")):
