@@ -367,9 +367,7 @@ void Subscription::evolve(State& state, const CapitalReleased& released) {
 
 void Subscription::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule == rules::stop_loss_crossed) state.stop_alerted = true;
-  if (alert.rule != rules::forced_flat_unfilled) return;
-  if (alert.severity == Severity::warning) ++state.failures[alert.rule];  // see exit_awaits_open()
-  else state.failures.erase(alert.rule);
+  if (alert.rule == rules::forced_flat_unfilled) state.failures.erase(alert.rule);
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {

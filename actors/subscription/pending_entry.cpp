@@ -249,7 +249,11 @@ void Subscription::evolve(State& state, const EntriesDue& due) {
 
 void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   state.deferrals = deferred.number;
-  if (is_for_exit(deferred)) return;
+  if (is_for_exit(deferred)) {
+    if (state.flat_retries == 0 && deferred.obstacle.text() == order_obstacle::market_closed)
+      ++state.failures[rules::forced_flat_unfilled];  // see exit_awaits_open()
+    return;
+  }
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
   // A later extension, such as the wait for a quote, replaces the renewal.
   if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle.text() == split_code;

@@ -24,8 +24,9 @@ std::string flat_retry_name(const State& state) { return "flat:" + std::to_strin
 
 constexpr const char* reduction_retry = "reduction";
 
-// A closed market is routine, so it is only a warning. The first other refusal is critical.
+// A closed market is routine, so it raises no alert, or a warning before rules 8. The first other refusal is critical.
 void alert_unfilled_exit(const State& state, bool market_closed, const Moment& moment, Outlet& out) {
+  if (market_closed && moment.rules >= 8) return;
   if (state.flat_retries > 0 && (market_closed || !exit_awaits_open(state))) return;
   const char* text = market_closed ? "the market is closed. The exit is sent when it opens"
                                    : worded(moment.rules, legacy::exit_unfilled,

@@ -287,17 +287,17 @@ TEST_CASE("If a halt cancels an entry whose order was lost, the halt is listed a
   CHECK(account.of("A").missed->reason.starts_with("a halt"));
 }
 
-TEST_CASE("An exit that waits for the open is a warning, and becomes critical if it is rejected then") {
+TEST_CASE("An exit that waits for the open raises an alert only if it is rejected then") {
   EntryAccount account;
   account.signal("A", 1);
   account.set_open("A", false);
   account.signal("A", 0);
-  CHECK(account.rig.last<AlertTriggered>().severity == Severity::warning);
+  CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 0);
   account.rejected = {"A"};
   account.set_open("A", true);
   account.wait_seconds(10);
   CHECK(account.rig.last<AlertTriggered>().severity == Severity::critical);
-  CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 2);
+  CHECK(account.alerts("FORCED_FLAT_UNFILLED") == 1);
 }
 
 TEST_CASE("The wait of a late entry begins when the market opens") {
