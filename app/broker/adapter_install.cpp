@@ -1,5 +1,10 @@
 #include "app/broker/adapter_install.hpp"
 
+#include <algorithm>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+
 #include "node/core/child_process.hpp"
 #include "node/core/failure.hpp"
 #include "node/external/external_settings.hpp"
@@ -11,6 +16,23 @@ std::filesystem::path adapter_install_script() {
   for (const char* folder : {"adapter-sources", "../share/tallystick/adapters"})
     if (auto script = program_directory() / folder / "install.sh"; std::filesystem::exists(script)) return script;
   throw Failure("cannot find the adapters' sources beside " + program_directory().string() + ". Install Tallystick again");
+}
+
+bool have_same_bytes(const std::filesystem::path& first, const std::filesystem::path& second) {
+  std::ifstream one(first, std::ios::binary), other(second, std::ios::binary);
+  using Bytes = std::istreambuf_iterator<char>;
+  return std::equal(Bytes(one), Bytes(), Bytes(other), Bytes());
+}
+
+// An installation keeps its sources. One without them is the user's own, and is never replaced.
+bool is_adapter_outdated(const std::string& name) {
+  const std::filesystem::path installed = adapters_directory() / name;
+  if (!std::filesystem::exists(installed / name / "package.json")) return false;
+  const std::filesystem::path sources = adapter_install_script().parent_path();
+  for (const std::string& folder : {std::string("kit"), name, name + "/src"})
+    for (const auto& file : std::filesystem::directory_iterator(sources / folder))
+      if (file.is_regular_file() && !have_same_bytes(file.path(), installed / folder / file.path().filename())) return true;
+  return false;
 }
 
 }  // namespace
@@ -25,6 +47,22 @@ std::filesystem::path install_adapter(const std::string& name) {
 }
 
 bool is_adapter_installed(const std::string& name) { return std::filesystem::exists(adapters_directory() / name / "run"); }
+
+void provide_adapter(const std::string& name) {
+  if (!is_adapter_installed(name)) {
+    std::cerr << "Installing the " << name << " adapter.\n";
+    install_adapter(name);
+    return;
+  }
+  try {
+    if (!is_adapter_outdated(name)) return;
+    std::cerr << "Updating the " << name << " adapter.\n";
+    install_adapter(name);
+  } catch (const std::exception& error) {
+    std::cerr << "warning: " << error.what() << ". The earlier installation stays in use. Update it with `tally broker install "
+              << name << "`.\n";
+  }
+}
 
 bool can_provide_adapter(const std::string& name) {
   if (is_adapter_installed(name)) return true;

@@ -15,6 +15,10 @@ std::filesystem::path install_adapter(const std::string& name);
 
 bool is_adapter_installed(const std::string& name);
 
+// Installs the adapter if it is missing, or was built from other sources than this program's. A failed update only prints a
+// warning, because the earlier installation still works.
+void provide_adapter(const std::string& name);
+
 // Whether the adapter is installed, or this machine has the Node.js and npm to install it. If not, the cause and the remedy are
 // printed on standard error.
 bool can_provide_adapter(const std::string& name);

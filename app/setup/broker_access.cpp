@@ -77,10 +77,7 @@ void require_directory_owner(const std::filesystem::path& directory) {
 
 void prepare_broker_access(const BrokerConfig& config, const std::optional<std::filesystem::path>& keys) {
   const std::string adapter = setting_or_empty(config.settings, "adapter");
-  if (std::ranges::count(bundled_adapters, adapter) > 0 && !is_adapter_installed(adapter)) {
-    std::cerr << "Installing the " << adapter << " adapter.\n";
-    install_adapter(adapter);
-  }
+  if (std::ranges::count(bundled_adapters, adapter) > 0) provide_adapter(adapter);
   const std::set<std::string> names = key_file_names(config.settings);
   if (keys && names.size() > 1)
     throw CommandFailed(exit_usage, "--keys: the broker has several password files. Copy them to " + config.folder.string() +

@@ -94,6 +94,24 @@ class WithoutBroker(InitTest):
         terminal.expect("Products, separated by commas [DEMO]")
         self.assert_refused("--broker alpaca --data other", 1, "16.0.0 is too old")
 
+    def test_an_adapter_of_another_release_is_updated_if_possible(self):
+        for program in ("node", "npm"):
+            self.write(program, "#!/bin/sh\necho v99.0.0\n").chmod(0o755)
+        self.enterContext(mock.patch.dict(os.environ, PATH=f"{self.folder}:{os.environ['PATH']}",
+                                          TALLY_ADAPTERS=str(self.folder / "installed")))
+        self.tally("broker", "install", "alpaca")
+
+        def messages():  # it then stops, because there are no keys
+            return self.run_tally("init", "--yes", "--broker=alpaca", "--money=paper", "--product=SPY").stderr
+
+        source = self.folder / "installed/alpaca/alpaca/src/adapter.ts"
+        source.write_text("old")
+        self.assertIn("Updating the alpaca adapter", messages())
+        self.assertNotIn("Updating", messages())
+        source.write_text("old")
+        self.write("npm", "#!/bin/sh\nexit 1\n").chmod(0o755)
+        self.assertIn("The earlier installation stays in use", messages())
+
     def test_a_demo_account_is_flagged_at_every_start(self):
         for starts in (1, 2):
             node = self.start_node("data")
