@@ -35,20 +35,22 @@ std::optional<std::uint64_t> first_difference(const Place& place) {
 
 TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of the journal are the same") {
   const Stage stage;
-  std::uint64_t fills = 0, usual = 0;
+  std::uint64_t fills = 0, usual = 0, with_fractions = 0;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     CAPTURE(seed);
-    const World world(stage.place, seed);
+    World world(stage.place, seed);
     const Left by_entities = world.run(By::entities), left = world.run(By::fast_path);
     CHECK(difference(by_entities, left) == "");
     CHECK(difference(by_entities, world.run(By::fast_path_with_journal)) == "");
     CHECK(by_entities.fast_inputs == 0);
     fills += left.fills;
     usual += left.fast_inputs;
+    if (world.config().profile.equity_limits != EquityLimits{}) with_fractions += left.fast_inputs;
   }
   CAPTURE(fills, usual);
   CHECK(fills > 5'000);
   CHECK(usual > 5'000);
+  CHECK(with_fractions > 500);
 }
 
 TEST_CASE("Whoever waits for prices hears of the first that he waits for, however far ahead bars are known") {
