@@ -5,6 +5,7 @@
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally::netting {
 namespace {
@@ -26,9 +27,11 @@ void Returns::operator()(const BatchId& id, const RuleId& why, std::string reaso
   if (rows.empty()) return;
   std::uint64_t& last = id.kind == BatchKind::shared ? shared_ : withdrawals_;
   const Batch* batch = open_batch(state_, id);
-  if (batch && batch->rules >= 5 && still_to_reduce(*batch, why, rows))
+  if (batch && batch->rules >= 5 && still_to_reduce(*batch, why, rows)) {
+    if (batch->rules >= 8 && cause == OrderCause::unstated) cause = order_obstacle::cause_in(why.text());
     return out_(
-        IntentsReturned{id, given_back::order_unfilled, std::string(why.text()) + ": " + reason, std::move(rows), ++last});
+        IntentsReturned{id, given_back::order_unfilled, std::string(why.text()) + ": " + reason, std::move(rows), ++last, cause});
+  }
   out_(IntentsReturned{id, why, std::move(reason), std::move(rows), ++last, cause});
 }
 

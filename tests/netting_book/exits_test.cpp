@@ -171,3 +171,12 @@ TEST_CASE("An order that is rejected as too large is halved four times") {
     CHECK((book.reject(number++, OrderCause::order_too_large).at(0).find("ASK_AGAIN") == std::string::npos) == (sold == "2"));
   }
 }
+
+TEST_CASE("A withdrawal's sale in a closed market is returned with that cause") {
+  TwoHolders book;
+  InstrumentReported closed;
+  closed.trades = false;
+  book.give({closed, book.withdrawal("a", "-40", 2)});
+  const auto events = book.step({book.approved_now(book.batch(1, BatchKind::withdrawal))});
+  CHECK(std::get<IntentsReturned>(events.at(0).body).cause == OrderCause::market_closed);
+}
