@@ -12,7 +12,7 @@ const RuleId not_trading{"NOT_TRADING"};
 const RuleId lot_not_of_venue{"LOT_NOT_OF_VENUE"};
 
 constexpr std::int64_t order_cap_ns = 3'600 * ns_per_s;
-constexpr std::int64_t halved_parts_max = 16;
+constexpr std::int64_t halved_parts_max = 16;  // of an entry
 
 // The venue values an order at its own price, so a tenth of the maximum is left for a move since the mark.
 std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
@@ -62,7 +62,8 @@ Orderable orderable(const NettingBook::State& state, const Batch& batch, std::in
 
 void halve_order_cap(NettingBook::State& state, const Batch& rejected) {
   const std::int64_t half = rejected.ordered - rejected.ordered / 2;
-  const bool helps = half < rejected.ordered && half >= rejected.leaves() / halved_parts_max &&
+  const bool exits = std::ranges::any_of(rejected.members, [](const Member& member) { return member.wish.close != Quantity{}; });
+  const bool helps = half < rejected.ordered && (exits || half >= rejected.leaves() / halved_parts_max) &&
                      within_bounds(state, rejected, rejected.ordered / 2, rejected.rules).lots > 0;
   state.order_cap = helps ? quantity_of(half, rejected.lot) : Quantity{};
   state.order_cap_until = rejected.formed_at + order_cap_ns;

@@ -162,13 +162,16 @@ TEST_CASE("An order near the venue's maximum value is sent in equal parts") {
   }
 }
 
-TEST_CASE("An order that is rejected as too large is halved four times") {
-  TwoHolders book;
-  std::uint64_t number = 2;
-  for (const std::string sold : {"32", "16", "8", "4", "2", "32"}) {
-    book.give({book.wish("a", "-32", "0", number)});
-    CHECK(book.approve(number).at(0).ends_with("sell " + sold));
-    CHECK((book.reject(number++, OrderCause::order_too_large).at(0).find("ASK_AGAIN") == std::string::npos) == (sold == "2"));
+TEST_CASE("An entry that is rejected as too large is halved four times, and an exit down to one lot") {
+  for (const bool exits : {false, true}) {
+    TwoHolders book;
+    std::uint64_t number = 2;
+    for (int sold = 32, least = exits ? 1 : 2; sold >= least; sold /= 2) {
+      book.give({book.wish("a", exits ? "-32" : "0", exits ? "0" : "-32", number)});
+      CHECK(book.approve(number).at(0).ends_with("sell " + std::to_string(sold)));
+      CHECK((book.reject(number++, OrderCause::order_too_large).at(0).find("ASK_AGAIN") == std::string::npos) == (sold == least));
+    }
+    CHECK(book.state().order_cap == Quantity{});
   }
 }
 

@@ -111,14 +111,24 @@ class ExitSafety(ExternalTest):
         self.fill()
         self.assertEqual(self.broker.stocks["SPY"], 0)
 
+    def test_a_sale_by_hand_that_only_the_position_shows_is_not_repeated(self):
+        self.start_two_holders()
+        self.refusal = 400, {"error": "no"}
+        self.send("s", "flat")
+        self.await_event("order.rejected", "VENUE_REJECTED")
+        self.execute("web", "sell", "15", listed=False)
+        time.sleep(0.5)  # a retry may have been checked already
+        self.refusal = None
+        self.assertEqual(self.fill()["size"], "5")
+
     def test_if_the_fills_cannot_be_read_an_exit_waits_and_then_goes_with_an_alert(self):
         self.start_two_holders()
         self.kill(self.host)
         self.lists_fills = False
         self.start_host()
-        time.sleep(17)  # of the 30 s that an exit waits
         self.send("s", "flat")
         self.await_event("order.rejected", "latest trades")
+        time.sleep(20)  # of the 30 s that an exit waits
         self.assertEqual(self.fill()["size"], "20")
         self.await_event("system.alert", "EXIT_UNCHECKED")
 
