@@ -129,10 +129,12 @@ bool has_cause_ended(const NodeHealth& health, const AccountHealth& account, std
   return at_ns <= account.hosted.alerts_checked_through && std::ranges::any_of(ended_causes(health, account), covers);
 }
 
-bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::string_view subject) {
+bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::string_view subject, std::int64_t at_ns) {
   const CauseCheck* check = cause_check_of(rule);
   if (!check) return false;
-  const auto subjects = affected_subjects(*check, hosted, {}, hosted.alert_causes);
+  std::vector<AlertCause> causes = hosted.alert_causes;
+  std::erase_if(causes, [&](const AlertCause& cause) { return cause.since > at_ns; });
+  const auto subjects = affected_subjects(*check, hosted, {}, causes);
   return subjects && std::ranges::count(*subjects, subject) == 0;
 }
 

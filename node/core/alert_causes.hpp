@@ -21,8 +21,8 @@ std::vector<EndedCause> ended_causes(const NodeHealth& health, const AccountHeal
 bool has_cause_ended(const NodeHealth& health, const AccountHealth& account, std::string_view rule, std::string_view subject,
                      std::int64_t at_ns);
 
-// Whether a check exists for the rule, and does not find the cause of this alert.
-bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::string_view subject);
+// Whether a check exists for the rule, and does not find the cause of this alert, which was raised at `at_ns`.
+bool is_cause_absent(const HostedHealth& hosted, std::string_view rule, std::string_view subject, std::int64_t at_ns = INT64_MAX);
 // Whether the cause of this alert is listed as a problem or a task.
 bool is_cause_listed(const HostedHealth& hosted, std::string_view rule, std::string_view subject);
 

@@ -41,8 +41,9 @@ BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, 
 struct AlertCause {
   std::string rule{};
   std::string subject{};
+  std::int64_t since = 0;  // on the account's clock. An earlier alert had another cause
 };
-BOOST_DESCRIBE_STRUCT(AlertCause, (), (rule, subject))
+BOOST_DESCRIBE_STRUCT(AlertCause, (), (rule, subject, since))
 
 struct CatchUpHealth {
   std::string step{};  // orders, reconciliation, bars or strategies; empty once the account has caught up

@@ -51,11 +51,11 @@ void add_halts(const RiskState& risk, AccountCondition& condition) {
 }
 
 // Lists up to rows_per_code_max subjects of a rule, which then stand for all.
-std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol account) {
+std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol account, const TradeAttempts& attempts) {
   std::vector<AlertCause> causes;
   std::map<std::string_view, std::size_t> counts;
-  const auto add = [&](const char* rule, std::string_view subject) {
-    if (++counts[rule] <= rows_per_code_max) causes.push_back({rule, std::string(subject)});
+  const auto add = [&](const char* rule, std::string_view subject, Time since = {}) {
+    if (++counts[rule] <= rows_per_code_max) causes.push_back({rule, std::string(subject), since.ns});
   };
   RiskState risk = reading.state<RiskAuthority>(account);
   risk.violated.clear();  // it hides the violations that were reported today
@@ -67,9 +67,10 @@ std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol accou
     if (order.cancels > 0) add("CANCEL_WITHOUT_EFFECT", id.text());
   if (!reading.state<Reconciliation>(account).clean) add("RECONCILIATION_UNSETTLED", "");
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    if (unwanted(state) && abs(state.position) >= state.lot) add("FORCED_FLAT_UNFILLED", name.text());
-    if (state.withdrawal) add("REDUCTION_UNFILLED", name.text());
-    if (state.slot && state.slot->status == SlotStatus::exiting) add("GROUP_EXIT_UNFILLED", state.investor.text());
+    const Time since = attempts.of(SubscriptionId(name)).exit_since;
+    if (unwanted(state) && abs(state.position) >= state.lot) add("FORCED_FLAT_UNFILLED", name.text(), since);
+    if (state.withdrawal) add("REDUCTION_UNFILLED", name.text(), since);
+    if (state.slot && state.slot->status == SlotStatus::exiting) add("GROUP_EXIT_UNFILLED", state.investor.text(), since);
   });
   return causes;
 }
@@ -137,7 +138,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, market, now, condition);
-  condition.alert_causes = present_alert_causes(reading, account);
+  condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_entry_obstacle(reading, account, market, condition);
   return condition;
 }

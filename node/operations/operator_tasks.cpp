@@ -139,7 +139,7 @@ void add_alert_tasks(const AlertGroups& open, HostedHealth& health) {
     if (is_cause_listed(health, rule, subject)) continue;
     // A cause without a check may still be present.
     tasks.add({.code = rule,
-               .severity = is_cause_absent(health, rule, subject) ? "info" : "warning",
+               .severity = is_cause_absent(health, rule, subject, group.newest.at.ns) ? "info" : "warning",
                .text = "An earlier alert about " + subject + " is not acknowledged: " + first_and_last_line(group.newest.text),
                .subject = subject,
                .since = group.newest.at.ns,

@@ -223,6 +223,17 @@ TEST_CASE("An unacknowledged alert is a warning while its cause may be present a
   CHECK(tasks == "info BROKER_DISCONNECTED;info BROKER_DISCONNECTED;warning MARGIN_LOW;warning MARGIN_LOW;info PRODUCT_STUCK;");
 }
 
+TEST_CASE("A later exit does not revive the alert of an earlier one") {
+  AlertGroups open;
+  open.add({RuleId("FORCED_FLAT_UNFILLED"), Severity::critical, "ann", "", moment(1)}, 1);
+  for (const int day : {1, 2}) {
+    HostedHealth health;
+    health.alert_causes = {{"FORCED_FLAT_UNFILLED", "ann", moment(day).ns}};
+    add_alert_tasks(open, health);
+    CHECK(health.tasks.at(0).severity == (day == 1 ? "warning" : "info"));
+  }
+}
+
 TEST_CASE("The last listed task of a code counts the others") {
   AlertGroups open;
   for (int i = 0; i < 25; ++i) open.add({RuleId("FILL_UNKNOWN"), Severity::critical, std::to_string(i), "", moment(0)}, 1);
