@@ -60,7 +60,7 @@ void carry_coins(const ReconciliationState& state, ProductId product, ComparedPo
   if (abs(change).units() < unit || (drift && change == -drift->second.difference)) return;
   const bool is_rounding = abs(change).units() <= coin_rounding_units * carried.fees_in_kind && position.reported >= Quantity{};
   const bool was_a_fill = surplus >= Quantity{} && change < Quantity{} && -change <= carried.bought;
-  const bool is_reward = is_coin_reward(position, change) && !cash_fell;
+  const bool is_reward = change > Quantity{} && is_coin_reward(position, std::max(change, surplus)) && !cash_fell;
   if (is_rounding || (!position.moved && (was_a_fill || is_reward || surplus == Quantity{}))) carried.quantity = surplus;
   // A manual sale of everything includes the remainder.
   if (!position.moved && position.ours >= Quantity{})
