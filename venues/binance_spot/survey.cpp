@@ -185,7 +185,7 @@ void Session::answer_survey(bool complete, Time now) {
   std::vector<DeskOrder> unlisted;
   for (const DeskOrder& order : desk_.open_orders()) {
     const bool listed = std::ranges::count(report.open_orders, order.command.order, &ExecutionReported::order) > 0;
-    if (!listed && !order.restored) unlisted.push_back(order);  // a record that lacked the order has no reliable position
+    if (!listed) unlisted.push_back(order);
     if (!listed && (order.sent_elsewhere || now - order.command.commanded_at >= order_in_flight_ns))
       leave_in_doubt(report, order.command);
   }
