@@ -103,8 +103,9 @@ bool defer_entry(const State& state, const RuleId& rule, std::string_view reason
     const std::optional<Quantity> smaller = smaller_target(state, target);
     if (!smaller) return false;
     target = *smaller;
-    expires_at = std::max(expires_at, std::optional(moment.now + short_wait_ns));
   }
+  if (obstacle->code == order_obstacle::insufficient_funds || obstacle->code == quote_missing_code)
+    expires_at = std::max(expires_at, std::optional(moment.now + short_wait_ns));
   if (!expires_at) return false;
   if (moment.now >= *expires_at) {
     expire_entry(state, code, moment, out);
