@@ -36,19 +36,20 @@ std::vector<std::pair<Time, Message>> life_commands(const backtest::Config& conf
   add(1, DepositFunds{{}, guest, deposit});
   for (const AddSubscription& one : subscriptions) add(1, one);
   for (const AddGroup& one : groups) add(1, one);
+
+  add(3, DepositFunds{{}, guest, deposit});
+  for (const AddSubscription& one : subscriptions) add(3, AllotCapital{{}, guest, one.subscription, one.capital});
+  for (const AddGroup& one : groups) add(3, ChangeGroup{{}, one.group, guest, one.capital});
+
   const auto fees = [&](Ratio management) {
     SetFeeTerms set{{}, by, config.profile.fees};
     set.terms.push_back({FactKind::management_fee, management, manager, guest});
     set.terms.push_back({FactKind::performance_fee, Ratio::parse("0.2"), manager, guest});
     return set;
   };
-  add(1, fees(Ratio::parse("0.02")));
-
-  add(3, DepositFunds{{}, guest, deposit + deposit});  // half stays free, because accrued fees reduce what can be allotted
-  for (const AddSubscription& one : subscriptions) add(3, AllotCapital{{}, guest, one.subscription, one.capital});
-  for (const AddGroup& one : groups) add(3, ChangeGroup{{}, one.group, guest, one.capital});
-  add(5, ChargeFees{{}, by, guest});
-  add(5, fees({}));  // a backtest books the last fill at its bar's close, and would charge for one more day
+  add(3, fees(Ratio::parse("0.02")));  // only now, because accrued fees reduce what can be allotted
+  add(6, ChargeFees{{}, by, guest});
+  add(6, fees({}));  // a backtest books the last fill at its bar's close, and would charge for one more day
   add(7, CloseInvestor{{}, by, guest});
   return commands;
 }

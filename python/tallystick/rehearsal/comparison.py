@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import Iterator, NamedTuple
 
 from .broker import CENT, MockBroker
-from .clock import MINUTE
+from .clock import DAY, MINUTE
 from .invariants import DIRECTIONS
 from .plan import Json, plain
 from .record import AccountRecord, Signal, Trade
@@ -25,7 +25,7 @@ class Difference(NamedTuple):
     backtest: str
     live: str
     cause: str
-    unavoidable: bool  # a fault caused it. Otherwise it fails the run.
+    unavoidable: bool  # a fault or a known limit of the backtest caused it. Otherwise it fails the run.
 
 
 class Outage(NamedTuple):
@@ -53,6 +53,8 @@ class Comparison:
     def __init__(self, backtest: AccountRecord, live: AccountRecord, broker: MockBroker, outages: list[Outage]) -> None:
         self.backtest, self.live, self.broker, self.plan, self.outages = backtest, live, broker, broker.plan, outages
         self._diverged: set[str] = set()  # investors
+        self._rounding = sum((abs(fill.rounding) for fill in broker.fills), Decimal(0)) + sum(
+            CENT for posting in broker.postings if posting.amount)
         self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
         self._unexcused: set[str] = set()  # those of them with a difference that no fault caused
         self._other_capital: set[str] = set()  # investors whose capital a fault has changed
@@ -127,19 +129,30 @@ class Comparison:
         expected, actual = self.backtest.intents[wanted[-1].intent], self.live.intents[got[-1].intent]
         size, causes = abs(wanted_entry), []
         least = most = size  # a fixed cap follows neither the capital nor the price
-        if investor in self._other_capital:
-            ratio = Decimal(actual["virtual_capital"]) / Decimal(expected["virtual_capital"])
-            least, most = sorted((size, size * ratio))
-            causes.append(f"an earlier difference had changed the capital by {ratio - 1:+.2%}")
+        capital = Decimal(expected["virtual_capital"])
+        change = Decimal(actual["virtual_capital"]) - capital
+        if cause := self._capital_cause(investor, abs(change), got[-1].time):
+            least, most = sorted((size, size + size * change / capital))
+            causes.append(f"{cause} had changed the capital by {change:+.2f}")
         if any(trade.intent in self._sliced for trade in got):
             prices = Decimal(actual["price"]), Decimal(expected["price"])
             least *= min(prices) / max(prices)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
-        rounding = 2 * self.plan.products[product].lot + size / 1000
+        rounding = self.plan.products[product].lot * (2 if investor in self._other_capital else 1) + (most - least) / 10
         if not causes or not least - rounding <= abs(got_entry) <= most + rounding:
             return ""
         self._changed_by_fault(name)
         return "; ".join(causes)
+
+    def _capital_cause(self, investor: str, change: Decimal, time: int) -> str:
+        if investor in self._other_capital:
+            return "an earlier difference"
+        if 0 < change <= self._rounding:
+            return "the broker's rounding"
+        # Live, a day's fees may accrue before or after the signal of its close.
+        accrued = [Decimal(row["accrued"]) for at, body in self.backtest.events("FeesAssessed") if abs(at - time) <= 5 * DAY
+                   for row in body["rows"] if row["investor"] == investor]
+        return "the timing of a fee" if 0 < change <= max(accrued, default=0) else ""
 
     def _since_signal(self, name: str, time: int) -> tuple[int, int]:
         """From the signal or the command that a trade in this bar follows, until the bar's end."""
@@ -163,8 +176,7 @@ class Comparison:
 
     def _equity(self) -> Iterator[Difference]:
         """A backtest does not round to cents, so the two may differ by what the broker has rounded."""
-        rounding = sum(abs(fill.rounding) for fill in self.broker.fills) + sum(
-            CENT for posting in self.broker.postings if posting.amount)
+        rounding = self._rounding
         actual = self.live.equity()
         recipients = {terms["recipient"] for _, body in self.backtest.events("FeeTermsSet") for terms in body["terms"]}
         fee_rounding = 2 * CENT if recipients and rounding else Decimal(0)  # a fraction of a cent can tip a rounded fee

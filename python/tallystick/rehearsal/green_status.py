@@ -24,9 +24,12 @@ class PositionWatch:
         return min((since + TOLERATED_TIME for since in self._since.values() if since + TOLERATED_TIME > now), default=None)
 
     def check(self, seen: Observation) -> Iterator[Violation]:
+        if seen.alarms:  # a late entry gets the whole time again
+            self._since = {}
+            return
         self._since = {key: self._since.get(key, seen.time) for key in self._out_of_position(seen)}
         for (name, _), since in self._since.items():
-            if not seen.alarms and seen.time - since >= TOLERATED_TIME:
+            if seen.time - since >= TOLERATED_TIME:
                 self.days.add(seen.time // DAY)
                 yield Violation("green status", f"{name} is out of position in an open market",
                                 seen.mismatches.get(name, {}).get("reason", ""))

@@ -13,6 +13,7 @@ from .record import AccountRecord
 from .stack import Stack
 
 DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
+DELAYS = ["EXIT_OVERDUE", "ENTRY_DELAYED"]  # they last until the fill
 # The mock broker rejects no valid order for good, so a rejection is temporary too.
 TEMPORARY_OBSTACLES = {"NOT_RECONCILED", "MARK_MISSING", "MARK_STALE", "NOT_TRADING", "MARKET_CLOSED", "BROKER_UNAVAILABLE",
                        "RATE_LIMITED", "NOT_AT_VENUE", "ORDER_DENIED", "ORDER_REJECTED"}
@@ -51,13 +52,14 @@ class Observation:
             self.positions = stack.positions()
         self.has_drawdown_halt = any(row["code"] == "TRADING_HALTED" and "--reset-peak" in row["remedy"] for row in self.problems)
         awaits_bar = not stack.broker.plan.has_quotes and any(row["rule"] == "MARK_STALE" for row in self.mismatches.values())
+        delayed = [row["subject"].rpartition(" ")[2] for row in self.problems if row["code"] in DELAYS]
+        awaits_open = not any(stack.broker.markets[product].is_open(self.time) for product in delayed)
         # A strategy that lacks history is warming up in the backtest too, and the comparison judges a missed entry. The other
         # problems must not delay any other exit.
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
-                         *(["ENTRY_DELAYED"] if awaits_bar else []),
-                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "EXIT_OVERDUE", "ENTRY_DELAYED"]
-                           if stack.broker.unknown_order else [])}
+                         *(DELAYS if awaits_open else ["ENTRY_DELAYED"] if awaits_bar else []),
+                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", *DELAYS] if stack.broker.unknown_order else [])}
 
     @property
     def has_caught_up(self) -> bool:

@@ -51,10 +51,10 @@ class Market:
         return self.sessions[max(0, count - 2):count]
 
     def next_change(self, now: int) -> int | None:
-        """None if the market stays open."""
+        """None if the market never closes."""
         count = bisect_right(self._opens, now)
-        if count == len(self.sessions):
-            return None
+        if count == len(self.sessions):  # the data does not show the end of the last session
+            return self.sessions[-1].closes + DAY if count > 1 else None
         return self.sessions[count - 1].closes if self.is_open(now) else self._opens[count]
 
     def latest_bar(self, now: int) -> Bar | None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 import shlex
 from bisect import bisect_right
 from decimal import Decimal
@@ -45,6 +44,14 @@ class Operator:
     def is_busy(self) -> bool:
         return any(name not in self._treated or self._treated[name][1] for name in self._noticed)
 
+    @property
+    def remedies(self) -> int:
+        return sum(len(call.problems) for call in self.calls)
+
+    def forget(self) -> None:
+        """A new fault may undo a remedy."""
+        self._noticed, self._treated = {}, {}
+
     def attend(self, seen: Observation, fault: str) -> Iterator[Violation]:
         """`fault` names the one that may have caused the problems."""
         names = [name_of(alarm) for alarm in seen.alarms]
@@ -68,7 +75,8 @@ class Operator:
             commands = self._commands_for(printed[name], seen) if name in printed else []
             self._treated[name] = seen.time, self._run(name, commands, cause) if commands else ""
             if commands:
-                return  # one remedy may end several problems
+                self._noticed = dict.fromkeys(names, seen.time)  # one remedy may end several problems
+                return
 
     def _note(self, problem: str, cause: str) -> None:
         now = self.broker.clock.now()
@@ -78,8 +86,8 @@ class Operator:
 
     def _resolve_orders_in_doubt(self, seen: Observation, fault: str) -> None:
         """This remedy has a condition: the operator must first see at the broker that the order does not exist."""
-        orders = {order for alarm in seen.alarms for order in re.findall(r"`tally broker resolve (\w+)", alarm["remedy"])
-                  if self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME}
+        orders = {alarm["subject"] for alarm in seen.problems if alarm["code"] == "ORDER_IN_DOUBT" and (
+            self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME)}
         orders -= {order.client_id for order in self.broker.orders}
         if orders and not self.stack.as_service:
             self.stack.stop_broker_process()

@@ -8,7 +8,7 @@ from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
 from random import Random
-from typing import Callable
+from typing import Callable, Iterator
 
 from .adapter import Adapter
 from .broker import MockBroker
@@ -27,6 +27,7 @@ from .stack import Stack
 BAR_DELAYS = (200 * MILLISECOND, 2 * SECOND)
 # After an event the clock advances by these steps, until the account is at rest.
 TICKS = [int(seconds * SECOND) for seconds in [1.2] * 6 + [3] * 4 + [6] * 6 + [15] * 4 + [60] * 10]
+RESTARTS_MAX = 200
 REACTION_TIME = 40 * SECOND  # a violation counts if it lasts this long
 FAULT_FREE_STEPS = 4  # at the end, so that the account can catch up
 
@@ -144,6 +145,7 @@ class Run:
 
     def _inject(self, fault: Fault) -> None:
         self._armed = self._recovered_by = None
+        self._operator.forget()
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))
         self._continue(fault.inject(self.stack, self.random), fault.until)
 
@@ -165,11 +167,24 @@ class Run:
             self._inject(self._armed)
             self.stack.settle()
 
+    def _ticks(self) -> Iterator[int]:
+        """They start again after a fill or a remedy, because the next step follows at once."""
+        def progress() -> tuple[int, int]:
+            return len(self.broker.fills), self._operator.remedies
+        for _ in range(RESTARTS_MAX):
+            before = progress()
+            for tick in TICKS:
+                yield tick
+                if progress() != before:
+                    break
+            else:
+                return
+
     def _watch(self) -> None:
         """Lets time pass in small steps until the account is at rest, or the next event is due."""
         self._settle()
         first_seen: dict[Violation, int] = {}
-        for tick in TICKS:
+        for tick in self._ticks():
             if not self.stack.node.running or (self._agenda and self.now() + tick >= self._agenda[0][0]):
                 return
             journal_end = self.stack.journal_end()
