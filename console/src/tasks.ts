@@ -32,7 +32,8 @@ const remedies: Record<string, string> = {
   ENTRIES_DENIED: 'Review the limits and budgets.',
   ACTOR_STOPPED: 'Resume the stopped actors.',
   ORDER_IN_DOUBT: 'If this lasts, make sure at the broker that the order cannot fill, and resolve it on the overview.',
-  PRODUCT_STUCK: 'Check its orders and alerts. If you must exit now, trade at the broker and then assign that trade.',
+  PRODUCT_STUCK:
+    'Check its orders and alerts. Exit at the broker only while it refuses the node’s orders, and never while one is open or in doubt.',
   EXIT_HELD: 'If that trade was the exit, assign it to the subscriptions that wait.',
   ENTRY_MISSED: 'Enter late, or accept the missed entry.',
   STRATEGY_PAUSED: 'Fix the cause, or close the strategy’s positions.',
@@ -79,8 +80,7 @@ export function has_ended(
 /** A problem that this page does not know counts as an obstacle. */
 const allows_trading = ({ code, severity }: StatusProblem): boolean =>
   severity !== 'critical' &&
-  (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'ENTRY_MISSED', 'KEY_EXPIRING', 'PRICE_UNCONFIRMED'].includes(code) ||
-    code.startsWith('CONFIG_'));
+  (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'ENTRY_MISSED', 'KEY_EXPIRING'].includes(code) || code.startsWith('CONFIG_'));
 
 export const not_reconciled = 'New positions are blocked until the account is reconciled with the broker';
 

@@ -12,8 +12,8 @@ struct ProblemRemedy {
 };
 
 constexpr std::string_view exit_by_hand =
-    "See `tally order list`. If you must exit now, cancel any open order at the broker and trade there. The status then shows "
-    "how to assign that trade.";
+    "See `tally order list`. The node keeps retrying, also after a cancel. Exit at the broker only while it refuses the node's "
+    "orders or tallyd is stopped, and never while an order is open or in doubt. The status then shows how to assign that trade.";
 
 constexpr ProblemRemedy problem_remedies[] = {
     {"NODE_LOST", "Start tallyd there. If the machine is gone, run `tally cluster remove {}` and invite another one."},
@@ -106,7 +106,8 @@ std::vector<std::string> remedy_commands(std::string_view remedy) {
   std::vector<std::string> commands;
   for (const auto& [at, length] : quoted_commands(remedy)) {
     const std::string_view command = remedy.substr(at, length);
-    if (command.ends_with("--help") || command.find(" INVESTOR ") != std::string_view::npos) continue;
+    const auto has = [&](std::string_view word) { return command.find(word) != std::string_view::npos; };
+    if (command.ends_with("--help") || has(" INVESTOR ") || has(" SUBSCRIPTION ") || has(" PRICE ")) continue;
     if (std::ranges::any_of(decisive_commands, [&](std::string_view start) { return command.starts_with(start); }))
       commands.emplace_back(command);
   }

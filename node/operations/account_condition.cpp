@@ -137,7 +137,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   condition.tasks = account_tasks(reading, account, mismatches);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);
-  add_drift_problems(reading, account, market, now, condition);
+  add_drift_problems(reading, account, now, condition);
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_entry_obstacle(reading, account, market, condition);
   return condition;

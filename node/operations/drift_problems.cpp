@@ -9,27 +9,32 @@
 namespace tally {
 namespace {
 
-// Empty if only the operator can tell.
-std::string drift_remedy_owners(ShardReading& reading, ProductId product) {
+// A placeholder if only the operator can tell for whom the trade was made.
+std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   std::vector<Symbol> followers;
+  std::set<SignalSourceId> holding_sources;
   Quantity net;
+  bool one_is_flat = false;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
-    if (state.product != product) return;
+    const bool holds = state.position != Quantity{} && abs(state.position) >= state.lot;
+    if (state.product != drift.product || (!holds && !state.terms.active)) return;
     followers.push_back(name);
-    if (abs(state.position) >= state.lot) net += state.position;
+    one_is_flat = one_is_flat || !holds;
+    if (!holds) return;
+    net += state.position;
+    holding_sources.insert(state.source);
   });
   if (followers.size() == 1) return "--assign " + std::string(followers.front().text());
-  return net == Quantity{} ? "" : "--pro-rata";
+  const bool is_for_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !one_is_flat);
+  return is_for_holders || drift.difference == -net ? "--pro-rata" : "--assign SUBSCRIPTION";
 }
 
-std::string drift_remedy(std::uint64_t number, const OpenDrift& drift, const std::string& owners, Price price) {
-  if (owners.empty() || price == Price{})
-    return "Reverse the trade at the broker and run `tally reconcile`, or assign it as `tally drift resolve --help` describes.";
-  const bool is_trade = drift.origin && drift.origin->cash;
-  return fmt::format(
-      "{} `tally drift resolve {} {} --price={} --reason 'traded at the broker'`.",
-      is_trade ? "To assign the trade, run" : "If it is a split, book that. To assign it at the last price instead, run", number,
-      owners, price.text());
+// Without a reported trade, the difference may be a split, so no price is suggested.
+std::string drift_remedy(std::uint64_t number, const std::string& owners, const NettingBook::State& book) {
+  return fmt::format("{} `tally drift resolve {} {} --price {} --reason 'traded at the broker'`.",
+                     book.drift_cash ? "Reverse the trade at the broker, or assign it with"
+                                     : "If it is a split, book that. If it is a trade, assign it with",
+                     number, owners, book.drift_cash ? netting::price_of_drift(book).text() : "PRICE");
 }
 
 // If the trade exceeds the exits, the other holders bear the rest pro rata. Without any, the last exit bears it.
@@ -59,15 +64,13 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
 
 }  // namespace
 
-void add_drift_problems(ShardReading& reading, Symbol account, const MarketView& market, Time now, AccountCondition& condition) {
+void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition) {
   const ReconciliationState& books = reading.state<Reconciliation>(account);
   for (const auto& [number, drift] : books.drifts) {
     if (drift.kind != DriftKind::position) continue;
     const std::string name(drift.product.text());
     const NettingBook::State& book = reading.state<NettingBook>(drift.product.symbol());
-    const auto mark = book.drift_cash ? std::nullopt : market.mark(drift.product);
-    std::string remedy = drift_remedy(number, drift, drift_remedy_owners(reading, drift.product),
-                                      mark ? mark->price : netting::price_of_drift(book));
+    std::string remedy = drift_remedy(number, drift_remedy_owners(reading, drift), book);
     if (!netting::held_exits(book, now).empty()) {
       remedy = held_exit_remedy(reading, book, drift, now);
       condition.problems.push_back({"EXIT_HELD", "critical",

@@ -6,6 +6,6 @@
 namespace tally {
 
 // Removes the held exits from `condition`'s failed ones, so that no remedy advises a second sale by hand.
-void add_drift_problems(ShardReading& reading, Symbol account, const MarketView& market, Time now, AccountCondition& condition);
+void add_drift_problems(ShardReading& reading, Symbol account, Time now, AccountCondition& condition);
 
 }  // namespace tally

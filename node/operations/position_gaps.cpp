@@ -51,9 +51,12 @@ std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
                                     : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
   const std::string_view rule = row.rule.text();
   const bool by_halt = rule == "DRAWDOWN_EXCEEDED" || rule == "DAILY_LOSS_EXCEEDED";
-  if (rule.ends_with("_EXCEEDED") && !by_halt)
+  const bool by_terms =
+      rule.ends_with("_BELOW_MINIMUM") || rule == "STOP_REQUIRED" || rule == "SIZE_OUT_OF_RANGE" || rule == "BUDGET_MISSING";
+  if (by_terms || (rule.ends_with("_EXCEEDED") && !by_halt))
     return fmt::format(
-        "To accept this, run `tally subscription accept {0}`. Or raise the limit, and run `tally subscription enter {0}`.", whom);
+        "To accept this, run `tally subscription accept {0}`. Or remove the cause, and run `tally subscription enter {0}`.",
+        whom);
   return fmt::format("To enter now, run `tally subscription enter {0}`. To accept this, run `tally subscription accept {0}`.",
                      whom);
 }
