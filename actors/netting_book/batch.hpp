@@ -29,11 +29,12 @@ struct Member {
   bool report_end = false;     // its subscription is told when it is over, even if it was filled completely
   Time expires_at{};           // of its entry, while it waits for a batch; ns 0: never
   std::uint64_t age = 0;       // the number of its exit in the book, which a retry keeps
+  bool outdated = false;       // it has waited behind a stalled order, so its entry needs a new quote
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
-BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age))
+BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age, outdated))
 
 // The totals of an order's fills so far, or one member's part of them.
 struct FilledCost {

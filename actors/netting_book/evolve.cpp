@@ -200,6 +200,7 @@ void NettingBook::evolve(State& state, const IntentCreated& created) {
   member.wish = {created.intent, created.investor, created.source, created.close, created.open};
   member.entry = entry;
   member.report_end = created.report_end;
+  if (const Batch* ahead = shared_batch(state)) member.outdated = ahead->stalled;
   netting::record_exit_age(state, member);
   if (created.expires_at != Time{})
     member.expires_at = created.expires_at + (state.netting_window_ms * ns_per_ms + batch_forming_ns_max);
@@ -258,6 +259,8 @@ void NettingBook::evolve(State& state, const OrderStalled& stalled) {
   Batch* batch = find_open(state, stalled.batch);
   if (!batch) return;
   batch->stalled = true;
+  if (batch->id.kind == BatchKind::shared)
+    for (Member& member : state.shared.waiting) member.outdated = true;
   batch->in_doubt = stalled.in_doubt;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/conversion.hpp"
 #include "actors/netting_book/departure.hpp"
@@ -150,7 +151,7 @@ std::vector<Member> take_waiting(const State& state, BatchKind kind, const Momen
       below.push_back({member.wish.intent, member.wanted()});
   };
   for (const Member& member : lane_of(state, kind).waiting) {
-    if ((!waited(moment) && !has_expired(member, moment)) || member.wish.open == Quantity{}) {
+    if ((!waited(moment) && !has_expired(member, moment) && !member.outdated) || member.wish.open == Quantity{}) {
       take(member);
     } else if (member.wish.close != Quantity{}) {  // what it opens is given back in this decision
       Member closing = member;
@@ -172,8 +173,19 @@ std::uint64_t form_withdrawals(const State& state, const Moment& moment, Returns
   return number;
 }
 
-// The oldest exit decides the side. A reversal's entry goes with its exit.
+// take_waiting() omits these entries, so they must be returned before it is called.
+void give_back_outdated(const State& state, bool only_reversals, const Moment& moment, Returns& back) {
+  auto rows = waiting_openings(state.shared, [&](const Member& member) {
+    return member.outdated && !waited(moment) && !has_expired(member, moment) &&
+           (!only_reversals || member.wish.close != Quantity{});
+  });
+  if (rows.empty()) return;
+  back(no_batch(moment, BatchKind::shared), RuleId(quote_missing_code), "the entry waited behind a stalled order", std::move(rows));
+}
+
+// The oldest exit decides the side.
 void form_bypass(const State& state, std::uint64_t number, const Moment& moment, Returns& back, Output& out) {
+  give_back_outdated(state, true, moment, back);
   std::vector<Member> exits = take_waiting(state, BatchKind::shared, moment, back);
   std::erase_if(exits, [](const Member& member) { return member.wish.close == Quantity{}; });
   if (exits.empty()) return;
@@ -183,6 +195,7 @@ void form_bypass(const State& state, std::uint64_t number, const Moment& moment,
 }
 
 void form_shared(const State& state, const Moment& moment, Returns& back, Output& out) {
+  give_back_outdated(state, false, moment, back);
   std::vector<Member> members = take_waiting(state, BatchKind::shared, moment, back);
   const BatchId id{ProductId(moment.self), BatchKind::shared, state.shared.formed + 1};
   if (!members.empty()) form(state, id, std::move(members), moment, out);

@@ -137,7 +137,16 @@ TEST_CASE("Exits bypass a stalled order one side at a time, and entries wait") {
   CHECK(book.approve(1, BatchKind::withdrawal) == Lines{"ordered P#w1 sell 40"});
   CHECK(book.give({book.fill(book.batch(1, BatchKind::withdrawal), Side::sell, "40")}) ==
         Lines{"split P#w1 -40 b=-40", "formed P#w2 c#1:10/0"});
-  CHECK(book.give({book.fill(2, Side::sell, "40")}) == Lines{"split P#2 -40 a=-40", "formed P#3 d#1:0/5"});
+  CHECK(book.give({book.fill(2, Side::sell, "40")}) == Lines{"split P#2 -40 a=-40", "returned P#0 QUOTE_MISSING d#1=5"});
+}
+
+TEST_CASE("Only the exit of a reversal bypasses a stalled order") {
+  TwoHolders book;
+  book.exit("a");
+  book.approve(2);
+  book.stall();
+  CHECK(book.give({book.wish("b", "-40", "-30", 2)}) == Lines{"returned P#0 QUOTE_MISSING b#2=-30", "formed P#w1 b#2:-40/0"});
+  CHECK(book.approve(1, BatchKind::withdrawal) == Lines{"ordered P#w1 sell 40"});
 }
 
 TEST_CASE("An entry that expires in doubt is cancelled, and a later fill still goes to its owner") {
