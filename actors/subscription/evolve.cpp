@@ -24,6 +24,7 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
   if (side == side_before) return;
   state.stop_loss_ratio = side == 0 ? std::nullopt : stop_loss_ratio;
   state.stop_alerted = false;
+  state.size_before_exit = {};
   if (side == 0) state.converts_back = state.auto_convert;
   if (side != 0 && state.heard && side == state.heard->direction.value) state.stage = Subscription::Stage::none;
 }
@@ -48,8 +49,16 @@ void take_back_drift(State& state, const DriftResolved& drift) {
   wishes::note_position(state, before, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
 }
 
+// The rest of an exit that the source has taken back counts as a partial entry.
+void want_exited_part(State& state) {
+  if (state.size_before_exit != Quantity{} && !unwanted(state)) state.entry_size = state.size_before_exit;
+}
+
 void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_ratio) {
   const int before = sign(held(state));
+  const bool superseded = state.intent && state.intent->newer_signal && state.intent->reason != IntentReason::withdrawal;
+  const bool exits = sign(fill.quantity) == -before && (unwanted(state) || (superseded && wishes::works(state)));
+  state.size_before_exit = exits ? std::max(state.size_before_exit, abs(state.position)) : Quantity{};
   state.position += fill.quantity;
   state.realized += take(state.lots, fill);
   state.multiplier = fill.multiplier;
@@ -59,6 +68,7 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
       sign(fill.quantity) != wanted || (sign(state.position) == wanted && abs(state.position) >= state.entry_size))
     state.entry_size = {};
   wishes::note_position(state, before, stop_loss_ratio);
+  want_exited_part(state);
   if (state.pending && sign(held(state)) == state.heard->direction.value && abs(state.position) >= abs(state.pending->target))
     state.pending.reset();  // a late fill completed it
 }
@@ -200,6 +210,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   state.failures.clear();
   state.heard = Heard{signal.key,         signal.direction, signal.stop_loss_ratio, signal.mark,
                       signal.mark_source, signal.mark_at,   signal.received_at};
+  if (!keeps_entry) want_exited_part(state);
   state.heard->while_inactive = !state.terms.active;
   state.heard->expires_at = expires_at;
   state.heard->has_window = signal.window.has_value();

@@ -183,6 +183,7 @@ void note_released_entry(State& state, const IntentReleased& released) {
 void convert_waiting_entry(State& state, const PositionsConverted& split) {
   const auto convert = [&](Quantity& size) { size = Quantity::from_units(size.units() * split.new_shares / split.old_shares); };
   convert(state.entry_size);
+  convert(state.size_before_exit);
   if (state.heard) {
     convert(state.heard->uncapped_size);
     convert(state.heard->funded_size);

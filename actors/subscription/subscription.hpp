@@ -180,6 +180,7 @@ struct Subscription {
     // and after the position was reduced.
     Quantity entry_size{};
     bool entry_accepted = false;  // an operator has accepted that it is missing or partial
+    Quantity size_before_exit{};  // unsigned, while an exit is filled in part. It is wanted again if the source turns back
   };
 
   // The part of the state that cash_cap.cpp reads.
@@ -335,7 +336,8 @@ BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, m
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
-                      (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted))
+                      (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted,
+                       size_before_exit))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
 // The macro takes no more fields than these.
 BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints),
