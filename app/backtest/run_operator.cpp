@@ -48,7 +48,8 @@ void Run::resume(Time now) {
   std::vector<SubscriptionId> missed;
   for (const auto& subscriber : risk().subscribers)
     if (const auto& entry = account.state<Subscription>(subscriber.first.text()).missed)
-      if (entry->rule == drawdown || entry->rule == daily_loss || entry->rule == RuleId("TRADING_HALTED"))
+      if (entry->rule == drawdown || entry->rule == daily_loss || entry->rule == RuleId("TRADING_HALTED") ||
+          entry->rule == RuleId("OPENINGS_STOPPED"))
         missed.push_back(subscriber.first);
   for (const SubscriptionId subscription : missed) engine_.pair().submit(EnterLate{key(), by, subscription}, now, "backtest");
 }
