@@ -24,8 +24,10 @@ bool have_same_bytes(const std::filesystem::path& first, const std::filesystem::
   return std::equal(Bytes(one), Bytes(), Bytes(other), Bytes());
 }
 
+}  // namespace
+
 // An installation keeps its sources. One without them is the user's own, and is never replaced.
-bool is_adapter_outdated(const std::string& name) {
+bool is_adapter_outdated(const std::string& name) try {
   const std::filesystem::path installed = adapters_directory() / name;
   if (!std::filesystem::exists(installed / name / "package.json")) return false;
   const std::filesystem::path sources = adapter_install_script().parent_path();
@@ -33,9 +35,9 @@ bool is_adapter_outdated(const std::string& name) {
     for (const auto& file : std::filesystem::directory_iterator(sources / folder))
       if (file.is_regular_file() && !have_same_bytes(file.path(), installed / folder / file.path().filename())) return true;
   return false;
+} catch (const std::exception&) {  // this program has no sources for it
+  return false;
 }
-
-}  // namespace
 
 std::filesystem::path install_adapter(const std::string& name) {
   ChildOptions options;

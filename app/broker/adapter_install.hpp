@@ -15,7 +15,10 @@ std::filesystem::path install_adapter(const std::string& name);
 
 bool is_adapter_installed(const std::string& name);
 
-// Installs the adapter if it is missing, or was built from other sources than this program's. A failed update only prints a
+// Whether the installed adapter was built from other sources than this program's. False if that cannot be told.
+bool is_adapter_outdated(const std::string& name);
+
+// Installs the adapter if it is missing or outdated. A failed update only prints a
 // warning, because the earlier installation still works.
 void provide_adapter(const std::string& name);
 
