@@ -8,6 +8,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/broker/record_amendment.hpp"
 #include "app/commands/broker_service_commands.hpp"
@@ -71,6 +72,14 @@ void tell_dry_run(const CommandLine& line, const OrderCommanded& order, const st
   std::cout.flush();
 }
 
+std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) {
+  YamlSection settings = config.settings;
+  if (config.broker != "external" || !settings.has("adapter")) return std::nullopt;
+  const auto name = settings.value<std::string>("adapter");
+  if (!is_adapter_outdated(name)) return std::nullopt;
+  return "the " + name + " adapter is from another release. Run `tally broker install " + name + "`, and restart the account";
+}
+
 void run_broker(const CommandLine& line, const std::string& broker, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);
@@ -81,6 +90,7 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
     throw CommandFailed(exit_usage, "--by and --reason record who approved live trading. Use them together with --live.");
   std::signal(SIGPIPE, SIG_IGN);  // its log may go through a pipe whose reader ends
   spdlog::set_level(spdlog::level::info);
+  if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
   const StopSignal stop;
   BrokerProcess::Options options{asked.listen, asked.live, asked.by, asked.reason, {}};
   options.would_send = [&](const OrderCommanded& order, const std::string& words) { tell_dry_run(line, order, words); };
@@ -137,6 +147,8 @@ void check_broker(CommandLine line, const BrokerOptions& asked) {
         profile_to_check({line.where.data.value_or(".")}, line.where.profile, std::string(config.account.text()));
     for (BrokerCheck& one : warm_up_checks(config, profile.strategies)) checks.push_back(std::move(one));
   }
+  if (const auto warning = outdated_adapter_warning(config))
+    checks.push_back({"adapter version", BrokerCheck::Verdict::warning, *warning});
   static constexpr const char* words[] = {"good", "warning", "MISSING"};
   Table table({{"CHECK"}, {"RESULT"}, {"DETAILS"}});
   json::array rows;
