@@ -50,6 +50,14 @@ std::filesystem::path install_adapter(const std::string& name) {
 
 bool is_adapter_installed(const std::string& name) { return std::filesystem::exists(adapters_directory() / name / "run"); }
 
+std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) {
+  YamlSection settings = config.settings;
+  if (config.broker != "external" || !settings.has("adapter")) return std::nullopt;
+  const auto name = settings.value<std::string>("adapter");
+  if (!is_adapter_outdated(name)) return std::nullopt;
+  return "the " + name + " adapter is from another release. Run `tally broker install " + name + "`, and restart the account";
+}
+
 void provide_adapter(const std::string& name) {
   if (!is_adapter_installed(name)) {
     std::cerr << "Installing the " << name << " adapter.\n";

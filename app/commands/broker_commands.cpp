@@ -72,14 +72,6 @@ void tell_dry_run(const CommandLine& line, const OrderCommanded& order, const st
   std::cout.flush();
 }
 
-std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) {
-  YamlSection settings = config.settings;
-  if (config.broker != "external" || !settings.has("adapter")) return std::nullopt;
-  const auto name = settings.value<std::string>("adapter");
-  if (!is_adapter_outdated(name)) return std::nullopt;
-  return "the " + name + " adapter is from another release. Run `tally broker install " + name + "`, and restart the account";
-}
-
 void run_broker(const CommandLine& line, const std::string& broker, const BrokerOptions& asked) {
   const BrokerConfig config = configuration(asked);
   const DataDirectory data = broker_directory(line, config.data_directory);

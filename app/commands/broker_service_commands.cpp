@@ -7,6 +7,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/service/broker_setup.hpp"
@@ -49,6 +50,7 @@ void serve_broker(const CommandLine& line, const BrokerServiceOptions& given) {
   options.by = is_paper ? "tallyd" : given.by;
   options.reason = is_paper ? "a paper account needs no approval" : "approved in the account's journal";
   const StopSignal stop;
+  if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
   const BrokerProcess process({config.data_directory}, config, std::move(adapter), options);
   spdlog::info("listening on {}. {}", process.address(), options.live ? "Orders are sent" : "Dry run: no orders are sent");
   while (!stop.asked()) ::poll(nullptr, 0, 100);
