@@ -178,6 +178,41 @@ TEST_CASE("An operator completes a partial entry, in a group too") {
   }
 }
 
+TEST_CASE("The rest of an exit is a partial entry if the source turns back") {
+  for (const bool turns_before_fill : {false, true}) {
+    QuotedAccount account;
+    account.signal("A", 1);
+    account.unfilled = {"A"};
+    account.signal("A", 0);
+    if (turns_before_fill) account.signal("A", 1);
+    account.fill(account.rig.last<OrderCommanded>().order, Quantity::whole(90));
+    account.set_open("A", false);
+    account.end_order(ExecutionType::canceled, "the session has ended");
+    account.signal("A", 1);
+    CHECK(is_partial_entry(account.of("A")));
+    account.unfilled.clear();
+    account.set_open("A", true);
+    CHECK(account.enter("A").empty());
+    CHECK(account.position("A") == "100");
+  }
+}
+
+TEST_CASE("An entry that has waited behind a stalled order is capped at a new quote") {
+  QuotedAccount account;
+  account.add_bob("other");
+  account.unfilled = {"A"};
+  account.quote(QuoteStatus::current, "100");
+  account.submit(SendSignal{account.key(), SignalSourceId("other"), ProductId("A"), {1}, {}});
+  account.signal("A", 1);
+  const OrderCommanded ahead = account.rig.last<OrderCommanded>();
+  account.submit(OrderStalled{ahead.order, ahead.batch, false});
+  account.quote(QuoteStatus::current, "110");
+  account.unfilled.clear();
+  account.settle();
+  account.wait_seconds(1);
+  CHECK(account.position("A") == "90");
+}
+
 TEST_CASE("An operator can accept a missed entry, but not an open order or a missed exit") {
   QuotedAccount account;
   SECTION("a member then returns the unused cash to its group") {
