@@ -370,6 +370,18 @@ TEST_CASE("Bad input is denied and books nothing") {
   CHECK(a.alerts("FACT_NOT_BOOKED") == 1);
 }
 
+TEST_CASE("A remainder that no investor can take becomes a drift, with an alert") {
+  FactAccount a;
+  const bool has_owner = GENERATE(false, true);
+  if (has_owner) a.hold({{"ann", "1"}});
+  ReconciliationCompleted completed{1, true, 0};
+  completed.remainders.push_back({{}, {}, money("0.05"), std::nullopt});
+  a.submit(completed);
+  CHECK(a.alerts("REWARD_BOOKED") == (has_owner ? 1 : 0));
+  CHECK(a.alerts("FACT_NOT_BOOKED") == (has_owner ? 0 : 1));
+  if (!has_owner) CHECK(a.cash_drift() == money("0.05"));
+}
+
 TEST_CASE("The register of facts is bounded, and a fact that has left it is still not booked twice") {
   FactAccount a;
   a.hold({{"ann", "1"}});

@@ -136,7 +136,9 @@ TEST_CASE("An order that the lists lack ends only after the grace time, and only
     bad.lists_lag = true;
   });
   const auto hidden = rig->sell("0.01");
-  rig->pass(130'000);
+  rig->pass(20'000);
+  CHECK(rig->ask().positions.at(0).quantity == Quantity::whole(2));  // the order in doubt explains the difference
+  rig->pass(110'000);
   CHECK(rig->desk().end_of(hidden).empty());
   CHECK(rig->desk().noted("ORDER_UNANSWERED") == 1);
   rig->venue.misbehave([](Misbehaviour& bad) { bad.lists_lag = false; });
@@ -149,6 +151,62 @@ TEST_CASE("A balance that cannot be read makes the account's state incomplete, a
   rig->venue.misbehave([](Misbehaviour& bad) { bad.garbles_balances = true; });
   CHECK_FALSE(rig->ask().complete);
   CHECK(rig->desk().noted("VENUE_UNREADABLE") == 1);
+}
+
+TEST_CASE("After a gap in the events, an exit waits until the account knows the trades, but not for ever") {
+  const auto rig = test::virtual_rig();
+  rig->desk().fixes_placements = true;
+  const auto exit = [&](const char* id, Time decided_at) {
+    OrderCommanded order = test::order_of(id, Side::sell, "0.01");
+    order.commanded_at = decided_at;
+    return rig->place(order);
+  };
+  rig->agree();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = true; });
+  rig->venue.end_connections(false);
+  REQUIRE(rig->until([&] { return !rig->desk().is_connected(); }));
+  rig->venue.trade_by_hand(Side::sell, "0.01");
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = false; });
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const Time reconnected = rig->desk().now();
+  CHECK(rig->desk().end_text_of(exit("TEARLY", reconnected)).starts_with("BROKER_UNAVAILABLE"));
+  const bool reconciles = GENERATE(true, false);
+  if (reconciles) rig->agree();
+  rig->ends(exit("TOUTDATED", reconnected), "rejected");
+  rig->pass(reconciles ? 1'000 : 30'000);
+  rig->ends(exit("TLATE", rig->desk().now()), "filled");
+  CHECK(rig->desk().noted("EXIT_UNCHECKED") == (reconciles ? 0 : 1));
+}
+
+TEST_CASE("An inexact reading of the venue's clock does not extend an order's deadline") {
+  const auto rig = test::virtual_rig();
+  const std::int64_t late_by_ms = GENERATE(-50, 50);
+  rig->venue.misbehave([&](Misbehaviour& bad) {
+    bad.time_request_ms = 200;  // so the clock seems to be 100 ms ahead
+    bad.late_orders = 1;
+    bad.late_by_ms = late_by_ms;
+    bad.checks_late_orders = true;
+  });
+  rig->restart();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  rig->ends(rig->sell("0.01"), late_by_ms < 0 ? "filled" : "rejected");
+}
+
+TEST_CASE("A maximum notional is reported only if it applies to market orders") {
+  const auto rig = test::virtual_rig();
+  const bool applies = GENERATE(false, true);
+  rig->venue.misbehave([&](Misbehaviour& bad) { bad.caps_market_notional = applies; });
+  rig->restart();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  CHECK(rig->desk().instrument()->notional_max == Money::whole(applies ? 9'000'000 : 0));
+}
+
+TEST_CASE("The coins of a delisted symbol are still held after a restart") {
+  const auto rig = test::virtual_rig();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.delisted = true; });
+  rig->restart();
+  rig->agree();
+  CHECK_FALSE(rig->desk().instrument()->trades);
 }
 
 TEST_CASE("The adapter reports the account's fee rate, including taxes") {

@@ -29,6 +29,7 @@ class MemoryDesk : public BrokerDesk {
   const std::vector<ProductDefined>& products() const override { return products_; }
 
   // ---- for a test ----
+  bool fixes_placements = false;
   void record(const OrderCommanded& order);  // before it is placed
   void record(const OrderChangeCommanded& change);
   bool is_connected() const;

@@ -71,6 +71,7 @@ std::vector<VenueText> SpotVenue::due(std::int64_t now_ms) {
       continue;
     }
     try {
+      if (bad_.checks_late_orders) check(late.fields, now_ms);
       place(late.fields, now_ms);
     } catch (const Problem&) {
     }
@@ -95,6 +96,7 @@ void SpotVenue::receive(unsigned connection, const std::string& text, std::int64
   if (const json::value* params = request.if_contains("params"))
     for (const auto& [name, value] : params->as_object()) fields[std::string(name)] = text_of_value(value);
   ++asked_[method];
+  if (method == "time") now_ms += bad_.time_request_ms;
 
   const bool is_order = method == "order.place";
   const bool fail = is_order && bad_.fail_but_place > 0 && bad_.fail_but_place--;
@@ -208,7 +210,7 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
   }
   if (method == "time") return json::object{{"serverTime", now_ms + bad_.clock_ahead_ms}};
   if (method == "exchangeInfo") return exchange_info(fields.at("symbol"));
-  if (fields.contains("symbol") && fields.at("symbol") != symbol) throw Problem{400, -1121, "Invalid symbol."};
+  if (fields.contains("symbol") && (fields.at("symbol") != symbol || bad_.delisted)) throw Problem{400, -1121, "Invalid symbol."};
   if (method == "ticker.price") return json::object{{"symbol", symbol}, {"price", price_.text()}};
   check(fields, now_ms);
   if (method == "order.place" && bad_.too_many_orders > 0) {
@@ -244,12 +246,16 @@ json::value SpotVenue::perform(const std::string& method, const Fields& fields, 
 }
 
 json::value SpotVenue::exchange_info(const std::string& asked) const {
-  if (asked != symbol) throw Problem{400, -1121, "Invalid symbol."};
+  if (asked != symbol || bad_.delisted) throw Problem{400, -1121, "Invalid symbol."};
   const json::array filters{
       json::object{{"filterType", "PRICE_FILTER"}, {"minPrice", "0.01"}, {"maxPrice", "1000000.00"}, {"tickSize", "0.01"}},
       json::object{{"filterType", "LOT_SIZE"}, {"minQty", lot_.text()}, {"maxQty", "9000.0"}, {"stepSize", lot_.text()}},
       json::object{{"filterType", "MARKET_LOT_SIZE"}, {"minQty", "0.00000000"}, {"maxQty", "120.5"}, {"stepSize", "0.00000000"}},
-      json::object{{"filterType", "NOTIONAL"}, {"minNotional", "5.00000000"}, {"applyMinToMarket", true}}};
+      json::object{{"filterType", "NOTIONAL"},
+                   {"minNotional", "5.00000000"},
+                   {"applyMinToMarket", true},
+                   {"maxNotional", "9000000.00"},
+                   {"applyMaxToMarket", bad_.caps_market_notional}}};
   return json::object{
       {"symbols",
        json::array{json::object{

@@ -31,6 +31,10 @@ struct Misbehaviour {
   int bans = 0;                // ... with 418
   std::int64_t wait_ms = 300;  // of all three
   std::int64_t clock_ahead_ms = 0;
+  std::int64_t time_request_ms = 0;  // until a request for the time arrives. Its response takes no time
+  bool checks_late_orders = false;   // against their window, when they arrive
+  bool delisted = false;
+  bool caps_market_notional = false;
   bool fees_in_bnb = false;
   bool lists_lag = false;  // queries show no order and no trade
   bool garbles_balances = false;

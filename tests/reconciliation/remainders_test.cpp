@@ -90,6 +90,13 @@ TEST_CASE("A reward after an exit is carried until the coin has holders again") 
   CHECK(ours.booked.at(0).quantity == Quantity::parse("0.099999999"));
 }
 
+TEST_CASE("Rewards without holders do not add up beyond the bound") {
+  CoinAccount ours;
+  ours.fill("exit", "COIN", -100);
+  CHECK(ours.breaks("20000", "0.3").empty());
+  CHECK(ours.breaks("20000", "0.6") == "0.3 COIN");
+}
+
 TEST_CASE("A small reward that the broker reports opens no break either") {
   CoinAccount ours;
   const auto said = ours.give(

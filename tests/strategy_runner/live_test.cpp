@@ -42,6 +42,7 @@ class BrokerTape final : public BarTape {
     const std::lock_guard lock(mutex_);
     if (!has_history || query.interval != "1m") return {};
     HistoryReply reply{.status = QueryStatus::ok, .adjusted = query.adjusted && adjusts};
+    reply.error = flaws;
     for (BarObserved bar : market) {
       if (bar.product != query.product || bar.opened_at < query.from || bar.opened_at >= query.to) continue;
       if (reply.adjusted && bar.closed_at <= halved_at)
@@ -73,6 +74,7 @@ class BrokerTape final : public BarTape {
   std::atomic<BarPhase> phase{BarPhase::live};
   std::atomic<bool> has_history{true}, adjusts{false}, second_is_slow{false};
   Time halved_at{};
+  std::string flaws{};
   std::vector<BarObserved> market;
 
  private:
@@ -438,6 +440,18 @@ TEST_CASE("A warm-up reflects a split exactly once") {
   live.start();
   if (recorded == 'a') live.record_split(live.tape->halved_at);
   live.play({110});
+  CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
+}
+
+TEST_CASE("A warm-up with a repaired bar succeeds, and reports the repair") {
+  const bool flawed = GENERATE(false, true);
+  LiveAccount live("rules: {main: {long: close > sma(10)}}");
+  if (flawed) live.tape->flaws = "repaired a bar";
+  live.play(std::vector(20, 100));
+  live.tape->lose_directory();
+  live.start();
+  live.play({110});
+  CHECK(live.has_alert("BAR_REPAIRED") == flawed);
   CHECK(live.facts<StrategyIntent>().at(0).evidence.at(1).value == "101");
 }
 
