@@ -54,7 +54,9 @@ void BalanceChecks::check_against_truth(bool with_cash) const {
       violate(invariant, "the position in", product, "is", ours.position(product), "instead of", truth.position(product));
     with_cash = with_cash && !oracle_.has_position_drift(product);
   }
-  if (with_cash && abs(ours.cash - truth.cash) >= one_cent)
+  // Less than a cent opens no drift. Such a difference still needs a cause, or it is a booking error.
+  const bool has_cause = cause_for_drift_ || broker_.has_cause_for_drift() || oracle_.input_was_quarantined();
+  if (with_cash && (has_cause ? abs(ours.cash - truth.cash) >= one_cent : ours.cash != truth.cash))
     violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
 }
 
