@@ -5,7 +5,7 @@ import subprocess
 from decimal import Decimal
 from typing import NamedTuple
 
-from support import ROOT, TALLY
+from support import SHARED, TALLY
 from tallystick.drills.exchange import RealClock
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerRules, MockBroker
@@ -13,7 +13,7 @@ from tallystick.rehearsal.plan import Plan, Product, RehearsalError, SizeLimits
 
 DEPOSIT = 100_000
 FULLY_INVESTED = ["--capital", DEPOSIT, "--risk", 1]
-DAILY_BARS = ROOT.parent / "shared/data/bars_daily"
+DAILY_BARS = SHARED / "data/bars_daily"
 
 
 def tally(directory, *arguments):

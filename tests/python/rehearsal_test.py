@@ -106,6 +106,18 @@ class DrillTest(ProgramTest):
         self.assertEqual((report.passed, report.fills, [call.cause for call in report.calls]),
                          (True, 1, ["fault: exit by hand"]), report.text(""))
 
+    def test_a_call_for_the_operator_without_a_cause_fails_an_accounts_run(self):
+        plan, place, refused = self.prepare(), MockBroker.place, []
+        plan.of_account = True
+
+        def refuse_once(*arguments):
+            if refused:
+                return place(*arguments)
+            refused.append(arguments)
+            raise BrokerError("rejected", "no reason")
+        with mock.patch.object(MockBroker, "place", refuse_once):
+            self.assertIn("operator", {violation.invariant for violation in self.run_plan(plan).violations})
+
     def test_a_remedy_that_changes_nothing_is_noticed(self):
         with mock.patch.object(Stack, "run_as_printed", return_value=CompletedProcess([], 0, "", "")):
             report = self.run_with_fault_at_the_exit(exit_by_hand, "")

@@ -16,7 +16,7 @@ from pathlib import Path
 from rehearsal_accounts import YEARS
 from rehearsal_scenarios import Scenario
 from support import TALLY
-from tallystick.rehearsal.clock import DAY
+from tallystick.rehearsal.comparison import SIZE_LIMITS
 from tallystick.rehearsal.invariants import Violation
 from tallystick.rehearsal.plan import Plan, RehearsalError
 from tallystick.rehearsal.record import BacktestRecord
@@ -60,12 +60,11 @@ def prepare(scenario, directory):
     raise RehearsalError(f"no prices made {scenario.strategy} trade")
 
 
-def forbid_needless_calls(report, record):
-    """Only a fault, a drawdown or an entry that expires overnight may call the operator."""
-    expiries = [at for at, _ in record.events("EntryExpired")]
-    for call in report.calls:
-        if not call.cause and not any(0 <= call.time - at < 4 * DAY for at in expiries):
-            report.add(call.time, Violation("operator", f"was called without a fault, for {', '.join(call.problems)}"))
+def forbid_binding_limits(report, record):
+    """A user may choose limits that deny entries, but those of `tally init` and of the scenarios must not."""
+    for at, released in record.events("IntentReleased"):
+        if released["rule"] in SIZE_LIMITS:
+            report.add(at, Violation("operator", f"{released['rule']} denied an entry", released["reason"]))
 
 
 def run_year(product, options):
@@ -78,7 +77,7 @@ def run_year(product, options):
     (directory / "report.json").write_text(finished.stdout)
     report = json.loads(finished.stdout)
     causes = [call["cause"] for call in report["operator_calls"]]
-    passed = report["passed"] and all(causes)
+    passed = report["passed"] and all(cause.startswith(("fault", "drawdown")) for cause in causes)
     return passed, (f"{product} {YEARS[product].year}: {'passed' if passed else 'FAILED'}, {report['results']}, differences "
                     f"{len(report['differences'])}, violations {len(report['violations'])}, days out of position "
                     f"{report['days_out_of_position']}, calls {causes}. See {directory / 'report.json'}")
@@ -97,7 +96,7 @@ def run_seed(seed, facade=None, keep=False, always_faults=False):
     try:
         record = prepare(scenario, directory)
         report = rehearse(TALLY.resolve().parent, record, adapter, seed, scenario.faults)
-        forbid_needless_calls(report, record)
+        forbid_binding_limits(report, record)
     except RehearsalError as error:
         return False, f"seed {seed}: FAILED to start in {directory}: {error}\n  To repeat: {repeat}"
     if keep or not report.passed:

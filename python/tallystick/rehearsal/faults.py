@@ -140,7 +140,7 @@ def halt(stack: Stack, random: Random) -> Durations:
     for event in command(stack, "RequestRearm", reason="drill", **scope):
         if event["message"] == "RearmRequested":
             command(stack, "ConfirmRearm", request=event["request"])
-    stack.is_halted = False
+    stack.is_halted, stack.resumed_at = False, stack.broker.clock.now()
 
 
 def halt_and_enter_late(stack: Stack, random: Random) -> Durations:
@@ -197,7 +197,7 @@ def exit_by_hand(stack: Stack, random: Random) -> Durations:
         product = stack.subscriptions[name].product
         yield next_open(stack, product)
         if stack.broker.can_fill(product) and (fills, postings) == (len(stack.broker.fills), len(stack.broker.postings)):
-            stack.hand_trades[product] = name
+            stack.hand_trades.append(name)
             stack.broker.trade_by_hand(product, -held[name])
             yield 5 * SECOND
     stack.start()

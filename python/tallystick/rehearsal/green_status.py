@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import Iterator
 
 from .clock import DAY, MINUTE
+from .faults import HALT_RULES
 from .invariants import Observation, Violation
 from .record import BacktestRecord
 from .stack import Stack
 
 TOLERATED_TIME = 6 * MINUTE  # the status has five
 # Flat by somebody's choice, or by the design of the strategy or the limits.
-INTENDED = {"JOINED_LATE", "FLATTENED", "OPENINGS_STOPPED", "TRADING_HALTED", "INVESTOR_HALTED", "WITHDRAWAL", "DRIFT_ASSIGNED",
-            "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT"}
+INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT"}
 
 
 class PositionWatch:
@@ -40,10 +40,12 @@ class PositionWatch:
             if not signal or not self.broker.markets[product].trading_bar(seen.time):
                 continue
             position, wanted = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
+            rule = seen.mismatches.get(name, {}).get("rule")
+            was_halted = rule in HALT_RULES and (self.stack.is_halted or signal.time < self.stack.resumed_at)
             if position and not self.broker.is_too_small(product, position):
                 if position.compare(0) != wanted:
                     yield name, signal.time
-            elif wanted and seen.mismatches.get(name, {}).get("rule") not in INTENDED and self._is_due(name, wanted, seen.time):
+            elif wanted and rule not in INTENDED and not was_halted and self._is_due(name, wanted, seen.time):
                 yield name, signal.time
 
     def _is_due(self, name: str, direction: int, now: int) -> bool:

@@ -148,6 +148,15 @@ def check_halts(live: AccountRecord) -> Iterator[Violation]:
                     yield Violation("halt", f"intent {intent['intent']} entered although a halt had cancelled its signal")
 
 
+def check_assignments(live: AccountRecord, stack: Stack) -> Iterator[Violation]:
+    """Followers of one source exit together, so any of them may get a trade that was made by hand for one."""
+    traded = {stack.subscriptions[name][1:] for name in stack.hand_trades}
+    for _, drift in live.events("DriftResolved"):
+        name = drift.get("subscription", "")
+        if drift["kind"] == "position" and name in stack.subscriptions and stack.subscriptions[name][1:] not in traded:
+            yield Violation("remedy", f"{name} was assigned {drift['quantity']} {drift['product']}, which nobody traded for it")
+
+
 def check_entry_costs(live: AccountRecord, plan: Plan, outages: list[tuple[int, int]]) -> Iterator[Violation]:
     """An unleveraged entry is paid from its own capital, unless a fault lets the price move while its order is open."""
     unleveraged = {name for command in plan.commands if Decimal(command["terms"]["leverage_max"]) <= 1

@@ -9,6 +9,7 @@ from decimal import Decimal
 from typing import Iterator, NamedTuple
 
 from .clock import MINUTE, SECOND
+from .comparison import RECOVERY_TIME
 from .invariants import Observation, Violation, alarms_in
 from .plan import Json, plain
 from .record import BacktestRecord
@@ -20,12 +21,12 @@ DOUBT_TIME = 2 * MINUTE  # longer than the account needs to settle an order by i
 CALL_TIME = 3 * MINUTE  # further remedies within this time belong to the same call
 # While one of these is listed, the account may still solve the other problems by itself.
 RECOVERING = {"BROKER_DISCONNECTED", "ACCOUNT_CATCHING_UP", "STATUS_UNKNOWN"}
-DRAWDOWN = "drawdown"
+DRAWDOWN, AS_IN_BACKTEST = "drawdown", "the backtest misses the entry too"
 
 
 class Call(NamedTuple):
     time: int
-    cause: str  # a fault, DRAWDOWN, or empty
+    cause: str  # a fault, DRAWDOWN, AS_IN_BACKTEST, or empty
     problems: list[str]
     commands: list[str]
 
@@ -38,6 +39,7 @@ class Operator:
     def __init__(self, stack: Stack, backtest: BacktestRecord, calls: list[Call]) -> None:
         self.stack, self.broker, self.backtest, self.calls = stack, stack.broker, backtest, calls
         self._noticed: dict[str, int] = {}
+        self._without_remedy: dict[str, tuple[int, str]] = {}  # tasks, with their time and cause
         self._treated: dict[str, tuple[int, str]] = {}  # the time and the result; an empty result if nothing is left to do
 
     @property
@@ -63,6 +65,11 @@ class Operator:
             if result and seen.time - time > REMEDY_TIME:
                 self._treated[name] = time, ""
                 yield Violation("remedy", f"{name} did not end", result)
+        for name, (time, cause) in list(self._without_remedy.items()):
+            if name not in self._treated or seen.time - time > RECOVERY_TIME:
+                del self._without_remedy[name]
+                if name in self._treated:
+                    self._note(name, cause)
         self._resolve_orders_in_doubt(seen, fault)
         due = [name for name, since in self._noticed.items() if seen.time - since >= RESPONSE_TIME and name not in self._treated]
         if not due:
@@ -73,7 +80,11 @@ class Operator:
         printed = {name_of(alarm): alarm for alarm in alarms_in(json.loads(self.stack.operate("status")))}
         for name in sorted(due, key=lambda name: not name.startswith("TRADING_HALTED")):  # a halt would deny a late entry
             commands = self._commands_for(printed[name], seen) if name in printed else []
-            self._treated[name] = seen.time, self._run(name, commands, cause) if commands else ""
+            is_shared_miss = name.startswith("ENTRY_MISSED") and not self._backtest_has_entered(name.partition(" ")[2], seen)
+            reason = cause or (AS_IN_BACKTEST if is_shared_miss else "")
+            self._treated[name] = seen.time, self._run(name, commands, reason) if commands else ""
+            if not commands and name not in map(name_of, seen.problems):  # a lasting problem is a violation anyway
+                self._without_remedy[name] = seen.time, reason
             if commands:
                 self._noticed = dict.fromkeys(names, seen.time)  # one remedy may end several problems
                 return
@@ -120,12 +131,13 @@ class Operator:
 
     def _backtest_has_entered(self, subject: str, seen: Observation) -> bool:
         return any(self.backtest.entry_time(name, seen.time) is not None for name, row in self.stack.subscriptions.items()
-                   if f"{row.source} {row.product}" == subject)
+                   if f"{row.source} {row.product}" == subject and (name in seen.mismatches or not seen.mismatches))
 
     def _assignment(self, product: str) -> list[str]:
         """The status cannot know for whom a trade was made by hand."""
+        owners = [name for name in self.stack.hand_trades if self.stack.subscriptions[name].product == product]
         prices = [fill.price for fill in self.broker.fills if not fill.order.client_id and fill.order.product == product]
-        return [shlex.join(["tally", "drift", "resolve", str(drift["drift"]), "--assign", self.stack.hand_trades[product],
+        return [shlex.join(["tally", "drift", "resolve", str(drift["drift"]), "--assign", owners[-1],
                             "--price", plain(prices[-1]), "--reason", "traded by hand", "--data", "node"])
                 for drift in json.loads(self.stack.operate("statement"))["drifts"] if prices and drift["product"] == product]
 

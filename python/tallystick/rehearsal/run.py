@@ -16,7 +16,7 @@ from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
 from .comparison import RECOVERY_TIME, Comparison, Outage
 from .faults import Durations, Fault, draw_faults, with_outage_across_split
 from .green_status import PositionWatch
-from .invariants import Observation, Violation, check_entry_costs, check_final_books, check_running_account
+from .invariants import Observation, Violation, check_assignments, check_entry_costs, check_final_books, check_running_account
 from .life import Life, submit_with_money
 from .operator_calls import Operator
 from .plan import RehearsalError, plain
@@ -48,6 +48,11 @@ def rehearse(programs: Path, backtest: BacktestRecord, adapter: Adapter, seed: i
             report.add(broker.clock.now(), Violation("process", str(error)))
             return report
     for violation in check_final_books(live, backtest, broker):
+        report.add(plan.end, violation)
+    for call in report.calls:
+        if plan.of_account and not call.cause:
+            report.add(call.time, Violation("operator", f"was called without a fault, for {', '.join(call.problems)}"))
+    for violation in check_assignments(live, stack):
         report.add(plan.end, violation)
     if plan.of_account and plan.has_quotes:
         for violation in check_entry_costs(live, plan, [(outage.began, outage.ended) for outage in report.outages]):
@@ -211,17 +216,22 @@ class Run:
         """Nobody looks after the account while a fault lasts."""
         violations = list(self._positions.check(seen))
         if self._recovered_by is not None:
-            is_recent = self.report.outages and seen.time < self._consequences_end(self.report.outages[-1].ended)
-            violations += self._operator.attend(seen, f"fault: {self.report.outages[-1].fault}" if is_recent else "")
+            violations += self._operator.attend(seen, self._recent_fault(seen))
             if seen.has_caught_up:
                 self._life.go_on(seen.tasks)
         for violation in violations:
             self.report.add(seen.time, violation)
 
-    def _consequences_end(self, ended: int) -> int:
-        """An order that a fault has delayed may wait for the next open."""
+    def _recent_fault(self, seen: Observation) -> str:
+        """An order that a fault has delayed may wait for the next open, and an entry until it expires."""
+        if not self.report.outages or not seen.alarms:
+            return ""
+        fault, _, ended = self.report.outages[-1]
         opens = [market.next_change(ended) or ended for market in self.broker.markets.values() if not market.is_open(ended)]
-        return max([ended, *opens]) + 2 * RECOVERY_TIME
+        expired = [self.backtest.latest_signal(row["source"], row["product"], seen.time)
+                   for row in seen.mismatches.values() if row["rule"] == "ENTRY_EXPIRED"]
+        is_recent = seen.time < max([ended, *opens]) + 2 * RECOVERY_TIME
+        return f"fault: {fault}" if is_recent or any(signal and signal.time < ended for signal in expired) else ""
 
     def _awaits_entry(self, seen: Observation) -> bool:
         return self._recovered_by is not None and any(

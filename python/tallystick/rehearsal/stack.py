@@ -73,7 +73,8 @@ class Stack:
         self.is_halted = False
         self.subscriptions: dict[str, Subscription] = {}  # those that were added so far
         self.departed: set[str] = set()  # investors
-        self.hand_trades: dict[str, str] = {}  # by product, the subscription for which somebody last traded by hand
+        self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
+        self.resumed_at = 0  # after the last halt that was injected
         self._broker_restarts = 0
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
                             directory / "node.log", self.environment, self._threads)
