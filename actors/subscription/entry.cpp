@@ -41,6 +41,7 @@ Opening opening_of(const State& state, Price price, Money capital) {
 // A split converts the quantity of an open order. Until there is a new price, a pending entry gets no more than that order would.
 Quantity within_split_size(const State& state, Quantity size) {
   const Subscription::Heard& signal = *state.heard;
+  if (signal.uncapped_size != Quantity{}) return size;  // the order may have been capped by a quote in new shares
   if (signal.split_size == Quantity{} || state.price_at != signal.price_at) return size;
   return std::min(size, in_whole_lots(state, signal.split_size));
 }

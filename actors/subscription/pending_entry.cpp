@@ -188,7 +188,8 @@ void convert_waiting_entry(State& state, const PositionsConverted& split) {
     convert(state.heard->uncapped_size);
     convert(state.heard->funded_size);
   }
-  if (state.quote) state.quote->price = price_after_split(state.quote->price, split.new_shares, split.old_shares);
+  if (state.quote && state.quoted_at < split.effective_at)
+    state.quote->price = price_after_split(state.quote->price, split.new_shares, split.old_shares);
   if (state.pending) {
     convert(state.pending->target);
     state.heard->split_size = abs(state.pending->target);

@@ -94,6 +94,10 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   if (sign(state.position) == -sign(rest)) intent.close = abs(state.position) < abs(rest) ? -state.position : rest;
   if (state.terms.active && !state.investor_insolvent && (state.allows_short || rest > Quantity{}))
     intent.open = rest - intent.close;
+  // A quote in new shares may have capped the old order.
+  const Quantity uncapped = state.heard->uncapped_size;
+  if (state.intent->new_shares != 0 && uncapped != Quantity{} && intent.open != Quantity{} && held(state) == Quantity{})
+    intent.open = in_whole_lots(state, intent.open > Quantity{} ? uncapped : -uncapped);
   if (moment.rules >= 6) {
     intent.virtual_capital -= released;
     intent.open = affordable_part(state, intent.open, state.position + intent.close, intent.virtual_capital);
