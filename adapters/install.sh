@@ -14,6 +14,9 @@ node=$(command -v node) || fail "Node.js is not installed. Version $required or 
 found=$("$node" --version | tr -d v)
 [ "$(printf '%s\n' "$required" "$found" | sort -V | head -n 1)" = "$required" ] ||
   fail "Node.js $found is too old. Version $required or newer is required. $remedy"
+case $found in
+  19.* | 20.[0-5].*) fail "Node.js $found is not supported. Version $required, or 20.6 or newer is required. $remedy" ;;
+esac
 command -v npm > /dev/null || fail "npm is not installed. $remedy"
 [ "$2" != --check ] || exit 0
 

@@ -4,8 +4,9 @@ import { add, divide, round, sign, subtract } from "./decimal.js";
 import type { MockOrder } from "./mock_account.js";
 import type { MockBroker, MockRequest, MockResponse } from "./mock_server.js";
 
-/** The mishaps come first, so that a short run meets them all. The length is odd, so they hit entries and exits in turn. */
-const cycle: ("late" | "halt" | "none")[] = ["none", "late", "halt", ...Array(22).fill("none")];
+// The mishaps come first, so that a short run meets them all. A cycle executes an odd number of orders, so they hit entries and
+// exits in turn.
+const cycle: ("late" | "halt" | "none")[] = ["none", "late", "halt", ...Array(23).fill("none")];
 const lateMs = 400;
 const fillPauseMs = 15;
 const partsMax = 5;

@@ -11,7 +11,7 @@ export function requireNodeVersion(version: string): void {
   if (version.localeCompare(nodeVersionMin, "en", { numeric: true }) >= 0 && !withoutResolve.test(version)) return;
   throw new AdapterError(
     "unsupported",
-    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin} or a later release. Install it from Debian 12 or nodejs.org, ` +
+    `Node.js ${version} is too old: this adapter needs ${nodeVersionMin}, or 20.6 or newer. Install it from Debian 12 or nodejs.org, ` +
       "then run `tally broker install` again",
   );
 }

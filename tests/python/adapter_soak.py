@@ -79,12 +79,16 @@ class Soak:
 
     def run(self, capital, end_day=lambda: None):
         test, product = self.test, self.open_account(capital)
-        self.wait(lambda: all(alert.get("ended") for alert in self.critical_alerts()))  # a slow start raises one
-        from_start = self.critical_alerts()
+        expected_alerts = set()
         for orders, direction in enumerate(itertools.cycle(("long", "flat")), 1):
+            halts = self.mock("match")["halt"]
             self.do(f"signal send --source soak --product {product} --direction {direction} --stop 0.1")
             self.wait(lambda: self.mock("match")["filled"] >= orders)
             self.wait(self.booked)
+            if direction == "flat" and self.mock("match")["halt"] > halts:
+                # A refused exit is critical by design. Its alert must end by itself once the retry has filled.
+                expected_alerts.add("FORCED_FLAT_UNFILLED")
+                self.wait(lambda: all(alert.get("ended") for alert in self.critical_alerts()))
             self.assert_green()
             if orders % ORDERS_PER_DAY == 2:
                 self.do("reconcile")
@@ -97,5 +101,5 @@ class Soak:
         self.do("reconcile")
         self.do("investor withdraw ann 100")
         self.assert_green()
-        test.assertEqual(self.critical_alerts(), from_start)
+        test.assertEqual([alert for alert in self.critical_alerts() if alert["rule"] not in expected_alerts], [])
         test.assertTrue(json.loads(self.do("statement --json"))["conservation"]["holds"])

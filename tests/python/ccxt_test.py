@@ -7,6 +7,7 @@ import datetime
 import itertools
 import json
 import os
+import re
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
@@ -220,11 +221,14 @@ class CcxtTest(AccountTest):
 class SoakTest(ProgramTest):
     """The subscription has 1 % of the equity, so that the fees of a thousand fills in one day stay below the daily loss limit."""
 
-    def test_binance_with_fees_in_a_third_coin(self):
+    def test_binance_with_fees_in_a_third_coin_until_the_clock_is_too_slow(self):
         soak = Soak(self, "binance", SPOT, "USDT")
         soak.mock("credit", currency="BNB", amount="100")
         in_bnb = itertools.cycle((True, False))
         soak.run(capital=10000, end_day=lambda: soak.mock("configure", feesInBnb=next(in_bnb)))
+        soak.mock("configure", clockOffsetMs=40000)
+        named = r"critical BROKER_DISCONNECTED.*clock is \d+ s behind.*NTP"
+        soak.wait(lambda: re.search(named, soak.status().stdout), pause=2)
 
     def test_bybit_until_its_key_is_about_to_expire(self):
         soak = Soak(self, "bybit", SPOT, "USDT")

@@ -19,12 +19,14 @@ function remember<Value>(map: Map<string, Value>, id: string, value: Value): voi
   if (map.size > rememberedMax) map.delete(oldest);
 }
 
-/** Both maps are caches. The host looks up its open orders after a restart, which fills them again. */
+/** The maps are caches. The host looks up its open orders after a restart, which fills them again. */
 export class OrderChains {
   /** The original's id, by the id of any link. */
   private readonly originals = new Map<string, string>();
   /** The newest link of each open chain, by the original's id. */
   private readonly open = new Map<string, Pick<Order, "order_id" | "symbol">>();
+  /** The result of `startsAtZero` by link, because later fills can hide the evidence. */
+  private readonly fromZero = new Map<string, true>();
 
   constructor(private readonly client: Client) {}
 
@@ -42,7 +44,8 @@ export class OrderChains {
     let [newest, uncounted] = [original, "0"];
     remember(this.originals, order_id, order_id);
     for (const next of (await this.walk(first, (link) => (link.status === "replaced" ? link.replacedBy : null))).map(toOrder)) {
-      if (startsAtZero(next, newest)) uncounted = add(uncounted, newest.filled_quantity);
+      if (startsAtZero(next, newest)) remember(this.fromZero, next.order_id, true);
+      if (this.fromZero.has(next.order_id)) uncounted = add(uncounted, newest.filled_quantity);
       remember(this.originals, next.order_id, order_id);
       newest = next;
     }
