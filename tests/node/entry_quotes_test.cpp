@@ -24,6 +24,9 @@ TEST_CASE("Only a recent quote from after the open is current") {
   CHECK(quotes.quote(spy, night, at(202)).fee_rate == Ratio::parse("0.012"));
   CHECK(status(212) == QuoteStatus::missing);
 
+  const std::vector<MarketClosure> next_night{{at(300), at(400)}};
+  CHECK_FALSE(quotes.needs_request(spy, next_night, at(350)));
   quotes.take(spy, QuoteReply{}, at(212));
+  CHECK(quotes.needs_request(spy, next_night, at(350)));
   CHECK(status(213) == QuoteStatus::none_with_gaps);
 }
