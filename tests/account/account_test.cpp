@@ -71,7 +71,9 @@ void run_histories(std::uint64_t first, std::uint64_t count, int steps, HistoryO
 
 TEST_CASE("Over random lives of an account every unit stays in one place, every position has its fills, and replay is exact") {
   Totals totals;
-  run_histories(1, 1'000, 500, {}, totals);
+  HistoryOptions options;
+  options.contrarians = true;
+  run_histories(1, 1'000, 500, options, totals);
   INFO(totals.fills << " fills, " << totals.crosses << " crosses, " << totals.entries << " entries");
   CHECK(totals.fills > 20'000 / seed_rotation::shares());
   CHECK(totals.crosses > 700 / seed_rotation::shares());

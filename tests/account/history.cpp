@@ -131,6 +131,15 @@ void History::signal() {
   if (random_.chance(2)) signal.stop_loss_ratio = Ratio::whole(2);
   if (random_.chance(1)) signal.product = ProductId("UNKNOWN");
   command(signal);
+  if (!options_.contrarians || !random_.chance(30)) return;
+  for (const SignalSourceId& source : sources_) {
+    if (source == signal.source) continue;
+    SendSignal opposite = signal;
+    opposite.key = fresh_key();
+    opposite.source = source;
+    opposite.direction = {static_cast<std::int8_t>(-signal.direction.value)};
+    command(opposite);
+  }
 }
 
 void History::investor_command() {

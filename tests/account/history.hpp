@@ -41,6 +41,7 @@ struct HistoryOptions {
   bool odd_facts = false;      // half lots, more than was ordered, strangers' orders, funding, fees in other currencies
   bool operators = true;       // who change limits, stop, flatten and arm again
   bool spot = false;           // a venue that keeps parts of trades as its fee, has bounds and balances; entries that wait
+  bool contrarians = false;    // the other sources often signal the opposite at once, so that intents cross
 };
 
 class History {
