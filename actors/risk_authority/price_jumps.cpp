@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/price_jump.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/trading_day.hpp"
-#include "actors/treasury/books.hpp"
 
 namespace tally {
 namespace {

@@ -2,9 +2,9 @@
 
 #include "actors/capital.hpp"
 #include "actors/epoch.hpp"
+#include "actors/price_jump.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
-#include "actors/treasury/books.hpp"
 #include "messages/accounting.hpp"
 
 namespace tally {

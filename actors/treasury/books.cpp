@@ -66,12 +66,6 @@ void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std
   (currency.empty() ? account.unpaid : account.foreign[currency]) += receivable - payable;
 }
 
-bool is_price_jump(Price from, Price to, Ratio factor) {
-  if (from <= Price{} || to <= Price{}) return false;
-  const Int128 low = std::min(from, to).units(), high = std::max(from, to).units();
-  return high * Ratio::whole(1).units() >= low * factor.units();
-}
-
 void HolderLedger::book(SubscriptionId subscription, InvestorId investor, Quantity quantity, Money cash, Money residual) {
   auto& holders = market_.holders;
   auto holder = holders.nth(next_);
