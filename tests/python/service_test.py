@@ -121,7 +121,7 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
 
     def test_a_start_without_an_account_points_to_init(self):
         self.boot("a")
-        self.eventually(lambda: b"run `tally init`" in contents(self.folder / "background.log"))
+        self.eventually(lambda: b"run `tally init --data NEW_DIRECTORY`" in contents(self.folder / "background.log"))
 
     def test_a_contradictory_section_is_refused(self):
         for service, remedy in {"{broker: broker.yaml, syntheticBars: 1s}": "broker: simulated",
