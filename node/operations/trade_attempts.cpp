@@ -15,7 +15,9 @@ void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) 
   const bool reduces_only = exit.value != 0 && sign(intent.target) == -exit.value;
   if (!attempt.exit_continues || exit != attempt.exit_side || reduces_only != attempt.reduces_only) attempt.exit_since = at;
   if (!attempt.entry_continues || entry.value * attempt.entry_side.value < 0) attempt.entry_since = at;
+  const bool halted_by_limit = attempt.halted_by_limit;  // a reversal's exit is retried after its entry has ended
   attempt = {attempt.exit_since, attempt.entry_since, at, {}, exit, entry.value != 0 ? entry : attempt.entry_side, reduces_only};
+  attempt.halted_by_limit = halted_by_limit;
 }
 
 // An entry that waits for a quote shows its side only here.

@@ -89,3 +89,18 @@ TEST_CASE("A retry keeps the time of the first attempt, and a new trade does not
   CHECK(attempt_at(6, 0, 10).entry_since.ns == 6);
   CHECK(attempt_at(7, -10, 0).exit_since.ns == 7);
 }
+
+TEST_CASE("The retried exit of a reversal does not hide that a limit's halt has ended its entry") {
+  for (const bool by_limit : {true, false}) {
+    TradeAttempts attempts;
+    TradingHalted halt;
+    if (!by_limit) halt.by = OperatorId("ada");
+    IntentCreated retry;
+    retry.close = Quantity::whole(-10);
+    attempts.fold(halt, {});
+    attempts.fold(TradingRearmed{}, {});
+    attempts.fold(PendingEntryCancelled{}, {});
+    attempts.fold(retry, {});
+    CHECK(attempts.of({}).halted_by_limit == by_limit);
+  }
+}
