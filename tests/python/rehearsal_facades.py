@@ -239,7 +239,7 @@ class BinanceFacade(Facade):
     routes = {"GET /api/v3/time": "time", "GET /api/v3/exchangeInfo": "markets", "GET /api/v3/klines": "history",
               "GET /api/v3/ticker/24hr": "ticker", "GET /api/v3/account": "account", "GET /api/v3/myTrades": "trades",
               "POST /api/v3/order": "place", "DELETE /api/v3/order": "cancel", "GET /api/v3/order": "order",
-              "GET /api/v3/openOrders": "open_orders"}
+              "GET /api/v3/openOrders": "open_orders", "GET /api/v3/account/commission": "commission"}
 
     def symbol(self, product):
         return f"{product}/USDT"
@@ -275,6 +275,9 @@ class BinanceFacade(Facade):
     def account(self, params):
         return {"balances": [{"asset": asset, "free": plain(amount), "locked": "0"}
                              for asset, amount in {"USDT": self.broker.cash, **self.broker.positions}.items()]}
+
+    def commission(self, params):
+        return {"standardCommission": {"taker": self.broker.plan.backtest["venue"]["taker_fee"]}}
 
     def trades(self, params):
         return [{"symbol": params["symbol"], "id": fill.id, "orderId": fill.order.id, "price": plain(fill.price),

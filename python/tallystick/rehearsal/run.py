@@ -192,13 +192,15 @@ class Run:
         for tick in self._ticks():
             if not self.stack.node.running or (self._agenda and self.now() + tick >= self._agenda[0][0]):
                 return
-            journal_end = self.stack.journal_end()
+            journal_end, fills = self.stack.journal_end(), len(self.broker.fills)
             self.broker.advance_to(self.now() + tick)
             self._settle()
             if not self.stack.node.running:
                 return
             seen = self._seen = Observation(self.stack, self._seen)
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
+            if len(self.broker.fills) > fills:  # an order in many slices may take longer than the reaction time
+                first_seen = {}
             with self.broker.lock:
                 first_seen = {violation: first_seen.get(violation, seen.time)
                               for violation in check_running_account(seen, self.stack, self.backtest, overdue)
