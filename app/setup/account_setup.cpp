@@ -171,8 +171,11 @@ class AccountSetup {
     plan_.strategies.clear();
     const char* example = real_ ? "" : plan_.broker ? "crossing" : "quickstart";
     for (const std::string& given : answers_.strategies.empty() ? std::vector<std::string>(1) : answers_.strategies)
-      ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", example}, given,
-          [&](const std::string& choice) { add_strategy(choice); });
+      ask({"--strategy", "Strategy (a file, or an example such as crossing or breakout)", chosen_strategy_.value_or(example)},
+          given, [&](const std::string& choice) {
+            add_strategy(choice);
+            if (choice != example) chosen_strategy_ = choice;
+          });
     for (ChosenStrategy& strategy : plan_.strategies) {
       if (!answers_.risk.empty()) ask({"--risk", ""}, answers_.risk, [&](const auto& text) { strategy.risk = typed_risk(text); });
       ask_for_slots(strategy);
@@ -403,6 +406,7 @@ class AccountSetup {
   AccountPlan plan_;
   bool real_ = false;
   int refused_keys_ = 0;
+  std::optional<std::string> chosen_strategy_;  // the default if the question is repeated
   std::filesystem::path opening_table_;
 };
 
