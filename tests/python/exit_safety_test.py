@@ -58,11 +58,16 @@ class ExitSafety(ExternalTest):
         lost = self.lose_order("flat")
         self.assertEqual(self.fill()["tag"], lost["tag"])
 
-    def test_a_new_id_waits_for_the_grace_time(self):
+    def test_a_new_id_waits_for_the_grace_time_and_an_even_later_fill_is_bought_back(self):
         self.start_two_holders(grace_ms="8000")
         lost = self.lose_order("flat")
         self.assertNotEqual(self.fill()["tag"], lost["tag"])
         self.assertGreater(time.time(), datetime.fromisoformat(lost["expires"]).timestamp() + 8)
+        self.await_fills()
+        self.execute(lost["tag"], "sell", "20")
+        self.assertEqual(self.fill()["side"], "buy")
+        self.await_event("system.alert", "ORDER_ARRIVED_LATE")
+        self.assertEqual((self.broker.stocks["SPY"], self.events("order.mismatch")), (20, []))
 
     def test_an_exit_that_only_the_position_shows_stays_in_doubt_and_blocks_no_other(self):
         self.start_two_holders()
