@@ -80,7 +80,7 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
     if (order.standing.status != OrderStatus::unknown) continue;
     const std::string name(id.text());
     problems.push_back({"ORDER_IN_DOUBT", "critical",
-                        "The outcome of order " + name + " is unknown, so further orders in " +
+                        "The outcome of order " + name + " is unknown, so entries and its owners' exits in " +
                             std::string(order.batch.product.text()) + " wait.",
                         name});
   }

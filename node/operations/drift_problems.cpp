@@ -15,9 +15,12 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   std::set<SignalSourceId> holding_sources;
   Quantity net;
   bool one_is_flat = false;
+  bool may_repeat_exit = false;  // an order that filled after its grace time is no trade of the remaining holders
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     const bool holds = state.position != Quantity{} && abs(state.position) >= state.lot;
-    if (state.product != drift.product || (!holds && !state.terms.active)) return;
+    const Quantity last_exit = !holds && state.intent ? state.intent->close : Quantity{};
+    if (state.product != drift.product || (!holds && !state.terms.active && last_exit != drift.difference)) return;
+    may_repeat_exit = may_repeat_exit || sign(last_exit) == sign(drift.difference);
     followers.push_back(name);
     one_is_flat = one_is_flat || !holds;
     if (!holds) return;
@@ -26,7 +29,7 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   });
   if (followers.size() == 1) return "--assign " + std::string(followers.front().text());
   const bool is_for_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !one_is_flat);
-  return is_for_holders || drift.difference == -net ? "--pro-rata" : "--assign SUBSCRIPTION";
+  return !may_repeat_exit && (is_for_holders || drift.difference == -net) ? "--pro-rata" : "--assign SUBSCRIPTION";
 }
 
 // Without a reported trade, the difference may be a split, so no price is suggested.

@@ -100,9 +100,12 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
 }
 
 void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
+  constexpr std::string_view denied_again[] = {"BELOW_MIN_LOT",     "INACTIVE",         "MARGIN_INSUFFICIENT",
+                                               "NO_FREE_SLOT",      "NO_OPEN_POSITION", "PRODUCT_ENDED",
+                                               "SHORT_NOT_ALLOWED", "STOP_REQUIRED",    "VC_EXHAUSTED"};
   const std::string name(mismatch.subscription.text());
   tasks.add("POSITIONS_DIFFER", "info", name, "The position of " + name + " differs from its source: " + mismatch.reason,
-            mismatch.source_direction.value == 0 || mismatch.rule.text() == "PRODUCT_ENDED"
+            mismatch.source_direction.value == 0 || std::ranges::count(denied_again, mismatch.rule.text()) > 0
                 ? "See `tally subscription mismatches`."
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }

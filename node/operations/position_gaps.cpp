@@ -12,12 +12,13 @@ namespace {
 constexpr std::int64_t gap_tolerated_ns = 300 * ns_per_s;
 constexpr std::size_t gap_names_max = 3;
 
-constexpr std::string_view rules_of_choice[] = {"ACCEPTED",           "CONTRACT_LEFT",   "DRIFT_ASSIGNED",  "FLATTENED",
-                                                "INACTIVE",           "INVESTOR_CLOSED", "INVESTOR_HALTED", "JOINED_LATE",
-                                                "LOSS_LIMIT_REACHED", "SOURCE_HALTED",   "STRATEGY_OFF",    "SUBSCRIPTION_HALTED",
-                                                "TRADING_HALTED",     "WITHDRAWAL"};
-constexpr std::string_view rules_of_design[] = {daily_loss_pause_code, "ENTRY_GIVEN_UP", "MARGIN_INSUFFICIENT", "NO_FREE_SLOT",
-                                                "SHORT_NOT_ALLOWED",   "SLOT_AWAITED",   "VC_EXHAUSTED"};
+constexpr std::string_view rules_of_choice[] = {"ACCEPTED",        "CONTRACT_LEFT",   "FLATTENED",           "INACTIVE",
+                                                "INVESTOR_CLOSED", "INVESTOR_HALTED", "JOINED_LATE",         "LOSS_LIMIT_REACHED",
+                                                "SOURCE_HALTED",   "STRATEGY_OFF",    "SUBSCRIPTION_HALTED", "TRADING_HALTED",
+                                                "WITHDRAWAL"};
+constexpr std::string_view rules_of_design[] = {daily_loss_pause_code, "ENTRY_GIVEN_UP",   "MARGIN_INSUFFICIENT",
+                                                "NO_FREE_SLOT",        "NO_OPEN_POSITION", "SHORT_NOT_ALLOWED",
+                                                "SLOT_AWAITED",        "VC_EXHAUSTED"};
 
 Quantity unfinished_exit(const Subscription::State& state) {
   if (unwanted(state)) return -state.position;
@@ -32,6 +33,8 @@ bool is_intended_gap(const Subscription::State& state, const PositionMismatch& r
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
   if (rule == "OPENINGS_STOPPED") return !attempt.halted_by_limit;
   if (rule == "BELOW_MIN_LOT") return !is_partial_entry(state);  // otherwise the broker has refused the rest
+  // After an unfinished exit, the trade was that exit, and the source has entered again since.
+  if (rule == "DRIFT_ASSIGNED") return attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only;
   if (rule == "STALE") return state.heard->while_inactive;
   if (rule == "ORDER_CANCELED" || rule == "ORDER_EXPIRED")
     return !enters_at_market(state) && state.entry->time_in_force != TimeInForce::until_cancelled;
@@ -51,8 +54,8 @@ std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
                                     : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
   const std::string_view rule = row.rule.text();
   const bool by_halt = rule == "DRAWDOWN_EXCEEDED" || rule == "DAILY_LOSS_EXCEEDED";
-  const bool by_terms =
-      rule.ends_with("_BELOW_MINIMUM") || rule == "STOP_REQUIRED" || rule == "SIZE_OUT_OF_RANGE" || rule == "BUDGET_MISSING";
+  const bool by_terms = rule.ends_with("_BELOW_MINIMUM") || rule == "INSUFFICIENT_FUNDS" || rule == "STOP_REQUIRED" ||
+                        rule == "SIZE_OUT_OF_RANGE" || rule == "BUDGET_MISSING";
   if (by_terms || (rule.ends_with("_EXCEEDED") && !by_halt))
     return fmt::format(
         "To accept this, run `tally subscription accept {0}`. Or remove the cause, and run `tally subscription enter {0}`.",

@@ -51,6 +51,8 @@ void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   if (state.ended) return set(missed, "PRODUCT_ENDED", "the product has expired or was delisted");
   if (state.missed && !has_entered_since(state, *state.missed))
     return set(missed, state.missed->rule.text(), reason_for_missed_entry(state, row.subscription));
+  if (is_partial_entry(state) && state.heard->funded_size != Quantity{})
+    return set(missed, "INSUFFICIENT_FUNDS", "the broker rejected a larger order for insufficient funds");
   if (!state.terms.active) return set(missed, "INACTIVE", "the subscription is inactive");
   if (!state.heard || state.heard->direction != row.source_direction)
     return set(missed, "JOINED_LATE", "it began to follow the source after the source had entered");

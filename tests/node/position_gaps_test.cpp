@@ -43,6 +43,7 @@ TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is
       {"ORDER_REJECTED", 0, {}, [](LongFollower& f) { f.attempt.dry_run = true; }},
       {"BELOW_MIN_LOT", 0, {}},
       {"BELOW_MIN_LOT", 50, missed_entry},
+      {"DRIFT_ASSIGNED", 0, {}},
       {"JOINED_LATE", 0, {}},
       {"NO_FREE_SLOT", 0, {}},
       {"ENTRY_GIVEN_UP", 30, {}},

@@ -67,9 +67,38 @@ class Remedies(live_marks_test.DailyAccount):
         self.await_problems()
         self.broker.trade_by_hand("SPY", Decimal(-20))
         self.await_problems("DRIFT_OPEN")
-        self.assertEqual(self.run_remedy("DRIFT_OPEN").returncode, 0)
+        drift = self.problem("DRIFT_OPEN")
+        self.assertEqual(drift["commands"], [])  # it may be a late fill of Ann's exit
+        self.tally(*shlex.split(drift["remedy"].split("`")[1].replace("SUBSCRIPTION", "bob"))[1:])
         self.await_problems()
         self.assertEqual([row["position"] for row in json.loads(self.command("subscription", "list", "--json"))], ["0", "70"])
+
+    def test_an_entry_that_is_signalled_before_an_exit_by_hand_is_assigned_is_missed(self):
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.fills)
+        self.broker.trade_by_hand("SPY", Decimal(-100))
+        self.await_problems("DRIFT_OPEN")
+        self.signal("ann", "flat")
+        self.await_problems("EXIT_HELD", "DRIFT_OPEN")
+        self.signal("ann", "long")
+        self.assertEqual(self.run_remedy("DRIFT_OPEN").returncode, 0)
+        self.await_problems("ENTRY_MISSED")
+
+    def test_a_partial_entry_names_the_rejection_and_a_forbidden_short_gets_no_late_entry(self):
+        place = MockBroker.place
+
+        def place_up_to_85(broker, client_id, product, quantity, *rest):
+            if quantity > 85:
+                raise BrokerError("insufficient_funds", "no buying power")
+            return place(broker, client_id, product, quantity, *rest)
+        self.command("risk", "set", "allowShort=false")
+        self.signal("bob", "short")
+        with mock.patch.object(MockBroker, "place", place_up_to_85):
+            self.signal("ann", "long")
+            self.await_problems("ENTRY_MISSED")
+        self.assertRegex(self.problem("ENTRY_MISSED")["text"], "INSUFFICIENT_FUNDS.* of 100")
+        self.assertRegex(self.run_tally("status", "--data", "node").stdout, "position of bob.*\n *-> See ")
+        self.assertEqual((self.run_remedy("ENTRY_MISSED", 1).returncode, self.broker.positions["SPY"]), (0, 100))
 
     def test_a_key_that_expires_soon_is_a_problem_until_it_is_replaced(self):
         account = Connection.on_account
