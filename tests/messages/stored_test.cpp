@@ -103,7 +103,7 @@ TEST_CASE("A flipped bit is refused or reads as another value of the same canoni
 
 TEST_CASE("Each value has one stored form; any other is refused") {
   const CatalogRow& deadline = *find_type("DeadlineSet");      // target (kind, key), name, at
-  const CatalogRow& closed = *find_type("VenueStateFolded");   // request, complete, positions, cash, two more lists, unverified
+  const CatalogRow& closed = *find_type("VenueStateFolded");   // request, complete, positions, cash, two lists, unverified, notes
   struct Row {
     const char* what;
     const CatalogRow* type;
@@ -124,15 +124,15 @@ TEST_CASE("Each value has one stored form; any other is refused") {
       {"time beyond 64 bits", &deadline, bytes_of({3, 0x01, 'a', 0, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 2}),
        false},
       {"time of 64 bits", &deadline, bytes_of({3, 0x01, 'a', 0, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 1}), true},
-      {"empty list", &closed, bytes_of({1, 1, 0, 0, 0, 0, 0}), true},
-      {"bool of 2", &closed, bytes_of({1, 2, 0, 0, 0, 0, 0}), false},
-      {"one position", &closed, bytes_of({1, 1, 1, 0, 0, 0, 0, 0, 0}), true},
-      {"more positions than bytes for them", &closed, bytes_of({1, 1, 9, 0, 0, 0, 0, 0, 0, 0}), false},
+      {"empty list", &closed, bytes_of({1, 1, 0, 0, 0, 0, 0, 0}), true},
+      {"bool of 2", &closed, bytes_of({1, 2, 0, 0, 0, 0, 0, 0}), false},
+      {"one position", &closed, bytes_of({1, 1, 1, 0, 0, 0, 0, 0, 0, 0}), true},
+      {"more positions than bytes for them", &closed, bytes_of({1, 1, 9, 0, 0, 0, 0, 0, 0, 0, 0}), false},
       {"2^63 positions", &closed,
-       bytes_of({1, 1, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 0, 0, 0}), false},
+       bytes_of({1, 1, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F, 0, 0, 0, 0, 0, 0, 0}), false},
       {"name coded with a character that it shares", &closed,
-       bytes_of({1, 1, 2, 0x01, 'a', 0, 0x12, 'a', 'b', 0, 0, 0, 0, 0}), false},
-      {"that name coded as it should be", &closed, bytes_of({1, 1, 2, 0x01, 'a', 0, 0x01, 'b', 0, 0, 0, 0, 0}), true},
+       bytes_of({1, 1, 2, 0x01, 'a', 0, 0x12, 'a', 'b', 0, 0, 0, 0, 0, 0}), false},
+      {"that name coded as it should be", &closed, bytes_of({1, 1, 2, 0x01, 'a', 0, 0x01, 'b', 0, 0, 0, 0, 0, 0}), true},
   };
   for (const Row& row : rows) {
     INFO(row.what);
