@@ -93,6 +93,7 @@ void MemoryDesk::note(std::string_view rule, Severity, std::string, std::string)
 void MemoryDesk::record(const OrderCommanded& order) {
   const std::lock_guard held(mutex_);
   orders_[order.order].order.command = order;
+  if (fixes_placements) orders_[order.order].order.placements.push_back({std::string(order.order.text()), now() + ns_per_s, {}});
 }
 
 void MemoryDesk::record(const OrderChangeCommanded& change) {
