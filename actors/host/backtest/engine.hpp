@@ -48,7 +48,7 @@ struct ScheduledInputs {
   std::function<void(Time)> take;             // all that are due by then
 };
 
-// What a broker would report about a product. Entries are then capped by their cash, at the price of the bar's open.
+// A broker's terms for one product. Entries are then capped by their cash, at the price of the bar's open.
 struct BrokerTerms {
   std::optional<Ratio> fee_rate{};  // none: the broker does not report it
   bool has_quotes = true;
