@@ -85,7 +85,8 @@ void run(CommandLine& line, const DrillAsked& asked) {
     drill::run_laptop_drill(asked.name, asked.settings.seed, asked.laptops, line.where.data, line.json);
   }
   if (asked.laptops != drill::LaptopDrillOptions{})
-    throw CommandFailed(exit_usage, "--broker, --seeds, --jobs and --exit-within apply only to laptop-lost and laptop-frozen");
+    throw CommandFailed(exit_usage,
+                        "--broker, --inject, --seeds, --jobs and --exit-within apply only to laptop-lost and laptop-frozen");
   if (asked.faults > 0) return run_in_a_row(line, asked);
   const drill::DrillSettings settings = settings_of(line, asked);
   std::size_t held = 0, broken = 0, skipped = 0;
@@ -139,6 +140,11 @@ void add_drill_commands(Command app, CommandLine& line) {
   Command laptops = held.add_option_group("Options of laptop-lost and laptop-frozen");
   laptops.add_option("--broker", asked->laptops.broker, "Whether the broker refuses a late order by its deadline or by its id")
       .one_of({"deadline", "unique-id", "neither", "all"})
+      .shows_default();
+  laptops
+      .add_option("--inject", asked->laptops.inject,
+                  "Faults of laptop-lost: loss (of each machine), random (one or two partial failures), all (both), or names "
+                  "such as no-broker,wrong-date")
       .shows_default();
   laptops.add_option("--seeds", asked->laptops.seeds, "Number of runs, with consecutive seeds").within(1, 10'000).shows_default();
   laptops.add_option("--jobs", asked->laptops.jobs, "Number of runs at a time").within(1, 64).shows_default();

@@ -13,6 +13,7 @@ void run_laptop_drill(const std::string& name, std::uint64_t seed, const LaptopD
                                    name,
                                    "--programs=" + program_directory().string(),
                                    "--broker=" + options.broker,
+                                   "--inject=" + options.inject,
                                    "--seed=" + std::to_string(seed),
                                    "--seeds=" + std::to_string(options.seeds),
                                    "--jobs=" + std::to_string(options.jobs),

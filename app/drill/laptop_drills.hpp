@@ -14,7 +14,7 @@ struct LaptopDrill {
   std::string_view description;
 };
 inline constexpr LaptopDrill laptop_drills[] = {
-    {"laptop-lost", "Each machine in turn loses its processes and its disk with an order in flight, and is replaced"},
+    {"laptop-lost", "Each machine in turn is lost with an order in flight, and replaced. Then a clock, link or disk fails"},
     {"laptop-frozen", "The leader's machine freezes just before it sends an order, and wakes after the failover"}};
 
 struct LaptopDrillOptions {
@@ -22,6 +22,7 @@ struct LaptopDrillOptions {
   int seeds = 1;
   int jobs = 1;
   int exit_within_s = 10;
+  std::string inject = "all";  // validated in Python
 
   bool operator==(const LaptopDrillOptions&) const = default;
 };

@@ -87,6 +87,7 @@ def main() -> int:
     parser.add_argument("--programs", type=Path, required=True)
     parser.add_argument("--directory", type=Path)
     parser.add_argument("--broker", required=True)
+    parser.add_argument("--inject", default="all")
     for name in ("--seed", "--seeds", "--jobs", "--exit-within"):
         parser.add_argument(name, type=int, required=True)
     parser.add_argument("--json", action="store_true")
