@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <boost/json.hpp>
@@ -9,6 +10,7 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "app/backup/summed_files.hpp"
+#include "app/setup/account_draft.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_text.hpp"
 #include "node/control/control_client.hpp"
@@ -21,6 +23,7 @@
 #include "persistence/atomic_file.hpp"
 #include "persistence/disk_space.hpp"
 #include "persistence/open_file.hpp"
+#include "persistence/private_directory.hpp"
 #include "persistence/replication/recovery.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/staged_directory.hpp"
@@ -186,6 +189,22 @@ Committed committed_in(const std::string& note) {
   return committed;
 }
 
+// An existing directory keeps its owner, so root can restore for the service's user.
+void move_in(const DataDirectory& restored, const DataDirectory& data) {
+  struct stat owner {};
+  const bool as_root = ::geteuid() == 0 && ::stat(data.path.c_str(), &owner) == 0 && owner.st_uid != 0;
+  const auto finish = [&](const fs::path& file) {
+    OpenFile(file, O_RDONLY).sync();
+    if (as_root && ::lchown(file.c_str(), owner.st_uid, owner.st_gid) != 0)
+      throw std::system_error(errno, std::generic_category(), file.string());
+  };
+  for (const fs::directory_entry& file : fs::recursive_directory_iterator(restored.path)) finish(file.path());
+  finish(restored.path);
+  const AsOwnerOf as_owner(data.path);
+  make_private_directory(data.path);
+  publish_account(restored, data);
+}
+
 }  // namespace
 
 BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
@@ -218,7 +237,9 @@ BackupReport make_backup(const DataDirectory& data, const fs::path& to) {
 BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
   return refused_where_full([&] {
     const auto sums = listed_sums(from);
-    StagedDirectory staged(data.path);
+    // The service's directory cannot be replaced, and neither can a mount point.
+    const bool in_place = fs::is_directory(data.path) && is_unused(data);
+    StagedDirectory staged(in_place ? data.path / "restore" : data.path);
     require_room(from, staged.path(), files_in(from), 0);
     SummedFiles files;
     for (const auto& [name, sum] : sums) {
@@ -236,7 +257,8 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
     for (const replication::RecoveredShard& shard : replication::found_copy(restored.journal(), committed))
       kept[shard.shard] = shard.end;
     BackupReport report = verified(restored.journal(), kept);
-    staged.commit();
+    if (in_place) move_in(restored, data);
+    else staged.commit();
     report.files = files.count();
     report.bytes = files.bytes();
     return report;

@@ -50,8 +50,9 @@ void add_backup_commands(Command app, CommandLine& line) {
   restore.example("tally restore --from /mnt/backups/2026-01-05 --data restored");
   restore.add_option("--from", *place, "Directory that contains the backup").required();
   restore.callback([place, &line] {
-    if (!line.where.data) throw CommandFailed(exit_usage, "--data is required. Specify the new data directory to restore into.");
-    const DataDirectory data{*line.where.data};
+    const auto target = line.where.data ? DataDirectory{*line.where.data} : service_data_directory();
+    if (!target) throw CommandFailed(exit_usage, "--data is required. Specify the new data directory to restore into.");
+    const DataDirectory& data = *target;
     const BackupReport report = restore_backup(*place, data);
     const auto accounts =
         std::count_if(report.shards.begin(), report.shards.end(), [](const auto& shard) { return is_account_shard(shard.name); });

@@ -1,5 +1,7 @@
 #include "app/setup/account_draft.hpp"
 
+#include <algorithm>
+
 #include "app/setup/broker_access.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/directory_lock.hpp"
@@ -41,23 +43,33 @@ void AccountDraft::write(const std::string& name, const std::string& content) co
   write_file_atomically(file, content);
 }
 
-void AccountDraft::publish() const {
-  const DirectoryLock no_node_starts(target_);
-  require_no_account(target_);
-  const DataDirectory draft{path()};
+void AccountDraft::publish() const { publish_account({path()}, target_); }
+
+bool is_unused(const DataDirectory& data) {
+  if (data.has_journal()) return false;
+  if (std::filesystem::exists(data.path / publishing_marker)) return true;
+  return std::ranges::all_of(std::filesystem::directory_iterator(data.path), [](const auto& entry) {
+    const std::string name = entry.path().filename();
+    return name.starts_with('.') || name == "lost+found" || name == "starting" || name == "log";
+  });
+}
+
+void publish_account(const DataDirectory& draft, const DataDirectory& target) {
+  const DirectoryLock no_node_starts(target);
+  if (!is_unused(target)) require_no_account(target);
   std::vector<std::filesystem::path> names;
-  for (const auto& entry : std::filesystem::directory_iterator(path()))
+  for (const auto& entry : std::filesystem::directory_iterator(draft.path))
     if (entry.path() != draft.journal()) names.push_back(entry.path().filename());
-  for (const auto& name : names) require_replaceable(target_, name);
-  write_file_atomically(target_.path / publishing_marker, "");
+  for (const auto& name : names) require_replaceable(target, name);
+  write_file_atomically(target.path / publishing_marker, "");
   for (const auto& name : names) {
-    std::filesystem::remove_all(target_.path / name);
-    std::filesystem::rename(path() / name, target_.path / name);
+    std::filesystem::remove_all(target.path / name);
+    std::filesystem::rename(draft.path / name, target.path / name);
   }
-  sync_directory(target_.path);
-  std::filesystem::rename(draft.journal(), target_.journal());
-  std::filesystem::remove(target_.path / publishing_marker);
-  sync_directory(target_.path);
+  sync_directory(target.path);
+  std::filesystem::rename(draft.journal(), target.journal());
+  std::filesystem::remove(target.path / publishing_marker);
+  sync_directory(target.path);
 }
 
 }  // namespace tally

@@ -9,6 +9,12 @@
 
 namespace tally {
 
+// Moves the account in `draft`, a folder inside `target`, into `target`. Throws Refused if that would overwrite anything.
+void publish_account(const DataDirectory& draft, const DataDirectory& target);
+
+// True if the directory has only what a home directory, a file system, a refused start or an interrupted draft leaves in it.
+bool is_unused(const DataDirectory& data);
+
 class AccountDraft {
  public:
   // Throws Refused if `target` holds an account or its files, and DirectoryTaken if another draft is under way.

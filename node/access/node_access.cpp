@@ -173,7 +173,11 @@ void refuse_cluster_directory(const DataDirectory& data) {
 DataDirectory data_directory(const Where& where) {
   if (where.data) return {*where.data};
   try {
-    return {read_profile(profile_file(where.profile, std::nullopt)).storage.data_directory};
+    DataDirectory data{read_profile(profile_file(where.profile, std::nullopt)).storage.data_directory};
+    // Another user's account in the working directory is closed to the service's user.
+    std::error_code closed;
+    if (where.profile || std::filesystem::exists(data.journal(), closed)) return data;
+    return service_data_directory().value_or(data);
   } catch (const ProfileError& error) {
     throw BadRequest(error.what());
   }

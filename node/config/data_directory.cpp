@@ -1,5 +1,8 @@
 #include "node/config/data_directory.hpp"
 
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
 
 #include "node/config/rehearsal_guard.hpp"
@@ -44,6 +47,13 @@ std::optional<Symbol> account_kept_in(const fs::path& file) {
 }
 
 }  // namespace
+
+std::optional<DataDirectory> service_data_directory() {
+  const DataDirectory data{"/var/lib/tallystick"};
+  struct stat status {};
+  if (::geteuid() == 0 || ::stat(data.path.c_str(), &status) != 0 || status.st_uid != ::geteuid()) return std::nullopt;
+  return data;
+}
 
 Symbol keep_account_profile(const DataDirectory& data, const std::string& profile) {
   const Symbol account = read_profile_text(profile, "the profile").account.account.symbol();

@@ -30,6 +30,9 @@ struct DataDirectory {
   bool has_journal() const { return std::filesystem::exists(journal()); }
 };
 
+// The directory of the systemd service, if it belongs to this user and this user is not root.
+std::optional<DataDirectory> service_data_directory();
+
 // The profile to go by: the one that is named; else the one that `data` was started with, in a cluster that of the account; else
 // cfg/default.yaml, found beside the caller or above the program. Throws ProfileError; Failure as chosen_account does.
 std::filesystem::path profile_file(const std::optional<std::filesystem::path>& named,
