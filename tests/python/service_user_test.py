@@ -32,7 +32,7 @@ class ServiceUser(ProgramTest):
     def test_restore_and_later_commands_use_the_services_directory(self):
         self.as_service("restore --from backup")
         self.as_service("investor deposit bob 5")
-        self.as_service("restore --from backup", code=3)
+        self.as_service("restore --from backup", code=4)
         self.assertEqual(self.investors(), ["ada", "bob"])
         self.assertTrue((self.home / ".cache").exists())
         self.assertFalse((self.folder / "data").exists())
