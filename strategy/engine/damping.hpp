@@ -41,6 +41,10 @@ class Damping {
   void damp_by(std::optional<StrategyDamper> damper) { damper_ = std::move(damper); }
   // What the role wanted when this began.
   void begin(const std::string& role, std::int8_t direction, std::int64_t said_at) { roles_[role] = {direction, said_at, false}; }
+  // In a replay, the new name may already have a later intent.
+  void rename(const std::string& from, const std::string& to) {
+    if (role(from).said_at > role(to).said_at) roles_[to] = role(from);
+  }
   // An intent of the journal: what it was about is not said again.
   void record(const StrategyIntent& said);
 

@@ -53,6 +53,8 @@ class Evaluator {
   virtual EvaluatorFailure evaluate(std::span<const TimeStep> steps, std::vector<ProgramSignal>& signals) = 0;
   // Everything that start() needs to continue after the last step: the program's own state and the window.
   virtual EvaluatorFailure save(std::string& state) = 0;
+  // Whether the steps since the last save() took so long that a restart should not have to repeat them.
+  virtual bool is_slow_to_replay() const { return false; }
 };
 
 // Creates an evaluator for `program.extensions.program` without starting it. It returns null for a version whose code no longer

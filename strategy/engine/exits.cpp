@@ -10,7 +10,7 @@ namespace tally {
 void Strategy::carry_positions(const strategy::Program& next, const std::vector<Role>& roles, Time after) {
   std::vector<strategy::Position> positions(next.tracks_positions ? roles.size() : 0);
   for (std::size_t i = 0; i < positions.size(); ++i) {
-    const auto before = role_named(next.definition.roles[i]);
+    const auto before = role_for(next.definition.roles[i], roles[i].product);
     if (!before || roles_[*before].product != roles[i].product) continue;
     if (!positions_.empty() && !run_)
       positions[i] = std::move(positions_[*before]);

@@ -119,7 +119,7 @@ std::vector<EvaluatedStep> ProgramRun::evaluate() {
     steps_.resize(digests_.size());
   }
   while (waiting() > 0) {
-    if (digests_.size() >= save_every && !save()) break;
+    if ((digests_.size() >= save_every || evaluator_->is_slow_to_replay()) && !save()) break;
     const std::size_t before = evaluated.size();
     if (!run_batch(digests_.size(), digests_.size() + std::min(batch_, waiting()), evaluated)) break;
     for (std::size_t i = before; i < evaluated.size(); ++i) digests_.push_back(digest_of(evaluated[i]));

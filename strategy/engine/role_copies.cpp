@@ -74,6 +74,10 @@ class EvaluatorOfCopies final : public Evaluator {
     return std::nullopt;
   }
 
+  bool is_slow_to_replay() const override {
+    return std::ranges::any_of(copies_, [](const Copy& copy) { return copy.evaluator->is_slow_to_replay(); });
+  }
+
  private:
   // A copy gets only the time steps in which its product has a bar.
   EvaluatorFailure evaluate_copy(std::uint32_t role, std::span<const TimeStep> steps, std::vector<ProgramSignal>& signals) {
@@ -112,6 +116,15 @@ class EvaluatorOfCopies final : public Evaluator {
 };
 
 }  // namespace
+
+std::optional<std::uint32_t> continued_role(const std::vector<std::string>& roles, const std::vector<StrategyBinding>& bindings,
+                                            const std::string& role, ProductId product) {
+  auto found = std::ranges::find(roles, role);
+  for (auto bound = bindings.begin(); found == roles.end() && bound != bindings.end(); ++bound)
+    if (bound->product == product && original_role(bound->role) == original_role(role))
+      found = std::ranges::find(roles, bound->role);
+  return found == roles.end() ? std::nullopt : std::optional(static_cast<std::uint32_t>(found - roles.begin()));
+}
 
 ProgramPtr with_role_copies(ProgramPtr program, const std::vector<StrategyBinding>& bindings) {
   if (std::ranges::none_of(bindings, is_copy, &StrategyBinding::role)) return program;

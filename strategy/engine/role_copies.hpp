@@ -11,6 +11,11 @@ namespace tally::strategy {
 inline std::string original_role(const std::string& role) { return role.substr(0, role.find(':')); }
 inline bool is_copy(const std::string& role) { return role.find(':') != std::string::npos; }
 
+// The index in `roles` of the one that continues another version's `role`, which was bound to `product` there. A role is renamed
+// when its binding changes between one product and a list. A role of the same name counts whatever its product is.
+std::optional<std::uint32_t> continued_role(const std::vector<std::string>& roles, const std::vector<StrategyBinding>& bindings,
+                                            const std::string& role, ProductId product);
+
 // Returns `program` itself if no binding names a copy. Throws std::invalid_argument if its role cannot be copied.
 ProgramPtr with_role_copies(ProgramPtr program, const std::vector<StrategyBinding>& bindings);
 

@@ -27,12 +27,8 @@ const StrategyBinding* binding_of(const std::vector<StrategyBinding>& bindings, 
 
 Strategy::Strategy(SignalSourceId name, std::string run_id) : name_(name), run_id_(std::move(run_id)) {}
 
-std::optional<std::uint32_t> Strategy::role_named(std::string_view name) const {
-  if (!program_) return std::nullopt;
-  const auto& roles = program_->definition.roles;
-  const auto found = std::find(roles.begin(), roles.end(), name);
-  if (found == roles.end()) return std::nullopt;
-  return static_cast<std::uint32_t>(found - roles.begin());
+std::optional<std::uint32_t> Strategy::role_for(const std::string& name, ProductId product) const {
+  return program_ ? strategy::continued_role(program_->definition.roles, bindings_, name, product) : std::nullopt;
 }
 
 // ---- versions
@@ -46,10 +42,9 @@ std::optional<std::string> Strategy::objection_to(const Program& program, const 
   for (std::uint32_t role = 0; role < roles_.size(); ++role) {
     if (roles_[role].direction == 0) continue;
     const std::string& held = program_->definition.roles[role];
-    const StrategyBinding* binding = binding_of(bindings, held);
-    const auto kept = std::ranges::find(next.roles, held);
-    const bool has_rules = kept != next.roles.end() && program.roles[static_cast<std::size_t>(kept - next.roles.begin())].judged;
-    if (!has_rules || binding->product != roles_[role].product)
+    const auto kept = strategy::continued_role(next.roles, bindings, held, roles_[role].product);
+    const bool has_rules = kept && program.roles[*kept].judged;
+    if (!has_rules || binding_of(bindings, next.roles[*kept])->product != roles_[role].product)
       return "role '" + held + "' is not flat, and the new version " +
              (has_rules ? "binds it to another product" : "has no rules for it");
   }
@@ -74,17 +69,25 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
                                 "' is a program, and this command supports only rules");
   std::vector<Role> roles(program->roles.size());
   for (std::uint32_t i = 0; i < roles.size(); ++i) {
-    if (const auto before = role_named(program->definition.roles[i])) roles[i] = roles_[*before];
+    const std::string& name = program->definition.roles[i];
+    const StrategyBinding* binding = binding_of(version.bindings, name);
+    const auto before = role_for(name, binding ? binding->product : ProductId{});
+    if (before) roles[i] = roles_[*before];
+    if (before && damping_) damping_->rename(program_->definition.roles[*before], name);
     roles[i].last_bar = INT64_MIN;
-    if (strategy::is_copy(program->definition.roles[i]) && !roles[i].rate) roles[i].rate.emplace();
+    if (strategy::is_copy(name) && !roles[i].rate) roles[i].rate = before ? rate_ : strategy::RateLimiter{};
+    if (!strategy::is_copy(name) && roles[i].rate) {
+      rate_ = *roles[i].rate;
+      roles[i].rate.reset();
+    }
     if (roles[i].rate) roles[i].rate->limit_to(program->definition.rate_limit);
-    const StrategyBinding* binding = binding_of(version.bindings, program->definition.roles[i]);
     if (binding) roles[i].product = binding->product;
   }
   carry_positions(*program, roles, version.after);
   version_ = version.version;
   program_ = std::move(program);
   roles_ = std::move(roles);
+  bindings_ = version.bindings;
   memory_.emplace(program_, indicator_source_);
   columns_.reset();
   rate_.limit_to(program_->definition.rate_limit);
@@ -130,7 +133,7 @@ void Strategy::begin_damping() {
 
 void Strategy::record(const StrategyIntent& said) {
   if (damping_) return damping_->record(said);  // its rules say again what they wished for when the tape is taken again
-  const auto index = role_named(said.role);
+  const auto index = role_for(said.role, said.product);
   if (!index) return;
   const bool by_exit = strategy::word_among<strategy::Exit>(strategy::exit_names, said.rule).has_value();
   if (!positions_.empty() && positions_[*index].expect({said.anchor_closed_at.ns, said.direction.value, by_exit}))

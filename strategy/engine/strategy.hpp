@@ -239,7 +239,7 @@ class Strategy {
   void drop_spare_words();   // after: intents() are those that were said
   void begin_damping();
   bool moment_is_full() const { return present_ == roles_.size(); }
-  std::optional<std::uint32_t> role_named(std::string_view name) const;
+  std::optional<std::uint32_t> role_for(const std::string& name, ProductId product) const;  // see continued_role()
   std::string mark() const;
 
   template <class Self, class Visitor>
@@ -253,6 +253,7 @@ class Strategy {
   std::optional<strategy::Columns> columns_;  // from the first foresee() on, where they suit the program
   std::vector<std::size_t> next_decisions_;   // by role, in the columns
   std::vector<Role> roles_;
+  std::vector<StrategyBinding> bindings_;
   strategy::RateLimiter rate_;
   bool running_ = true;
   bool explains_ = true;
