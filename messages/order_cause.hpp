@@ -16,8 +16,9 @@ enum class OrderCause : std::uint8_t {
   insufficient_funds,
   order_too_large,
   unassigned_trade,  // the netting book holds back an exit that may have been made by hand
+  patience_over,     // the book has cancelled a limit or stop entry, which is to be sent again as a market order
 };
 BOOST_DESCRIBE_ENUM(OrderCause, unstated, other, broker_unavailable, rate_limited, market_closed, not_at_venue,
-                    insufficient_funds, order_too_large, unassigned_trade)
+                    insufficient_funds, order_too_large, unassigned_trade, patience_over)
 
 }  // namespace tally

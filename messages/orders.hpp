@@ -546,9 +546,10 @@ struct Remainder {
   Quantity quantity;
   Money amount;
   std::optional<Time> fills_from;  // set if the amount is the rounding of the fills since then; otherwise it is a reward
+  Quantity unheld{};               // all carried coins that arrived without holders. With no `quantity`, nothing is booked yet
   bool operator==(const Remainder&) const = default;
 };
-BOOST_DESCRIBE_STRUCT(Remainder, (), (product, quantity, amount, fills_from))
+BOOST_DESCRIBE_STRUCT(Remainder, (), (product, quantity, amount, fills_from, unheld))
 
 // A comparison is finished. The first clean one after a start arms openings.
 struct ReconciliationCompleted {

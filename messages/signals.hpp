@@ -75,8 +75,8 @@ BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, op
 // and point the same way, so their sum is what it wants to buy (+) or sell (-).
 // A conversion is an intent in a currency pair. Its whole quantity is in `close`, because it opens no position.
 struct IntentCreated {
-  static constexpr About about{23, 4, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 7,
-                               {{{1, 14}, {4, 15}, {6, 16}}}};
+  static constexpr About about{23, 5, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 8,
+                               {{{1, 14}, {4, 15}, {6, 16}, {7, 17}}}};
   IntentId intent;
   InvestorId investor;
   SignalSourceId source;
@@ -94,10 +94,11 @@ struct IntentCreated {
   std::optional<EntryTerms> entry{};     // of what it opens; none: market
   bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
   Time expires_at{};                     // the book returns its entry if that is in no batch by then; ns 0: never
+  bool cash_bound = false;               // it buys with nearly all the cash, so its size holds only at the current quote
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),
                       (intent, investor, source, product, reason, close, open, target, price, price_source, price_at,
-                       virtual_capital, stop_loss_ratio, signal, entry, report_end, expires_at))
+                       virtual_capital, stop_loss_ratio, signal, entry, report_end, expires_at, cash_bound))
 
 // What an intent held and did not trade is given back. The compensating event of every rejection.
 struct IntentReleased {
