@@ -64,17 +64,46 @@ struct PriceReached {
 };
 BOOST_DESCRIBE_STRUCT(PriceReached, (), (target, product, price, source, at, rate))
 
-// A host began to run the shard. What was in flight before is in doubt; openings are disarmed.
+// A host began to run the shard, or set its time back. What was in flight before is in doubt; openings are disarmed.
 struct ShardStarted {
-  static constexpr About about{152, 4, Layer::system, "system.shard", "node at", 3, Speaker::shard, 8, {{{1, 3}, {2, 4}, {3, 5}}}};
+  static constexpr About about{
+      152, 5, Layer::system, "system.shard", "node at", 3, Speaker::shard, 8, {{{1, 3}, {2, 4}, {3, 5}, {8, 6}}}};
   std::string node;
   std::string build;
   Time at;
   std::uint64_t generation = 0;   // of a log that goes on from a backup, or without its majority; 0: as it was founded
   std::uint16_t rules = 1;        // by which entities decide from here on (messages/formats.hpp)
   bool live_clock = false;        // an account that trades in real time; recorded from rules 8 on
+  std::int64_t set_back_ns = 0;   // the journal's time was this far ahead of `at`, and continues from `at`
+
+  // The new time of a timer or a timestamp. A timer keeps its remaining time, and a timestamp is not left in the future.
+  constexpr Time corrected(Time time) const {
+    if (set_back_ns == 0 || time == Time{} || time <= at) return time;
+    return time - at > set_back_ns ? time + -set_back_ns : at;
+  }
 };
-BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules, live_clock))
+BOOST_DESCRIBE_STRUCT(ShardStarted, (), (node, build, at, generation, rules, live_clock, set_back_ns))
+
+// unchecked: there is nobody to ask. unanswered: nobody responded in time. corrected: the machine's clock is wrong, and not used.
+enum class ClockVerdict : std::uint8_t { unchecked, checking, unanswered, confirmed, corrected };
+BOOST_DESCRIBE_ENUM(ClockVerdict, unchecked, checking, unanswered, confirmed, corrected)
+
+constexpr bool is_verified(ClockVerdict verdict) { return verdict >= ClockVerdict::confirmed; }
+
+// In rising order of trust. peer_broker: a peer that has its time from a broker.
+enum class ClockSource : std::uint8_t { none, peers, peer_broker, broker };
+BOOST_DESCRIBE_ENUM(ClockSource, none, peers, peer_broker, broker)
+
+// The check of the leader's clock began or has a new result. After a ShardStarted, the clock counts as unchecked.
+struct ClockChecked {
+  static constexpr About about{530, 1, Layer::system, "system.shard", "node at", all_fields, Speaker::shard, 8};
+  std::string node{};
+  ClockVerdict verdict = ClockVerdict::unchecked;
+  ClockSource source = ClockSource::none;
+  std::int64_t ahead_ms = 0;  // the machine's clock less the time in use
+  Time at{};
+};
+BOOST_DESCRIBE_STRUCT(ClockChecked, (), (node, verdict, source, ahead_ms, at))
 
 // An entity threw, was rebuilt from the journal and goes on.
 struct EntityRestarted {
