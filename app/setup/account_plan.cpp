@@ -30,6 +30,7 @@ void write_plan_service(const AccountPlan& plan, std::ostream& out) {
   else
     out << "  broker: simulated\n  syntheticBars: " << std::gcd(plan.bar_ns() / ns_per_s, 5) << "s\n";
   out << "  console: " << (plan.console ? "true" : "false") << '\n';
+  out << "  barsMaxMb: " << (plan.broker ? 1024 : 128) << "  # disk space for past bars. Statements do not depend on it\n";
   if (!plan.broker || plan.broker->feed_interval().empty()) return;
   out << "  feeds: {binance: feed.yaml}\n"
       << "\nfeeds:  # list a new product here and in feed.yaml too\n"

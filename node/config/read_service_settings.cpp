@@ -54,6 +54,11 @@ void read_service_settings(YamlSection& top, Profile& profile) {
   }
   if (section.has("console")) profile.service.console = section.value<bool>("console");
   if (section.has("notifier")) profile.service.notifier_file = read_service_file(section, "notifier");
+  if (section.has("barsMaxMb")) {
+    const auto megabytes = section.value<std::int64_t>("barsMaxMb");
+    if (megabytes < 1 || megabytes > 1'000'000) section.refuse("barsMaxMb", "must be from 1 to 1000000");
+    profile.service.bars_max_mb = static_cast<std::uint64_t>(megabytes);
+  }
   section.finish();
 }
 

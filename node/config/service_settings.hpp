@@ -2,6 +2,7 @@
 // directory.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -14,6 +15,7 @@ struct ServiceSettings {
   std::map<std::string, std::string> feed_files{};  // the recorders' configuration files, by the name of the profile's feed
   bool console = false;
   std::string notifier_file{};
+  std::uint64_t bars_max_mb = 0;  // of the bar archive and the broker process's records; 0: only the archive has a bound
 
   bool runs_broker() const { return simulated_broker || !broker_file.empty(); }
   bool operator==(const ServiceSettings&) const = default;
