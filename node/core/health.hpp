@@ -151,6 +151,30 @@ struct ProcessHealth {
 };
 BOOST_DESCRIBE_STRUCT(ProcessHealth, (), (node, account, name, state, detail, pid, restarts))
 
+// See node/core/worker.hpp.
+struct WorkerHealth {
+  std::string node{};
+  std::string process{};  // the child process that runs it; empty: tallyd
+  std::string account{};
+  std::string name{};
+  std::string state{};  // running, restarting, failing or silent
+  std::string detail{};
+  std::uint64_t restarts = 0;
+  std::uint64_t mailbox = 0;
+  std::string consequence{};  // while it is failing or silent
+  bool critical = false;
+};
+BOOST_DESCRIBE_STRUCT(WorkerHealth, (), (node, process, account, name, state, detail, restarts, mailbox, consequence, critical))
+
+// One destination of a node's notifier.
+struct DeliveryHealth {
+  std::string node{};
+  std::string account{};
+  std::string destination{};  // empty: all, because the notifier is silent
+  std::string failure{};      // empty: none is known
+};
+BOOST_DESCRIBE_STRUCT(DeliveryHealth, (), (node, account, destination, failure))
+
 struct NodeHealth {
   std::string node;
   std::string cluster{};  // empty on a standalone node
@@ -158,10 +182,13 @@ struct NodeHealth {
   std::vector<AccountHealth> accounts{};
   std::vector<HealthProblem> problems{};  // that nodes report about themselves; the subject is the node
   std::vector<ProcessHealth> processes{};
+  std::vector<WorkerHealth> workers{};
+  std::vector<DeliveryHealth> deliveries{};
+  std::vector<HealthProblem> tasks{};  // that nodes report; the subject is the account
 
   const AccountHealth* find(std::string_view account) const;
 };
-BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes))
+BOOST_DESCRIBE_STRUCT(NodeHealth, (), (node, cluster, nodes, accounts, problems, processes, workers, deliveries, tasks))
 
 // Reading ignores unknown keys and keeps the defaults of missing ones, so that nodes of different versions understand each other.
 boost::json::object health_json(const NodeHealth& health);

@@ -45,7 +45,7 @@ class Worker {
   void start(WorkerOptions options);
   void request_stop();
   // Waits for the running step or task, and drops the queued ones. Not for the worker's own thread. A thread cannot be killed,
-  // so if it stays silent, tallyd ends its process instead of waiting forever (worker_supervision.hpp).
+  // so if it stays silent, tallyd restarts or exits instead of waiting forever (worker_supervision.hpp).
   void stop();
   bool stopping() const;
   std::stop_token stop_token() const;
@@ -57,7 +57,8 @@ class Worker {
   void beat();                                      // reports progress within a long step
   std::function<void()> waker() const;              // calls wake(), and may outlive the worker
 
-  // Wakes the worker, and waits for the end of a step that begins after this call. False after a timeout or a stop.
+  // Wakes the worker, and waits for the end of a step that begins after this call. False after a timeout or a stop, and at once
+  // if the worker is silent or failing.
   bool flush(std::chrono::milliseconds timeout);
 
   struct Body;

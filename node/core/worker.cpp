@@ -1,0 +1,453 @@
+// The only file that knows that a worker is a CAF actor. One supervisor thread per process runs the timers and counts silence.
+#include "node/core/worker.hpp"
+
+#include <pthread.h>
+#include <spdlog/spdlog.h>
+
+#include <caf/actor_system.hpp>
+#include <caf/actor_system_config.hpp>
+#include <caf/event_based_actor.hpp>
+#include <caf/logger.hpp>
+#include <caf/send.hpp>
+#include <condition_variable>
+#include <csignal>
+#include <deque>
+#include <thread>
+#include <utility>
+
+#include "actors/host/live/node.hpp"
+#include "actors/host/live/shifted_clock.hpp"
+#include "messages/utf8.hpp"
+#include "node/core/worker_faults.hpp"
+#include "node/core/worker_supervision.hpp"
+
+namespace tally {
+namespace worker_runtime {
+
+using Clock = std::chrono::steady_clock;
+using Lock = std::unique_lock<std::mutex>;
+using Turn = caf::atom_constant<caf::atom("turn")>;
+
+constexpr SupervisionPolicy policy;
+constexpr std::chrono::seconds injected_silence_limit{1};
+constexpr std::chrono::milliseconds fault_read_interval{100};
+constexpr int stop_seconds_max = 15, silent_stop_seconds_max = 3;
+
+class Supervisor;
+
+// Its mutex also guards every Worker::Body, and is never held while an owner's code runs.
+struct Registry {
+  std::mutex mutex;
+  std::vector<Worker::Body*> started;
+  std::weak_ptr<Supervisor> supervisor;  // exists while a worker does
+  std::condition_variable timers_changed;
+  Clock::time_point next_round;
+  std::string faults;
+  std::function<void(const std::string&)> escalate;
+};
+
+Registry& registry() {
+  static auto* const all = new Registry;  // never destroyed, because a static object may own a worker
+  return *all;
+}
+
+// Timers fall on multiples of their interval, so that the processor wakes once for all of them.
+Clock::time_point next_multiple(Clock::time_point now, Clock::duration interval) {
+  return now + interval - now.time_since_epoch() % interval;
+}
+
+}  // namespace worker_runtime
+
+struct Worker::Body {
+  using Clock = worker_runtime::Clock;
+
+  bool is_silent() const {
+    return silence >= (hangs_on_purpose ? worker_runtime::injected_silence_limit : options.silence_limit);
+  }
+  bool is_failing() const { return std::max(step_failures, task_failures) >= worker_runtime::policy.attempts_max; }
+  bool step_is_due() const { return woken && !backs_off; }
+  std::string title() const { return options.account.empty() ? options.name : options.name + " of " + options.account; }
+
+  void schedule() {
+    if (!actor || stop.stop_requested() || (!step_is_due() && tasks.empty()) || std::exchange(scheduled, true)) return;
+    caf::anon_send(actor, worker_runtime::Turn::value);
+  }
+
+  void wake() {
+    woken = true;
+    schedule();
+  }
+
+  void set_timer(Clock::time_point steady, Time wall) {
+    due = std::min(due, steady);
+    wall_due = std::min(wall_due, wall);
+    if (due < worker_runtime::registry().next_round) worker_runtime::registry().timers_changed.notify_all();
+  }
+
+  void clear_timer() {
+    due = Clock::time_point::max();
+    wall_due = Time{INT64_MAX};
+  }
+
+  void beat() {
+    ++beats;
+    silence = {};
+  }
+
+  // Steps and tasks alternate, so that neither starves the other.
+  void take_turn() {
+    worker_runtime::Lock lock(worker_runtime::registry().mutex);
+    running = true;
+    if (!stop.stop_requested() && !tasks.empty()) run_task(lock);
+    if (!stop.stop_requested() && step_is_due()) run_step(lock);
+    running = scheduled = false;
+    schedule();
+    changed.notify_all();
+  }
+
+  void run_task(worker_runtime::Lock& lock) {
+    std::function<void()> task = std::move(tasks.front());
+    tasks.pop_front();
+    task_failures = attempt(lock, task, false) ? 0 : task_failures + 1;
+    lock.unlock();
+    task = nullptr;
+    lock.lock();
+  }
+
+  void run_step(worker_runtime::Lock& lock) {
+    woken = false;
+    clear_timer();
+    ++steps_begun;
+    const Time began = wall_clock();
+    const bool succeeded = attempt(lock, options.step, fault == WorkerFault::crash);
+    ++steps_ended;
+    backs_off = !succeeded;
+    if (backs_off) {
+      const auto pause =
+          std::min(worker_runtime::policy.backoff_ms << std::min(step_failures++, 16U), worker_runtime::policy.backoff_ms_max);
+      clear_timer();
+      return set_timer(Clock::now() + std::chrono::milliseconds(pause), Time{INT64_MAX});
+    }
+    step_failures = 0;
+    if (options.interval.count() > 0)
+      set_timer(worker_runtime::next_multiple(Clock::now(), options.interval), began + options.interval.count() * ns_per_ms);
+  }
+
+  bool attempt(worker_runtime::Lock& lock, const std::function<void()>& work, bool crashes) {
+    hangs_on_purpose = true;
+    changed.wait(lock,
+                 [this] { return fault != WorkerFault::deadlock && (fault != WorkerFault::hang || stop.stop_requested()); });
+    hangs_on_purpose = false;
+    beat();
+    if (stop.stop_requested()) return true;
+    const bool is_repeated = step_failures + task_failures > 0;
+    lock.unlock();
+    const std::optional<std::string> error = error_of(work, crashes);
+    if (error && !stop.stop_requested() && (!is_repeated || *error != last_failure))
+      spdlog::warn("restarting the worker {} after a failure: {}", title(), *error);
+    lock.lock();
+    beat();
+    needs_restart = error.has_value();
+    if (!error) return true;
+    ++restarts;
+    last_failure = *error;
+    failed_at = Clock::now();
+    woken = true;
+    return false;
+  }
+
+  std::optional<std::string> error_of(const std::function<void()>& work, bool crashes) const {
+    try {
+      if (needs_restart && options.restart) options.restart();
+      if (crashes) throw std::runtime_error("the rehearsal injected a fault");
+      if (work) work();
+      return std::nullopt;
+    } catch (const std::exception& error) {
+      return as_utf8(std::string(error.what()).substr(0, 500));
+    } catch (...) {
+      return "an exception of unknown type";
+    }
+  }
+
+  void supervise(Clock::time_point now, Time wall, Clock::duration elapsed) {
+    if (std::exchange(beats_seen, beats) == beats && running) silence += elapsed;
+    if (!running) silence = {};
+    if (now - failed_at > std::chrono::milliseconds(worker_runtime::policy.window_ms)) task_failures = 0;
+    if (now < due && wall < wall_due) return;
+    clear_timer();
+    backs_off = false;
+    wake();
+  }
+
+  void take_faults(const std::string& faults) {
+    const WorkerFault injected = worker_fault_in(faults, options.name);
+    if (std::exchange(fault, injected) == injected) return;
+    changed.notify_all();
+    backs_off = false;
+    wake();
+  }
+
+  WorkerHealth status() const {
+    const char* state = is_silent() ? "silent" : is_failing() ? "failing" : needs_restart ? "restarting" : "running";
+    return {.account = options.account,
+            .name = options.name,
+            .state = state,
+            .detail = is_failing() || needs_restart ? last_failure : "",
+            .restarts = restarts,
+            .mailbox = tasks.size(),
+            .consequence = is_silent() || is_failing() ? options.consequence : "",
+            .critical = options.critical};
+  }
+
+  WorkerOptions options{};  // constant between the start and the stop
+  std::shared_ptr<worker_runtime::Supervisor> supervisor;
+  caf::actor actor;
+  std::stop_source stop;
+  std::condition_variable changed;
+
+  std::deque<std::function<void()>> tasks;
+  bool woken = true;
+  bool scheduled = false;  // the actor has a turn queued or running
+  bool running = false;
+  Clock::time_point due = Clock::time_point::max();
+  Time wall_due{INT64_MAX};
+  std::uint64_t steps_begun = 0, steps_ended = 0;
+
+  std::uint64_t beats = 0, beats_seen = 0;
+  Clock::duration silence{};
+  std::uint32_t step_failures = 0, task_failures = 0;  // in a row
+  std::uint64_t restarts = 0;
+  std::string last_failure;
+  Clock::time_point failed_at;
+  bool needs_restart = false;
+  bool backs_off = false;
+  WorkerFault fault = WorkerFault::none;
+  bool hangs_on_purpose = false;
+};
+
+namespace worker_runtime {
+
+class Supervisor {
+ public:
+  Supervisor() : system_(configuration_), thread_([this] { run(); }) {}
+  ~Supervisor() {
+    {
+      const Lock lock(registry().mutex);
+      ending_ = true;
+    }
+    registry().timers_changed.notify_all();
+    thread_.join();
+  }
+  Supervisor(const Supervisor&) = delete;
+  Supervisor& operator=(const Supervisor&) = delete;
+
+  caf::actor spawn(const std::shared_ptr<Worker::Body>& body) { return system_.spawn<Actor, caf::detached>(body); }
+
+ private:
+  struct Configuration : caf::actor_system_config {
+    Configuration() {
+      set("scheduler.policy", caf::atom("sharing"));  // work stealing polls
+      set("scheduler.max-threads", std::size_t{1});
+    }
+  };
+
+  class Actor : public caf::event_based_actor {
+   public:
+    Actor(caf::actor_config& config, std::shared_ptr<Worker::Body> body) : event_based_actor(config), body_(std::move(body)) {}
+
+    caf::behavior make_behavior() override {
+      ::pthread_setname_np(::pthread_self(), body_->options.name.substr(0, 15).c_str());
+      return {[this](Turn) { body_->take_turn(); }};
+    }
+
+   private:
+    const std::shared_ptr<Worker::Body> body_;
+  };
+
+  void run() {
+    ::pthread_setname_np(::pthread_self(), "supervisor");
+    Registry& all = registry();
+    Clock::time_point previous = Clock::now();
+    for (Lock lock(all.mutex); !ending_;) {
+      const Clock::time_point now = Clock::now();
+      if (clock_is_shifted() && now >= next_multiple(previous, fault_read_interval)) inject_faults();
+      // A longer gap means that the process was suspended, and its workers with it.
+      const Clock::duration elapsed = std::min<Clock::duration>(now - std::exchange(previous, now), 2 * round_interval_);
+      const Time wall = wall_clock();
+      Clock::time_point next = next_multiple(now, round_interval_);
+      for (Worker::Body* body : all.started) {
+        body->supervise(now, wall, elapsed);
+        next = std::min(next, body->due);
+      }
+      all.next_round = next;
+      all.timers_changed.wait_until(lock, next);
+    }
+  }
+
+  static void inject_faults() {
+    const std::string faults = read_worker_faults();
+    if (std::exchange(registry().faults, faults) == faults) return;
+    for (Worker::Body* body : registry().started) body->take_faults(faults);
+  }
+
+  const Clock::duration round_interval_ = clock_check_interval();
+  Configuration configuration_;
+  caf::actor_system system_;
+  bool ending_ = false;
+  std::thread thread_;
+};
+
+// New threads inherit the signal mask, and must leave these signals to the main thread.
+class Spawning {
+ public:
+  Spawning() {
+    sigset_t blocked;
+    sigemptyset(&blocked);
+    for (const int number : {SIGINT, SIGTERM}) sigaddset(&blocked, number);
+    ::pthread_sigmask(SIG_BLOCK, &blocked, &previous_);
+  }
+  ~Spawning() {
+    ::pthread_sigmask(SIG_SETMASK, &previous_, nullptr);
+    caf::logger::set_current_actor_system(nullptr);  // or else the actor system could not end before this thread
+  }
+  Spawning(const Spawning&) = delete;
+  Spawning& operator=(const Spawning&) = delete;
+
+ private:
+  sigset_t previous_{};
+};
+
+// Counts waits instead of reading a clock, so that a suspension does not count.
+void await_end(Worker::Body& body, Lock& lock) {
+  std::uint64_t beats = body.beats;
+  for (int seconds = 0; !body.changed.wait_for(lock, std::chrono::seconds(1), [&] { return !body.running; });) {
+    seconds = std::exchange(beats, body.beats) == body.beats ? seconds + 1 : 0;
+    if (seconds < (body.is_silent() ? silent_stop_seconds_max : stop_seconds_max)) continue;
+    seconds = 0;
+    const auto escalate = registry().escalate;
+    lock.unlock();
+    if (escalate) escalate(body.title());
+    lock.lock();
+  }
+}
+
+}  // namespace worker_runtime
+
+Worker::Worker() : body_(std::make_shared<Body>()) {}
+
+void Worker::start(WorkerOptions options) {
+  worker_runtime::Registry& all = worker_runtime::registry();
+  const worker_runtime::Lock lock(all.mutex);
+  if (stopping() || body_->supervisor) return;
+  const worker_runtime::Spawning spawning;
+  body_->options = std::move(options);
+  body_->supervisor = all.supervisor.lock();
+  if (!body_->supervisor) all.supervisor = body_->supervisor = std::make_shared<worker_runtime::Supervisor>();
+  body_->actor = body_->supervisor->spawn(body_);
+  all.started.push_back(body_.get());
+  all.timers_changed.notify_all();
+  body_->take_faults(all.faults);
+  body_->schedule();
+}
+
+void Worker::request_stop() {
+  body_->stop.request_stop();
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  body_->changed.notify_all();
+}
+
+void Worker::stop() {
+  request_stop();
+  worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  worker_runtime::await_end(*body_, lock);
+  std::erase(worker_runtime::registry().started, body_.get());
+  // These are destroyed without the lock, and the supervisor last.
+  const auto supervisor = std::exchange(body_->supervisor, nullptr);
+  const caf::actor actor = std::exchange(body_->actor, nullptr);
+  auto functions = std::exchange(body_->tasks, {});
+  functions.push_back(std::exchange(body_->options.step, nullptr));
+  functions.push_back(std::exchange(body_->options.restart, nullptr));
+  lock.unlock();
+  if (actor) caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
+}
+
+bool Worker::stopping() const { return body_->stop.stop_requested(); }
+
+std::stop_token Worker::stop_token() const { return body_->stop.get_token(); }
+
+void Worker::wake() {
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  body_->wake();
+}
+
+void Worker::wake_after(std::chrono::nanoseconds delay) {
+  if (delay.count() <= 0) return wake();
+  delay = std::min<std::chrono::nanoseconds>(delay, std::chrono::years(1));
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  body_->set_timer(worker_runtime::Clock::now() + delay, wall_clock() + delay.count());
+}
+
+void Worker::post(std::function<void()> task) {
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  if (stopping()) return;
+  body_->tasks.push_back(std::move(task));
+  body_->schedule();
+}
+
+void Worker::beat() {
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  body_->beat();
+}
+
+std::function<void()> Worker::waker() const {
+  return [body = body_] {
+    const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+    body->wake();
+  };
+}
+
+bool Worker::flush(std::chrono::milliseconds timeout) {
+  worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  const std::uint64_t step = body_->steps_begun + 1;
+  body_->wake();
+  body_->changed.wait_for(lock, timeout,
+                          [&] { return body_->steps_ended >= step || stopping() || body_->is_silent() || body_->is_failing(); });
+  return body_->steps_ended >= step && !stopping();
+}
+
+std::vector<WorkerHealth> worker_statuses() {
+  std::vector<WorkerHealth> statuses;
+  worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  for (const Worker::Body* body : worker_runtime::registry().started) statuses.push_back(body->status());
+  lock.unlock();
+  std::ranges::sort(statuses, {}, [](const WorkerHealth& worker) { return std::tie(worker.account, worker.name); });
+  return statuses;
+}
+
+// The remedy names the worker, because it identifies the problem for its single alert.
+std::optional<HealthProblem> problem_of_worker(const WorkerHealth& worker) {
+  const bool is_silent = worker.state == "silent";
+  if (!is_silent && worker.state != "failing") return std::nullopt;
+  const std::string text =
+      fmt::format("The worker {}{} {}{}{}", worker.name, worker.account.empty() ? "" : " of " + worker.account,
+                  is_silent ? "does not respond" : "has failed repeatedly",
+                  worker.consequence.empty() ? "" : ", so " + worker.consequence, is_silent ? "." : ": " + worker.detail);
+  const std::string remedy =
+      is_silent ? "Check that machine's disk and load. If " + worker.name + " stays silent in `tally tree`, restart tallyd there."
+                : "Read that node's log, and fix the cause. tallyd keeps restarting " + worker.name + ".";
+  return HealthProblem{
+      is_silent ? "WORKER_SILENT" : "WORKER_FAILING", worker.critical ? "critical" : "warning", text, "", 0, remedy};
+}
+
+void wake_workers(std::string_view name) {
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  for (Worker::Body* body : worker_runtime::registry().started)
+    if (body->options.name == name) body->wake();
+}
+
+void on_unstoppable_worker(std::function<void(const std::string& name)> escalate) {
+  const worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  worker_runtime::registry().escalate = std::move(escalate);
+}
+
+}  // namespace tally
