@@ -5,6 +5,7 @@
 
 #include "persistence/checked_part.hpp"
 #include "persistence/fatal.hpp"
+#include "persistence/frame_compression.hpp"
 #include "persistence/journal_directory.hpp"
 #include "persistence/log_walk.hpp"
 #include "persistence/replication/identity.hpp"
@@ -142,7 +143,10 @@ RocksDbJournal::Parts::Shard& RocksDbJournal::Parts::add(Symbol name, ShardNumbe
   Replica::Hands hands;
   hands.write = [this, &shard](GroupWrite write, Commit when) { committer.push(shard.log, std::move(write), when); };
   hands.send = [this](replication::NodeId to, const replication::GroupFrame& frame) {
-    if (!alone()) beats.send(to, frame);
+    if (alone()) return;
+    if (auto packed = slow_link_frames ? replication::compressed_catch_up(frame) : std::nullopt)
+      return options.replication.transport->send(to, replication::lane_of(frame), *std::move(packed));
+    beats.send(to, frame);
   };
   hands.chain = [this, &shard](std::vector<replication::Unchained::Block> group) {
     chain.push({shard.log.name, shard.log.number, std::move(group)});
@@ -180,7 +184,7 @@ void RocksDbJournal::Parts::received(replication::NodeId from, replication::Lane
     if (options.replication.call) options.replication.call(from, lane, std::move(bytes));
     return;
   }
-  const std::vector<replication::GroupFrame> frames = replication::frames_in(bytes);
+  const std::vector<replication::GroupFrame> frames = replication::frames_in(replication::decompressed(std::move(bytes)));
   if (frames.empty() || frames.front().from != from || frames.front().to != self)
     return spdlog::warn("ignored an invalid or misaddressed replication frame from node {:016x}", from);
   const replication::Beats::Pass pass(beats);
@@ -203,10 +207,11 @@ void RocksDbJournal::Parts::tick_until_stopped() {
     lock.unlock();
     {
       const replication::Beats::Pass pass(beats);
+      const consensus::Links links{options.replication.transport->round_trips(), slow_link_frames};
       // A node whose disk is filling up takes no commands: others lead, as long as there are any.
-      each([&troubles, aside = reserve.reached() || stands_aside](Shard& shard) {
+      each([&troubles, &links, aside = reserve.reached() || stands_aside](Shard& shard) {
         try {
-          shard.replica->tick(aside);
+          shard.replica->tick(aside, links);
         } catch (const std::exception& error) {   // of one shard: what it wants to send cannot be read
           std::string& told = troubles[shard.log.name];
           if (told != error.what()) spdlog::error("{}: {}", shard.log.name.text(), told = error.what());

@@ -198,6 +198,7 @@ RocksDbJournal::ChainHead RocksDbJournal::chain_head(Symbol name) const {
 
 void RocksDbJournal::write_format(std::uint16_t format) {
   if (format >= packed_since_format) parts_->committer.pack();
+  parts_->slow_link_frames = format >= replication::slow_link_frames_since_format;
 }
 
 std::uint64_t RocksDbJournal::syncs() const { return parts_->committer.rounds(); }

@@ -53,10 +53,11 @@ const Progress* Core::progress_of(NodeId id) const {
   return found == followers_.end() ? nullptr : &found->second;
 }
 
-void Core::tick(Nanoseconds now) {
-  excuse_silence(now - now_);
-  now_ = std::max(now_, now);
+void Core::tick(Clocks now) {
+  excuse_silence(now.monotonic - now_);
+  now_ = std::max(now_, now.monotonic);
   if (role_ == Role::stopped) return;
+  advance_hold(now);
   if (leads()) {
     if (now_ >= excused_until_ && !quorum_answers()) return resign("a majority of voters is unreachable");
     if (disk_stalled()) return resign("the disk is not responding");
@@ -143,6 +144,7 @@ Output Core::take_output() {
     unsaved_ = false;
     base_moved_ = false;
   }
+  out_.unopposed_until = unopposed_until();
   assert_invariants();
   return std::exchange(out_, {});
 }
@@ -197,7 +199,7 @@ Nanoseconds Core::jitter() {
   mixed = (mixed ^ mixed >> 30) * 0xBF58476D1CE4E5B9u;
   mixed = (mixed ^ mixed >> 27) * 0x94D049BB133111EBu;
   mixed ^= mixed >> 31;
-  const Nanoseconds spread = settings_.election_spread << std::min(candidacies_, 2u);
+  const Nanoseconds spread = (settings_.election_spread << std::min(candidacies_, 2u)) + link_allowance();
   return static_cast<Nanoseconds>(mixed % static_cast<std::uint64_t>(spread + 1));
 }
 

@@ -28,7 +28,7 @@ struct Settings {
   Nanoseconds heartbeat = 100'000'000;
   Nanoseconds election_min = 400'000'000;            // a follower that heard its leader within it elects nobody else
   Nanoseconds election_spread = 300'000'000;
-  Nanoseconds resend = 400'000'000;                  // a window that did not move for so long is sent again
+  Nanoseconds resend = 400'000'000;                  // a window that did not move for so long is probed for a loss
   Nanoseconds disk_stall_max = 2'000'000'000;        // a leader that could not persist for so long steps down
   std::size_t append_bytes_max = std::size_t{256} << 10;   // of one append message, unless one entry alone is larger
   std::size_t entry_bytes_max = std::size_t{16} << 20;
@@ -38,6 +38,7 @@ struct Settings {
   std::size_t log_bytes_kept = std::size_t{16} << 20;      // of that, half to all, for followers that are a little behind
   std::size_t reads_max = 4'096;                     // waiting
   bool chains_later = false;                         // see chain_up()
+  Nanoseconds hold_max = 2'000'000'000;              // of a vote hold. A later release must not lower it, because restarts rely on it
 };
 
 struct Proposed {
@@ -54,7 +55,9 @@ class Core {
   // Before any input: the commit index that was saved on disk. Entries up to it are never truncated.
   void restore_commit(Index index) { restored_commit_ = std::min(index, log_.last()); }
 
-  void tick(Nanoseconds now);  // at least every heartbeat / 2, and before other inputs
+  void tick(Clocks now);  // at least every heartbeat / 2, and before other inputs
+  void tick(Nanoseconds now) { tick(Clocks{now, now}); }
+  void set_links(const Links& links) { links_ = links; }
   void step(const Message& message);
   void durable(Ticket ticket);
   void applied(Index index);
@@ -121,8 +124,10 @@ class Core {
   void send_as(Term term, NodeId to, Body body, Ticket after);
   Ticket everything_so_far() const { return unsaved_ ? issued_ + 1 : issued_; }
   Nanoseconds jitter();
-  Nanoseconds patience() { return settings_.election_min + jitter(); }
-  bool forsaken() const { return now_ - heard_leader_at_ > 4 * (settings_.election_min + settings_.election_spread); }
+  Nanoseconds patience() { return settings_.election_min + link_allowance() + jitter(); }
+  bool forsaken() const {
+    return now_ - heard_leader_at_ > 4 * (settings_.election_min + settings_.election_spread + link_allowance());
+  }
   void excuse_silence(Nanoseconds gap);
   void save_hard_state();
   bool nothing_unsaved() const { return !unsaved_ && waiting_.empty(); }
@@ -140,6 +145,15 @@ class Core {
   void assert_invariants();
   void assert_role_invariants() const;
   void assert_output_invariants() const;
+
+  // slow_links.cpp
+  Nanoseconds link_allowance(NodeId peer) const;
+  Nanoseconds link_allowance() const;  // of the slowest voter
+  void request_hold(NodeId follower, Heartbeat& heartbeat) const;
+  bool grant_hold(Nanoseconds duration);
+  void advance_hold(Clocks now);
+  bool holds_vote() const;
+  Nanoseconds unopposed_until() const;
 
   // election.cpp
   void campaign(bool pre, bool forced);
@@ -196,6 +210,10 @@ class Core {
   Index applied_;
   Index matched_ = 0;          // what this term's leader has shown to be its own log, too
   std::optional<Base> fetching_;
+
+  Links links_;
+  Nanoseconds boottime_ = 0;
+  std::optional<Nanoseconds> hold_ends_;  // on the boot clock; none before the first tick
 
   // What is to be persisted next, and what was handed out and is not durable yet.
   bool unsaved_ = false;

@@ -16,6 +16,7 @@ bool Core::up_to_date(const VoteRequest& request) const {
 // Stands only on what is durable: a tail that the next crash may take must win nobody's vote.
 void Core::campaign(bool pre, bool forced) {
   if (hard_.suspect && !mutated(Mutation::suspects_vote)) return;
+  if (holds_vote() && !forced) return;
   if (!nothing_unsaved() && !mutated(Mutation::campaigns_on_an_unpersisted_tail)) return;
   become_follower(hard_.term, nobody);
   pre_ = pre;
@@ -67,7 +68,8 @@ void Core::become_leader() {
 
 void Core::on(const Message& message, const VoteRequest& request) {
   // Whoever hears its leader lets nobody disturb it, unless that leader itself asked for the change.
-  const bool settled = hears_a_leader() && !request.forced;
+  const bool held = holds_vote() && !request.forced;
+  const bool settled = held || (hears_a_leader() && !request.forced);
   if (request.pre) {
     const bool granted = message.term > hard_.term && !settled && !hard_.suspect && up_to_date(request);
     if (!up_to_date(request) && am(Duty::witness)) ahead_of_candidates_ = !settled;
@@ -84,7 +86,8 @@ void Core::on(const Message& message, const VoteRequest& request) {
   const bool entitled = !mutated(Mutation::only_voters_vote) || am(Duty::voter) || am(Duty::witness);
   const bool sound = !hard_.suspect || mutated(Mutation::suspects_vote);
   // Members of the candidate's configuration are asked, whatever ours says: it may be the newer one.
-  const bool granted = message.term == hard_.term && free && leader_ == nobody && sound && entitled && up_to_date(request);
+  const bool granted =
+      message.term == hard_.term && !held && free && leader_ == nobody && sound && entitled && up_to_date(request);
   if (granted) {
     if (hard_.vote != message.from) {
       hard_.vote = message.from;

@@ -111,7 +111,8 @@ void Core::on(const Message& message, const Heartbeat& heartbeat) {
     hard_.vote = message.from;
     save_hard_state();
   }
-  send(message.from, HeartbeatReply{heartbeat.round, matched_, soundness()}, hard_state_ticket_);
+  const Nanoseconds held_until = grant_hold(heartbeat.hold) ? heartbeat.held_until : 0;
+  send(message.from, HeartbeatReply{heartbeat.round, matched_, soundness(), held_until}, hard_state_ticket_);
 }
 
 void Core::on(const Message& message, const Install& install) {

@@ -31,7 +31,10 @@ void Core::on(const Message& message, const HeartbeatReply& reply) {
   if (message.term > hard_.term) return become_follower(message.term, nobody);
   if (message.term < hard_.term || !leads() || !heard(message.from, reply.soundness, reply.round)) return;
   Progress& follower = followers_.at(message.from);
-  if (!follower.soundness.suspect) follower.round = std::max(follower.round, reply.round);
+  if (!follower.soundness.suspect) {
+    follower.round = std::max(follower.round, reply.round);
+    follower.held_until = std::max(follower.held_until, reply.held_until);
+  }
   if (follower.mode != Progress::Mode::stream) follower.waiting = false;  // what was sent may be lost
   // It started again, and cannot know how far its log is ours.
   else if (follower.on_the_way.empty() && reply.matched < follower.match) follower.probe_from(follower.match + 1);
@@ -49,6 +52,7 @@ bool Core::heard(NodeId from, const Soundness& soundness, Round answered) {
     if (!soundness.suspect && follower.soundness.doubt != 0 && answered <= follower.doubted_at) return false;
     follower.soundness = soundness;
     follower.doubted_at = round_;
+    follower.held_until = 0;
     if (soundness.suspect) {
       follower.match = 0;
       follower.clear_at = 0;
@@ -93,8 +97,13 @@ void Core::send_appends() {
 
 void Core::send_append(NodeId to, Progress& follower) {
   using Mode = Progress::Mode;
-  if (follower.mode == Mode::stream && !follower.on_the_way.empty() && now_ - follower.moved_at > settings_.resend)
-    follower.probe_from(follower.match + 1);
+  if (follower.mode == Mode::stream && !follower.on_the_way.empty() && now_ - follower.moved_at > settings_.resend) {
+    // The link may only be slow. An empty append queues behind the others, and is refused only if one of them was lost.
+    const Index last = follower.next - 1;
+    follower.moved_at = now_;
+    if (last < log_.base().index) follower.probe_from(follower.match + 1);
+    else send(to, Append{last, log_.term_at(last), log_.chain_at(last), {}, commit_}, 0);
+  }
   const bool bounded = !mutated(Mutation::window_without_bound);
   while (!bounded || follower.has_room(settings_.window_messages_max, settings_.window_bytes_max)) {
     if (follower.next <= log_.base().index) {
@@ -108,7 +117,7 @@ void Core::send_append(NodeId to, Progress& follower) {
     if (follower.mode == Mode::stream && previous == log_.last()) return;
     std::vector<LogEntry> entries;
     // While probing, the entries would most often be sent in vain.
-    const bool joined = follower.mode == Mode::stream || follower.match == previous;
+    const bool joined = follower.mode == Mode::stream || (follower.match == previous && !follower.probed);
     if (joined) entries = log_.slice(follower.next, settings_.append_bytes_max);
     std::size_t bytes = 0;
     for (const LogEntry& entry : entries) bytes += bytes_of(entry);
@@ -128,7 +137,8 @@ void Core::begin_round() {
   out_.round_begun = round_;
   for (const auto& [id, follower] : followers_) {
     const bool clear = follower.clear_at != 0 && commit_ >= follower.clear_at && follower.match >= follower.clear_at;
-    const Heartbeat heartbeat{round_, std::min(commit_, follower.match), clear ? follower.soundness.doubt : 0};
+    Heartbeat heartbeat{round_, std::min(commit_, follower.match), clear ? follower.soundness.doubt : 0};
+    request_hold(id, heartbeat);
     send(id, heartbeat, 0);
   }
   confirm_rounds();
@@ -180,7 +190,7 @@ Refusal Core::transfer(NodeId target, bool effects_stopped) {
   if (!member) return Refusal::no_member;
   if (member->duty != Duty::voter || target == settings_.self) return Refusal::not_electable;
   if (followers_.at(target).soundness.suspect) return Refusal::suspect;
-  transfer_ = {target, effects_stopped, false, now_ + settings_.election_min};
+  transfer_ = {target, effects_stopped, false, now_ + settings_.election_min + link_allowance(target)};
   drive_transfer();
   return Refusal::none;
 }
@@ -199,7 +209,7 @@ void Core::drive_transfer() {
                      (found->second.match == log_.last() || mutated(Mutation::transfers_before_durable));
   if (!transfer_.asked && ready) {
     transfer_.asked = true;
-    transfer_.until = now_ + settings_.election_min;
+    transfer_.until = now_ + settings_.election_min + link_allowance(transfer_.target);
     return send(transfer_.target, TimeoutNow{transfer_.effects_stopped}, 0);
   }
   if (now_ < transfer_.until) return;
@@ -239,7 +249,7 @@ bool Core::quorum_answers() const {
   const std::uint64_t heard = quorum_value(members(), [&](NodeId id) -> std::uint64_t {
     if (id == settings_.self) return 1;
     const Progress* follower = progress_of(id);
-    return follower && now_ - follower->heard_at < settings_.election_min;
+    return follower && now_ - follower->heard_at < settings_.election_min + link_allowance(id);
   });
   return heard == 1;
 }

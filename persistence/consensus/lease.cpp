@@ -54,7 +54,7 @@ bool Lease::slept(Clocks now) {
 bool Lease::may_act(Clocks now) {
   if (slept(now) || !leads_) return false;
   const Nanoseconds at = mutated(Mutation::lease_on_the_monotonic_clock) ? now.monotonic : now.boottime;
-  return at >= begins_at_ && at < ends_at_;
+  return at >= begins_at_ && (at < ends_at_ || (unopposed_until_ != 0 && at < unopposed_until_ + settings_.duration));
 }
 
 bool Lease::give_up(Clocks now) {

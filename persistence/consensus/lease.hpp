@@ -5,6 +5,9 @@
 // voted later; so the old lease ends at most `duration` after the election, and a new leader waits that long before
 // its first effect, measured generously. Durations only: no two clocks are compared, only trusted to run about alike.
 //
+// On slow links, a majority also promises not to vote before some time (slow_links.cpp). The lease then lasts until `duration`
+// after that time, so it still ends at most `duration` after the next election.
+//
 // CLOCK_BOOTTIME counts sleep, CLOCK_MONOTONIC does not: where they move apart the machine slept (or a clock lies), and
 // nothing this process believes about its leadership is worth anything.
 #pragma once
@@ -14,11 +17,6 @@
 #include "persistence/consensus/types.hpp"
 
 namespace tally::consensus {
-
-struct Clocks {
-  Nanoseconds boottime = 0;
-  Nanoseconds monotonic = 0;
-};
 
 struct LeaseSettings {
   Nanoseconds duration = 300'000'000;     // shorter than the minimum election timeout minus a margin
@@ -39,6 +37,7 @@ class Lease {
   void lose();
   void round_sent(Round round, Clocks now);
   void round_confirmed(Round round);
+  void unopposed_until(Nanoseconds boottime) { unopposed_until_ = boottime; }  // from every Output
 
   // Whether the machine slept since the last call; then the lease is gone, and the leader must resign.
   bool slept(Clocks now);
@@ -66,6 +65,7 @@ class Lease {
   bool leads_ = false;
   Nanoseconds begins_at_ = 0;
   Nanoseconds ends_at_ = 0;
+  Nanoseconds unopposed_until_ = 0;
   std::deque<Sent> rounds_;
   std::optional<Nanoseconds> apart_;
 };

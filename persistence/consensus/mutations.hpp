@@ -33,6 +33,10 @@ enum class Mutation {
   window_without_bound,
   lease_without_waiting_out,
   lease_on_the_monotonic_clock,
+  votes_during_a_hold,
+  restart_forgets_a_hold,
+  hold_on_the_monotonic_clock,
+  transfer_keeps_the_holds,
 };
 
 #ifdef TALLY_MUTATIONS

@@ -29,6 +29,8 @@ struct Progress {
   Soundness soundness;
   Round doubted_at = 0;          // rounds begun when we heard of that doubt
   Index clear_at = 0;            // when this entry is committed by others and it has it, its doubt is resolved
+  bool probed = false;           // probe: one was sent from `next` already
+  Nanoseconds held_until = 0;    // its vote hold, on our boot clock
 
   Progress(Index next_index, Nanoseconds now) : next(next_index), moved_at(now), heard_at(now) {}
 
@@ -40,13 +42,13 @@ struct Progress {
   void probe_from(Index index) {
     mode = Mode::probe;
     next = index;
-    waiting = false;
+    waiting = probed = false;
     forget_the_way();
   }
 
   void sent(Index last, std::size_t bytes, Nanoseconds now) {
     if (mode != Mode::stream) {
-      waiting = true;
+      waiting = probed = true;
       return;
     }
     if (on_the_way.empty()) moved_at = now;

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -24,6 +25,17 @@ using Ticket = std::uint64_t;      // of something to persist, counted within on
 using Nanoseconds = std::int64_t;
 
 constexpr NodeId nobody = 0;
+
+struct Clocks {
+  Nanoseconds boottime = 0;
+  Nanoseconds monotonic = 0;
+};
+
+// The driver's knowledge of the network. It affects only timing, so a wrong round trip is never unsafe.
+struct Links {
+  std::map<NodeId, Nanoseconds> round_trips{};
+  bool holds_understood = false;  // every member can decode a heartbeat that requests a vote hold
+};
 
 // A learner receives everything and counts for nothing. A witness votes and keeps the log, and runs no entities.
 enum class Duty : std::uint8_t { learner, voter, witness };
@@ -67,6 +79,7 @@ struct HardState {
   NodeId vote = nobody;
   std::uint64_t doubt = 0;
   bool suspect = false;
+  bool holds_vote = false;    // a vote hold may be running, so a restart begins with the longest one
   bool operator==(const HardState&) const = default;
 };
 
@@ -112,11 +125,14 @@ struct Heartbeat {
   Round round = 0;
   Index commit = 0;          // never beyond what this follower is known to have
   std::uint64_t cleared = 0; // a doubt that is resolved
+  Nanoseconds hold = 0;      // requests that the follower neither votes nor campaigns for this long
+  Nanoseconds held_until = 0;  // the earliest end of that hold, on the leader's boot clock
 };
 struct HeartbeatReply {
   Round round = 0;
   Index matched = 0;         // what this leader has shown to be its own log since we began to follow
   Soundness soundness;
+  Nanoseconds held_until = 0;  // echoed if the hold is granted
 };
 // You lack what I have no longer at hand. The bulk is fetched elsewhere.
 struct Install {
@@ -181,6 +197,7 @@ struct Output {
   std::optional<Round> round_begun;     // heartbeats of this round are among the messages
   std::optional<Round> round_confirmed; // a quorum has answered it
   std::optional<std::string> diverged;  // this replica contradicts the leader: it has stopped, and stays so
+  Nanoseconds unopposed_until = 0;      // on the boot clock: no other node can be elected earlier. It replaces the last value
 };
 
 enum class Refusal : std::uint8_t {

@@ -22,9 +22,12 @@ void put_row(std::string& to, const GroupFrame& frame, Row row, std::initializer
   for (const std::uint64_t number : numbers) wire::append_varint(to, number);
 }
 
+// A row has no room for a vote hold.
 bool is_beat(const GroupFrame& frame) {
   const auto* body = std::get_if<Body>(&frame.body);
-  return body && (std::holds_alternative<Heartbeat>(*body) || std::holds_alternative<HeartbeatReply>(*body));
+  const auto* beat = std::get_if<Heartbeat>(body);
+  const auto* answer = std::get_if<HeartbeatReply>(body);
+  return (beat && beat->hold == 0) || (answer && answer->held_until == 0);
 }
 
 void put_beat(std::string& to, const GroupFrame& frame) {

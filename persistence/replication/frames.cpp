@@ -64,11 +64,15 @@ void put(std::string& to, const Heartbeat& heartbeat) {
   wire::append_be(to, heartbeat.round);
   wire::append_be(to, heartbeat.commit);
   wire::append_be(to, heartbeat.cleared);
+  if (heartbeat.hold == 0) return;
+  wire::append_be(to, static_cast<std::uint64_t>(heartbeat.hold));
+  wire::append_be(to, static_cast<std::uint64_t>(heartbeat.held_until));
 }
 void put(std::string& to, const HeartbeatReply& reply) {
   wire::append_be(to, reply.round);
   wire::append_be(to, reply.matched);
   put_soundness(to, reply.soundness);
+  if (reply.held_until != 0) wire::append_be(to, static_cast<std::uint64_t>(reply.held_until));
 }
 void put(std::string& to, const Install& install) { put_base(to, install.base); }
 void put(std::string& to, const TimeoutNow& order) { put_flag(to, order.effects_stopped); }
@@ -162,6 +166,10 @@ std::optional<FrameBody> take_body(std::size_t kind, wire::Reader& from) {
       heartbeat.round = from.be<std::uint64_t>();
       heartbeat.commit = from.be<std::uint64_t>();
       heartbeat.cleared = from.be<std::uint64_t>();
+      if (from.at_end()) return Body(heartbeat);
+      heartbeat.hold = static_cast<Nanoseconds>(from.be<std::uint64_t>());
+      heartbeat.held_until = static_cast<Nanoseconds>(from.be<std::uint64_t>());
+      if (heartbeat.hold == 0) return std::nullopt;
       return Body(heartbeat);
     }
     case 5: {
@@ -169,6 +177,9 @@ std::optional<FrameBody> take_body(std::size_t kind, wire::Reader& from) {
       reply.round = from.be<std::uint64_t>();
       reply.matched = from.be<std::uint64_t>();
       reply.soundness = take_soundness(from);
+      if (from.at_end()) return Body(reply);
+      reply.held_until = static_cast<Nanoseconds>(from.be<std::uint64_t>());
+      if (reply.held_until == 0) return std::nullopt;
       return Body(reply);
     }
     case 6:

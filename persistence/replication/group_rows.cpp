@@ -56,6 +56,7 @@ std::string promise_value(Symbol shard, const Promise& promise) {
   for (const std::uint64_t number : {hard.generation, hard.term, hard.vote, hard.doubt, promise.saves})
     wire::append_be(body, number);
   wire::append_be(body, static_cast<std::uint8_t>(hard.suspect));
+  if (hard.holds_vote) wire::append_be(body, std::uint8_t{1});
   return row_value(shard, body);
 }
 
@@ -67,6 +68,7 @@ std::optional<Promise> read_promise(Symbol shard, std::string_view value) {
   for (std::uint64_t* number : {&hard.generation, &hard.term, &hard.vote, &hard.doubt, &promise.saves})
     *number = body->be<std::uint64_t>();
   hard.suspect = body->be<std::uint8_t>() != 0;
+  hard.holds_vote = !body->at_end() && body->be<std::uint8_t>() != 0;
   if (!body->ok() || !body->at_end()) return std::nullopt;
   return promise;
 }

@@ -31,13 +31,19 @@ LeadershipLost not_leading(Symbol shard, const std::string& why) {
   return LeadershipLost(std::string(shard.text()) + " cannot be written on this node: " + why);
 }
 
+// A node without a transport has no clock that would end a vote hold, and no other node relies on its vote.
+consensus::Stored without_hold_if(bool alone, consensus::Stored stored) {
+  if (alone) stored.hard_state.holds_vote = false;
+  return stored;
+}
+
 }  // namespace
 
 Replica::Replica(ShardLog& shard, Settings settings, StoredReplica stored, Hands hands)
     : shard_(shard),
       settings_(settings),
       hands_(std::move(hands)),
-      core_(settings.core, std::move(stored.stored), hands_.clocks().monotonic, stored.lost),
+      core_(settings.core, without_hold_if(settings.alone, std::move(stored.stored)), hands_.clocks().monotonic, stored.lost),
       lease_(settings.lease),
       marks_(std::move(stored.marks)),
       saves_(stored.saves),
@@ -177,6 +183,7 @@ void Replica::receive(const GroupFrame& frame) {
     core_.step({frame.generation, frame.term, frame.from, frame.to, *body});
     if (fetching_ && core_.log().last() != before) asked_at_ = 0;
     note_contact(frame, *body);
+    note_lost_history(frame.from, *body);
   } else if (const auto* request = std::get_if<HistoryRequest>(&frame.body)) {
     answer_history(frame.from, *request);
   } else if (const auto& founding = std::get<Founding>(frame.body); fetching_ && core_.log().last() == 0) {
@@ -197,11 +204,12 @@ void Replica::note_contact(const GroupFrame& frame, const consensus::Body& body)
   if (leader_commit_ && core_.known_commit() >= *leader_commit_) current_at_ = hands_.clocks().boottime;
 }
 
-void Replica::tick(bool aside) {
+void Replica::tick(bool aside, const consensus::Links& links) {
   const Telling telling{changed_};
   Lock lock(mutex_);
   if (stopped_) return;
   core_.stand_aside(aside);
+  core_.set_links(links);
   look_at_clocks();
   pump(Commit::now);
   const consensus::Nanoseconds now = hands_.clocks().monotonic;
@@ -236,7 +244,7 @@ void Replica::look_at_clocks() {
   if (settings_.alone || stopped_) return;
   const consensus::Clocks now = hands_.clocks();
   if (lease_.slept(now)) core_.resign("the machine was suspended");
-  core_.tick(now.monotonic);
+  core_.tick(now);
 }
 
 bool Replica::may_act() {
@@ -344,6 +352,7 @@ void Replica::act_on(consensus::Output out, Commit when) {
   for (const consensus::RoleChange& change : out.changes) take_role(change);
   if (out.round_begun) lease_.round_sent(*out.round_begun, hands_.clocks());
   if (out.round_confirmed) lease_.round_confirmed(*out.round_confirmed);
+  lease_.unopposed_until(out.unopposed_until);
   if (out.round_confirmed && settled()) current_at_ = hands_.clocks().boottime;
   release();
   take_committed();
@@ -447,6 +456,7 @@ void Replica::send_message(consensus::Message message) {
 // ---- leadership ----
 
 void Replica::take_role(const consensus::RoleChange& change) {
+  sent_pieces_.clear();
   if (change.role == Role::leader) {
     handed_over_ = change.predecessor_stopped;
     if (!settings_.alone) lease_.lead(hands_.clocks(), change.predecessor_stopped);

@@ -104,7 +104,8 @@ class Replica {
   void durable(consensus::Ticket ticket);
   void receive(const GroupFrame& frame);
   // `aside`: this node had better not lead, see consensus::Core::stand_aside.
-  void tick(bool aside = false);
+  void tick(bool aside = false) { tick(aside, {}); }
+  void tick(bool aside, const consensus::Links& links);
   void note_commit();   // before the end: writes how far it is committed, where that was not said yet
 
   // Whether an effect may leave now. Ask right before each.
@@ -147,6 +148,7 @@ class Replica {
   void chain_up_to(Offset offset);
   void ask_history();
   void answer_history(NodeId from, const HistoryRequest& request);
+  void note_lost_history(NodeId from, const consensus::Body& body);
 
   ShardLog& shard_;
   const Settings settings_;
@@ -178,6 +180,11 @@ class Replica {
   // Catching up from the leader's disk.
   std::optional<consensus::Base> fetching_;
   consensus::Nanoseconds asked_at_ = 0;
+  struct SentPiece {
+    consensus::Index after = 0;
+    consensus::Append probe;  // empty, and follows the piece's last entry
+  };
+  std::map<NodeId, SentPiece> sent_pieces_;  // the last one for each follower, in this leadership
 
   std::optional<consensus::Index> leader_commit_;       // the highest commit index that any leader has announced
   std::optional<consensus::Nanoseconds> current_at_;    // on the boot clock; see ReplicaStatus::current_ago

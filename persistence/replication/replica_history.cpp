@@ -44,6 +44,9 @@ void Replica::answer_history(NodeId from, const HistoryRequest& request) {
     return;
   }
   if (request.after >= core_.commit()) return;
+  // The piece may still be on its way. The probe queues behind it, so the follower refuses the probe only if the piece was lost.
+  if (const auto sent = sent_pieces_.find(from); sent != sent_pieces_.end() && sent->second.after == request.after)
+    return reply(consensus::Body(sent->second.probe));
   consensus::Append append;
   append.previous = request.after;
   append.previous_chain = request.chain;
@@ -58,7 +61,16 @@ void Replica::answer_history(NodeId from, const HistoryRequest& request) {
   Sha256 sum;
   Digest chain = request.chain;
   for (LogEntry& entry : append.entries) chain = entry.chain = consensus::chain_after(sum, chain, entry);
+  if (!append.entries.empty())
+    sent_pieces_[from] = {request.after, {append.entries.back().index, append.entries.back().term, chain, {}, append.commit}};
   reply(consensus::Body(std::move(append)));
+}
+
+void Replica::note_lost_history(NodeId from, const consensus::Body& body) {
+  const auto* reply = std::get_if<consensus::AppendReply>(&body);
+  if (!reply || reply->accepted) return;
+  const auto sent = sent_pieces_.find(from);
+  if (sent != sent_pieces_.end() && sent->second.probe.previous == reply->previous) sent_pieces_.erase(sent);
 }
 
 }  // namespace tally::replication

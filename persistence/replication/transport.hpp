@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <vector>
 
 namespace tally::replication {
@@ -40,6 +41,8 @@ class Transport {
 
   // Frames to nobody, to oneself or to an unknown id are dropped.
   virtual void send(NodeId to, Lane lane, Frame frame) = 0;
+  // In nanoseconds, for the connected peers.
+  virtual std::map<NodeId, std::int64_t> round_trips() const { return {}; }
 };
 
 }  // namespace tally::replication

@@ -49,6 +49,10 @@ constexpr Defect defects[] = {
     {Mutation::window_without_bound, "the window of a follower has no bound"},
     {Mutation::lease_without_waiting_out, "a new leader does not wait the old lease out"},
     {Mutation::lease_on_the_monotonic_clock, "the lease is measured on a clock that sleeps"},
+    {Mutation::votes_during_a_hold, "a follower votes during its hold"},
+    {Mutation::restart_forgets_a_hold, "a restart ends a hold"},
+    {Mutation::hold_on_the_monotonic_clock, "a hold is measured on a clock that jumps"},
+    {Mutation::transfer_keeps_the_holds, "a leader relies on holds after it has ordered a transfer"},
 };
 
 std::string by_scenario() {

@@ -9,6 +9,9 @@ void World::start(Machine& machine) {
   consensus::Settings settings = plan_.settings;
   settings.self = machine.id;
   settings.seed = dice_.next();
+  // The old release cannot read a hard state with a hold.
+  machine.old_release = plan_.mixed_releases && !machine.disk.stored().hard_state.holds_vote && dice_.chance(400);
+  if (machine.old_release) settings.hold_max = 0;
   ++machine.life;
   ++outcome_.restarts;
   machine.durable = 0;
@@ -43,7 +46,7 @@ void World::crash(Machine& machine, const char* why) {
 void World::tick(Machine& machine) {
   const consensus::Clocks clocks = machine.clocks(now_);
   if (machine.lease.slept(clocks)) machine.core->resign();
-  machine.core->tick(clocks.monotonic);
+  machine.core->tick(clocks);
 }
 
 void World::pump(Machine& machine) {
@@ -58,6 +61,7 @@ void World::pump(Machine& machine) {
   for (const consensus::RoleChange& change : out.changes) take_role(machine, change);
   if (out.round_begun) machine.lease.round_sent(*out.round_begun, machine.clocks(now_));
   if (out.round_confirmed) machine.lease.round_confirmed(*out.round_confirmed);
+  machine.lease.unopposed_until(machine.unopposed_until = out.unopposed_until);
   release(machine);
   take_committed(machine, out.committed);
   for (const consensus::ReadDone& read : out.reads) {
@@ -111,6 +115,9 @@ void World::take_role(Machine& machine, const consensus::RoleChange& change) {
     ++outcome_.elections;
     tell("machine " + std::to_string(index_of(machine)) + " leads in term " + std::to_string(change.term));
     truth_.leads(*machine.core, change.term);
+    for (const Machine& other : machines_)
+      if (other.up() && other.core->term() < change.term && other.clocks(now_).boottime < other.unopposed_until)
+        throw Violation("elected while an earlier leader relies on vote holds");
     if (plan_.unlucky_leaders && dice_.chance(500)) schedule(dice_.between(0, plan_.luck_max), What::fall, index_of(machine));
   }
   if (change.role == Role::leader) {

@@ -88,6 +88,7 @@ void World::trouble_disk() {
 
 void World::trouble_network() {
   const std::size_t a = dice_.below(machines_.size()), b = dice_.below(machines_.size());
+  draw_latency(a, b);
   const Nanoseconds until = now_ + dice_.between(50 * ms, plan_.fault_max);
   if (!block(dice_.below(4), plan_, dice_, a, b, until, blocked_until_) && plan_.clogs) clogged_until_[a][b] = until;
 }

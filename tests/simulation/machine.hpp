@@ -21,6 +21,7 @@ struct Machine {
 
   // The process.
   std::uint64_t life = 0;
+  bool old_release = false;
   Nanoseconds paused_until = 0;
   std::unique_ptr<consensus::Core> core;  // none while it is down
   consensus::Lease lease{{}};
@@ -38,6 +39,7 @@ struct Machine {
 
   // Effects of this leadership.
   Term leads_in = 0;
+  Nanoseconds unopposed_until = 0;
   Index next_effect = 0;
   int on_the_way = 0;                     // at the venue's door; a restart of the process does not call them back
 

@@ -48,8 +48,9 @@ World::World(std::uint64_t seed) : seed_(seed), plan_(plan_of(seed)), dice_(seed
     machines_[i].disk.found(stored);
   }
   blocked_until_.assign(machines_.size(), std::vector<Nanoseconds>(machines_.size(), 0));
-  clogged_until_ = blocked_until_;
+  latency_ = last_arrival_ = clogged_until_ = blocked_until_;
   for (std::size_t i = 0; i < machines_.size(); ++i) {
+    for (std::size_t other = 0; other < i; ++other) draw_latency(i, other);
     schedule(dice_.between(0, 50) * ms, What::start, i);
     schedule(dice_.between(0, 20) * ms, What::tick, i);
   }
@@ -68,8 +69,9 @@ Outcome World::run() {
       happen(event);
       if (++outcome_.events > events_max) throw Violation("the replicas talk for ever");
       if (healed_ && event.what == What::operate && converged()) break;
-      if (now_ > plan_.chaos + patience) describe();
-      if (now_ > plan_.chaos + patience) throw Violation("no progress after everything was healed");
+      if (now_ <= plan_.chaos + (plan_.stays_slow ? 10 : 1) * patience) continue;
+      describe();
+      throw Violation("no progress after everything was healed");
     }
     truth_.complete();
   } catch (const std::exception& violation) {
@@ -109,6 +111,7 @@ void World::happen(const Event& event) {
     case What::tick:
       schedule(tick_every, What::tick, event.machine);
       if (!machine.up() || paused(machine)) return;
+      measure_links(machine);
       tick(machine);
       if (plan_.slow_apply) apply(machine, machine.applied + dice_.below(20));
       return pump(machine);

@@ -62,6 +62,8 @@ class World {
 
   // network.cpp
   void send(const Machine& from, consensus::Message message);
+  void draw_latency(std::size_t a, std::size_t b);
+  void measure_links(Machine& machine);
 
   // people.cpp
   void clients();
@@ -99,6 +101,7 @@ class World {
   std::vector<consensus::Message> mail_;
   std::vector<std::size_t> free_mail_;
   std::vector<std::vector<Nanoseconds>> blocked_until_, clogged_until_;  // [from][to]
+  std::vector<std::vector<Nanoseconds>> latency_, last_arrival_;
 
   struct Command {
     CommandId id;
