@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include <atomic>
 #include <caf/all.hpp>
 #include <caf/io/all.hpp>
 #include <caf/io/basp_broker.hpp>
@@ -298,6 +299,14 @@ struct CafTransport::Body {
   std::unique_ptr<caf::actor_system> system;
   caf::actor hub;
   std::uint16_t port = 0;
+  std::atomic<bool> started{false};
+
+  void publish(Socket listener) {
+    const std::uint16_t its_port = port_of(listener);
+    caf::anon_send(system->middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP")), caf::publish_atom::value,
+                   doorman_of(*system, std::move(listener), !settings.certificates.empty(), settings.admission), its_port,
+                   caf::actor_cast<caf::strong_actor_ptr>(hub), std::set<std::string>{});
+  }
 
   // Changes the mesh, and has the hub do what follows.
   template <class Change>
@@ -323,11 +332,11 @@ void CafTransport::start() {
   const bool secure = !body.settings.certificates.empty();
   Socket listener;
   try {
-    listener = listening(body.settings.listen, !secure);
+    if (!body.settings.listens_later) listener = listening(body.settings.listen, !secure);
   } catch (const SocketError& error) {
     throw TransportError(error.what());
   }
-  body.port = port_of(listener);
+  body.port = body.settings.listens_later ? body.settings.listen.port : port_of(listener);
   MeshSettings mesh = body.settings.mesh;
   const Address& advertised = body.settings.advertised;
   const bool as_listening = advertised.host.empty();
@@ -341,9 +350,16 @@ void CafTransport::start() {
   body.system = std::make_unique<caf::actor_system>(*body.configuration);
   auto broker = body.system->middleman().named_broker<caf::io::basp_broker>(caf::atom("BASP"));
   body.hub = body.system->spawn<Hub>(body.shared, broker);
-  caf::anon_send(broker, caf::publish_atom::value,
-                 doorman_of(*body.system, std::move(listener), secure, body.settings.admission), body.port,
-                 caf::actor_cast<caf::strong_actor_ptr>(body.hub), std::set<std::string>{});
+  if (!body.settings.listens_later) body.publish(std::move(listener));
+  body.started = true;
+}
+
+void CafTransport::listen_on(const Address& address) { body_->publish(listening(address, body_->settings.certificates.empty())); }
+
+std::map<NodeId, Nanoseconds> CafTransport::round_trips() const {
+  if (!body_->started) return {};
+  std::lock_guard lock(body_->shared->mutex);
+  return body_->shared->mesh.round_trips();
 }
 
 void CafTransport::stop() {

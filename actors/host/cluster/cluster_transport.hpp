@@ -36,6 +36,7 @@ struct TransportSettings {
   MeshSettings mesh;                             // bounds and times; its `self` is filled in from the above
   std::size_t threads = 2;
   Admission* admission = nullptr;                // outlives the transport; used only with certificates
+  bool listens_later = false;                    // start() only dials, and the owner calls listen_on()
 };
 
 class CafTransport final : public replication::Transport {
@@ -49,6 +50,10 @@ class CafTransport final : public replication::Transport {
   void start() override;                         // throws TransportError: cannot listen there
   void stop() override;                          // not from within a call
   void send(NodeId to, Lane lane, Frame frame) override;
+  std::map<NodeId, Nanoseconds> round_trips() const override;
+
+  // Accepts connections at one more address, between start() and stop(). Throws SocketError.
+  void listen_on(const Address& address);
 
   std::uint16_t port() const;                    // once started
 

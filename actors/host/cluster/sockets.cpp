@@ -163,7 +163,7 @@ Socket listening(const Address& address, bool loopback_only) {
   if (loopback_only && !std::all_of(order.begin(), order.end(), [](const addrinfo* at) { return is_loopback(*at); }))
     throw SocketError("cannot listen on " + text_of(address) +
                       " without certificates. Use a loopback address, or create certificates with `tally certs`");
-  std::string trouble = "no address";
+  int trouble = EADDRNOTAVAIL;
   for (const addrinfo* at : order) {
     Socket socket(::socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (socket.fd() >= 0) {
@@ -171,9 +171,11 @@ Socket listening(const Address& address, bool loopback_only) {
       prepare(socket.fd());
       if (::bind(socket.fd(), at->ai_addr, at->ai_addrlen) == 0 && ::listen(socket.fd(), backlog) == 0) return socket;
     }
-    trouble = reason(errno);
+    if (errno != EADDRNOTAVAIL) trouble = errno;
   }
-  throw SocketError("cannot listen on " + text_of(address) + ": " + trouble);
+  const std::string text = "cannot listen on " + text_of(address) + ": " + reason(trouble);
+  if (trouble == EADDRNOTAVAIL) throw NotLocalAddress(text);
+  throw SocketError(text);
 }
 
 std::string numeric_text(const Address& address) {

@@ -21,6 +21,10 @@ struct LeavesMachine : SocketError {
   using SocketError::SocketError;
 };
 
+struct NotLocalAddress : SocketError {
+  using SocketError::SocketError;
+};
+
 // Owns a file descriptor.
 class Socket {
  public:
@@ -44,6 +48,7 @@ class Socket {
 // no other. The sockets do not block.
 Socket connected(const Address& address, std::chrono::milliseconds patience, bool loopback_only);
 // Of a name that stands for both, 127.0.0.1 is taken before ::1: whoever tries one address only tries that.
+// Throws NotLocalAddress if no interface has the address.
 Socket listening(const Address& address, bool loopback_only);
 
 // Whether the host is a name, of which only the name service knows what it stands for.

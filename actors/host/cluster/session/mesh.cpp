@@ -15,6 +15,7 @@ void Mesh::add_peer(Nanoseconds now, NodeId id, const Address& address) {
   if (Target* known = target_of(id)) {
     if (known->address == address) return;
     known->address = address;
+    if (!linked(*known)) known->channel = 0;   // another node may have the old address now
     return soon(now, *known);
   }
   Target target;
@@ -106,6 +107,10 @@ void Mesh::soon(Nanoseconds now, Target& target) {
 
 void Mesh::attempt(Nanoseconds now, TargetId id, Target& target) {
   if (const auto channel = channels_.find(target.channel); channel != channels_.end()) {
+    if (const Conversation& talk = *channel->second.talk; talk.up() && target.id != 0) {
+      target.channel = 0;
+      return failed(now, target, "this address belongs to node " + node_text(talk.peer().id));
+    }
     channel->second.target = id;
     channel->second.talk->call(now);
     touched_.insert(target.channel);
@@ -127,8 +132,9 @@ void Mesh::dialed(Nanoseconds now, TargetId id, ChannelId channel) {
   target.dialing = false;
   target.channel = channel;
   if (linked(target)) return;
-  channel_of(channel);
-  attempt(now, id, target);
+  if (const Conversation& talk = *channel_of(channel).talk; target.id == 0 && talk.up() && target_of(talk.peer().id))
+    targets_.erase(found);   // known already, by another address
+  else attempt(now, id, target);
 }
 
 void Mesh::dial_failed(Nanoseconds now, TargetId id, const std::string& why) {
@@ -206,6 +212,7 @@ void Mesh::look_at(Nanoseconds now, ChannelId id) {
                                 : answered ? "it refused the connection: " + happening.why
                                            : happening.why;
         const auto target = targets_.find(channel.target);
+        if (target != targets_.end() && peer.id == settings_.self.id) target->second.channel = 0;   // resolve its name again
         if (target != targets_.end()) failed(now, target->second, why);
         else if (ours && channel.refused != why) note(true, "a peer claiming to be node " + node_text(peer.id) + " was " + why);
         if (ours) channel.refused = why;
@@ -285,6 +292,13 @@ Mesh::Output Mesh::take(Nanoseconds now) {
 }
 
 void Mesh::note(bool warning, std::string text) { out_.notes.push_back({warning, std::move(text)}); }
+
+std::map<NodeId, Nanoseconds> Mesh::round_trips() const {
+  std::map<NodeId, Nanoseconds> trips;
+  for (const auto& [id, link] : links_)
+    if (link.channel != 0) trips[id] = channels_.at(link.channel).talk->session()->round_trip();
+  return trips;
+}
 
 std::vector<PeerStatus> Mesh::status(Nanoseconds now) const {
   std::map<NodeId, PeerStatus> rows;

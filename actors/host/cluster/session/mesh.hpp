@@ -80,6 +80,7 @@ class Mesh {
   Output take(Nanoseconds now);
   Nanoseconds wake_at() const;
   std::vector<PeerStatus> status(Nanoseconds now) const;
+  std::map<NodeId, Nanoseconds> round_trips() const;
 
  private:
   struct Target {

@@ -12,7 +12,7 @@ using replication::defective;
 Session::Session(const SessionSettings& settings, std::uint64_t epoch, Nanoseconds now)
     : settings_(settings),
       epoch_(epoch),
-      window_(std::clamp(settings.window_bytes_max / 4, settings.window_bytes_min, settings.window_bytes_max)),
+      window_(std::clamp(settings.window_bytes_max / 16, settings.window_bytes_min, settings.window_bytes_max)),
       window_cut_at_(now),
       now_(now),
       heard_(now),
@@ -24,6 +24,12 @@ void Session::awake(Nanoseconds now) {
   const Nanoseconds enough = settings_.silence_max / 2;
   if (now - now_ > enough && now - heard_ > enough && !std::exchange(excused_, true)) heard_ = now - enough;
   now_ = std::max(now_, now);
+  if (unacknowledged_ > settings_.window_bytes_min / 4) backlog_at_ = now_;
+}
+
+// TCP needs about two round trips to repair a loss.
+Nanoseconds Session::silence_limit() const {
+  return settings_.silence_max + (latency_ > settings_.delay_wanted ? 2 * std::min(latency_, settings_.silence_max) : 0);
 }
 
 std::uint64_t Session::pulses_missed(Nanoseconds now) const {
@@ -107,7 +113,8 @@ void Session::receive_pulse(std::string_view packet) {
   // The other side's numbers: what cannot be is not taken.
   const bool echoes = pulse->echo > 0 && pulse->echo <= now_ && pulse->held >= 0 && pulse->held <= now_ - pulse->echo;
   if (echoes) round_trip_ = std::max<Nanoseconds>(now_ - pulse->echo - pulse->held, 1);
-  if (pulse->heard_ago >= settings_.silence_max) leave(now_, EndReason::unheard);
+  if (echoes && pulse->echo > backlog_at_) latency_ = round_trip_;
+  if (pulse->heard_ago >= silence_limit()) leave(now_, EndReason::unheard);
 }
 
 // Else the sender's window would stay full for ever after a loss. One pulse of patience, for what was overtaken.
@@ -145,9 +152,10 @@ void Session::acknowledge(const Seen& seen) {
 // A slow link shows as acknowledgements that take long: then less is on its way at once, so that votes, which share the
 // connection below, do not wait behind it.
 void Session::adapt(Nanoseconds delay, std::size_t bytes) {
-  if (delay <= settings_.delay_wanted) {
-    window_ = std::min(settings_.window_bytes_max, window_ + bytes);
-  } else if (now_ - window_cut_at_ >= settings_.delay_wanted) {
+  if (delay <= latency_ + settings_.delay_wanted) {
+    // A trickle of small frames does not show that the link can carry more.
+    if (unacknowledged_ + bytes >= window_ / 8) window_ = std::min(settings_.window_bytes_max, window_ + bytes);
+  } else if (now_ - window_cut_at_ >= latency_ + settings_.delay_wanted) {
     window_ = std::max(settings_.window_bytes_min, window_ / 4 * 3);
     window_cut_at_ = now_;
   }
@@ -155,7 +163,7 @@ void Session::adapt(Nanoseconds delay, std::size_t bytes) {
 
 void Session::tick(Nanoseconds now) {
   awake(now);
-  if (ended_ == EndReason::none && now_ - heard_ >= settings_.silence_max) leave(now, EndReason::silent);
+  if (ended_ == EndReason::none && now_ - heard_ >= silence_limit()) leave(now, EndReason::silent);
 }
 
 void Session::leave(Nanoseconds now, EndReason reason) {
@@ -229,7 +237,7 @@ std::vector<Packet> Session::take_packets(Nanoseconds now) {
 Nanoseconds Session::wake_at() const {
   if (ended_ != EndReason::none) return farewell_ ? now_ : never;
   const Nanoseconds owed = owed_since_ == never ? never : owed_since_ + settings_.acknowledge_within;
-  return std::min({pulse_at_, heard_ + settings_.silence_max, owed});
+  return std::min({pulse_at_, heard_ + silence_limit(), owed});
 }
 
 }  // namespace tally::cluster

@@ -7,7 +7,8 @@
 //  - What waits and what is sent but not acknowledged is at most waiting_bytes_max; unacknowledged at most window_bytes_max,
 //    of which bulk has half, and votes_window_bytes of votes beside it.
 //  - Votes leave before anything else, calls and log before bulk.
-//  - A peer of which nothing is heard for silence_max ends the session, and so does one that hears nothing from us.
+//  - A peer of which nothing is heard for silence_max ends the session, and so does one that hears nothing from us. A link
+//    with a high latency gets up to three times as long.
 #pragma once
 
 #include <array>
@@ -79,6 +80,7 @@ class Session {
   void give_up_on_lost(const Seen& last);
   void acknowledge(const Seen& seen);
   void adapt(Nanoseconds delay, std::size_t bytes);
+  Nanoseconds silence_limit() const;
   bool may_send(Lane lane) const;
   std::size_t chunk_bytes() const;
   Packet frames_packet(Lane lane);
@@ -112,6 +114,8 @@ class Session {
   Nanoseconds echo_ = 0, echo_at_ = 0;
   Nanoseconds peer_heard_ago_ = 0;
   Nanoseconds round_trip_ = 0;
+  Nanoseconds latency_ = 0;                  // the last round trip that did not queue behind our own frames
+  Nanoseconds backlog_at_ = 0;               // when such a queue last existed
   SessionCounters counters_;
 };
 

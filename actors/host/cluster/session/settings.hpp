@@ -17,10 +17,10 @@ struct SessionSettings {
   std::size_t frame_bytes_max = 32u << 20;     // a larger frame is dropped by the sender, and ends the session at the receiver
   // Unacknowledged at most, votes apart. Between the two it follows how long acknowledgements take.
   std::size_t window_bytes_max = 1u << 20;
-  std::size_t window_bytes_min = 64u << 10;
+  std::size_t window_bytes_min = 32u << 10;
   std::size_t votes_window_bytes = 256u << 10; // votes wait for no other lane's window
-  std::size_t chunk_bytes_max = 256u << 10;    // of one packet; a larger frame travels in several
-  Nanoseconds delay_wanted = 100 * ms;         // an acknowledgement that takes longer makes the window smaller
+  std::size_t chunk_bytes_max = 64u << 10;     // of one packet; a larger frame travels in several
+  Nanoseconds delay_wanted = 100 * ms;         // beyond the link's latency; a slower acknowledgement shrinks the window
   Nanoseconds acknowledge_within = 10 * ms;
   Nanoseconds pulse_every = 200 * ms;
   Nanoseconds silence_max = 1'000 * ms;        // nothing heard for so long: the session is over
