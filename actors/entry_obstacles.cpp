@@ -23,6 +23,7 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
   // The longest delay is short if the obstacle can end without an event.
   static constexpr auto obstacles = std::to_array<EntryObstacle>({
       {"NOT_RECONCILED", reconciliation, 3'600, "there has been no clean reconciliation since startup"},
+      {"CLOCK_UNCHECKED", nothing, 2, "the node is checking its clock"},
       {"MARK_MISSING", price, 3'600, "no price is available"},
       {"MARK_STALE", price, 3'600, "the price is stale"},
       {"MID_UNAVAILABLE", price, 3'600, "no mid price is available for an internal cross"},

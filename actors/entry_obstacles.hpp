@@ -38,6 +38,12 @@ inline bool needs_new_quote(const EntryDeferred& deferred) {
   return deferred.obstacle.text() == quote_missing_code || deferred.obstacle.text() == order_obstacle::insufficient_funds;
 }
 
+// These usually end within seconds.
+constexpr bool is_brief_obstacle(std::string_view code) {
+  return code == order_obstacle::broker_unavailable || code == order_obstacle::rate_limited ||
+         code == order_obstacle::not_at_venue;
+}
+
 // An exit that meets such an obstacle shares the entries' timer. It never expires, and its deferral names no signal.
 inline bool is_for_exit(const EntryDeferred& deferred) { return deferred.signal.empty(); }
 

@@ -404,6 +404,8 @@ using AccountTopology = Topology<
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,
+        decides<ClockChecked, RiskAuthority, keys::of_account>,
+        folds<VenueStateRequested, RiskAuthority, keys::of_account>,
         decides<ShardStarted, Reconciliation, keys::of_account>,
         decides<EntityStopped, RiskAuthority, keys::of_account>,
         decides<InputQuarantined, RiskAuthority, keys::of_account>,

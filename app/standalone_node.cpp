@@ -53,7 +53,6 @@ StandaloneNode::~StandaloneNode() {
 AccountConfiguration::Ports StandaloneNode::with_own_ports(AccountConfiguration::Ports ports) {
   ports.build = std::bind_front(&StandaloneNode::build, this);
   ports.tear_down = [this] { tear_down(); };
-  ports.wake = [] {};  // tallyd calls serve() ten times a second
   ports.service = &service_;
   ports.to_leader = [this](const boost::json::object& request) { return run(text_at(request, "op"), request); };
   return ports;
@@ -113,8 +112,16 @@ void StandaloneNode::serve_metrics(Running& running) const {
 
 void StandaloneNode::tear_down() {
   std::unique_lock lock(mutex_);
-  is_open_ = false;
-  changed_.wait(lock, [this] { return users_ == 0; });
+  const auto is_unused = [this] { return users_ == 0; };
+  // While a slow request runs, the others are admitted between the attempts, so that it delays no halt. The attempts get longer,
+  // so that overlapping requests cannot postpone the reload forever.
+  for (std::chrono::milliseconds attempt{100};; attempt += std::chrono::milliseconds(10)) {
+    is_open_ = false;
+    if (changed_.wait_for(lock, attempt, is_unused)) break;
+    is_open_ = !has_ended_;
+    changed_.notify_all();
+    changed_.wait_for(lock, std::chrono::milliseconds(100), is_unused);
+  }
   lock.unlock();
   running_.reset();
 }

@@ -11,6 +11,7 @@ class StopSignal {
   StopSignal& operator=(const StopSignal&) = delete;
 
   bool asked() const;
+  void wait() const;   // until asked()
 };
 
 }  // namespace tally

@@ -28,6 +28,7 @@
 #include "app/commands/undo_command.hpp"
 #include "app/commands/user_commands.hpp"
 #include "app/commands/venue_commands.hpp"
+#include "app/service/heartbeat.hpp"
 #include "app/warnings_log.hpp"
 #include "messages/symbol.hpp"
 
@@ -46,7 +47,8 @@ constexpr const char* exit_status =
     "8\tA backtest was interrupted. Its output is marked incomplete.\n"
     "70\tA disk write failed.\n"
     "71\tA component of the node crashed too often.\n"
-    "72\tThe process ran out of memory.";
+    "72\tThe process ran out of memory.\n"
+    "73\tA hung worker blocked the shutdown of tallyd.";
 
 constexpr const char* notes =
     "If a node (tallyd or tally demo) is running on the data directory, tally sends commands to it. Otherwise tally opens the "
@@ -160,6 +162,7 @@ int main(int argc, char** argv) {
   app.list_under("High availability", {"cluster", "certs", "venue"});
   app.list_under("Testing", {"drill", "scenario"});
   try {
+    const auto heartbeat = start_child_heartbeat();
     parser.parse(argc, argv);
     return answered(line.exit_code);
   } catch (const std::exception& error) {

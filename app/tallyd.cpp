@@ -12,12 +12,16 @@
 #include <new>
 #include <optional>
 
+#include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/shifted_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "app/cluster/conversion.hpp"
 #include "app/commands/account_notice.hpp"
 #include "app/commands/command.hpp"
+#include "app/service/escalation.hpp"
+#include "app/service/heartbeat.hpp"
 #include "app/service/service.hpp"
+#include "gateway/metrics/account_metrics.hpp"
 #include "gateway/metrics/led_accounts.hpp"
 #include "gateway/metrics/retrying_metrics_server.hpp"
 #include "node/cluster/cluster_node.hpp"
@@ -27,6 +31,7 @@
 #include "node/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "app/standalone_node.hpp"
+#include "node/operations/cache_keeper.hpp"
 #include "node/storage/journal_scrubber.hpp"
 #include "node/access/node_access.hpp"
 #include "node/access/standalone_ports.hpp"
@@ -40,6 +45,7 @@ using namespace tally;
 
 constexpr std::size_t log_bytes = std::size_t{8} << 20;
 constexpr std::size_t log_files = 5;
+constexpr int configuration_signal = SIGURG;   // wakes the main thread to apply a configuration change
 constexpr int exit_out_of_memory = 72;   // beside 70 (a write failed) and 71 (a shard failed too often)
 
 int failed(int code, const std::string& why) {
@@ -94,14 +100,17 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   const auto stop = [self] { pthread_kill(self, SIGTERM); };
   const std::string name = settings.name;
   const auto service = std::make_shared<Service>(data);
-  ClusterNode node(std::move(settings), data, stop, {wall_clock, {}, service});
+  ClusterNode node(std::move(settings), data, stop, {system_time, {}, service});
   const JournalScrubber check(node.shared_journal(), nullptr);   // other nodes have what is damaged here
-  const ControlServer::Operations operations = node.operations();
+  const CacheKeeper caches(node.shared_journal(), data, metrics_address ? update_metrics_cache : nullptr);
+  ControlServer::Operations operations = node.operations();
+  operations["notifier_report"] = std::bind_front(&DeliveryWatch::take_report, &service->deliveries());
   const auto metrics = serve_metrics(metrics_address, node, check, health_of(operations));
   ControlServer control(data.socket(), operations);
   const auto children = service->supervise({name, node.shared_journal(), [&node] { return node.eligible_accounts(); },
                                             [&node](Symbol account) { return node.leads(account); }, operations,
-                                            console_settings});
+                                            console_settings, [&node] { return node.problems(); },
+                                            [&node] { return node.accounts(); }});
   turn.reset();
   std::optional<SleepNotice> sleep;
   sleep.emplace(SleepNotice::Calls{[&node] { node.step_aside(); }, [&node] { node.step_back(); }});
@@ -109,6 +118,8 @@ int run_in_cluster(ClusterSettings settings, const DataDirectory& data, const st
   int signal = 0;
   sigwait(&signals, &signal);
   spdlog::info("stopping on signal: {}", strsignal(signal));
+  exit_on_unstoppable_worker();
+  service->deliveries().announce_shutdown(*node.shared_journal(), name);
   sleep.reset();   // it would have the node step back
   node.step_aside();
   return exit_done;
@@ -158,25 +169,34 @@ int run(const Where& where, const std::optional<std::string>& metrics_address, c
   if (!console_settings.listen.empty())
     throw CommandFailed(exit_usage, "--console is only for cluster nodes. On a single node, set console.listen in the profile.");
   log_to(data.log());
-  const sigset_t signals = block_signals();
+  sigset_t signals = block_signals();
+  sigaddset(&signals, configuration_signal);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   Service service(data);
   const auto stop = [self = pthread_self()] { pthread_kill(self, SIGTERM); };
-  StandaloneNode node(standalone_ports(where), service, stop);
+  AccountConfiguration::Ports ports = standalone_ports(where);
+  ports.wake = [self = pthread_self()] { pthread_kill(self, configuration_signal); };
+  StandaloneNode node(std::move(ports), service, stop);
   ControlServer::Operations operations = node.operations();
   operations["cluster_create"] = cluster_conversion(data, stop);
+  operations["notifier_report"] = std::bind_front(&DeliveryWatch::take_report, &service.deliveries());
+  const std::shared_ptr<const Journal> journal = node.account().shared_journal();
+  const CacheKeeper caches(journal, data, node.account().profile().monitoring.serves_metrics() ? update_metrics_cache : nullptr);
   const ControlServer control(data.socket(), operations);
   turn.reset();
   const Symbol account = node.account().account();
-  const auto children = service.supervise({node.account().name(), node.account().shared_journal(),
+  const auto children = service.supervise({node.account().name(), journal,
                                            [account] { return std::vector{account}; }, [](Symbol) { return true; }, operations});
   spdlog::info("account {} runs in {} (venue shard {}, socket {})", account.text(), data.path.string(),
                node.account().venue().text(), data.socket().string());
   if (const std::string demo = where.profile ? "" : demo_account_warning(data); !demo.empty()) spdlog::warn("{}", demo);
-  const timespec interval{0, 100 * ns_per_ms};
-  int signal = 0;
-  while ((signal = sigtimedwait(&signals, nullptr, &interval)) < 0) node.configuration().serve();
+  int signal = configuration_signal;
+  for (; signal == configuration_signal; sigwait(&signals, &signal)) node.configuration().serve();
   node.configuration().stop();
   spdlog::info("stopping on signal: {}", strsignal(signal));
+  if (std::filesystem::exists(cluster_file(data))) return exit_done;   // it goes on as a cluster node
+  exit_on_unstoppable_worker();
+  service.deliveries().announce_shutdown(*journal, "");
   return exit_done;
 }
 
@@ -229,11 +249,15 @@ int main(int argc, char** argv) {
                "Refuse to start if the data directory has no journal, for example because its disk is not mounted");
   try {
     if (!parser.parse(argc, argv)) return exit_done;
+    enable_clock_check();
+    share_clock_with_children();
     try {
       if (!console.public_origin.empty()) console.public_origin = canonical_origin(console.public_origin);
     } catch (const std::invalid_argument& error) {
       throw CommandFailed(exit_usage, std::string("--public-origin ") + error.what());
     }
+    restart_on_unstoppable_worker(argv);
+    const auto watchdog = start_watchdog();
     const auto in_cluster = [file = cluster_file(data_directory(where))] { return std::filesystem::exists(file); };
     const bool began_alone = !in_cluster();
     int code = run(where, metrics_address, console, existing);

@@ -13,6 +13,9 @@ destinations:
   #   investor: ann
   #   command: [apprise, --config, /etc/tallystick/ann.txt]
 
+# deadMansSwitch:
+#   urlFile: switch.key   # a private file with the URL that the leader requests each minute while exits would work
+
 groupSeconds: 300         # repeats of an alert within this time are sent together
 repeatSeconds: 1800       # between reminders of critical alerts that nobody has acknowledged
 heartbeatSeconds: 86400   # 0 switches the heartbeat off

@@ -100,6 +100,8 @@ using AnyMessage = std::variant<
     ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
     // capped entries and stalled orders
     QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled,
+    // the clock
+    ClockChecked,
     // configuration
     BundleContentStored, BundleRecorded,
     // venues

@@ -20,7 +20,7 @@ inline bool never_refused(const Message& input) {
   if (const auto* fact = std::get_if<BookFact>(&input)) return fact->from_broker;
   return from_venue(input) ||
          holds_one_of<DeadlineReached, PriceReached, ShardStarted, HaltTrading, FlattenPositions, CorrectFill>(input) ||
-         holds_one_of<EntityRestarted, EntityResumed, InputQuarantined>(input) ||
+         holds_one_of<EntityRestarted, EntityResumed, InputQuarantined, AlertTriggered, AlertAcknowledged>(input) ||
          // What a simulated venue is told: the account took what these follow from.
          holds_one_of<OrderCommanded, OrderChangeCommanded, OrderCancelCommanded, VenueStateRequested>(input);
 }

@@ -17,10 +17,14 @@ std::optional<Frame> compressed_catch_up(const GroupFrame& frame) {
   std::size_t bytes = 0;
   for (const consensus::LogEntry& entry : append->entries) bytes += consensus::bytes_of(entry);
   if (bytes < compressed_from_bytes) return std::nullopt;
-  const Frame plain = encode_frame(frame);
+  return compressed(encode_frame(frame));
+}
+
+std::optional<Frame> compressed(const Frame& plain) {
+  if (plain.empty()) return std::nullopt;
   Frame packed(plain.size(), compressed_frame_format);
   const std::size_t size = ZSTD_compress(packed.data() + 1, packed.size() - 1, plain.data(), plain.size(), 1);
-  if (ZSTD_isError(size) != 0) return std::nullopt;  // it would not be smaller
+  if (ZSTD_isError(size) != 0) return std::nullopt;
   packed.resize(1 + size);
   return packed;
 }

@@ -5,6 +5,8 @@
 
 namespace tally::replication {
 
+// Nothing if it would not be smaller.
+std::optional<Frame> compressed(const Frame& plain);
 // Nothing unless the frame is a large append of committed entries.
 std::optional<Frame> compressed_catch_up(const GroupFrame& frame);
 // Returns any other frame unchanged, and an empty one if the compressed frame is invalid.

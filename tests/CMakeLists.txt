@@ -82,7 +82,7 @@ tally_test(fix LIBRARIES test_fix_counterparty tally_app)
 
 # The node, the gateway and the programs
 foreach(folder advice app backup files first_hour metrics option_chains users recorded_bars recorded_market runs scenarios
-               strategy_files topics training statements broker_statements recipes notifier)
+               strategy_files topics training statements broker_statements recipes notifier bundle)
   tally_test(${folder} PROGRAMS LIBRARIES tally_app)
 endforeach()
 foreach(folder backtest cluster feeds paper profile replay strategy_runner venue_process)

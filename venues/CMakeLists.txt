@@ -1,6 +1,6 @@
 if(BUILDS_node)
   # The connections share one unit, so that Boost.Beast's WebSocket over TLS is instantiated once.
-  tally_library(venues "-Og */connection.cpp" "*/*.cpp" EXCEPT fix/*.cpp)
+  tally_library(venues "-Og */connection.cpp" "*.cpp */*.cpp" EXCEPT fix/*.cpp)
   target_link_libraries(tally_venues PUBLIC tally_market spdlog::spdlog OpenSSL::SSL Threads::Threads)
   precompiled_header(messages tally_venues)
 endif()

@@ -41,6 +41,7 @@ struct DeskOrder {
     return {command.order, static_cast<std::uint32_t>(placements.size() + 1), std::move(client_id), command.account};
   }
 };
+BOOST_DESCRIBE_STRUCT(DeskOrder, (), (command, venue_order, names, changes, filled, closed, placements, restored, sent_elsewhere))
 
 // The order id with which `name` starts; empty if it has another form. The account may know an order that the record lacks.
 inline ClientOrderId own_order_id_in(std::string_view name) {
@@ -97,6 +98,7 @@ struct RecordCoverage {
   Time began;       // when the record was created
   Time reconciled;  // when the last complete state was recorded; ns 0: never
 };
+BOOST_DESCRIBE_STRUCT(RecordCoverage, (), (began, reconciled))
 
 // What an adapter says. Any thread may call; no call waits for the adapter.
 class BrokerDesk {
@@ -188,6 +190,8 @@ class BrokerAdapter {
   virtual void restore(const JournalExtracted&) {}
   // The desk has recorded the response to a PlacementRequested. The deadline is ns 0 unless this process may send it.
   virtual void proceed(const PlacementDecided&) {}
+  // For how long all queries have failed, or 0. Any thread may call it after start(), and it does not wait.
+  virtual std::int64_t failing_ms() const { return 0; }
 };
 
 }  // namespace tally

@@ -39,6 +39,14 @@ void look_again(State& state, const ClientOrderId& id, Order& order) {
   order.look_at = next;
 }
 
+// The broker process keeps the deadline that it really sent, and does not report the order as absent before then.
+void set_back_order(State& state, const ClientOrderId& id, Order& order, const ShardStarted& started) {
+  for (Time* const at : {&order.commanded_at, &order.cancel_at, &order.listed_at, &order.stalls_at}) *at = started.corrected(*at);
+  for (Placement& placement : order.placements) placement.deadline = started.corrected(placement.deadline);
+  if (order.change) order.change->told_at = started.corrected(order.change->told_at);
+  look_again(state, id, order);
+}
+
 // nullptr where it is unknown, or forgotten.
 Order* find(State& state, const ClientOrderId& id) {
   if (const auto open = state.open.find(id); open != state.open.end()) return &open->second;
@@ -167,8 +175,10 @@ void BrokerSession::evolve(State& state, const VenueStateRequested& request) { s
 void BrokerSession::evolve(State& state, const ShardStarted& started) {
   if (started.generation != 0) state.generation = started.generation;
   state.rules = started.rules;
-  if (boundary::is_future(state.watch_at, started.at)) state.watch_at = boundary::woken_instead(started.at);
+  if (started.live_clock) state.watch_at = started.corrected(state.watch_at);
+  else if (boundary::is_future(state.watch_at, started.at)) state.watch_at = boundary::woken_instead(started.at);
   for (auto& [id, order] : state.open) {
+    if (started.set_back_ns > 0) set_back_order(state, id, order, started);
     order.cancel_sent = false;
     if (order.change) order.change->tries = 0;
     if (boundary::is_future(order.commanded_at, started.at)) order.commanded_at = started.at;  // else it were on its way for ever

@@ -150,7 +150,9 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
   const std::optional<GroupId> name = group_of_deadline(deadline.name);
   if (!name) return;
   const Group& group = state.groups.at(*name);
-  if (!group.window_end || moment.now < *group.window_end) return;  // the deadline belongs to earlier requests
+  if (!group.window_end) return;
+  const bool clock_set_back = moment.rules >= 8 && *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
+  if (moment.now < *group.window_end && !clock_set_back) return;  // the deadline belongs to earlier requests
 
   const GroupSurvey survey = survey_group(state, *name);
   const auto requests = static_cast<std::int64_t>(group.requests.size());
@@ -158,7 +160,7 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
   const bool suffices = entries == requests && equal_share(survey.usable, requests, group.minimum_unit) >=
                                                    equal_share(group_equity(state, *name), group.slots, group.minimum_unit);
   if (group.same_open) out(group_deadline(*name, *group.window_end + closed_market_wait_ns, moment, same_open_deadline_prefix));
-  if (!suffices && !survey.exiting.empty()) {
+  if (!suffices && !survey.exiting.empty() && !clock_set_back) {
     Time wait_end = moment.now;
     for (const ProductId product : survey.exiting) wait_end = std::max(wait_end, exit_wait_end(state, group, product, moment));
     if (moment.now < wait_end) return out(group_deadline(*name, wait_end, moment));

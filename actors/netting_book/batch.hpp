@@ -30,11 +30,14 @@ struct Member {
   Time expires_at{};           // of its entry, while it waits for a batch; ns 0: never
   std::uint64_t age = 0;       // the number of its exit in the book, which a retry keeps
   bool outdated = false;       // it has waited behind a stalled order, so its entry needs a new quote
+  bool cash_bound = false;     // as in IntentCreated
 
   Quantity wanted() const { return wish.close + wish.open; }
   bool stopped_opening() const { return stopped && wish.open != Quantity{}; }
 };
-BOOST_DESCRIBE_STRUCT(Member, (), (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age, outdated))
+BOOST_DESCRIBE_STRUCT(Member, (),
+                      (wish, lots, source, entry, cancel_asked, answered, stopped, report_end, expires_at, age, outdated,
+                       cash_bound))
 
 // The totals of an order's fills so far, or one member's part of them.
 struct FilledCost {
@@ -80,6 +83,7 @@ struct Batch {
   bool stalled = false;                 // these two as in OrderStalled
   bool in_doubt = false;
   bool bypasses = false;                // it holds exits that waited behind a stalled order
+  bool exit_refused = false;            // the broker has rejected an opposite exit since it stalled
 
   bool is_withdrawal() const { return id.kind == BatchKind::withdrawal && !bypasses; }
   std::int64_t given() const { return crossed + filled; }
@@ -88,7 +92,8 @@ struct Batch {
 BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
-                       patience_over, costs, cost, paid_in_asset, voided, cash_rounding, stalled, in_doubt, bypasses))
+                       patience_over, costs, cost, paid_in_asset, voided, cash_rounding, stalled, in_doubt, bypasses,
+                       exit_refused))
 
 // The lots that stand on each side.
 struct SideLots {

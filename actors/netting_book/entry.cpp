@@ -3,6 +3,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
+#include "actors/netting_book/stalled_orders.hpp"
 
 namespace tally::netting {
 namespace {
@@ -68,7 +69,7 @@ bool patience_ends(const State& state, const Batch& ordered) {
 }
 
 void end_patience(const Batch& ordered, Output& out) {
-  if (ordered.patient->gives_up)
+  if (ordered.patient->gives_up || (ordered.side == Side::buy && is_cash_bound(ordered)))  // the latter needs a new quote
     out(CancelRequested{ordered.id});
   else
     out(OrderChangeRequested{ordered.id, OrderType::market, {}});

@@ -200,7 +200,9 @@ void NettingBook::evolve(State& state, const IntentCreated& created) {
   member.wish = {created.intent, created.investor, created.source, created.close, created.open};
   member.entry = entry;
   member.report_end = created.report_end;
-  if (const Batch* ahead = shared_batch(state)) member.outdated = ahead->stalled;
+  member.cash_bound = created.cash_bound;
+  const Batch* ahead = shared_batch(state);
+  member.outdated = (ahead && ahead->stalled) || netting::opposes_bypass(state, member);
   netting::record_exit_age(state, member);
   if (created.expires_at != Time{})
     member.expires_at = created.expires_at + (state.netting_window_ms * ns_per_ms + batch_forming_ns_max);
@@ -253,6 +255,9 @@ void NettingBook::evolve(State& state, const OrderRejected& rejected) {
   if (!batch) return;
   batch->over = true;
   if (rejected.cause == OrderCause::order_too_large) netting::halve_order_cap(state, *batch);
+  if (rejected.cause != OrderCause::other || batch->id.kind == BatchKind::shared) return;
+  for (Batch& other : state.open)
+    if (other.stalled && other.side != batch->side) other.exit_refused = true;
 }
 
 void NettingBook::evolve(State& state, const OrderStalled& stalled) {
@@ -317,6 +322,8 @@ void NettingBook::evolve(State& state, const OrderChanged& answer) {
 void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   Lane& lane = lane_of(state, formed.batch.kind);
   lane.formed = formed.batch.number;
+  if (state.may_be_halted && (state.ended.empty() || formed.formed_at - state.ended.back().formed_at > ns_per_day))
+    state.may_be_halted = false;
   Batch& batch = state.open.emplace_back();
   batch.id = formed.batch;
   batch.lot = state.lot;
@@ -374,6 +381,7 @@ void NettingBook::evolve(State& state, const FillSplit& split) {
   if (kept == Quantity{}) record_rows(batch, split.rows);
   else record_kept(batch, split, lots);
   batch.filled += lots;
+  state.may_be_halted = false;
   state.position += split.quantity;
   if (batch.leaves() > 0) return netting::record_costs(batch, split);
   if (open) drop_open(state, split.batch);
@@ -401,6 +409,8 @@ void NettingBook::evolve(State& state, const IntentsReturned& returned) {
   record_returned_exits(state, *batch, returned);
   if (batch->phase != BatchPhase::ordered) return take_back_before_execution(state, *batch, returned);
   if (returned.rule == order_rejected_rule() || returned.rule == order_denied_rule()) return drop_open(state, returned.batch);
+  if (returned.rule == given_back::ask_again && batch->filled < batch->ordered && netting::is_being_replaced(*batch))
+    state.may_be_halted = true;
   if (returned.rule != cancelled_rule()) return end(state, *batch);
   for (const ReturnedRow& row : returned.rows) batch->members[place_of(*batch, row.intent)].answered = true;
 }

@@ -66,6 +66,7 @@ std::vector<ExitPart> matched_exits(const NettingBook::State& state, Time now) {
 Quantity towards_drift(const NettingBook::State& state, Quantity size) { return state.drift < Quantity{} ? -size : size; }
 
 std::string held_exit_reason(const NettingBook::State& state) {
+  if (!state.drift_cash) return "the broker's position differs by " + state.drift.text() + ", and it has reported no such trade";
   return "an unassigned trade of " + state.drift.text() + " at the broker may be this exit, made by hand";
 }
 
@@ -91,14 +92,15 @@ std::string assignment_command(const NettingBook::State& state, Time now) {
   std::vector<HeldExit> held = held_exits(state, now);
   Quantity rest = state.drift;
   for (const HeldExit& exit : held) rest -= exit.quantity;
-  if (held.empty() || abs(rest) >= state.lot) return "tally status";
+  if (held.empty()) return "tally status";
   held.back().quantity += rest;
   std::string command = "tally drift resolve " + std::to_string(state.drift_number);
   for (const HeldExit& exit : held) {
     command.append(held.size() == 1 ? " --assign " : " --share ").append(exit.subscription.text());
     if (held.size() > 1) command.append("=").append(exit.quantity.text());
   }
-  return command + " --price " + price_of_drift(state).text() + " --reason 'exit made at the broker'";
+  return command + " --price " + (state.drift_cash ? price_of_drift(state).text() : "PRICE") +
+         " --reason 'exit made at the broker'";
 }
 
 bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment) {
@@ -110,11 +112,15 @@ std::optional<NettingBook::State> hold_back_exits(const NettingBook::State& stat
   if (!holds_back_exits(moment.rules)) return std::nullopt;
   const std::vector<ExitPart> parts = matched_exits(state, moment.now);
   if (parts.empty()) return std::nullopt;
+  Quantity excess = abs(state.drift);
+  for (const ExitPart& part : parts) excess -= part.size;
+  const std::string remedy = state.drift_cash && excess < state.lot
+                                 ? "If it is, assign the trade with `" + assignment_command(state, moment.now) + "`."
+                                 : "`tally status` shows how to book it.";
   if (state.alerted_drift != state.drift_number)
     out(AlertTriggered{exit_held, Severity::critical, std::string(moment.self.text()),
                        "An exit of " + std::string(parts.front().subscription.text()) + " is held back, because " +
-                           held_exit_reason(state) + ". If it is, assign the trade with `" +
-                           assignment_command(state, moment.now) + "`.",
+                           held_exit_reason(state) + ". " + remedy,
                        moment.now});
   std::map<const Member*, Quantity> sizes;
   for (const ExitPart& part : parts) sizes[part.member] = part.size;

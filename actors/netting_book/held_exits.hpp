@@ -23,7 +23,8 @@ std::vector<HeldExit> held_exits(const NettingBook::State& state, Time now);
 // The average price of the trades behind the drift, or the mark if the broker reported none.
 Price price_of_drift(const NettingBook::State& state);
 
-// The command that assigns the drift to the held exits. If they explain only a part of it, it is `tally status`.
+// The command that assigns the whole drift to the held exits, the last of which takes any excess. Without a reported trade the
+// drift may be a split or a transfer, so the price is a placeholder.
 std::string assignment_command(const NettingBook::State& state, Time now);
 
 bool contains_held_exit(const NettingBook::State& state, const Batch& batch, const Moment& moment);

@@ -14,6 +14,7 @@
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "actors/resolved_order.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -356,7 +357,8 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
   if (!batch || batch->phase != BatchPhase::waiting_for_mid) return;
   if (reached.name != mid_deadline(batch->id)) return;
   if (can_go_on(state, *batch, moment.now)) return;
-  if (moment.now >= batch->mid_wait_ends) return execute_without_mid(state, *batch, moment, out);
+  const bool clock_set_back = moment.rules >= 8 && moment.now < batch->formed_at;
+  if (moment.now >= batch->mid_wait_ends || clock_set_back) return execute_without_mid(state, *batch, moment, out);
   const std::int64_t quarter = std::max(state.mid_wait_ms * ns_per_ms / 4, ns_per_ms);
   ask_for_mid(*batch, std::min(moment.now + quarter, batch->mid_wait_ends), moment, out);
 }
@@ -412,10 +414,17 @@ void NettingBook::decide(const State& state, const OrderCanceled& canceled, cons
     Returns back(state, moment, out);
     return give_back_voided(*batch, back);
   }
+  const bool may_resend = batch && batch->cancel_requested && canceled.reason.find(resolved_order_prefix) == std::string::npos &&
+                          !has_expired_in_doubt(*batch, moment.now);
+  if (may_resend && batch->patient && !batch->patient->gives_up && is_cash_bound(*batch) && !all_want_it_cancelled(*batch))
+    return finish_short(state, canceled.batch, given_back::ask_again, "the entry becomes a market order at a new quote",
+                        OrderCause::patience_over, out);
   if (const auto why = batch ? given_up(*batch, moment.rules) : std::nullopt)
     return finish_short(state, canceled.batch, why->rule, why->reason, out);
   if (batch && has_expired_in_doubt(*batch, moment.now))
     return finish_short(state, canceled.batch, rule::entry_expired, "the entry expired while its order was in doubt", out);
+  if (may_resend && is_being_replaced(*batch))
+    return finish_short(state, canceled.batch, given_back::ask_again, "the order had stalled, and is sent again", out);
   const OrderCause cause = batch && contains_held_exit(state, *batch, moment) ? OrderCause::unassigned_trade : canceled.cause;
   finish_short(state, canceled.batch, canceled.expired ? rule::order_expired : rule::order_canceled, canceled.reason, cause, out);
 }
@@ -478,7 +487,8 @@ void advance_batches(const State& state, const Moment& moment, Output& out) {
   for (const Batch& ordered : state.open) {
     if (ordered.phase != BatchPhase::ordered || ordered.cancel_requested) continue;
     if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered) ||
-        has_expired_in_doubt(ordered, moment.now) || contains_held_exit(state, ordered, moment))
+        has_expired_in_doubt(ordered, moment.now) || contains_held_exit(state, ordered, moment) ||
+        must_replace_stalled(state, ordered, moment.now))
       out(CancelRequested{ordered.id});
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
   }
@@ -492,6 +502,7 @@ void advance_batches(const State& state, const Moment& moment, Output& out) {
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
   else give_back_expired(state, moment, back);
+  free = free && !std::ranges::all_of(state.shared.waiting, [&](const Member& member) { return opposes_bypass(state, member); });
   if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
   if (gathered && free) return form_shared(state, moment, back, out);

@@ -61,7 +61,7 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
@@ -143,6 +143,7 @@ struct NettingBook {
     std::uint64_t alerted_drift = 0;           // the last one for which EXIT_HELD was raised
     Quantity order_cap{};                      // half of an order that the broker rejected as too large; 0: none
     Time order_cap_until{};
+    bool may_be_halted = false;                // nothing was filled since a stalled entry was cancelled
   };
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
@@ -203,7 +204,7 @@ BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
                        product_ended, cash_rounding, expiry_check_at, stall_check_at, exits, returned_exits, drift_number,
-                       drift_cash, alerted_drift, order_cap, order_cap_until))
+                       drift_cash, alerted_drift, order_cap, order_cap_until, may_be_halted))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/netting_book/execution.hpp"
 #include "market/market_data/market_hours.hpp"
 
 namespace tally::netting {
@@ -24,7 +25,45 @@ std::optional<Time> expiry_in_doubt(const Batch& batch) {
   return last;
 }
 
+bool only_enters(const Batch& ordered) {
+  return std::ranges::none_of(
+      ordered.members, [&](const Member& member) { return on_side(member, ordered.side) && member.wish.close != Quantity{}; });
+}
+
+bool has_opposite_exit(const NettingBook::State& state, const Batch& ordered) {
+  const auto opposes = [&](const Member& member) { return sign(member.wish.close) == (ordered.side == Side::buy ? -1 : 1); };
+  const auto holds_one = [&](const Batch& other) {
+    return other.id != ordered.id && std::ranges::any_of(other.members, opposes);
+  };
+  return std::ranges::any_of(state.shared.waiting, opposes) || std::ranges::any_of(state.open, holds_one);
+}
+
 }  // namespace
+
+bool is_cash_bound(const Batch& batch) {
+  return std::ranges::any_of(batch.members,
+                             [](const Member& member) { return member.cash_bound && member.wish.open != Quantity{}; });
+}
+
+// An order in doubt is safest under its own id, so it stays until a rejected exit suggests that the broker has it.
+bool must_replace_stalled(const NettingBook::State& state, const Batch& ordered, Time now) {
+  if (!ordered.stalled) return false;
+  if (ordered.exit_refused && only_enters(ordered)) return true;
+  if (ordered.in_doubt) return false;
+  if (ordered.side == Side::buy && !ordered.patient && !state.may_be_halted && is_cash_bound(ordered)) return true;
+  return bypassed_from(state, ordered) <= now && only_enters(ordered) && has_opposite_exit(state, ordered);
+}
+
+bool is_being_replaced(const Batch& ordered) {
+  return ordered.stalled && ordered.cancel_requested && !all_want_it_cancelled(ordered) &&
+         (only_enters(ordered) || is_cash_bound(ordered));
+}
+
+bool opposes_bypass(const NettingBook::State& state, const Member& member) {
+  return member.wish.close == Quantity{} && std::ranges::any_of(state.open, [&](const Batch& batch) {
+           return batch.bypasses && sign(batch.members.front().wish.close) == -sign(member.wish.open);
+         });
+}
 
 bool exits_may_bypass(const NettingBook::State& state, Time now) {
   return shared_batch(state) && std::ranges::all_of(state.open, [&](const Batch& batch) {

@@ -4,6 +4,7 @@
 
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
+#include "actors/netting_book/stalled_orders.hpp"
 
 namespace tally::netting {
 namespace {
@@ -55,6 +56,13 @@ Orderable within_bounds(const NettingBook::State& state, const Batch& batch, std
 Orderable orderable(const NettingBook::State& state, const Batch& batch, std::int64_t lots, std::uint16_t rules) {
   Orderable allowed = within_bounds(state, batch, lots, rules);
   const std::int64_t most = lots_per_order_max(state, batch, allowed.lots);
+  if (state.may_be_halted && is_cash_bound(batch) && lots_by_side(batch).heavier() == Side::buy) {
+    std::int64_t entries = lots;
+    for (const Member& member : batch.members) entries -= std::max<std::int64_t>(whole_lots(member.wish.close, batch.lot), 0);
+    const std::int64_t first = lots - entries / 2;
+    if (entries > 1 && first <= most && within_bounds(state, batch, entries / 2, rules).lots > 0)
+      return {first, given_back::ask_again, "half of the entry waits until the product trades again"};
+  }
   if (allowed.lots <= most) return allowed;
   const std::int64_t orders = (lots - 1) / most + 1;  // of equal size, so that the last one is no dust
   return {(lots - 1) / orders + 1, given_back::ask_again, "the order exceeds the venue's maximum value"};

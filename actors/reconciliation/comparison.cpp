@@ -155,7 +155,7 @@ bool compare(const ReconciliationState& state, bool unverified, const Moment& mo
     set_balance_aside(state, numbered_up, moment.now, out);
   if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
   std::vector<Remainder> due;
-  if (state.rules >= 8 && cash && differences == 0) due = due_remainders(state);
+  if (state.rules >= 8) due = due_remainders(state, cash && differences == 0);
   out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified, std::move(due)});
   return positions_agree;
 }

@@ -102,6 +102,10 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
                       playbook_of(state, to.kind),       now};
   if (state.rules >= 2) drift.cause = to.cause;
   if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
+  // The broker's position may have shown a trade before its list of fills did.
+  if (const auto held = state.positions.find(to.product);
+      drift.origin && !drift.origin->cash && held != state.positions.end() && held->second.unassigned == to.difference)
+    drift.origin->cash = held->second.unassigned_cash;
   out(std::move(drift));
   return true;
 }

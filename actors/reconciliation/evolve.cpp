@@ -132,6 +132,13 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
 void Reconciliation::evolve(State& state, const ShardStarted& started) {
   state.request.reset();
   state.rules = started.rules;
+  if (started.set_back_ns > 0) {
+    state.schedule_at = started.corrected(state.schedule_at);
+    state.asked_at = std::min(state.asked_at, started.at);
+    for (Time* const covered : {&state.folded_to, &state.clean_to})  // the clock may have been ahead then, too
+      *covered = std::max(
+          Time{}, *covered + -(*covered > started.at ? started.set_back_ns : std::min(started.set_back_ns, ns_per_day)));
+  }
   if (!boundary::is_future(state.asked_at, started.at)) return;
   state.asked_at = started.at;  // a time that had not come was believed once
   state.folded_to = state.clean_to = {};
@@ -220,6 +227,11 @@ void Reconciliation::evolve(State& state, const ReportMismatched& report) {
   const bool in_part = state.rules >= 5 && told_in_part(report);
   if (report.quantity != Quantity{} || in_part) state.positions[in_part ? ProductId{} : report.product].moved = true;
   if (reconciling::is_outside_books(state, report.currency)) state.outside_fees[report.currency].total += report.fee;
+  if (state.rules < 8 || report.quantity == Quantity{} || report.product.empty()) return;
+  if (const auto cash = reconciling::trade_fact(state, report.product, report.quantity, report.price, report.at).cash) {
+    state.positions[report.product].unassigned += report.quantity;
+    state.positions[report.product].unassigned_cash += *cash;
+  }
 }
 
 void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
@@ -287,6 +299,10 @@ void Reconciliation::evolve(State& state, const DriftDetected& drift) {
 void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   state.drifts.erase(resolved.drift);
   if (!resolved.key.empty()) state.answered.remember({{}, resolved.key}, resolved.at, resolved.drift);
+  if (state.rules >= 8 && resolved.kind == DriftKind::position && resolved.resolution != DriftResolution::superseded) {
+    state.positions[resolved.product].unassigned = {};
+    state.positions[resolved.product].unassigned_cash = {};
+  }
   if (resolved.resolution != DriftResolution::assigned) return;
   if (resolved.kind == DriftKind::cash) cash_in(state, resolved.cash_currency) += resolved.amount;
   if (assigns_account_cash(resolved)) state.transit.surplus = {};

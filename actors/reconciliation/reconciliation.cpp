@@ -60,7 +60,8 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 }
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
-  if (state.request && state.request->asked) return;  // joins it
+  const bool may_join = state.rules < 8 || request.cause != price_jump_cause;
+  if (state.request && state.request->asked && may_join) return;
   ask(state, request.cause, moment, out);
 }
 

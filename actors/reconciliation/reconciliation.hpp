@@ -38,6 +38,9 @@
 
 namespace tally {
 
+// The cause of a request that does not join an open one, because the response to that may be from before a stock split.
+inline constexpr const char* price_jump_cause = "price jump";
+
 // A request that the venue has not answered.
 struct VenueRequest {
   std::uint64_t number = 0;
@@ -54,8 +57,9 @@ struct CoinRemainder {
   Price price;                     // of the newest fill
   std::uint32_t fees_in_kind = 0;  // since the position last agreed, as is the next
   Quantity bought;                 // by fills that may have been taken for a reward
+  Quantity unheld{};               // the part of `quantity` that arrived without holders, as the treasury knows it
 };
-BOOST_DESCRIBE_STRUCT(CoinRemainder, (), (is_coin, quantity, peak, price, fees_in_kind, bought))
+BOOST_DESCRIBE_STRUCT(CoinRemainder, (), (is_coin, quantity, peak, price, fees_in_kind, bought, unheld))
 
 struct CashRemainder {
   bool only_coins = false;  // the account has traded nothing else
@@ -71,12 +75,13 @@ struct CashRemainder {
   std::uint32_t inexact_fills = 0;  // since the last comparison, with a fraction of the minimum unit
   Money credited;                   // to the books since the last comparison
   std::optional<Money> withdrawal;  // the smallest one since the balance last agreed
+  std::optional<Time> rewarded_at{};  // of the last reward, or else of the first comparison
 
   Money total() const { return rounding + reward - fees; }
 };
 BOOST_DESCRIBE_STRUCT(CashRemainder, (),
                       (only_coins, rounding, fills_from, reward, older_reward, older_since, fees, accrued, fees_seen, ignored,
-                       inexact_fills, credited, withdrawal))
+                       inexact_fills, credited, withdrawal, rewarded_at))
 
 // The fees that were paid in a coin in which the books keep no balance.
 struct OutsideFees {
@@ -97,10 +102,12 @@ struct ComparedPosition {
   std::optional<Price> reference{};  // in the venue's last complete report
   std::optional<Quantity> adjusted{};  // the part of `ours` that did not come from trades; none: there never was one
   CoinRemainder remainder{};
+  Quantity unassigned{};  // by the trades that the broker has reported since the last drift ended
+  Money unassigned_cash{};
 };
 BOOST_DESCRIBE_STRUCT(ComparedPosition, (),
                       (ours, reported, moved, multiplier, last_fill, currency, base_currency, margined, reference, adjusted,
-                       remainder))
+                       remainder, unassigned, unassigned_cash))
 
 // The account's cash in a foreign currency.
 struct ComparedBalance {
@@ -183,7 +190,7 @@ BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

@@ -10,6 +10,8 @@ namespace {
 
 constexpr Int128 holding_per_reward = 200;               // a month's reward at 6 % a year
 constexpr Int128 holding_per_whole_reward = 10'000;      // a round amount is more likely a deposit
+constexpr Int128 holding_per_daily_reward = 3'650;       // 10 % a year
+constexpr Int128 holding_per_purchase = 100;             // the present holders pay for a reward that others have earned
 constexpr Int128 coin_rounding_units = 10;               // exchanges keep at least eight decimals
 constexpr std::int64_t fee_posting_ns = 4 * ns_per_day;  // from the end of an accrual to its charge, across a long weekend
 
@@ -31,6 +33,22 @@ bool is_coin_reward(const ComparedPosition& position, Quantity surplus) {
   return is_spot_coin(position) && surplus > Quantity{} && surplus.units() <= holding.units() / holding_per_reward;
 }
 
+// The most by which the broker may have rounded the fills since the last comparison.
+Money rounding_bound(const ReconciliationState& state) {
+  const Int128 unit = state.minimum_unit.units();
+  const Int128 per_fill = state.balance.value_or(Money{}).units() % unit == 0 ? unit / 2 : unit / 100;
+  return Money::from_units(per_fill * state.remainder.inexact_fills) + state.balance_rounding;
+}
+
+// Interest needs time to accrue, and people transfer round amounts.
+Int128 cash_reward_max(const ReconciliationState& state, Money surplus, Money account_size) {
+  if (surplus.units() % Money::whole(1).units() == 0) return account_size.units() / holding_per_whole_reward;
+  const Int128 rounding = rounding_bound(state).units();
+  const bool in_cents = (surplus.units() + rounding) % one_cent.units() <= 2 * rounding;
+  const std::int64_t days = (state.asked_at - state.remainder.rewarded_at.value_or(state.asked_at)) / ns_per_day;
+  return account_size.units() / holding_per_daily_reward * (in_cents ? 1 : std::max<std::int64_t>(days, 0) + 1);
+}
+
 // A stockbroker reports its interest and dividends. A surplus in a new account is capital that nobody has recorded.
 bool is_cash_reward(const ReconciliationState& state, Money surplus) {
   if (!trades_only_coins(state) || state.clean_to == Time{} || surplus <= Money{}) return false;
@@ -39,8 +57,7 @@ bool is_cash_reward(const ReconciliationState& state, Money surplus) {
     if (position.margined) return false;  // it may be funding, which has other owners
     if (position.ours > Quantity{} && position.currency.empty()) size += coin_value(position, position.ours);
   }
-  const bool is_whole = surplus.units() % Money::whole(1).units() == 0;
-  if (is_whole && surplus.units() > size.units() / holding_per_whole_reward) return false;
+  if (surplus.units() > cash_reward_max(state, surplus, size)) return false;
   return (state.remainder.reward + surplus).units() <= size.units() / holding_per_reward;
 }
 
@@ -84,14 +101,8 @@ void carry_accrued_fees(ReconciliationState& state, Money accrued) {
   const Money difference = new_difference(*cash_difference(state));
   if (abs(difference) < cash_tolerance(state)) return;
   const Money fees = std::clamp(carried.fees - difference, Money{}, most);
-  if (abs(difference + fees - carried.fees) < cash_tolerance(state)) carried.fees = fees;
-}
-
-// The most by which the broker may have rounded the fills since the last comparison.
-Money rounding_bound(const ReconciliationState& state) {
-  const Int128 unit = state.minimum_unit.units();
-  const Int128 per_fill = state.balance->units() % unit == 0 ? unit / 2 : unit / 100;
-  return Money::from_units(per_fill * state.remainder.inexact_fills) + state.balance_rounding;
+  const Money rounding = carried.inexact_fills > 0 ? rounding_bound(state) : Money{};
+  if (abs(difference + fees - carried.fees) < cash_tolerance(state) + rounding) carried.fees = fees;
 }
 
 // Whether a surplus may be a part of an awaited deposit, a withdrawal that has not left, or the rest of an older surplus.
@@ -120,12 +131,14 @@ void carry_cash(ReconciliationState& state) {
     carried.ignored = {};
   } else if (!may_be_transfer(state, difference) && is_cash_reward(state, change)) {
     carried.reward += change;
+    carried.rewarded_at = state.asked_at;
   }
 }
 
 void carry_balance(ReconciliationState& state, Money accrued_fees) {
   CashRemainder& carried = state.remainder;
   carry_accrued_fees(state, std::clamp(accrued_fees, Money{}, boundary::amount_max));
+  if (!carried.rewarded_at) carried.rewarded_at = state.asked_at;
   carry_cash(state);
   if (const CashDifference left = *cash_difference(state); abs(left.found + left.before) < cash_tolerance(state))
     carried.withdrawal.reset();
@@ -150,9 +163,19 @@ Quantity due_coins(const ReconciliationState& state, const ComparedPosition& pos
   const Quantity carried = position.remainder.quantity;
   if (carried <= Quantity{}) return carried;
   const Quantity due = carried - Quantity::from_units(shown_unit(state, position.reported + carried));
-  const bool has_holders = due.units() <= position.ours.units() / 10;  // and not only the dust that exits have left
   const bool is_worthless = position.remainder.price != Price{} && coin_value(position, due) < state.minimum_unit;
-  return due > Quantity{} && has_holders && !is_worthless ? due : Quantity{};
+  return due > Quantity{} && !is_worthless ? due : Quantity{};
+}
+
+Remainder coin_remainder(const ReconciliationState& state, ProductId product, const ComparedPosition& position, bool agrees) {
+  const Quantity due = due_coins(state, position);
+  Remainder result{product, {}, {}, {}, std::min(position.remainder.unheld, std::max(due, Quantity{}))};
+  const bool has_holders = (due - result.unheld).units() <= position.ours.units() / 10;  // and not only the dust of exits
+  if (due > Quantity{} && !has_holders) result.unheld = due;
+  const bool has_buyers = result.unheld == Quantity{} || result.unheld.units() <= position.ours.units() / holding_per_purchase;
+  const auto is_open = [&](const auto& order) { return order.second.product == product && order.second.residual == Quantity{}; };
+  if (agrees && has_buyers && std::ranges::none_of(state.orders, is_open)) result.quantity = due;
+  return result;
 }
 
 }  // namespace
@@ -191,15 +214,13 @@ void carry_remainders(ReconciliationState& state, const VenueStateFolded& report
   if (cash && positions_agree) carry_balance(state, notes.accrued_fees);
 }
 
-std::vector<Remainder> due_remainders(const ReconciliationState& state) {
+std::vector<Remainder> due_remainders(const ReconciliationState& state, bool agrees) {
   std::vector<Remainder> due;
-  for (const auto& line : state.positions) {
-    const auto is_open = [&](const auto& order) {
-      return order.second.product == line.first && order.second.residual == Quantity{};
-    };
-    const Quantity quantity = due_coins(state, line.second);
-    if (quantity != Quantity{} && std::ranges::none_of(state.orders, is_open)) due.push_back({line.first, quantity, {}, {}});
+  for (const auto& [product, position] : state.positions) {
+    const Remainder coins = coin_remainder(state, product, position, agrees);
+    if (coins.quantity != Quantity{} || coins.unheld != position.remainder.unheld) due.push_back(coins);
   }
+  if (!agrees) return due;
   const CashRemainder& carried = state.remainder;
   if (carried.rounding != Money{}) due.push_back({{}, {}, carried.rounding, carried.fills_from.value_or(Time{})});
   // Until then it may be a deposit that nobody has recorded yet.
@@ -213,6 +234,7 @@ void drop_remainder(ReconciliationState& state, const Remainder& booked) {
   if (!booked.product.empty()) {
     ComparedPosition& position = state.positions.at(booked.product);
     position.remainder.quantity -= booked.quantity;
+    position.remainder.unheld = booked.quantity == Quantity{} ? booked.unheld : Quantity{};
     position.reported += booked.quantity;
   } else if (booked.fills_from) {
     carried.rounding -= booked.amount;

@@ -26,7 +26,8 @@ void count_fill(ReconciliationState& state, ComparedPosition& position, const Or
 // The state already has the report's balances. Afterwards, the reported positions exclude their remainders.
 void carry_remainders(ReconciliationState& state, const VenueStateFolded& report);
 
-std::vector<Remainder> due_remainders(const ReconciliationState& state);
+// Unless everything else agrees, nothing is booked, and the result only reports the coins that have arrived without holders.
+std::vector<Remainder> due_remainders(const ReconciliationState& state, bool agrees);
 void drop_remainder(ReconciliationState& state, const Remainder& booked);
 
 // Whether the next comparison can carry the fact.

@@ -38,7 +38,7 @@ void raise_peak_if_flat(RiskState& state) {
 // The day's first known moment: losses of the day count from what the account was worth before it.
 void open_day(RiskState& state, Time at) {
   const std::int64_t day = utc_day_number(at);
-  if (day > state.day) start_trading_day(state, day);
+  if (day > state.day && !state.prices.clock.checking) start_trading_day(state, day);
 }
 
 // Prices that are at most so much younger are those of the day's beginning.
@@ -182,14 +182,23 @@ bool record_verdict(ProductRisk& product, const BatchId& batch) {
 }
 
 // A time that had not come was believed once: what is of then would be the newest for ever.
-void forget_future(RiskState& state, Time now) {
-  const auto believe = [now](Time& at) {
+void forget_future(RiskState& state, const ShardStarted& started) {
+  const Time now = started.at;
+  const bool set_back = started.set_back_ns > 0;
+  const auto believe = [&](Time& at) {
+    at = started.corrected(at);
     if (boundary::is_future(at, now)) at = now;
   };
-  if (!boundary::is_future(state.seen_at, now)) return;
+  if (!set_back && !boundary::is_future(state.seen_at, now)) return;
   for (Time* const at : {&state.seen_at, &state.marked_at, &state.reject_alert_at}) believe(*at);
-  for (Time* const deadline : {&state.sweep_at, &state.day_at})
-    if (*deadline != Time{}) *deadline = boundary::woken_instead(now);
+  if (set_back) {
+    state.sweep_at = started.corrected(state.sweep_at);
+    if (state.day_at > now + ns_per_day) state.day_at = {};
+    reopen_trading_day(state, utc_day_number(now));
+  } else {
+    for (Time* const deadline : {&state.sweep_at, &state.day_at})
+      if (*deadline != Time{}) *deadline = boundary::woken_instead(now);
+  }
   for (Time& at : state.rejections) believe(at);
   for (auto& [name, currency] : state.currencies) believe(currency.rate_at);
   for (auto& [id, jump] : state.jumps)
@@ -389,12 +398,18 @@ void RiskAuthority::evolve(State& state, const ShardStarted& started) {
     state.seen_at = state.marked_at = started.at;
     state.day = utc_day_number(started.at) - 1;
   }
-  forget_future(state, started.at);
+  forget_future(state, started);
+  state.prices.clock.checking = false;
   see(state, started.at);
   state.armed = false;
   state.rules = started.rules;
   state.prices.live = started.live_clock;
   if (!started.live_clock) state.jumps.clear();
+}
+
+void RiskAuthority::evolve(State& state, const ClockChecked& checked) {
+  state.prices.clock.checking = checked.verdict == ClockVerdict::checking;
+  if (is_verified(checked.verdict)) verify_trading_day(state, utc_day_number(checked.at));
 }
 
 void RiskAuthority::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -420,6 +435,7 @@ void RiskAuthority::evolve(State& state, const ReconciliationCompleted& complete
 void RiskAuthority::evolve(State& state, const DeadlineReached& reached) {
   see(state, reached.at);
   if (reached.name == deadlines::day_begin) {
+    if (state.prices.live && reached.at < state.day_at) return;  // it was set while the clock was behind
     begin_day(state, reached.at);
     state.day_at = {};
   } else if (reached.at == state.sweep_at && product_of_price_check(reached.name).empty()) {

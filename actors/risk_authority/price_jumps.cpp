@@ -78,6 +78,10 @@ void convert_price_jump(RiskState& state, const PositionsConverted& split) {
   if (!is_price_jump(jump.from, jump.to, state.prices.jump_factor)) state.jumps.erase(found);
 }
 
+void RiskAuthority::evolve(State& state, const VenueStateRequested&) {
+  for (auto& [product, jump] : state.jumps) jump.broker_queried = true;
+}
+
 // A difference in another product does not matter once it is a drift. Any other difference may be in this product.
 void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed) {
   if (state.jumps.empty()) return;
@@ -85,6 +89,7 @@ void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed)
   for (const auto& [id, product] : state.products) explained += product.drift != Quantity{} ? 1 : 0;
   std::vector<ProductId> confirmed;
   for (auto& [product, jump] : state.jumps) {
+    if (!jump.broker_queried) continue;
     jump.split_ruled_out = completed.differences <= explained && state.products.at(product).drift == Quantity{};
     if (jump.split_ruled_out && jump.price_agrees) confirmed.push_back(product);
   }

@@ -304,8 +304,16 @@ void RiskAuthority::decide(const State& state, const PriceReached&, const Moment
   watch_limits(state, moment, out);
 }
 
-void RiskAuthority::decide(const State& state, const ShardStarted&, const Moment& moment, Out<Events>& out) {
+void RiskAuthority::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
   if (state.totals.open > 0) await_day(state, moment, out);
+  if (started.set_back_ns > 0)
+    out(AlertTriggered{RuleId("CLOCK_SET_BACK"), Severity::info, started.node,
+                       "The account's time was " + std::to_string(started.set_back_ns / ns_per_s) + " s ahead, and was set back.",
+                       moment.now});
+}
+
+void RiskAuthority::decide(const State& state, const ClockChecked&, const Moment& moment, Out<Events>& out) {
+  if (state.totals.open > 0 || state.pause) await_day(state, moment, out);
 }
 
 void RiskAuthority::decide(const State& state, const OrderRejected&, const Moment& moment, Out<Events>& out) {

@@ -42,15 +42,16 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
+                        VenueStateRequested,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
-                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded>;
+                        AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded, ClockChecked>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
                         EntriesUnblocked, EntriesCancelled>;
@@ -65,6 +66,7 @@ struct RiskAuthority {
   static void decide(const State&, const ClosingMarksRecorded&, const Moment&, Out<Events>&);
   static void decide(const State&, const PriceReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ClockChecked&, const Moment&, Out<Events>&);
   static void decide(const State&, const OrderRejected&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntityStopped&, const Moment&, Out<Events>&);
   static void decide(const State&, const InputQuarantined&, const Moment&, Out<Events>&);
@@ -97,7 +99,9 @@ struct RiskAuthority {
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const FillCorrected&);
+  static void evolve(State&, const VenueStateRequested&);  // price_jumps.cpp
   static void evolve(State&, const ShardStarted&);
+  static void evolve(State&, const ClockChecked&);
   static void evolve(State&, const ReconciliationCompleted&);
   static void evolve(State&, const DeadlineReached&);
   static void evolve(State&, const PriceReached&);

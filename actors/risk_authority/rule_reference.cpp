@@ -30,6 +30,7 @@ constexpr auto risk_alerts = std::to_array<NamedRule>({
     {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
     {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
     {daily_loss_pause_code, "The daily loss limit was breached, and entries wait until the UTC day ends. It needs no operator."},
+    {"CLOCK_SET_BACK", "The account's time was ahead, and was set back. The day's loss still counts. It needs no operator."},
     {"PRICE_UNCONFIRMED", "On the live clock, the price of a held product jumped. It does not count for the peak equity yet."},
     {"GROSS_NOTIONAL_EXCEEDED",
      "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},

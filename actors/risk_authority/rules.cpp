@@ -42,6 +42,9 @@ string disarmed_reason(const BatchCase& asked) {
                 "Entry orders are blocked until the first clean reconciliation with the broker after startup.");
 }
 
+Sides clock_unchecked(const BatchCase& asked) { return if_so(asked.state.prices.clock.checking); }
+string clock_unchecked_reason(const BatchCase&) { return "Entry orders wait for the check of the clock, at most 30 seconds."; }
+
 const RuleId operator_halt{"TRADING_HALTED"};
 const RuleId drawdown_halt{"DRAWDOWN_EXCEEDED"};
 const RuleId daily_loss_halt{"DAILY_LOSS_EXCEEDED"};
@@ -355,6 +358,7 @@ constexpr auto table = std::to_array<OpeningRule>({
      quarantined, quarantined_reason},
     {"DRIFT_OPEN", "A position drift is open: the broker's position in the product differs from the recorded position.", drifting,
      drifting_reason},
+    {"CLOCK_UNCHECKED", "The node is checking its clock after a start, a jump or a sleep.", clock_unchecked, clock_unchecked_reason},
     {"LIMIT_MISSING", "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
     {"MARK_MISSING", "No mark price is available for the product.", mark_missing, mark_missing_reason},
     {"MARK_STALE", "The mark price is older than `mark_age_ms_max`. Hours in which the market is closed do not count.",

@@ -154,14 +154,25 @@ struct UnconfirmedJump {
   bool split_ruled_out = false;
   std::optional<Time> reported_at{};
   Time check_at{};  // when the newest price is recorded next
+  bool broker_queried = false;  // a reconciliation has begun since the jump
 };
-BOOST_DESCRIBE_STRUCT(UnconfirmedJump, (), (from, from_at, to, at, price_agrees, split_ruled_out, reported_at, check_at))
+BOOST_DESCRIBE_STRUCT(UnconfirmedJump, (), (from, from_at, to, at, price_agrees, split_ruled_out, reported_at, check_at, broker_queried))
+
+// What is needed to follow a check or a correction of the live clock (trading_day.hpp).
+struct RiskClock {
+  bool checking = false;
+  boost::container::flat_map<std::int64_t, Money> losses{};  // of the last days that ended with a gain or a loss
+  std::optional<std::int64_t> left_day{};                    // the day from which the time was set back, until it is verified
+  Money reopened_loss{};                                     // which that added to the current day's
+};
+BOOST_DESCRIBE_STRUCT(RiskClock, (), (checking, losses, left_day, reopened_loss))
 
 struct PriceSettings {
   bool live = false;  // the account runs on the live clock
   Ratio jump_factor = default_price_jump_factor;
+  RiskClock clock{};
 };
-BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor))
+BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor, clock))
 
 // Boost.Describe takes at most 52 members, so further ones must be grouped.
 struct RiskState {

@@ -10,6 +10,12 @@
 namespace tally {
 
 void start_trading_day(RiskState& state, std::int64_t day) {
+  constexpr std::size_t ended_days_max = 8;
+  if (auto& losses = state.prices.clock.losses; state.prices.live && day > state.day && daily_loss(state) != Money{}) {
+    losses[state.day] = daily_loss(state);
+    if (losses.size() > ended_days_max) losses.erase(losses.begin());
+  }
+  state.prices.clock.left_day.reset();
   if (auto& previous = state.previous_day) {
     if (day > state.day)
       *previous = {state.day, daily_loss(state),
@@ -26,6 +32,30 @@ void start_trading_day(RiskState& state, std::int64_t day) {
   state.day = day;
   state.day_start = equity_without_unconfirmed_gains(state);
   state.withdrawn_loss = {};
+}
+
+void reopen_trading_day(RiskState& state, std::int64_t day) {
+  if (state.day <= day) return;
+  RiskClock& clock = state.prices.clock;
+  const auto first = clock.losses.lower_bound(day);
+  Money loss;
+  for (auto ended = first; ended != clock.losses.end(); ++ended) loss += ended->second;
+  clock.losses.erase(first, clock.losses.end());
+  clock.left_day = state.day;
+  clock.reopened_loss = std::max(loss, Money{});  // a gain must not widen the limit, because the new time may be wrong too
+  state.day = day;
+  state.day_start += clock.reopened_loss;
+  if (state.previous_day) state.previous_day.emplace();
+}
+
+void verify_trading_day(RiskState& state, std::int64_t day) {
+  RiskClock& clock = state.prices.clock;
+  if (clock.left_day == day) {
+    state.day = day;
+    state.day_start -= clock.reopened_loss;
+    state.day_at = {};
+  }
+  clock.left_day.reset();
 }
 
 void start_pause(RiskState& state, const TradingHalted& halted) {

@@ -11,6 +11,11 @@ namespace tally {
 // Measures the loss of `day` from the present equity.
 void start_trading_day(RiskState& state, std::int64_t day);
 
+// The clock was set back to `day`. The losses of the days that ended too early count for it again.
+void reopen_trading_day(RiskState& state, std::int64_t day);
+// The clock is verified. If it was set back by mistake, the day that it left continues.
+void verify_trading_day(RiskState& state, std::int64_t day);
+
 // Does nothing unless the price is from before the current day, and newer than the one that the day began with.
 void take_late_close(RiskState& state, ProductId product, Price price, Time at);
 

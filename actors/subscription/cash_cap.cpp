@@ -84,6 +84,11 @@ Quantity within_cash(const State& state, const IntentCreated& intent, Quantity e
   return std::clamp(entry, -most, most);
 }
 
+bool is_bound_by_cash(const State& state, const IntentCreated& intent) {
+  return is_capped(state, intent.price) && state.quote->status == QuoteStatus::current && !has_price_limit(state) &&
+         intent.open > payable_size(state, intent, largest_gap, false);
+}
+
 Money cost_with_reserve(const State& state, Quantity entry) {
   if (!is_capped(state, state.price)) return {};
   return scaled(notional(price_to_pay(state, state.price), entry, state.multiplier),

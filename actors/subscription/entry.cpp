@@ -113,21 +113,31 @@ Sized size_entry(const State& state, Price price, Money capital, bool late, cons
   }
 }
 
+// The exit of a reversal does not wait.
+bool await_quote(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment, Outlet& out) {
+  const auto wait = quote_wait(state, intent, entry, moment);
+  if (!wait) return false;
+  out(IntentCreated(intent));
+  out(IntentReleased{intent.intent, state.product, {}, wait->obstacle, std::string(temporary_obstacle(wait->obstacle)->text)});
+  emit_deferral(state, wait->obstacle, intent.target + entry, wait->retry_at, wait->expires_at, moment, out);
+  return true;
+}
+
+void set_entry_terms(const State& state, IntentCreated& intent, const Moment& moment) {
+  if (!state.heard->at_market) intent.entry = state.entry;
+  intent.expires_at = expiry_in_book(state, moment);
+  intent.cash_bound = is_bound_by_cash(state, intent);
+}
+
 void emit_entry(const State& state, IntentCreated intent, const Sized& uncapped, const Moment& moment, Outlet& out) {
+  if (await_quote(state, intent, uncapped.quantity, moment, out)) return;
   const IntentId id = intent.intent;
-  if (const auto wait = quote_wait(state, intent, uncapped.quantity, moment)) {  // the exit of a reversal does not wait
-    const Quantity target = intent.target + uncapped.quantity;
-    out(std::move(intent));
-    out(IntentReleased{id, state.product, {}, wait->obstacle, std::string(temporary_obstacle(wait->obstacle)->text)});
-    return emit_deferral(state, wait->obstacle, target, wait->retry_at, wait->expires_at, moment, out);
-  }
   const Sized sized = capped_entry(state, intent, uncapped);
   intent.open = sized.quantity;
   intent.target += sized.quantity;
   if (sized.rule.empty()) {
     intent.stop_loss_ratio = state.heard->stop_loss_ratio.value_or(Ratio::whole(1));
-    intent.entry = state.entry;
-    intent.expires_at = expiry_in_book(state, moment);
+    set_entry_terms(state, intent, moment);
   }
   out(std::move(intent));
   // A refused entry is recorded with its reason. The book ignores an intent of zero.

@@ -45,6 +45,7 @@ void take_back_drift(State& state, const DriftResolved& drift) {
   const int before = sign(held(state));
   state.position += drift.quantity;
   state.realized += restore_lots(state, state.lots, drift_fill(drift));
+  if (abs(state.position) >= state.entry_size) state.entry_size = {};
   const bool follows_signal = state.heard && sign(held(state)) == state.heard->direction.value;
   wishes::note_position(state, before, follows_signal ? state.heard->stop_loss_ratio : std::nullopt);
 }
@@ -63,6 +64,7 @@ void trade(State& state, const LotFill& fill, std::optional<Ratio> stop_loss_rat
   state.realized += take(state.lots, fill);
   state.multiplier = fill.multiplier;
   state.flat_retries = 0;
+  state.exit_delayed = false;
   state.rejection.clear();
   if (const int wanted = state.heard ? state.heard->direction.value : 0;
       sign(fill.quantity) != wanted || (sign(state.position) == wanted && abs(state.position) >= state.entry_size))
@@ -278,7 +280,13 @@ void Subscription::evolve(State& state, const DriftResolved& drift) {
   }
   const LotFill fill = drift_fill(drift);
   Lots before = state.lots;
+  const Quantity wanted = std::max(state.entry_size, abs(state.position));
+  const bool followed_source = held(state) != Quantity{} && state.heard && !unwanted(state) && !state.withdrawal;
   trade(state, fill, std::nullopt);
+  if (followed_source && sign(held(state)) == -sign(drift.quantity)) {  // the rest counts as a partial entry
+    state.entry_size = wanted;
+    state.entry_accepted = false;
+  }
   const Money proceeds = cost_basis(before, fill.multiplier) - cost_basis(state.lots, fill.multiplier);
   keep_lots(state, fill.execution, std::move(before), state.lots, proceeds, fill.multiplier);
   see_price(state, drift.price, "drift", drift.at);
@@ -313,6 +321,7 @@ void Subscription::evolve(State& state, const IntentsReturned& returned, Row row
   if (stopped || returned.rule == given_back::not_judged) state.stage = Stage::none;
   if (wishes::is_conversion(state, id) && !stopped) state.conversion->open = false;
   if (!state.intent || id.number != state.intent->number) return;
+  if (returned.cause == OrderCause::patience_over && !state.intent->newer_signal) state.heard->at_market = true;
   if (stopped && !held_flat(state)) state.intent->newer_signal = false;
   if (returned.rule == given_back::order_unfilled && state.withdrawal && state.withdrawal->rounds > 0) --state.withdrawal->rounds;
 }
@@ -373,12 +382,17 @@ void Subscription::evolve(State& state, const CapitalReleased& released) {
     return;
   }
   state.withdrawal->released += released.amount;
-  if (released.last) state.withdrawal.reset();
+  if (!released.last) return;
+  state.withdrawal.reset();
+  state.failures.erase(rules::reduction_unfilled);
 }
 
 void Subscription::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule == rules::stop_loss_crossed) state.stop_alerted = true;
-  if (alert.rule == rules::forced_flat_unfilled) state.failures.erase(alert.rule);
+  if (alert.rule == rules::reduction_unfilled) ++state.failures[alert.rule];
+  if (alert.rule != rules::forced_flat_unfilled) return;
+  state.failures.erase(alert.rule);
+  state.exit_delayed = false;
 }
 
 void Subscription::evolve(State& state, const DeadlineSet& set) {

@@ -10,6 +10,8 @@ namespace {
 ScopedKey late_entry_key(const IdempotencyKey& key) { return {Symbol("enter"), key}; }
 
 void accept_missed_entry(const Subscription::State& state, const EnterLate& command, const Moment& moment, wishes::Outlet& out) {
+  if (has_missed_reversal(state) && !state.entry_accepted)  // the exit stays a problem
+    return out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
   if (unwanted(state) && wishes::closable(state, held(state)))
     return deny(command.key, "EXIT_INCOMPLETE", "a missed exit cannot be accepted. See its cause with `tally status`", out);
   if (wishes::works(state))
@@ -24,6 +26,12 @@ bool can_complete_entry(const Subscription::State& state, const Moment& moment) 
 }
 
 }  // namespace
+
+bool has_missed_reversal(const Subscription::State& state) {
+  const bool may_enter = state.pending || state.stage != Subscription::Stage::none ||
+                         (wishes::works(state) && (wishes::opens(*state.intent) || state.intent->newer_signal));
+  return state.missed && unwanted(state) && !held_flat(state) && !may_enter;
+}
 
 void Subscription::decide(const State& state, const EnterLate& command, const Moment& moment, Out<Events>& out) {
   if (state.answered.look(late_entry_key(command.key), Money{}) != KeyMatch::no) return;  // a retry changes nothing

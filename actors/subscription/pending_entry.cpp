@@ -255,6 +255,8 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
   if (is_for_exit(deferred)) {
     if (state.flat_retries == 0 && deferred.obstacle.text() == order_obstacle::market_closed)
       ++state.failures[rules::forced_flat_unfilled];  // see exit_awaits_open()
+    if (state.flat_retries == 0)
+      state.exit_delayed = is_brief_obstacle(deferred.obstacle.text()) || deferred.obstacle.text() == order_cancelled_code;
     return;
   }
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};

@@ -1,5 +1,6 @@
 // What a subscription does about signals, and about what becomes of its intents.
 #include <algorithm>
+#include <utility>
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
@@ -24,10 +25,11 @@ std::string flat_retry_name(const State& state) { return "flat:" + std::to_strin
 
 constexpr const char* reduction_retry = "reduction";
 
-// A closed market is routine, so it raises no alert, or a warning before rules 8. The first other refusal is critical.
+// A closed market is routine, so it raises no alert, or a warning before rules 8. Any other refusal is critical, once.
 void alert_unfilled_exit(const State& state, bool market_closed, const Moment& moment, Outlet& out) {
   if (market_closed && moment.rules >= 8) return;
-  if (state.flat_retries > 0 && (market_closed || !exit_awaits_open(state))) return;
+  const bool was_quiet = exit_awaits_open(state) || (moment.rules >= 8 && state.exit_delayed);
+  if (state.flat_retries > 0 && (market_closed || !was_quiet)) return;
   const char* text = market_closed ? "the market is closed. The exit is sent when it opens"
                                    : worded(moment.rules, legacy::exit_unfilled,
                                             "an exit order was not filled and is retried until the position is flat");
@@ -35,27 +37,41 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
                      std::string(moment.self.text()), text, moment.now});
 }
 
+// For a withdrawal, the book puts its rule before the reason.
+bool was_order_cancelled(const RuleId& why, std::string_view reason) {
+  return (why == given_back::order_unfilled ? reason.substr(0, reason.find(':')) : why.text()) == order_cancelled_code;
+}
+
+// Such a refusal raises no alert yet. A broker cancels open orders for a stock split, but only once.
+bool is_routine_refusal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment) {
+  if (moment.rules < 8) return false;
+  if (const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause))
+    return is_brief_obstacle(obstacle->code) && state.flat_retries < Subscription::quiet_exit_retries;
+  return state.flat_retries == 0 && was_order_cancelled(why, reason);
+}
+
 void retry_flat_later(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment,
                       Outlet& out) {
   const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason, cause) : nullptr;
   // After a start or a wake, the broker is not connected yet. The status reports an exit that stays open.
-  const bool still_waits = moment.rules >= 8 && obstacle && obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state);
+  const bool still_waits = is_routine_refusal(state, why, reason, cause, moment) ||
+                           (moment.rules >= 8 && obstacle && obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state));
   if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
     alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
   const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
-  if (retries_exits(moment.rules) && why.text() == order_cancelled_code)
-    return defer_exit(state, why, at, moment, out);  // nobody goes first
+  if (retries_exits(moment.rules) && was_order_cancelled(why, moment.rules >= 8 ? reason : ""))
+    return defer_exit(state, RuleId(order_cancelled_code), at, moment, out);  // nobody goes first
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
-void retry_reduction_later(const State& state, const Moment& moment, Outlet& out) {
+void retry_reduction_later(const State& state, bool is_routine, const Moment& moment, Outlet& out) {
   const char* text =
       worded(moment.rules, legacy::reduction_unfilled,
              "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
              "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned");
-  if (state.flat_retries == 0)
+  if (!is_routine && (state.flat_retries == 0 || (moment.rules >= 8 && !state.failures.contains(rules::reduction_unfilled))))
     out(AlertTriggered{rules::reduction_unfilled, Severity::critical, std::string(moment.self.text()), text, moment.now});
   out(DeadlineSet{{Subscription::kind, moment.self}, reduction_retry, moment.now + flat_retry_ns(state.flat_retries)});
 }
@@ -100,14 +116,15 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
     intent.open = in_whole_lots(state, intent.open > Quantity{} ? uncapped : -uncapped);
   if (moment.rules >= 6) {
     intent.virtual_capital -= released;
-    intent.open = affordable_part(state, intent.open, state.position + intent.close, intent.virtual_capital);
-    intent.open = within_cash(state, intent, intent.open);
+    intent.target = state.position + intent.close;
+    const Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
+    if (await_quote(state, intent, entry, moment, out)) return;
+    intent.open = within_cash(state, intent, entry);
   }
   intent.target = state.position + intent.close + intent.open;
   if (intent.open != Quantity{}) {
     intent.stop_loss_ratio = state.intent->stop_loss_ratio;
-    intent.entry = state.entry;
-    intent.expires_at = expiry_in_book(state, moment);
+    set_entry_terms(state, intent, moment);
   }
   if (intent.close != Quantity{} || intent.open != Quantity{}) out(std::move(intent));
 }
@@ -210,7 +227,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   WithdrawalStep step;
   const bool refused = why == given_back::order_unfilled && over.filled == Quantity{};
   if (state.withdrawal && refused && state.flat_retries < Subscription::reduction_retries_max) {
-    retry_reduction_later(state, moment, out);
+    retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
   } else if (state.withdrawal) {
     step = refused ? finish_withdrawal(state, moment, out) : continue_withdrawal(state, moment, out);
     if (!step.finished) return;

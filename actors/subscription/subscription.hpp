@@ -51,7 +51,7 @@ namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 9;
+  static constexpr int reducer_version = 10;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
@@ -68,6 +68,7 @@ struct Subscription {
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
   static constexpr std::uint32_t withdrawal_conversions_max = withdrawal_rounds_max + 1;
+  static constexpr std::uint32_t quiet_exit_retries = 6;     // after a temporary refusal, before the alert: about a minute
   static constexpr std::int64_t flat_retry_min_ns = ns_per_s;
   static constexpr std::int64_t flat_retry_max_ns = 64 * ns_per_s;
   // At a venue without credit, an entry spends at most this share of the equity. The rest covers fees and slippage.
@@ -93,6 +94,7 @@ struct Subscription {
     Quantity uncapped_size{};  // of its entry while that waits for a quote; zero: the next attempt is sized again
     Quantity funded_size{};    // the most that is tried after the broker has reported insufficient funds; zero: no limit
     std::optional<Time> awaited_open{};  // the open for whose quote it waited last
+    bool at_market = false;              // the patience of its limit or stop entry is over
   };
 
   // The latest signal's entry, between two attempts. `heard->expires_at` is set.
@@ -181,6 +183,7 @@ struct Subscription {
     Quantity entry_size{};
     bool entry_accepted = false;  // an operator has accepted that it is missing or partial
     Quantity size_before_exit{};  // unsigned, while an exit is filled in part. It is wanted again if the source turns back
+    bool exit_delayed = false;    // only brief obstacles have refused the exit so far, and no alert was raised
   };
 
   // The part of the state that cash_cap.cpp reads.
@@ -323,7 +326,7 @@ struct Subscription {
 BOOST_DESCRIBE_STRUCT(Subscription::Heard, (),
                       (key, direction, stop_loss_ratio, price, price_source, price_at, at, by_operator, while_inactive,
                        expires_at, arrived_expired, split_size, has_window, renewed, is_final, uncapped_size, funded_size,
-                       awaited_open))
+                       awaited_open, at_market))
 BOOST_DESCRIBE_STRUCT(Subscription::PendingEntry, (), (obstacle, target, retry_at))
 BOOST_DESCRIBE_STRUCT(Subscription::MissedEntry, (), (rule, reason, intent))
 BOOST_DESCRIBE_STRUCT(Subscription::Intent, (),
@@ -337,7 +340,7 @@ BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
 BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
                       (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted,
-                       size_before_exit))
+                       size_before_exit, exit_delayed))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
 // The macro takes no more fields than these.
 BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints),
@@ -364,6 +367,9 @@ Quantity held(const Subscription::State& state);
 bool is_incomplete_entry(const Subscription::State& state);
 // The same, if it holds less than 90 % of the entry.
 bool is_partial_entry(const Subscription::State& state);
+
+// The entry of its reversal has ended unfilled, and the exit is still unfinished.
+bool has_missed_reversal(const Subscription::State& state);
 
 // Told to be flat by the latest signal it heard, or by an operator since.
 bool held_flat(const Subscription::State& state);

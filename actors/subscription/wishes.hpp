@@ -69,6 +69,10 @@ Sized entry_refusal(const State& state, Price price, bool late, const Moment& mo
 Sized size_entry(const State& state, Price price, Money capital, bool late, const Moment& moment, bool will_convert = false);
 // Emits `intent` with this entry, and its release if it is refused. `intent.target` is the position without the entry.
 void emit_entry(const State& state, IntentCreated intent, const Sized& sized, const Moment& moment, Outlet& out);
+// If `entry` has to wait for a quote, emits `intent` without it and returns true.
+bool await_quote(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment, Outlet& out);
+// Completes an intent that has an entry.
+void set_entry_terms(const State& state, IntentCreated& intent, const Moment& moment);
 // The released signature. The entry is the whole target, and a refusal is final.
 inline void emit_entry(const State& state, IntentCreated intent, const Sized& sized, Outlet& out) {
   const Moment under_first_rules{{}, intent.intent.subscription.symbol()};
@@ -88,6 +92,7 @@ struct QuoteWait {
 // In these two, `intent` has its price, its capital and its exit, and `entry` is what it would open.
 Quantity within_cash(const State& state, const IntentCreated& intent, Quantity entry, bool will_convert = false);
 std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& intent, Quantity entry, const Moment& moment);
+bool is_bound_by_cash(const State& state, const IntentCreated& intent);
 // The cash that the cap requires for a purchase, in the product's currency; zero if there is no cap.
 Money cost_with_reserve(const State& state, Quantity entry);
 

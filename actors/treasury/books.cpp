@@ -90,6 +90,7 @@ void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
   }
   if (holder.position == Quantity{}) ++market_.open;
   holder.position += quantity;
+  if (quantity > Quantity{}) holder.peak = holder.position;
   holder.traded_at = newest_of(holder.traded_at, at_);
   if (holder.position == Quantity{}) --market_.open;
   auto& positions = state_.accounts[holder.investor].positions;

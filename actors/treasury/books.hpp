@@ -1,6 +1,7 @@
 // The operations by which the treasury's folds change its books.
 #pragma once
 
+#include "actors/price_jump.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {
@@ -18,7 +19,8 @@ void book_subscription_cash(TreasuryState& state, SubscriptionIndex subscription
 void book_unpaid(TreasuryState& state, SubscriptionIndex subscription, const std::string& currency, Money receivable,
                  Money payable);
 
-bool is_price_jump(Price from, Price to, Ratio factor);
+// Records who has earned the coins that arrived without holders (remainder_booking.cpp).
+void note_unheld_reward(TreasuryState& state, const Remainder& remainder);
 
 // Books rows of one product. Rows and holders both ascend by subscription, so the next holder is usually the right one.
 class HolderLedger {

@@ -137,6 +137,13 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
+  // Days that ended by a wrong clock end again, unless they were accrued.
+  if (const auto early = state.waiting.ends.upper_bound(started.at);
+      started.set_back_ns > 0 && early != state.waiting.ends.end()) {
+    state.day_end = *early;
+    state.waiting.ends.erase(early, state.waiting.ends.end());
+    if (state.waiting.ends.empty()) state.waiting = {};
+  }
   // A mark with a timestamp in the future must not keep newer prices out for ever.
   for (auto& [product, market] : state.markets)
     if (boundary::is_future(market.marked_at, started.at)) market.marked_at = market.priced_at = {};
@@ -265,6 +272,7 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
 
 // A difference that did not become a drift is inconclusive. It settles no doubt, and raises one.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
+  for (const Remainder& remainder : completed.remainders) note_unheld_reward(state, remainder);
   if (completed.cash) {
     state.balance_reported = true;
     state.bookings.compared = state.bookings.count;

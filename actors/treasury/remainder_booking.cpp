@@ -1,10 +1,55 @@
 // Books the remainders of a reconciliation as facts. A coin is bought or sold at its mark, with income or a fee of equal value.
+//
+// Coins would give a flat subscription a position. So the next holders buy a reward that arrived without holders, and the
+// previous holders get the income.
 #include <algorithm>
+#include <utility>
 
+#include "actors/accounting/shares.hpp"
+#include "actors/treasury/books.hpp"
 #include "actors/treasury/fact_booking.hpp"
 
 namespace tally {
 namespace {
+
+constexpr std::int64_t reward_period_ns = 7 * ns_per_day;
+
+using CoinShares = std::map<SubscriptionId, Quantity>;
+
+// `weights` are positive.
+void add_coin_shares(CoinShares& shares, Quantity quantity, const CoinShares& weights) {
+  accounting::Weights units;
+  for (const auto& [subscription, weight] : weights) units.push_back(weight.units());
+  const std::vector<Int128> parts = accounting::shares_of(quantity.units(), units);
+  auto part = parts.begin();
+  for (const auto& [subscription, weight] : weights)
+    if (const Int128 share = *part++; share != 0) shares[subscription] += Quantity::from_units(share);
+}
+
+// The positions of the week before the last trade.
+CoinShares last_holdings(const HeldMarket& market) {
+  Time last;
+  for (const auto& [subscription, holder] : market.holders)
+    if (holder.peak > Quantity{}) last = std::max(last, holder.traded_at);
+  CoinShares holdings;
+  for (const auto& [subscription, holder] : market.holders)
+    if (const Quantity size = last - holder.traded_at <= reward_period_ns ? holder.peak : holder.position; size > Quantity{})
+      holdings[subscription] = size;
+  return holdings;
+}
+
+std::vector<FactHolder> reward_owners(const TreasuryState& state, const Remainder& reward) {
+  const HeldMarket& market = state.markets.at(reward.product);
+  CoinShares shares = market.rewards, positions;
+  for (const auto& [subscription, holder] : market.holders)
+    if (holder.position > Quantity{}) positions[subscription] = holder.position;
+  add_coin_shares(shares, reward.quantity - reward.unheld, positions);
+  std::vector<FactHolder> owners;
+  owners.reserve(shares.size());
+  for (const auto& [subscription, share] : shares)
+    owners.push_back({state.accounts[market.holders.at(subscription).investor].investor, subscription, share});
+  return owners;
+}
 
 // Each fill is rounded by about the same amount, whatever its size. None if all of these investors have left.
 std::optional<std::vector<FactHolder>> traders_since(const TreasuryState& state, Time from) {
@@ -30,12 +75,24 @@ FactRecord record_of_remainder(const TreasuryState& state, const Remainder& rema
   fact.product = fact.into = remainder.product;
   fact.currency = state.markets.at(remainder.product).terms.currency;
   fact.quantity = -remainder.quantity;
+  if (remainder.unheld > Quantity{}) record.holders = reward_owners(state, remainder);
   return record;
 }
 
 }  // namespace
 
+void note_unheld_reward(TreasuryState& state, const Remainder& remainder) {
+  if (remainder.product.empty()) return;
+  HeldMarket& market = state.markets[remainder.product];
+  if (std::exchange(market.rewards_booked, remainder.quantity != Quantity{})) market.rewards.clear();
+  Quantity known;
+  for (const auto& [subscription, share] : market.rewards) known += share;
+  if (remainder.unheld > known) add_coin_shares(market.rewards, remainder.unheld - known, last_holdings(market));
+  if (remainder.unheld < known) add_coin_shares(market.rewards, remainder.unheld, std::exchange(market.rewards, {}));
+}
+
 void book_remainder(const Remainder& remainder, TreasuryDraft& draft) {
+  if (remainder.quantity == Quantity{} && remainder.amount == Money{}) return;
   const TreasuryState& state = draft.state();
   FactRecord record = record_of_remainder(state, remainder, draft.now());
   auto refused = record.holders ? validate_holders(state, record.fact, *record.holders) : std::nullopt;

@@ -57,10 +57,11 @@ struct ProductHolder {
   Quantity position;
   Time traded_at;
   SubscriptionIndex book = 0;
+  Quantity peak{};  // the position after its last increase
 
   bool held_since(Time at) const { return position != Quantity{} || traded_at >= at; }
 };
-BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at, book))
+BOOST_DESCRIBE_STRUCT(ProductHolder, (), (investor, position, traded_at, book, peak))
 
 // The newest price move that may have been a stock split.
 struct PriceJump {
@@ -83,10 +84,12 @@ struct HeldMarket {
   std::optional<Time> expiry_deadline{};
   bool ended = false;  // it has expired, or was delisted or taken over
   MarketClosure closure{};
+  std::map<SubscriptionId, Quantity> rewards{};  // the owners of Remainder::unheld
+  bool rewards_booked = false;
 };
 BOOST_DESCRIBE_STRUCT(HeldMarket, (),
                       (price, marked_at, multiplier, open, holders, terms, priced_at, confirmed_at, last_jump, expiry_deadline,
-                       ended, closure))
+                       ended, closure, rewards, rewards_booked))
 
 // Something that only a reconciliation requested afterwards can settle.
 struct BrokerDoubt {

@@ -4,6 +4,8 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/price_doubt.hpp"
@@ -179,7 +181,15 @@ void Treasury::watches(const State& state, PriceWatch& out) {
   if (!out.held.empty()) out.worth_least = out.worth_most = sum;
 }
 
-void Treasury::decide(const State& state, const ShardStarted&, const Moment& moment, Out<Events>& out) {
+void Treasury::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
+  if (started.set_back_ns > 0 && state.day_end) {
+    out(DeadlineSet{{kind, moment.self}, std::string(treasury_deadline::day_end), *state.day_end});
+    if (*state.day_end - moment.now > 2 * ns_per_day)
+      out(AlertTriggered{RuleId("ACCRUED_AHEAD"), Severity::critical, "",
+                         "The clock was set back. No day is accrued twice, so fees and interest pause until " +
+                             local_date_text(state, *state.day_end) + ". Check the date, and review the fees that were charged.",
+                         moment.now});
+  }
   review_after_input(state, ReviewScope::debtors, moment, out);
 }
 

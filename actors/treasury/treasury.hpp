@@ -23,7 +23,7 @@ namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
 
   using Inputs = inputs<ImportBalances, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined, ShardStarted,
                         MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit, InternalNettingSettled,

@@ -41,6 +41,10 @@ async function poll(source: BarSource, subscription: Subscription, emit: Emit): 
   const requested = Date.now();
   try {
     const bars = (await source.recentBars(symbol, newest + 1)).filter((bar) => Date.parse(bar.time) > newest);
+    if (Date.now() < requested - 1000) {
+      subscription.due = 0; // the clock was ahead, so the last bar may not have closed
+      return;
+    }
     for (const bar of bars.slice(newest ? -barsPerPollMax : -1)) {
       emit("bar", { symbol, ...bar });
       subscription.newest = Date.parse(bar.time);
@@ -57,7 +61,11 @@ async function poll(source: BarSource, subscription: Subscription, emit: Emit): 
 /** Emits each symbol's newest closed bar, and then each new one, until the process ends. */
 export function pollBars(source: BarSource, symbols: string[], emit: Emit): void {
   const idle = new Set<Subscription>(symbols.map((symbol) => ({ symbol, newest: 0, due: 0, failures: 0 })));
+  let last = Date.now();
   const dispatch = () => {
+    const setBack = Date.now() < last - 1000;
+    last = Date.now();
+    if (setBack) for (const subscription of idle) subscription.due = subscription.newest = 0;
     for (const subscription of idle) {
       if (symbols.length - idle.size === parallelRequests) return;
       if (subscription.due > Date.now()) continue;

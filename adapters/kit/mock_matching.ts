@@ -1,4 +1,4 @@
-// A market in which a mock's market orders fill by themselves, with the mishaps of a real broker in a fixed cycle.
+// The mishaps of a real broker in a fixed cycle, and a market in which a mock's market orders may fill by themselves.
 import { setTimeout as sleep } from "node:timers/promises";
 import { add, divide, round, sign, subtract } from "./decimal.js";
 import type { MockOrder } from "./mock_account.js";
@@ -13,6 +13,7 @@ const partsMax = 5;
 
 export class MockMatching {
   readonly mishaps = { late: 0, halt: 0, none: 0 };
+  fillsOrders = false;
   private requests = 0;
 
   constructor(private readonly broker: MockBroker) {}
@@ -43,6 +44,7 @@ export class MockMatching {
   }
 
   private async fillInParts(order: MockOrder): Promise<void> {
+    if (!this.fillsOrders) return;
     const { account } = this.broker;
     const { price, lot, slippage } = this.broker.execution();
     let worse = "0";

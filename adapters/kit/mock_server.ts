@@ -16,6 +16,8 @@ export interface MockStart {
   currency: string;
   settings: Record<string, string>;
   list_lag_ms?: string;
+  /** Some orders meet a trading halt, or are processed after a timeout. */
+  mishaps?: boolean;
 }
 
 export interface MockRequest {
@@ -84,6 +86,7 @@ export class MockServer<Broker extends MockBroker> {
       /** From now on, market orders fill by themselves. Returns the counts so far, and the first symbol's position. */
       match: () => {
         this.matching ??= new MockMatching(this.broker);
+        this.matching.fillsOrders = true;
         const { fills, orders, markets } = this.broker.account;
         return {
           ...this.matching.mishaps,
@@ -117,6 +120,7 @@ export class MockServer<Broker extends MockBroker> {
   private async start(params: MockStart) {
     this.started = this.create(params);
     this.started.account.listLagMs = Number(params.list_lag_ms ?? 0);
+    if (params.mishaps) this.matching = new MockMatching(this.started);
     const server = createServer((request, response) => {
       this.serve(request, response).catch((error) => {
         console.error("the mock failed:", error);

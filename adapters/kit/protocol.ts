@@ -49,6 +49,7 @@ export interface Capabilities {
   time_in_force: TimeInForce[];
   splits_reversals?: boolean;
   late_orders?: "deadline" | "unique_id";
+  standby_check?: "always" | "own_key" | "never";
   grace_ms?: string;
   clock?: boolean;
   quotes?: boolean;

@@ -1,4 +1,5 @@
 // The entry point of an adapter. It must load on an old Node.js, so that it can report the version.
+import { adoptBrokerClock } from "./broker_clock.js";
 import { serveLines, writeLine } from "./lines.js";
 import { allFacts, allFills } from "./pages.js";
 import { type Adapter, AdapterError, type Emit, type Setup } from "./protocol.js";
@@ -31,7 +32,7 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
       if (setup.protocol !== "1")
         throw new AdapterError("unsupported", `protocol ${setup.protocol} is not supported. Run \`tally broker install\` again`);
       created = await create(setup, (event, data) => writeLine({ event, data }));
-      return { protocol: "1", paged_fills: true, ...created.capabilities };
+      return { protocol: "1", paged_fills: true, adopts_clock: !!created.capabilities.clock, ...created.capabilities };
     },
     connect: (params: Params<"connect">) => adapter().connect(params),
     instruments: async () => ({ instruments: await adapter().instruments() }),
@@ -49,7 +50,10 @@ export function serveAdapter(create: (setup: Setup, emit: Emit) => Promise<Adapt
       const { rows, next } = await adapter().facts(params);
       return { facts: rows, next };
     },
-    time: async () => ({ time: await adapter().time() }),
+    async time({ adopt }: { adopt?: boolean }) {
+      const read = () => adapter().time();
+      return { time: await (adopt ? adoptBrokerClock(read) : read()) };
+    },
     quote: (params: Params<"quote">) => adapter().quote(params),
     account: () => adapter().account(),
     history: (params: Params<"history">) => adapter().history(params),

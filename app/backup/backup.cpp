@@ -239,6 +239,9 @@ BackupReport restore_backup(const fs::path& from, const DataDirectory& data) {
     const auto sums = listed_sums(from);
     // The service's directory cannot be replaced, and neither can a mount point.
     const bool in_place = fs::is_directory(data.path) && is_unused(data);
+    if (const auto service = service_data_directory(); service && service->path == data.path && !in_place)
+      throw DirectoryTaken(data.path.string() + " is not empty. Stop the service, and move its files elsewhere. Only hidden files "
+                           "and log/ may stay");
     StagedDirectory staged(in_place ? data.path / "restore" : data.path);
     require_room(from, staged.path(), files_in(from), 0);
     SummedFiles files;

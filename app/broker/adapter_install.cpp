@@ -1,6 +1,8 @@
 #include "app/broker/adapter_install.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <map>
 #include <fstream>
 #include <iostream>
 #include <iterator>
@@ -50,11 +52,23 @@ std::filesystem::path install_adapter(const std::string& name) {
 
 bool is_adapter_installed(const std::string& name) { return std::filesystem::exists(adapters_directory() / name / "run"); }
 
-std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) {
+std::string outdated_adapter_of(const BrokerConfig& config) {
   YamlSection settings = config.settings;
-  if (config.broker != "external" || !settings.has("adapter")) return std::nullopt;
+  if (config.broker != "external" || !settings.has("adapter")) return {};
   const auto name = settings.value<std::string>("adapter");
-  if (!is_adapter_outdated(name)) return std::nullopt;
+  // tallyd calls this often, so the files are compared only after an installation, and once a minute.
+  using Stamp = std::pair<std::filesystem::file_time_type, std::int64_t>;
+  thread_local std::map<std::string, std::pair<Stamp, bool>> results;
+  std::error_code missing;
+  const Stamp stamp{std::filesystem::last_write_time(adapters_directory() / name / "run", missing),
+                    std::chrono::steady_clock::now().time_since_epoch() / std::chrono::minutes(1)};
+  if (results[name].first != stamp) results[name] = {stamp, is_adapter_outdated(name)};
+  return results[name].second ? name : "";
+}
+
+std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config) {
+  const std::string name = outdated_adapter_of(config);
+  if (name.empty()) return std::nullopt;
   return "the " + name + " adapter is from another release. Run `tally broker install " + name + "`, and restart the account";
 }
 

@@ -19,6 +19,7 @@ bool is_adapter_installed(const std::string& name);
 
 // Whether the installed adapter was built from other sources than this program's. False if that cannot be told.
 bool is_adapter_outdated(const std::string& name);
+std::string outdated_adapter_of(const BrokerConfig& config);  // its name, or else empty
 std::optional<std::string> outdated_adapter_warning(const BrokerConfig& config);
 
 // Installs the adapter if it is missing or outdated. A failed update only prints a

@@ -9,6 +9,7 @@
 #include "app/cluster/certificates.hpp"
 #include "node/cluster/access_list.hpp"
 #include "node/cluster/account_directory.hpp"
+#include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_defaults.hpp"
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/failure.hpp"
@@ -32,10 +33,12 @@ ClusterSettings converted_settings(const DataDirectory& data, const boost::json:
   ClusterSettings settings;
   settings.cluster = "tallystick";
   settings.name = request.contains("name") ? text_at(request, "name") : default_node_name();
-  settings.listen = request.contains("listen") ? text_at(request, "listen") : default_node_address(default_node_host());
+  if (request.contains("listen")) settings.listen = text_at(request, "listen");
+  if (request.contains("announce")) use_announced_address(settings, settings.listen, text_at(request, "announce"));
+  if (settings.listen.empty()) use_default_address(settings, default_node_address(default_node_host()));
   settings.founder = settings.converted = true;
   settings.given = std::vector{std::string(profile.account.account.text())};
-  validate_node(settings.name, settings.listen);
+  validate_node(settings.name, announced_address(settings));
   require_free_address(settings.listen);
   return settings;
 }

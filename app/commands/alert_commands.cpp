@@ -1,25 +1,34 @@
 #include "app/commands/alert_commands.hpp"
 
 #include <boost/json.hpp>
+#include <csignal>
 #include <iostream>
 
+#include "app/commands/config_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "app/notify/delivery.hpp"
 #include "app/notify/notifier.hpp"
+#include "app/setup/alert_setup.hpp"
+#include "app/setup/broker_access.hpp"
 #include "app/stop_signal.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
+#include "node/bundle/bundle.hpp"
+#include "node/config/profile_in_force.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
+#include "persistence/atomic_file.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 namespace {
 
 struct AlertArguments {
-  bool all = false, only_on_leader = false;
+  bool all = false, only_on_leader = false, supervised = false;
+  AlertAnswers setup;
   std::string rule, subject, key;
   std::string config, webhook, command;
   std::string from = "end";
@@ -27,12 +36,16 @@ struct AlertArguments {
 
 AlertGroups recorded_alerts(const Journal& journal, Symbol account, bool all) {
   AlertGroups alerts;
-  journal.visit(account, 1, journal.committed(account), [&](const EntryPtr& entry) {
-    for (const Event& event : entry->events) {
-      if (!all) fold_open_alerts(alerts, event.body, entry->offset);
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry->offset);
+  const auto fold = [&](const Entry& entry) {
+    for (const Event& event : entry.events) {
+      if (!all) fold_open_alerts(alerts, event.body, entry.offset);
+      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && all) alerts.add(*alert, entry.offset);
     }
-  });
+  };
+  using Groups = std::map<AlertGroups::Key, AlertGroup>;
+  fold_on<Groups>(
+      journal, account, all ? "all-alerts/1" : "open-alerts/1", [&](Groups cached) { alerts.groups() = std::move(cached); }, fold,
+      [&] { return alerts.groups(); });
   return alerts;
 }
 
@@ -94,7 +107,7 @@ void acknowledge_alerts(const CommandLine& line, const AlertArguments& arguments
 NotifySettings notify_settings_of(const AlertArguments& arguments) {
   if (arguments.config.empty() == (arguments.webhook.empty() && arguments.command.empty()))
     throw CommandFailed(exit_usage, "specify either --config FILE, or --webhook or --command");
-  if (!arguments.config.empty()) return read_notify_settings(arguments.config);
+  if (!arguments.config.empty()) return read_notify_settings(arguments.config, arguments.supervised);
   NotifySettings settings;
   if (!arguments.webhook.empty()) settings.destinations.push_back({"webhook", arguments.webhook});
   if (!arguments.command.empty()) settings.destinations.push_back({"command", "", {"/bin/sh", "-c", arguments.command}});
@@ -106,12 +119,13 @@ NotifySettings notify_settings_of(const AlertArguments& arguments) {
 
 void test_destinations(const CommandLine& line, const AlertArguments& arguments) {
   const NotifySettings settings = notify_settings_of(arguments);
-  const Notification test{NotificationKind::test, {}, 0, "This destination works."};
+  std::vector<NotifyDestination> targets = settings.destinations;
+  if (!settings.dead_mans_switch.url_file.empty()) targets.push_back(settings.dead_mans_switch.destination());
   boost::json::array rows;
   Table table({{"DESTINATION"}, {"RESULT"}});
   bool failed = false;
-  for (const NotifyDestination& destination : settings.destinations) {
-    const std::string failure = deliver(destination, test, "", settings.intervals.timeout_seconds);
+  for (const NotifyDestination& destination : targets) {
+    const std::string failure = deliver_test(destination, settings.intervals.timeout_seconds).text();
     table.row({destination.name, failure.empty() ? "delivered" : "failed: " + failure});
     rows.emplace_back(
         boost::json::object{{"destination", destination.name}, {"delivered", failure.empty()}, {"error", as_utf8(failure)}});
@@ -119,6 +133,26 @@ void test_destinations(const CommandLine& line, const AlertArguments& arguments)
   }
   print(line, rows, table);
   if (failed) throw CommandFailed(exit_failed, "not every destination received the test notification");
+}
+
+void set_up_notifier(const CommandLine& line, const AlertAnswers& answers) {
+  const DataDirectory data = data_directory(line.where);
+  require_directory_owner(data.path);
+  std::uint64_t version = 0;
+  const std::string profile = config_file_text(line.where, bundled_profile, version);
+  const std::string named = read_profile_text(profile, bundled_profile).service.notifier_file;
+  const std::string name = named.empty() ? default_notifier_file : bundle_name(named);
+  const auto local = read_if_there(data.path / name);
+  const std::string before = named.empty() ? local.value_or("") : config_file_text(line.where, name, version);
+  const AlertSetup setup = set_up_alerts(data.path, before, answers, !line.json);
+  if (setup.text.empty())
+    throw CommandFailed(exit_usage, "nothing was set up. Enter a URL in a terminal, or pass --phone or --dead-mans-switch");
+  if (named.empty() || setup.text != before || line.json) {
+    if (local.value_or(before) == before) write_file_atomically(data.path / name, setup.text);
+    apply_config_files(line, {{bundled_profile, named.empty() ? with_notifier(profile) : profile}, {name, setup.text}}, version,
+                       "set up alerts");
+  }
+  if (!setup.works) throw CommandFailed(exit_failed, "not every destination received the test notification");
 }
 
 void add_destination_options(Command& command, AlertArguments& arguments) {
@@ -139,14 +173,23 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
   add_destination_options(run, *arguments);
   run.add_option("--from", arguments->from, "Where a new destination starts: start, end, an offset or a time").shows_default();
   run.add_flag("--only-on-leader", arguments->only_on_leader, "Deliver only while this node is the account's leader");
+  run.add_flag("--supervised", arguments->supervised,
+               "Used by tallyd: report a missing file or program in the status instead of exiting");
   run.callback([&line, arguments] {
     NotifySettings settings = notify_settings_of(*arguments);
     if (arguments->only_on_leader) settings.only_on_leader = true;
+    settings.supervised = arguments->supervised;
+    if (settings.supervised) std::signal(SIGPIPE, SIG_IGN);  // its log ends with tallyd
     Where where = line.where;
     where.on_stale = nullptr;
     const StopSignal stop;
     run_notifier(where, settings, arguments->from, [&] { return stop.asked(); });
   });
+  Command setup = add_account_command(
+      group, "setup", "Set up and test a phone and the dead man's switch. In a cluster, run it on each node.", line);
+  setup.example("tally notify setup").example("tally notify setup --phone phone.txt --dead-mans-switch switch.txt");
+  add_alert_options(setup, arguments->setup);
+  setup.callback([&line, arguments] { set_up_notifier(line, arguments->setup); });
   Command test = add_command(group, "test", "Send a test notification to every destination", line);
   test.example("tally notify test --config notify.yaml");
   add_destination_options(test, *arguments);

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "actors/host/live/process_clock.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/broker/record_amendment.hpp"
@@ -86,6 +87,7 @@ void run_broker(const CommandLine& line, const std::string& broker, const Broker
   const StopSignal stop;
   BrokerProcess::Options options{asked.listen, asked.live, asked.by, asked.reason, {}};
   options.would_send = [&](const OrderCommanded& order, const std::string& words) { tell_dry_run(line, order, words); };
+  enable_clock_check();
   const BrokerProcess process(data, config, adapter_of(config, data), options);
   if (line.json)
     print_json(json::object{{"venue", config.venue.text()},

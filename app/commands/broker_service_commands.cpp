@@ -7,6 +7,7 @@
 #include <csignal>
 #include <iostream>
 
+#include "actors/host/live/process_clock.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/commands/parsed.hpp"
@@ -51,9 +52,10 @@ void serve_broker(const CommandLine& line, const BrokerServiceOptions& given) {
   options.reason = is_paper ? "a paper account needs no approval" : "approved in the account's journal";
   const StopSignal stop;
   if (const auto warning = outdated_adapter_warning(config)) spdlog::warn("{}", *warning);
+  enable_clock_check();
   const BrokerProcess process({config.data_directory}, config, std::move(adapter), options);
   spdlog::info("listening on {}. {}", process.address(), options.live ? "Orders are sent" : "Dry run: no orders are sent");
-  while (!stop.asked()) ::poll(nullptr, 0, 100);
+  stop.wait();
 }
 
 // The change restarts the broker process. Waiting for it keeps the caller's next signal from being rejected.

@@ -16,6 +16,8 @@ namespace {
 struct NodeAddressArguments {
   std::string node;
   std::string address;
+  std::vector<std::string> more;
+  std::string announce;
 };
 
 void set_node_address(const CommandLine& line, const NodeAddressArguments& arguments) {
@@ -25,15 +27,26 @@ void set_node_address(const CommandLine& line, const NodeAddressArguments& argum
   const AsOwnerOf owner(data.path);
   const DirectoryLock no_node_starts(data);
   auto running = ControlClient::connect(data.socket());
-  if (running) {
-    running->ask({{"op", "cluster_address"}, {"node", arguments.node}, {"address", arguments.address}});
-  } else {
-    ClusterSettings settings = read_cluster_settings(data).value();
-    change_address(settings, replication::node_identity(data.journal()), arguments.node, arguments.address);
-    write_cluster_settings(data, settings);
+  if (arguments.more.size() % 2 != 0)
+    throw CommandFailed(exit_usage, "node " + arguments.more.back() + " has no address. Pass pairs of NODE and ADDRESS.");
+  std::vector<std::pair<std::string, std::string>> pairs{{arguments.node, arguments.address}};
+  for (std::size_t i = 0; i < arguments.more.size(); i += 2) pairs.emplace_back(arguments.more[i], arguments.more[i + 1]);
+  ClusterSettings settings = read_cluster_settings(data).value();
+  // This also validates every pair before a running node gets the first.
+  for (const auto& [node, address] : pairs) change_address(settings, replication::node_identity(data.journal()), node, address);
+  if (!arguments.announce.empty()) {
+    if (arguments.node != settings.name)
+      throw CommandFailed(exit_usage, "--announce applies only to this node. Pass " + settings.name + " as NODE.");
+    if (running) throw CommandFailed(exit_busy, "--announce changes this node's own address. Stop the node first.");
+    require_dialable(arguments.announce);
+    settings.announce = arguments.announce;
   }
+  if (running)
+    for (const auto& [node, address] : pairs) running->ask({{"op", "cluster_address"}, {"node", node}, {"address", address}});
+  else
+    write_cluster_settings(data, settings);
   if (line.json) return print_json(boost::json::object{{"node", arguments.node}, {"address", arguments.address}});
-  std::cout << "node " << arguments.node << " now has the address " << arguments.address << '\n';
+  for (const auto& [node, address] : pairs) std::cout << "node " << node << " now has the address " << address << '\n';
   if (!running) std::cout << "Next: tallyd --data " << data.path.string() << '\n';
 }
 
@@ -45,9 +58,15 @@ void add_cluster_address_command(Command cluster_group, CommandLine& line) {
                                 "learn the new address when they connect.",
                                 line);
   command.example("tally cluster set-address c 10.0.0.9:7471 --data c");
+  command.example("tally cluster set-address b 10.0.0.8:7471 c 10.0.0.9:7471 --data a");
   const auto arguments = std::make_shared<NodeAddressArguments>();
   command.add_option("NODE", arguments->node, "Node name or id").required();
-  command.add_option("ADDRESS", arguments->address, "New HOST:PORT of that node").required();
+  command
+      .add_option("ADDRESS", arguments->address,
+                  "New HOST:PORT of that node. For this node, `auto` follows the machine's address.")
+      .required();
+  command.add_option("MORE", arguments->more, "Further pairs of NODE and ADDRESS");
+  command.add_option("--announce", arguments->announce, "HOST:PORT that the others dial to reach this node");
   command.callback([&line, arguments] { set_node_address(line, *arguments); });
 }
 

@@ -8,8 +8,10 @@
 #include "app/cluster/certificates.hpp"
 #include "app/commands/cluster_address_command.hpp"
 #include "app/commands/cluster_member_commands.hpp"
+#include "app/setup/alert_setup.hpp"
 #include "node/cluster/access_list.hpp"
 #include "node/cluster/account_directory.hpp"
+#include "node/cluster/cluster_address.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/control/control_client.hpp"
 #include "node/config/data_directory.hpp"
@@ -32,6 +34,7 @@ struct ClusterArguments {
   std::string cluster = "tallystick";
   std::string name;
   std::string listen;
+  std::string announce;
   std::string via;
   std::string token;
   std::optional<std::filesystem::path> keys;
@@ -43,6 +46,7 @@ struct ClusterArguments {
   std::vector<std::string> profiles;
   bool all = false;
   bool witness = false;
+  AlertAnswers alerts;
 };
 
 ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments& arguments) {
@@ -57,6 +61,7 @@ ClusterSettings first_settings(const DataDirectory& data, const ClusterArguments
   settings.cluster = arguments.cluster;
   settings.name = arguments.name;
   settings.listen = arguments.listen;
+  if (!arguments.announce.empty()) use_announced_address(settings, arguments.listen, arguments.announce);
   if (!arguments.certificates.empty()) settings.certificates = std::filesystem::absolute(arguments.certificates);
   return settings;
 }
@@ -67,7 +72,7 @@ void say_what_is_next(const CommandLine& line, const ClusterSettings& settings, 
     return print_json(
         json::object{{"cluster", settings.cluster}, {"name", settings.name}, {"id", id}, {"listen", settings.listen}});
   std::cout << "node " << settings.name << " of cluster " << settings.cluster << ", id " << id << ", listens on "
-            << settings.listen << '\n'
+            << settings.listen << (settings.any_interface ? " and this machine's other addresses\n" : "\n")
             << "Next: tallyd --data " << data.path.string() << '\n';
 }
 
@@ -139,8 +144,10 @@ void join_by_token(const CommandLine& line, const ClusterArguments& arguments) {
   if (!arguments.via.empty() || !arguments.authority.empty() || !arguments.certificates.empty())
     throw CommandFailed(exit_usage, "a token cannot be combined with --via, --authority or --certificates. Omit them.");
   const DataDirectory data = data_directory(line.where);
-  const JoinOptions options{arguments.name, arguments.listen, arguments.witness};
-  say_what_is_next(line, join_with_token(data, arguments.token, options, arguments.keys), data);
+  const JoinOptions options{arguments.name, arguments.listen, arguments.witness, arguments.announce};
+  const JoinedCluster joined = join_with_token(data, arguments.token, options, arguments.keys);
+  if (!arguments.witness) offer_alerts_after_join(data.path, joined.notifiers, arguments.alerts, !line.json);
+  say_what_is_next(line, joined.settings, data);
 }
 
 void join(const CommandLine& line, const ClusterArguments& arguments) {
@@ -159,6 +166,7 @@ void join(const CommandLine& line, const ClusterArguments& arguments) {
   const consensus::Duty duty = arguments.witness ? consensus::Duty::witness : consensus::Duty::voter;
   settings.book = {{replication::node_identity(data.journal()), settings.name, settings.listen, duty, false, 0}};
   write_cluster_settings(data, settings);
+  if (!arguments.witness) offer_alerts_after_join(data.path, {}, arguments.alerts, !line.json);
   say_what_is_next(line, settings, data);
 }
 
@@ -204,6 +212,16 @@ std::string members_text(const json::object& group) {
 void print_remarks(const json::object& said) {
   if (const json::value* removed = said.if_contains("removed"); removed && removed->as_bool())
     std::cout << "\nThis node was removed from the cluster. To add it again, join with an empty data directory.\n";
+  else if (const json::value* lost = said.if_contains("majority_lost"); lost && lost->as_bool())
+    std::cout << "\nThe majority is lost: this node reaches too few voters to elect a leader. Unless the others reach each other, "
+                 "nothing is traded.\n  -> Start or reconnect them. If their addresses have changed, see `tally cluster set-address "
+                 "--help`. If they are gone for good, see `tally cluster recover --help`.\n";
+  if (const json::value* problems = said.if_contains("problems"))
+    for (const json::value& value : problems->as_array()) {
+      const json::object& problem = value.as_object();
+      std::cout << '\n' << text_at(problem, "severity") << ' ' << text_at(problem, "code") << ": " << text_at(problem, "text")
+                << "\n  -> " << text_at(problem, "remedy") << '\n';
+    }
   if (const json::value* joins = said.if_contains("authority_joins"); joins && !joins->as_bool())
     std::cout << "\nA new node needs an invitation. A certificate from the authority is not enough.\n";
   if (const json::value* open = said.if_contains("invitations"); open && open->to_number<int>() > 0)
@@ -372,6 +390,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   const auto arguments = std::make_shared<ClusterArguments>();
   const auto add_node = [&](Command& command) {
     command.add_option("--cluster", arguments->cluster, "Cluster name. Nodes of other clusters are refused.").shows_default();
+    command.add_option("--announce", arguments->announce, announce_option_help);
     command.add_option("--certificates", arguments->certificates,
                        "Directory of this node's certificate, from `tally certs issue` (default: generate one)");
   };
@@ -383,7 +402,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "or else cfg/default.yaml)");
   init_command.add_flag("--json", line.json, "Print JSON instead of text");
   init_command.add_option("--name", arguments->name, "Name of this node").required();
-  init_command.add_option("--listen", arguments->listen, "HOST:PORT at which the other nodes reach this node").required();
+  init_command.add_option("--listen", arguments->listen, "HOST:PORT on which this node listens").required();
   add_node(init_command);
   init_command.callback([&line, arguments] { init(line, *arguments); });
 
@@ -397,7 +416,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
   join_command.add_option("--keys", arguments->keys, "Private file with the broker's keys (default: ask on the terminal)");
   join_command.add_option("--name", arguments->name, "Name of this node (default: the host name)");
   join_command.add_option("--listen", arguments->listen,
-                          "HOST:PORT at which the other nodes reach this node (default: this machine's address and port 7471)");
+                          "HOST:PORT on which this node listens (default: port 7471 of every interface)");
   add_node(join_command);
   join_command.add_option("--via", arguments->via, "HOST:PORT of an existing node of the cluster, to join without a token");
   join_command.add_option("--authority,--ca", arguments->authority,
@@ -405,6 +424,7 @@ void add_cluster_commands(Command& app, CommandLine& line) {
                           "found in a sibling data directory)");
   join_command.add_flag("--witness", arguments->witness,
                         "Join as a witness, which votes and stores the log but hosts no accounts");
+  add_alert_options(join_command, arguments->alerts);
   join_command.callback([&line, arguments] { join(line, *arguments); });
 
   add_cluster_member_commands(group, line);

@@ -27,6 +27,7 @@ struct InviteArguments {
   std::string expires = "1h";
   std::string name{};
   std::string listen{};
+  std::string announce{};
 };
 
 bool hosts_as_cluster_node(const DataDirectory& data) {
@@ -45,6 +46,7 @@ void convert_running_node(const DataDirectory& data, const InviteArguments& argu
   json::object request{{"op", "cluster_create"}};
   if (!arguments.name.empty()) request["name"] = arguments.name;
   if (!arguments.listen.empty()) request["listen"] = arguments.listen;
+  if (!arguments.announce.empty()) request["announce"] = arguments.announce;
   try {
     running_node(data, "start one with tallyd --data " + data.path.string()).ask(request);
   } catch (const Unreachable&) {  // the node may stop before its response has left
@@ -66,7 +68,8 @@ void invite_node(const CommandLine& line, const InviteArguments& arguments) {
   if (single) convert_running_node(data, arguments);
   const ClusterSettings settings = read_cluster_settings(data).value();
   if ((!arguments.name.empty() && arguments.name != settings.name) ||
-      (!arguments.listen.empty() && arguments.listen != settings.listen))
+      (!arguments.listen.empty() && arguments.listen != settings.listen) ||
+      (!arguments.announce.empty() && arguments.announce != settings.announce))
     throw CommandFailed(exit_usage, "this node is already '" + settings.name + "' at " + settings.listen +
                                         ". Pass the new node's --name and --listen to `tally cluster join`.");
   json::object invitation = running_cluster_node(line).ask({{"op", "cluster_invite"}, {"seconds", seconds}});
@@ -125,8 +128,8 @@ void prepare_joined_broker(const DataDirectory& data, const json::object& broker
 
 }  // namespace
 
-ClusterSettings join_with_token(const DataDirectory& data, std::string token, const JoinOptions& options,
-                                const std::optional<std::filesystem::path>& keys) {
+JoinedCluster join_with_token(const DataDirectory& data, std::string token, const JoinOptions& options,
+                              const std::optional<std::filesystem::path>& keys) {
   if (token == "-") std::getline(std::cin, token);
   const InvitationToken invitation = parse_invitation(std::move(token));
   if (keys && options.witness) throw CommandFailed(exit_usage, "a witness never connects to the broker. Omit --keys.");
@@ -134,7 +137,7 @@ ClusterSettings join_with_token(const DataDirectory& data, std::string token, co
   if (keys) read_key_file(*keys);
   JoinedCluster joined;
   with_certificates([&] { joined = join_by_invitation(data, invitation, options); });
-  if (options.witness) return joined.settings;
+  if (options.witness) return joined;
   const bool several = joined.brokers.size() > 1;
   if (keys && several)
     throw CommandFailed(exit_usage,
@@ -145,7 +148,7 @@ ClusterSettings join_with_token(const DataDirectory& data, std::string token, co
     if (several) std::cerr << "Account " << text_at(broker.as_object(), "account") << '\n';
     prepare_joined_broker(data, broker.as_object(), keys);
   }
-  return joined.settings;
+  return joined;
 }
 
 void add_cluster_member_commands(Command cluster_group, CommandLine& line) {
@@ -158,8 +161,8 @@ void add_cluster_member_commands(Command cluster_group, CommandLine& line) {
   invite.add_option("--expires", arguments->expires, "How long the token is valid, at most 24h").shows_default();
   invite.add_option("--name", arguments->name, "Name of this node, if it is still a single node (default: the host name)");
   invite.add_option("--listen", arguments->listen,
-                    "HOST:PORT at which other nodes reach this node, if it is still a single node (default: this machine's "
-                    "address and port 7471)");
+                    "HOST:PORT on which this node listens, if it is still a single node (default: port 7471 of every interface)");
+  invite.add_option("--announce", arguments->announce, announce_option_help);
   invite.callback([&line, arguments] { invite_node(line, *arguments); });
 
   Command admit = add_command(cluster_group, "admit",

@@ -78,6 +78,9 @@ void print_config_changes(const std::vector<BundleChange>& changes) {
 void print_config_preview(const ConfigResult& result) {
   for (const std::string& note : result.notes) std::cout << note << '\n';
   print_config_changes(result.changes);
+  if (!result.effective.empty()) std::cout << "Values in effect, including those set by commands:\n";
+  for (const BundleChange& change : result.effective)
+    std::cout << "  " << change.key << ": " << change.before.value_or("none") << " -> " << change.after.value_or("none") << '\n';
   if (result.reloads) std::cout << "This change reloads the account: it reconnects to its venue and reconciles.\n";
   if (result.needs_approval) std::cout << "This change needs the approval of a second operator.\n";
 }
@@ -101,7 +104,8 @@ void change_config(const CommandLine& line, const ConfigOptions& options, json::
   if (line.where.profile)
     throw CommandFailed(exit_usage, "--profile does not change a configuration. Run: tally config apply FILE");
   std::optional<BundleUpload> upload;
-  if (!options.file.empty()) request["upload"] = upload.emplace(data, options.file).name();
+  if (!options.file.empty())
+    request["upload"] = upload.emplace(data, options.file, [&] { return read_config<ConfigListing>(line.where, {}); }).name();
   request["op"] = "config_apply";
   request["key"] = key_or_fresh(options.key).text();
   request["by"] = line.by;
@@ -147,13 +151,16 @@ void show_config(const CommandLine& line, const ConfigOptions& options) {
     std::cout << from_base64(content.base64);
     return;
   }
-  const auto listing = read_config<ConfigListing>(line.where, {{"version", options.version}});
+  const auto listing = read_config<ConfigListing>(line.where, {{"version", options.version}, {"overrides", true}});
   if (!options.export_to.empty()) export_config(line.where, listing, options.export_to);
   if (line.json) return print_json(json_codec::write(listing));
   std::cout << "# Version " << listing.version << ", by " << listing.by.text() << " at " << iso_time(listing.at) << '\n';
   for (const BundleFile& file : listing.files)
     std::cout << "#   " << file.name << " (" << shape::enumerator_name(file.kind) << ", "
               << (file.hash.empty() ? "not replicated: too large or missing" : std::to_string(file.size) + " bytes") << ")\n";
+  for (const BundleChange& value : listing.overrides)
+    std::cout << "# Overridden by a command: " << value.key << " is " << value.after.value_or("none") << ", but the profile has "
+              << value.before.value_or("none") << '\n';
   if (options.export_to.empty())
     std::cout << listing.profile;
   else
@@ -185,6 +192,16 @@ void add_config_change_options(Command command, CommandLine& line, ConfigOptions
 
 }  // namespace
 
+std::string config_file_text(const Where& where, const std::string& name, std::uint64_t& version) {
+  version = read_config<ConfigListing>(where, {{"version", version}}).version;
+  return from_base64(read_config<ConfigFileContent>(where, {{"version", version}, {"file", name}}).base64);
+}
+
+void apply_config_files(const CommandLine& line, const std::map<std::string, std::string>& files, std::uint64_t version,
+                        const std::string& reason) {
+  change_config(line, {.reason = reason, .yes = true}, {{"files", json::value_from(files)}, {"base", version}});
+}
+
 void add_config_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "config", "Show and change the account's profile and strategy files, without a restart");
   group.example("tally config apply").example("tally config history");
@@ -195,7 +212,8 @@ void add_config_commands(Command app, CommandLine& line) {
       "Validate a configuration, show the difference and apply it on all nodes. If any part is refused, nothing changes.", line);
   apply.example("tally config apply --reason 'lower the loss limit'").example("tally config apply next/profile.yaml --dry-run");
   apply.add_option("FILE", options->file,
-                   "Complete profile to apply, with the files that it names (default: the edits of this node's files)");
+                   "Profile, strategy or other file to put in force as a whole, with the files that it names (default: the edits "
+                   "of this node's files)");
   add_config_change_options(apply, line, *options);
   apply.callback([options, &line] { change_config(line, *options, {}); });
 

@@ -1,6 +1,5 @@
 #include "app/commands/console_command.hpp"
 
-#include <poll.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -44,7 +43,7 @@ void run(const CommandLine& line, ConsoleOptions asked) {
     std::cout << "There are no users yet. Open this one-time link on this machine to create the first operator:\n  " << first
               << '\n';
   std::cout << std::flush;
-  while (!stop.asked()) ::poll(nullptr, 0, 200);
+  stop.wait();
 }
 
 }  // namespace

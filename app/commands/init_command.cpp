@@ -92,6 +92,7 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--risk", answers->risk,
                      "Fraction of the capital that an entry risks at its stop. 1 invests all of it (default: as in a backtest, "
                      "0.01 if every entry has a stop ratio, or else 1)");
+  add_alert_options(command, answers->alerts);
   command.add_option("--account", answers->account, "Name of the account").shows_default();
   command.add_option("--data", line.where.data, "Data directory to create (default: data)");
   command.add_flag("--no-console", answers->no_console, "Do not let tallyd serve the web console");

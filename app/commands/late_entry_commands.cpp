@@ -74,6 +74,8 @@ std::vector<PositionMismatch> incomplete_entries(NodeAccess& node, const LateEnt
       const auto& signal = reading.state<Subscription>(row.subscription.symbol()).heard;
       return !keys.contains(row.subscription) || !signal || signal->key != keys.at(row.subscription);
     });
+    for (PositionMismatch& row : rows)
+      row = missed_reversal(reading.state<Subscription>(row.subscription.symbol()), row).value_or(row);
     if (!node.venue().empty() || std::ranges::none_of(rows, is_undecided) || std::chrono::steady_clock::now() >= deadline)
       return rows;
   }
@@ -109,8 +111,11 @@ void decide_missed_entries(const CommandLine& line, const LateEntryOptions& opti
   for (const PositionMismatch& row : incomplete_entries(*node, sent)) {
     if (row.status == MismatchStatus::missed)
       fail(row.subscription, "the entry failed with " + std::string(row.rule.text()) + ": " + row.reason);
-    else if (!line.json)
-      std::cout << "The entry of " << row.subscription.text() << " is under way: " << row.reason << ".\n";
+    else
+      (line.json ? std::cerr : std::cout) << "The entry of " << row.subscription.text() << " is still pending: " << row.reason
+                                          << ". The node keeps trying"
+                                          << (row.expires_at ? " until " + iso_time(*row.expires_at) : "")
+                                          << ". See `tally subscription mismatches`.\n";
   }
   if (!failures.empty()) throw Denied(failures);
 }

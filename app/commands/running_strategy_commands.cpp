@@ -65,6 +65,10 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
     for (const json::value& mistake : row.at("mistakes").as_array()) mistakes.emplace_back(mistake.as_string());
   }
   print(line, said.at("strategies"), table);
+  for (const json::value& row : said.at("strategies").as_array())
+    if (const json::value* files = line.json ? nullptr : row.as_object().if_contains("differing_files"))
+      for (const json::value& file : files->as_array())
+        std::cout << "The local file " << std::string(file.as_string()) << " differs from the version in force.\n";
   if (const std::string trouble(said.at("trouble").as_string()); !trouble.empty()) {
     if (done) std::cerr << "note: strategies are not evaluating bars: " << trouble << '\n';
     else throw CommandFailed(exit_busy, "strategies are not evaluating bars: " + trouble);
@@ -74,7 +78,7 @@ void show(const CommandLine& line, const json::object& said, bool done = false) 
   if (mistakes.empty()) return;
   if (mistakes.front().find("the strategy's program") != std::string::npos)
     throw CommandFailed(exit_failed, "a strategy has failed: " + mistakes.front());
-  throw CommandFailed(exit_failed, "a strategy file is invalid, so its previous version keeps running: " + mistakes.front());
+  throw CommandFailed(exit_failed, "a strategy file is invalid or outdated, so its previous version keeps running: " + mistakes.front());
 }
 
 struct SwitchAsked {

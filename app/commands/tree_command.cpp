@@ -124,7 +124,7 @@ void print_tree(const CommandLine& line) {
 void add_tree_command(Command app, CommandLine& line) {
   add_account_command(app, "tree",
                       "Show the supervision tree: the cluster, its nodes, the account's leader and standby replicas, and each "
-                      "supervisor and actor with its state, restarts and queued messages",
+                      "process, worker, supervisor and actor with its state, restarts and queued messages",
                       line)
       .example("tally tree")
       .callback([&line] { print_tree(line); });

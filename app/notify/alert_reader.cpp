@@ -6,6 +6,7 @@
 #include "gateway/reads/reader_text.hpp"
 #include "messages/json.hpp"
 #include "node/access/node_access.hpp"
+#include "node/config/cluster_settings.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -27,7 +28,8 @@ AlertReader::AlertReader(const Where& where, const NotifySettings& settings, con
     : access_(running_topics(where)),
       account_(access_->logs().at(0)),
       first_(offset_before(access_->journal(), account_, from, 1)),
-      cursors_{{settings.cursor}} {
+      cursors_{{settings.cursor}},
+      is_single_(!std::filesystem::exists(cluster_file(data_directory(where)))) {
   bool has_investors = false;
   for (const NotifyDestination& destination : settings.destinations) {
     cursors_.push_back({settings.cursor + '.' + destination.name});
@@ -39,17 +41,34 @@ AlertReader::AlertReader(const Where& where, const NotifySettings& settings, con
   });
 }
 
-NodeStanding AlertReader::standing() {
-  boost::json::object status;
+// Returns nothing if the node refuses the request.
+boost::json::object AlertReader::ask_if_possible(const boost::json::object& request) {
   try {
-    status = access_->ask({{"op", "cluster_status"}});
+    return access_->ask(request);
   } catch (const Unreachable&) {
     throw;
   } catch (const OutcomeUnknown&) {
     throw;
   } catch (const Failure&) {
-    return NodeStanding::leader;  // a node that is in no cluster
+    return {};
   }
+}
+
+NodeHealth AlertReader::health() {
+  const boost::json::object response = ask_if_possible({{"op", "health"}});
+  return response.empty() ? NodeHealth{} : health_in(response);
+}
+
+std::string AlertReader::report(boost::json::object request) {
+  request["op"] = "notifier_report";
+  request["account"] = account_.text();
+  const boost::json::object response = ask_if_possible(request);
+  return response.contains("shutdown") ? std::string(response.at("shutdown").as_string()) : "";
+}
+
+NodeStanding AlertReader::standing() {
+  const boost::json::object status = is_single_ ? boost::json::object{} : ask_if_possible({{"op", "cluster_status"}});
+  if (status.empty()) return NodeStanding::leader;
   for (const boost::json::value& group : status.at("groups").as_array()) {
     if (group.at("shard").as_string() != account_.text()) continue;
     if (group.at("role").as_string() == "leader") return NodeStanding::leader;
@@ -106,7 +125,8 @@ void AlertReader::save(Offset before_open, const std::vector<Offset>& delivered)
     SavedCursor& cursor = cursors_[at];
     const Offset offset = std::min(at == 0 ? before_open : delivered.at(at - 1), place_.offset);
     if (offset <= cursor.offset) continue;
-    access_->ask(
+    // With a full disk the node refuses, but keeps the cursor in memory.
+    ask_if_possible(
         {{"op", "topic_ack"}, {"name", cursor.name}, {"shard", account_.text()}, {"epoch", cursor.epoch}, {"offset", offset}});
     cursor.offset = offset;
   }

@@ -7,6 +7,7 @@
 #include <functional>
 
 #include "app/notify/settings.hpp"
+#include "node/core/health.hpp"
 #include "node/topics/topic_reader.hpp"
 
 namespace tally {
@@ -21,6 +22,9 @@ class AlertReader {
 
   std::string account() const { return std::string(account_.text()); }
   NodeStanding standing();
+  NodeHealth health();  // empty if the node cannot report it now
+  // Sends a request for DeliveryWatch::take_report(). Returns the node's shutdown notice, if it has one.
+  std::string report(boost::json::object request);
 
   // Starts again at the cursors. Returns each destination's position.
   std::vector<Offset> rewind();
@@ -40,12 +44,14 @@ class AlertReader {
     std::uint64_t mark = 0;
   };
 
+  boost::json::object ask_if_possible(const boost::json::object& request);
   void open(SavedCursor& cursor, Offset first);
 
   std::unique_ptr<TopicAccess> access_;
   Symbol account_;
   Offset first_ = 0;                  // of a new destination
   std::vector<SavedCursor> cursors_;  // the one for open alerts, then those of the destinations
+  bool is_single_ = false;
   TopicPlace place_;
   std::map<std::string, InvestorId, std::less<>> owners_;  // by subscription
 };

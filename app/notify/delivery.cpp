@@ -20,6 +20,8 @@ std::string notification_title(const Notification& notification) {
       return "test notification";
     case NotificationKind::node_down:
       return "the node is down or the cluster has no leader";
+    case NotificationKind::shutdown:
+      return "a node is shutting down while positions are open";
     case NotificationKind::reminder:
       return open_alerts_text(notification.open_critical);
     case NotificationKind::heartbeat:
@@ -35,6 +37,7 @@ std::string notification_title(const Notification& notification) {
 
 Severity severity_of(const Notification& notification) {
   if (notification.kind == NotificationKind::node_down) return Severity::critical;
+  if (notification.kind == NotificationKind::shutdown) return Severity::warning;
   return notification.alerts.empty() ? Severity::info : notification.alerts.front().newest.severity;
 }
 
@@ -58,6 +61,7 @@ std::string notification_json(const Notification& notification, const std::strin
 
 // curl reads the request from standard input, as a configuration file.
 std::string curl_request(const std::string& url, const std::string& body) {
+  if (body.empty()) return "url = \"" + url + "\"\n";
   std::string escaped;
   for (const char c : body) escaped += c == '"' || c == '\\' ? std::string{'\\', c} : std::string{c};
   return "url = \"" + url + "\"\nheader = \"Content-Type: application/json\"\ndata-raw = \"" + escaped + "\"\n";
@@ -67,7 +71,26 @@ std::string last_error_line(std::string errors) {
   constexpr std::size_t length_max = 300;
   errors.erase(errors.find_last_not_of(" \r\n") + 1);
   errors.erase(0, errors.rfind('\n') + 1);
-  return errors.empty() ? "" : ": " + errors.substr(0, length_max);
+  return errors.substr(0, length_max);
+}
+
+DeliveryFailure send_body(const NotifyDestination& destination, const std::string& body, std::int64_t timeout_seconds) try {
+  if (std::string obstacle = delivery_obstacle(destination); !obstacle.empty()) return {std::move(obstacle)};
+  const bool webhook = destination.command.empty();
+  const std::vector<std::string> curl{"curl",      "--disable",   "--silent",     "--show-error", "--globoff", "--output",
+                                      "/dev/null", "--write-out", "%{http_code}", "--config",     "-"};
+  PipedProcess process(webhook ? curl : destination.command, {});
+  const PipeResponse response =
+      process.finish(webhook ? curl_request(webhook_url(destination), body) : body, std::chrono::seconds(timeout_seconds));
+  if (response.outcome == PipeOutcome::timed_out)
+    return {"there was no response within " + std::to_string(timeout_seconds) + " s"};
+  if (response.outcome == PipeOutcome::flooded) return {"the command printed too much"};
+  if (response.outcome == PipeOutcome::ended)
+    return {(webhook ? "the request failed, and curl ended with " : "the command ended with ") + process.ended(),
+            last_error_line(response.errors)};
+  return {webhook && !response.output.starts_with('2') ? "the webhook responded with HTTP status " + response.output : ""};
+} catch (const std::runtime_error& error) {
+  return {error.what()};
 }
 
 }  // namespace
@@ -85,23 +108,28 @@ std::string notification_text(const Notification& notification, const std::strin
   return text;
 }
 
-std::string deliver(const NotifyDestination& destination, const Notification& notification, const std::string& account,
-                    std::int64_t timeout_seconds) try {
-  const bool webhook = !destination.webhook.empty();
-  const std::vector<std::string> curl{"curl",      "--disable",   "--silent",     "--show-error", "--globoff", "--output",
-                                      "/dev/null", "--write-out", "%{http_code}", "--config",     "-"};
-  const std::string input = webhook            ? curl_request(destination.webhook, notification_json(notification, account))
-                            : destination.json ? notification_json(notification, account) + '\n'
-                                               : notification_text(notification, account);
-  PipedProcess process(webhook ? curl : destination.command, {});
-  const PipeResponse response = process.finish(input, std::chrono::seconds(timeout_seconds));
-  if (response.outcome == PipeOutcome::timed_out) return "there was no response within " + std::to_string(timeout_seconds) + " s";
-  if (response.outcome == PipeOutcome::flooded) return "the command printed too much";
-  if (response.outcome == PipeOutcome::ended)
-    return (webhook ? "the request failed" : "the command ended with " + process.ended()) + last_error_line(response.errors);
-  return webhook && !response.output.starts_with('2') ? "the webhook responded with HTTP status " + response.output : "";
-} catch (const std::runtime_error& error) {
-  return error.what();
+std::string delivery_obstacle(const NotifyDestination& destination) {
+  if (const std::string problem = problem_of(destination); !problem.empty()) return "it " + problem;
+  const std::string file = secret_file_of(destination);
+  std::error_code missing;
+  return file.empty() || std::filesystem::exists(file, missing) ? "" : "its file " + file + " does not exist";
+}
+
+DeliveryFailure deliver(const NotifyDestination& destination, const Notification& notification, const std::string& account,
+                        std::int64_t timeout_seconds) {
+  const std::string body = destination.command.empty() ? notification_json(notification, account)
+                           : destination.json          ? notification_json(notification, account) + '\n'
+                                                       : notification_text(notification, account);
+  return send_body(destination, body, timeout_seconds);
+}
+
+DeliveryFailure request_switch(const DeadMansSwitch& settings, std::int64_t timeout_seconds) {
+  return {send_body(settings.destination(), "", timeout_seconds).cause};
+}
+
+DeliveryFailure deliver_test(const NotifyDestination& destination, std::int64_t timeout_seconds) {
+  if (destination.name == DeadMansSwitch::name) return request_switch({destination.webhook_file}, timeout_seconds);
+  return deliver(destination, {NotificationKind::test, {}, 0, "This destination works."}, "", timeout_seconds);
 }
 
 }  // namespace tally

@@ -1,22 +1,32 @@
 #include "app/notify/notifier.hpp"
 
+#include <boost/json.hpp>
 #include <iostream>
 #include <mutex>
 #include <thread>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "app/notify/alert_reader.hpp"
 #include "app/notify/delivery.hpp"
+#include "app/notify/duties.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
+#include "messages/utf8.hpp"
+#include "node/access/node_access.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/remedies.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 namespace {
 
-constexpr auto notifier_poll_interval = std::chrono::milliseconds(250);
 constexpr std::int64_t idle_save_interval_ns = 10 * ns_per_s;
+constexpr std::int64_t duty_check_interval_ns = 5 * ns_per_s;
+constexpr std::int64_t lasting_failure_ns = 10 * ns_per_s;
+constexpr std::int64_t health_check_age_ns_max = 30 * ns_per_s;
+
+std::chrono::milliseconds notifier_round() { return std::chrono::milliseconds(clock_is_shifted() ? 250 : 1'000); }
 
 // Intervals must not jump with the wall clock.
 Time steady_time() {
@@ -25,117 +35,297 @@ Time steady_time() {
 
 void log_notifier(const std::string& line) { std::cout << iso_time(wall_time()) + "  " + line + '\n' << std::flush; }
 
+// One destination, or the dead man's switch.
+struct NotifyChannel {
+  NotifyChannel(NotifyDestination target, const NotifyIntervals& intervals)
+      : destination(std::move(target)), outbox(intervals, is_for_operator()) {}
+
+  NotifyDestination destination;
+  Outbox outbox;
+  bool active = false;                // this notifier is the one that delivers to it
+  Offset started_after = 0;           // its cursor when reading began
+  std::optional<Notification> due{};  // set until the attempt has ended
+  bool owes_notice = false;
+  std::optional<Time> failing_since{};
+  std::string lasting_failure{};
+  std::string obstacle{};  // known without an attempt, and so on a standby too
+  std::filesystem::file_time_type secret_written{};
+  Worker sender;
+
+  bool is_switch() const { return destination.name == DeadMansSwitch::name; }
+  bool is_for_operator() const { return destination.investor.empty(); }
+  void forget_failure() {
+    failing_since.reset();
+    lasting_failure.clear();
+  }
+};
+
 class Notifier {
  public:
   Notifier(const NotifySettings& settings, RemedyOptions options) : settings_(settings), options_(std::move(options)) {
-    for (const NotifyDestination& destination : settings.destinations)
-      outboxes_.emplace_back(settings.intervals, destination.investor.empty());
-    for (std::size_t at = 0; at < outboxes_.size(); ++at)
-      senders_.emplace_back([this, at](const std::stop_token& token) {
-        while (!token.stop_requested())
-          if (!send_next(at)) std::this_thread::sleep_for(notifier_poll_interval);
-      });
+    for (const NotifyDestination& destination : settings.destinations) add_channel(channels_, destination);
+    if (!settings.dead_mans_switch.url_file.empty()) add_channel(switch_, settings.dead_mans_switch.destination());
+    // The reading thread may be waiting for a frozen node, which has to be reported too.
+    const auto look = [this] {
+      const std::scoped_lock lock(mutex_);
+      dispatch();
+    };
+    timer_.start({.name = "notifier-timer",
+                  .step = look,
+                  .interval = std::chrono::seconds(std::min<std::int64_t>(settings.intervals.down_seconds, 5))});
   }
+  ~Notifier() { stop_sending(); }
 
   // Returns when `stop` does. Throws Failure when the node goes down.
   void follow(AlertReader& reader, const std::function<bool()>& stop) {
-    for (bool reading = false; !stop(); std::this_thread::sleep_for(notifier_poll_interval)) {
+    std::vector<bool> reading(channels_.size());
+    next_duty_check_ = {};
+    for (NodeStanding previous = NodeStanding::no_leader; !stop(); pause()) {
       const NodeStanding standing = reader.standing();
-      const bool active = standing == NodeStanding::leader || !settings_.only_on_leader;
-      if (active && !reading) start_reading(reader);
-      reading = active;
-      if (active) read(reader);
-      const std::scoped_lock lock(mutex_);
+      const std::vector<bool> duties = duties_of(reader, standing, std::exchange(previous, standing) != standing);
+      const bool has_duties = std::ranges::count(duties, true) > 0;
+      if (std::exchange(reading, duties) != duties && has_duties) start_reading(reader);
+      if (has_duties) read(reader, duties);
+      if (!switch_.empty()) hold_switch(reader, standing);
+      std::unique_lock lock(mutex_);
       account_ = reader.account();
-      contact_.active = active;
-      if (standing != NodeStanding::no_leader) contact_.healthy_at = steady_time();
+      for (std::size_t at = 0; at < channels_.size(); ++at) {
+        NotifyChannel& channel = *channels_[at];
+        channel.active = duties[at];
+        if (channel.active || standing == NodeStanding::no_leader) continue;
+        channel.forget_failure();  // a standby makes no attempts, so it would never learn of a recovery
+        channel.outbox.retry_now();
+      }
+      if (standing != NodeStanding::no_leader) healthy_at_ = steady_time();
+      dispatch();
+      lock.unlock();
+      report(reader);
     }
-    senders_.clear();
-    save(reader);
+    stop_sending();
+    save(reader, reading);
   }
 
   // A standby may take over now, so this one stops delivering.
   void lost_node() {
     const std::scoped_lock lock(mutex_);
-    if (settings_.only_on_leader) contact_.active = false;
+    has_notice_ = false;
+    if (settings_.only_on_leader)
+      for (const auto& channel : channels_) channel->active = false;
+    dispatch();
   }
 
  private:
+  using Channels = std::vector<std::unique_ptr<NotifyChannel>>;
+
+  void add_channel(Channels& channels, const NotifyDestination& destination) {
+    NotifyChannel& channel = *channels.emplace_back(std::make_unique<NotifyChannel>(destination, settings_.intervals));
+    channel.sender.start({.name = channel.is_switch() ? "dead-mans-switch" : "destination/" + destination.name,
+                          .step = [this, &channel] { send(channel); },
+                          .silence_limit = std::chrono::seconds(settings_.intervals.timeout_seconds + 30)});
+  }
+
+  void stop_sending() {
+    timer_.stop();
+    for (const auto end : {&Worker::request_stop, &Worker::stop})
+      for (const Channels* channels : {&channels_, &switch_})
+        for (const auto& channel : *channels) (channel->sender.*end)();
+  }
+
+  void pause() const { std::this_thread::sleep_for(has_notice_ ? std::chrono::milliseconds(50) : notifier_round()); }
+
+  // For each destination, whether this notifier delivers to it.
+  std::vector<bool> duties_of(AlertReader& reader, NodeStanding standing, bool has_changed) {
+    const bool delivers = standing == NodeStanding::leader || !settings_.only_on_leader;
+    if (!has_changed && steady_time() < next_duty_check_) return duties_;
+    next_duty_check_ = steady_time() + duty_check_interval_ns;
+    const NodeHealth health =
+        delivers || standing == NodeStanding::no_leader || channels_.empty() ? NodeHealth{} : reader.health();
+    duties_.clear();
+    for (const auto& channel : channels_)
+      duties_.push_back(delivers || must_stand_in(health, reader.account(), channel->destination.name));
+    const std::scoped_lock lock(mutex_);
+    for (const Channels* channels : {&channels_, &switch_})
+      for (const auto& channel : *channels) {
+        channel->obstacle = delivery_obstacle(channel->destination);
+        std::error_code missing;  // a corrected secret must not wait for the back-off
+        const auto written = std::filesystem::last_write_time(secret_file_of(channel->destination), missing);
+        if (std::exchange(channel->secret_written, written) != written) channel->outbox.retry_now();
+      }
+    return duties_;
+  }
+
+  // Each request follows a fresh status, so a node that hangs causes none.
+  void hold_switch(AlertReader& reader, NodeStanding standing) {
+    NotifyChannel& channel = *switch_.front();
+    std::unique_lock lock(mutex_);
+    if (channel.due || steady_time() < next_switch_check_) return;
+    lock.unlock();
+    const NodeHealth health = standing == NodeStanding::leader ? reader.health() : NodeHealth{};
+    std::string obstacle = standing == NodeStanding::leader ? exit_obstacle(health, reader.account()) : "NOT_LEADER";
+    const Time now = steady_time();
+    if (obstacle.empty()) {
+      const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;
+      if (std::exchange(checked_at_, checked_at) != checked_at) check_seen_at_ = now;
+      if (now - check_seen_at_ > health_check_age_ns_max) obstacle = "STATUS_UNKNOWN";
+    }
+    if (std::exchange(switch_obstacle_, obstacle) != obstacle)
+      log_notifier(obstacle.empty() ? "requesting the dead man's switch" : "not requesting the dead man's switch: " + obstacle);
+    lock.lock();
+    next_switch_check_ = now + std::min(duty_check_interval_ns, switch_interval_ns());
+    if (!obstacle.empty()) return channel.forget_failure();
+    channel.due.emplace();
+    channel.sender.wake();
+  }
+
+  // A request is made in the first round after this time.
+  std::int64_t switch_interval_ns() const { return settings_.dead_mans_switch.interval_seconds * ns_per_s - ns_per_s / 2; }
+
+  void report(AlertReader& reader) {
+    boost::json::object failures;
+    bool tells_operator = false, has_announced = has_notice_;
+    std::unique_lock lock(mutex_);
+    for (const Channels* channels : {&channels_, &switch_})
+      for (const auto& channel : *channels) {
+        failures[channel->destination.name] = as_utf8(channel->obstacle.empty() ? channel->lasting_failure : channel->obstacle);
+        tells_operator |= channel->is_for_operator();
+        has_announced &= !channel->owes_notice;
+      }
+    lock.unlock();
+    std::string notice = reader.report({{"cursor", settings_.supervised ? "" : settings_.cursor},
+                                        {"failures", std::move(failures)},
+                                        {"tells_operator", tells_operator},
+                                        {"has_announced", has_announced}});
+    if (notice.empty() || std::exchange(has_notice_, true)) return;
+    lock.lock();
+    notice_ = std::move(notice);
+    for (const auto& channel : channels_) channel->owes_notice = channel->is_for_operator();
+    dispatch();
+  }
+
   void start_reading(AlertReader& reader) {
     const std::vector<Offset> positions = reader.rewind();
     const std::scoped_lock lock(mutex_);
-    for (Outbox& outbox : outboxes_) outbox.clear();
-    started_after_ = positions;
+    for (std::size_t at = 0; at < channels_.size(); ++at) {
+      channels_[at]->outbox.clear();
+      channels_[at]->started_after = positions[at];
+      channels_[at]->active = false;  // until the open alerts are complete
+    }
     open_ = {};
     read_ = 0;
-    contact_.active = false;  // until the open alerts are complete
     log_notifier("following the alerts of " + reader.account());
   }
 
-  void read(AlertReader& reader) {
+  void read(AlertReader& reader, const std::vector<bool>& duties) {
     const Offset through = reader.read([&](const Message& message, Offset offset) {
       const std::scoped_lock lock(mutex_);
       fold_open_alerts(open_, message, offset);
-      if (const auto* alert = std::get_if<AlertTriggered>(&message)) route(reader, *alert, offset);
+      const auto* alert = std::get_if<AlertTriggered>(&message);
+      for (std::size_t at = 0; alert && at < channels_.size(); ++at) {
+        NotifyChannel& channel = *channels_[at];
+        if (!duties[at] || offset <= channel.started_after || alert->severity < channel.destination.severity) continue;
+        const auto visible = channel.is_for_operator() ? *alert : reader.for_investor(channel.destination.investor, *alert);
+        if (visible) channel.outbox.add(*visible, offset);
+      }
     });
     std::unique_lock lock(mutex_);
     read_ = through;
     if (!std::exchange(has_delivered_, false) && steady_time().ns - saved_at_.ns < idle_save_interval_ns) return;
     lock.unlock();
-    save(reader);
+    save(reader, duties);
   }
 
-  void route(const AlertReader& reader, const AlertTriggered& alert, Offset offset) {
-    for (std::size_t at = 0; at < outboxes_.size(); ++at) {
-      const NotifyDestination& destination = settings_.destinations[at];
-      if (offset <= started_after_[at] || alert.severity < destination.severity) continue;
-      const auto visible = destination.investor.empty() ? alert : reader.for_investor(destination.investor, alert);
-      if (visible) outboxes_[at].add(*visible, offset);
-    }
-  }
-
-  void save(AlertReader& reader) {
+  // The cursor of a destination that another node serves stays where it is.
+  void save(AlertReader& reader, const std::vector<bool>& duties) {
     std::unique_lock lock(mutex_);
     std::vector<Offset> delivered;
-    for (const Outbox& outbox : outboxes_) delivered.push_back(outbox.delivered_through(read_));
+    for (std::size_t at = 0; at < channels_.size(); ++at)
+      delivered.push_back(duties[at] ? channels_[at]->outbox.delivered_through(read_) : 0);
     const Offset before_open = open_.before_oldest(read_);
     saved_at_ = steady_time();
     lock.unlock();
     reader.save(before_open, delivered);
   }
 
-  bool send_next(std::size_t at) {
+  // Gives each idle sender its next notification. The caller holds the lock.
+  void dispatch() {
+    for (const auto& channel : channels_) {
+      if (channel->due) continue;
+      channel->due = channel->owes_notice ? Notification{NotificationKind::shutdown, {}, open_.groups().size(), notice_}
+                                          : channel->outbox.take(open_, {healthy_at_, channel->active}, steady_time());
+      if (channel->due) channel->sender.wake();
+    }
+  }
+
+  void send(NotifyChannel& channel) {
     std::unique_lock lock(mutex_);
-    std::optional<Notification> due = outboxes_[at].take(open_, contact_, steady_time());
-    if (!due) return false;
+    if (!channel.due) return;
+    Notification due = *channel.due;
     const std::string account = account_;
     lock.unlock();
-    const NotifyDestination& destination = settings_.destinations[at];
-    if (destination.investor.empty())
-      for (AlertGroup& group : due->alerts) group.newest.text = with_options(group.newest.text, options_);
-    const std::string failure = deliver(destination, *due, account, settings_.intervals.timeout_seconds);
-    const std::string what = destination.name + ": " + std::string(shape::enumerator_name(due->kind));
-    log_notifier(failure.empty() ? what + " delivered" : what + " not delivered, and will be retried: " + failure);
+    if (channel.is_for_operator())
+      for (AlertGroup& group : due.alerts) group.newest.text = with_options(group.newest.text, options_);
+    const Time began = steady_time();
+    const std::int64_t timeout = settings_.intervals.timeout_seconds;
+    const DeliveryFailure failure = channel.is_switch() ? request_switch(settings_.dead_mans_switch, timeout)
+                                                        : deliver(channel.destination, due, account, timeout);
+    const bool failed = !failure.cause.empty();
+    const std::string what =
+        channel.destination.name + ": " + (channel.is_switch() ? "request" : std::string(shape::enumerator_name(due.kind)));
+    if (failed || !channel.is_switch()) log_notifier(failed ? what + " not delivered: " + failure.text() : what + " delivered");
     lock.lock();
-    if (failure.empty()) outboxes_[at].delivered(*due, steady_time());
-    if (!failure.empty()) outboxes_[at].failed(steady_time());
-    has_delivered_ |= failure.empty();
-    return true;
+    const Time now = steady_time();
+    if (failed) {
+      channel.outbox.failed(now);
+      channel.failing_since = channel.failing_since.value_or(began);
+      if (now - *channel.failing_since >= lasting_failure_ns) channel.lasting_failure = failure.cause;
+    } else {
+      channel.outbox.delivered(due, now);
+      channel.forget_failure();
+      if (channel.is_switch()) next_switch_check_ = began + switch_interval_ns();
+      has_delivered_ = true;
+    }
+    if (due.kind == NotificationKind::shutdown) channel.owes_notice = false;
+    channel.due.reset();
+    dispatch();
   }
 
   const NotifySettings& settings_;
   const RemedyOptions options_;
-  std::mutex mutex_;  // guards everything below but the threads
-  std::vector<Outbox> outboxes_;
-  std::vector<Offset> started_after_;  // each destination's cursor when reading began
+
+  // Only the reading thread uses these.
+  std::vector<bool> duties_;
+  Time next_duty_check_;
+  std::int64_t checked_at_ = 0;  // of the node's last health check
+  Time check_seen_at_;
+  std::optional<std::string> switch_obstacle_;
+  bool has_notice_ = false;
+
+  std::mutex mutex_;  // guards everything below but the workers
+  Channels channels_;
+  Channels switch_;  // none or one
+  Time next_switch_check_;
   AlertGroups open_;
   Offset read_ = 0;
-  NodeContact contact_{steady_time()};
+  Time healthy_at_ = steady_time();
   std::string account_;
+  std::string notice_;          // of the node's shutdown
   bool has_delivered_ = false;  // since the cursors were saved
   Time saved_at_;
-  std::vector<std::jthread> senders_;
+  Worker timer_;
 };
+
+// A node that cannot write ends at once, without recording an alert, and its own notifier ends with it.
+void report_full_disk(const Where& where, const NotifySettings& settings) {
+  constexpr std::uintmax_t full_below_bytes = 1 << 20;
+  constexpr std::int64_t timeout_seconds = 10;
+  const DataDirectory data = data_directory(where);
+  std::error_code unknown;
+  if (std::filesystem::space(data.path, unknown).available >= full_below_bytes) return;
+  const Notification last{
+      NotificationKind::node_down, {}, 0, "The node's disk is full. Free some space, and start tallyd again."};
+  for (const NotifyDestination& destination : settings.destinations)
+    if (destination.investor.empty()) deliver(destination, last, where.account.value_or(""), timeout_seconds);
+}
 
 }  // namespace
 
@@ -153,9 +343,10 @@ void run_notifier(const Where& where, const NotifySettings& settings, const std:
     } catch (const std::runtime_error& error) {
       notifier.lost_node();
       if (std::exchange(reported, error.what()) != error.what()) log_notifier("waiting for the node: " + reported);
-      std::this_thread::sleep_for(notifier_poll_interval);
+      std::this_thread::sleep_for(notifier_round());
     }
   }
+  if (settings.supervised) report_full_disk(where, settings);
 }
 
 }  // namespace tally

@@ -1,6 +1,6 @@
 // The notifier: it follows an account's alerts from a process of its own, and delivers each at least once to every destination.
 //
-// One thread reads from the node. Each destination has a thread, so one that hangs delays no other.
+// One thread reads from the node. Each destination and the dead man's switch have a worker, so one that hangs delays no other.
 #pragma once
 
 #include <functional>

@@ -61,6 +61,7 @@ std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeCont
   if (!due && !down && contact.active && intervals_.heartbeat_seconds > 0 &&
       has_elapsed(heartbeat_at_, intervals_.heartbeat_seconds, now))
     due = Notification{NotificationKind::heartbeat};
+  if (!due && !down && contact.active && back_off_seconds_ > 0) due = Notification{NotificationKind::heartbeat};
   if (due) due->open_critical = open.groups().size();
   return due;
 }

@@ -5,6 +5,7 @@
 //   grouping   a rule and subject is sent at most once per grouping interval, unless its severity rises
 //   reminders  a critical alert is repeated until it is acknowledged
 //   back-off   after a failure, the next attempt waits twice as long as the last, up to five minutes
+//   recovery   after a failure, an operator gets a heartbeat if nothing else is due, which shows that delivery works again
 #pragma once
 
 #include "app/notify/settings.hpp"
@@ -12,8 +13,8 @@
 
 namespace tally {
 
-enum class NotificationKind : std::uint8_t { alert, reminder, heartbeat, node_down, test };
-BOOST_DESCRIBE_ENUM(NotificationKind, alert, reminder, heartbeat, node_down, test)
+enum class NotificationKind : std::uint8_t { alert, reminder, heartbeat, node_down, test, shutdown };
+BOOST_DESCRIBE_ENUM(NotificationKind, alert, reminder, heartbeat, node_down, test, shutdown)
 
 struct Notification {
   NotificationKind kind = NotificationKind::alert;
@@ -43,6 +44,10 @@ class Outbox {
   std::optional<Notification> take(const AlertGroups& open, const NodeContact& contact, Time now);
   void delivered(const Notification& notification, Time now);
   void failed(Time now);
+  void retry_now() {
+    retry_at_ = {};
+    back_off_seconds_ = std::min<std::int64_t>(back_off_seconds_, 1);
+  }
 
   // Every alert up to this offset was delivered, if the journal was read up to `read`.
   Offset delivered_through(Offset read) const { return sending_.before_oldest(pending_.before_oldest(read)); }

@@ -16,6 +16,7 @@ struct NotifyDestination {
   bool json = false;                   // the command receives JSON instead of text
   Severity severity = Severity::info;  // the lowest that is sent
   InvestorId investor{};               // receives only this investor's alerts; empty: an operator, who receives all
+  std::string webhook_file{};          // a private file with the URL, which is read for each delivery
 };
 
 struct NotifyIntervals {
@@ -26,6 +27,16 @@ struct NotifyIntervals {
   std::int64_t timeout_seconds = 30;        // of one delivery
 };
 
+// A URL that the leader requests only while exits would work. An outside service raises the alarm if the requests stop.
+struct DeadMansSwitch {
+  static constexpr const char* name = "dead man's switch";  // no destination can have it
+
+  std::string url_file{};  // empty: there is no switch
+  std::int64_t interval_seconds = 60;
+
+  NotifyDestination destination() const { return {.name = name, .webhook_file = url_file}; }
+};
+
 struct NotifySettings {
   static constexpr std::size_t destinations_max = 100;  // each has a cursor, and a cluster has 256
 
@@ -33,13 +44,21 @@ struct NotifySettings {
   NotifyIntervals intervals;
   std::string cursor = "notify";
   bool only_on_leader = false;
+  DeadMansSwitch dead_mans_switch{};
+  bool supervised = false;  // tallyd runs this notifier
 };
 
-// Throws ProfileError.
-// `replicated` validates a file for other nodes: it ignores this machine's files and programs, and refuses a URL in the file.
+// These throw ProfileError.
+// `replicated` reads a file that all nodes share: it ignores this machine's files and programs, and refuses a URL in the file.
 NotifySettings read_notify_settings(const std::filesystem::path& file, bool replicated = false);
+NotifySettings notify_settings_in(const std::string& text, const std::string& name, bool replicated);
 
-// Why the destination cannot be used; empty if it can.
+// The file with the destination's secret: its webhook file, or apprise's configuration. Empty if it has none.
+std::string secret_file_of(const NotifyDestination& destination);
+// Throws std::runtime_error if its file cannot be read.
+std::string webhook_url(const NotifyDestination& destination);
+
+// Why the destination cannot be used on this machine; empty if it can.
 std::string problem_of(const NotifyDestination& destination);
 
 }  // namespace tally

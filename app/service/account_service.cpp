@@ -18,10 +18,11 @@ std::map<std::string, ProcessPlan> feed_and_notifier_plans(const DataDirectory& 
       plans["feed." + feed.feed] = {
           {"feed", "run", "--config", file->second, "--tape", feed.tape, "--every", "10m"}, content(file->second), home};
   if (const std::string& file = profile.service.notifier_file; !file.empty())
-    plans["notifier"] = {{"notify", "run", "--config", file, "--only-on-leader", "--data", ".", "--account",
+    plans["notifier"] = {{"notify", "run", "--config", file, "--only-on-leader", "--supervised", "--data", ".", "--account",
                           std::string(profile.account.account.text())},
                          content(file),
-                         home};
+                         home,
+                         true};
   return plans;
 }
 
@@ -29,9 +30,17 @@ std::map<std::string, ProcessPlan> feed_and_notifier_plans(const DataDirectory& 
 
 void ServiceReport::add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process) {
   const bool is_down = process.pid == 0 && process.failures > 0;
-  const char* state = process.pid != 0 ? "running" : is_down ? "restarting" : "waiting";
+  const char* state = process.pid != 0 ? (process.is_silent ? "silent" : "running") : is_down ? "restarting" : "waiting";
   processes.push_back(
       {"", std::string(account), name, state, is_down ? process.last_failure : "", process.pid, process.restarts});
+  for (WorkerHealth worker : process.workers) {
+    worker.process = name;
+    worker.account = account;
+    workers.push_back(std::move(worker));
+  }
+  if (process.is_silent)
+    problems.push_back({"PROCESS_DOWN", "warning", "The " + name + " process has stopped responding.", "", 0,
+                        "tallyd restarts the " + name + " process. If this recurs, check that machine's memory and load."});
   if (!process.is_failing()) return;
   const std::string log =
       account.empty() ? "the output of tallyd" : fmt::format("log/{}.{}.log in that node's data directory", account, name);
@@ -68,7 +77,8 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
       continue;  // the leader reports an invalid strategy
     }
     const std::string& name = interpreters_[text];
-    if (!name.empty() && find_executable(name, std::filesystem::absolute(strategy.file).parent_path()).empty())
+    const bool is_relative = name.find('/') != std::string::npos && !name.starts_with('/');  // StandbyCheck knows its folder
+    if (!name.empty() && !is_relative && find_executable(name).empty())
       missing = fmt::format("the strategy {} needs the program '{}', which is not installed",
                             std::filesystem::path(strategy.file).filename().string(), name);
   }
@@ -77,14 +87,27 @@ std::string AccountService::missing_interpreter(const Profile& profile) {
 
 ServiceReport AccountService::update(const Journal& journal, const std::function<bool()>& leads) {
   const BrokerSupervisor::Condition broker = broker_.update(journal, leads);
+  const auto tested = standby_.verdict();
   ServiceReport report{.unready = broker.unready.empty() ? missing_ : broker.unready};
+  if (report.unready.empty()) report.unready = tested->keys.empty() ? tested->programs : tested->keys;
+  report.lacks_only_programs = !report.unready.empty() && broker.unready.empty() && tested->keys.empty() && !broker.is_elsewhere;
+  if (tested->outreaches_leader) report.broker_reach = ServiceHooks::BrokerReach::proven;
+  if (broker.may_be_general) report.broker_reach = ServiceHooks::BrokerReach::lost;
   if (runs_broker_) report_broker(broker, report);
   for (const auto& [name, process] : others_) report.add(account_.text(), name, process.status());
   if (!report.unready.empty())
     report.problems.push_back({"NODE_NOT_READY", broker.leads ? "critical" : "warning",
                                fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "", 0,
-                               broker.is_cut_off ? "Run `tally broker check` on that machine, and check its network and keys."
-                                                 : "Supply what is missing on that machine. tallyd needs no restart."});
+                               broker.is_cut_off || report.unready == tested->keys
+                                   ? "Run `tally broker check` on that machine, and check its network and keys."
+                                   : "Supply what is missing on that machine. tallyd needs no restart."});
+  if (!broker.outdated_adapter.empty())
+    report.problems.push_back(
+        {"ADAPTER_OUTDATED", "warning",
+         "The " + broker.outdated_adapter + " adapter is from another release, so it may lack safeguards for orders in doubt.",
+         "", 0,
+         "Run `tally broker install " + broker.outdated_adapter +
+             "` on that machine, as the user of tallyd. The broker process then restarts."});
   if (broker.is_elsewhere) report.unready = broker.placement;
   return report;
 }

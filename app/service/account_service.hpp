@@ -5,6 +5,7 @@
 #include <map>
 
 #include "app/service/broker_supervisor.hpp"
+#include "app/service/standby_check.hpp"
 #include "node/core/health.hpp"
 
 namespace tally {
@@ -14,6 +15,9 @@ struct ServiceReport {
   std::vector<ProcessHealth> processes{};
   std::vector<HealthProblem> problems{};
   std::string unready{};
+  ServiceHooks::BrokerReach broker_reach{};
+  bool lacks_only_programs = false;
+  std::vector<WorkerHealth> workers{};  // of the processes
 
   void add(std::string_view account, const std::string& name, const SupervisedProcess::Status& process);
 };
@@ -23,6 +27,7 @@ class AccountService {
   AccountService(const DataDirectory& data, Symbol account) : data_(data), account_(account), broker_(data, account) {}
 
   BrokerSupervisor& broker() { return broker_; }
+  StandbyCheck& standby() { return standby_; }
 
   // Only one thread may call these two.
   void configure(const Profile& profile);
@@ -35,6 +40,7 @@ class AccountService {
   const DataDirectory data_;
   const Symbol account_;
   BrokerSupervisor broker_;
+  StandbyCheck standby_{data_, account_};
   bool runs_broker_ = false;
   std::map<std::string, SupervisedProcess> others_;
   std::map<std::string, std::string> interpreters_;  // by the text of a strategy file; empty if it runs no program

@@ -1,20 +1,67 @@
 #include "app/service/bar_archiver.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/host/live/time_authority.hpp"
 #include "messages/hex.hpp"
 #include "messages/stored.hpp"
+#include "node/broker/broker_process.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/storage/closing_marks.hpp"
+#include "node/views/account_books.hpp"
 
 namespace tally {
 namespace {
 
-constexpr int archive_pieces_per_call = 32;
+constexpr Offset archive_review_every = 1'024;  // entries
+constexpr std::size_t bounded_archive_segments = 16;
+
+auto archive_deadline() { return std::chrono::steady_clock::now() + std::chrono::seconds(1); }
+
+std::uint64_t bytes_in_directory(const std::filesystem::path& directory) {
+  std::uint64_t bytes = 0;
+  std::error_code gone;
+  for (const auto& file : std::filesystem::directory_iterator(directory, gone))
+    if (const std::uintmax_t size = file.file_size(gone); !gone) bytes += size;
+  return bytes;
+}
 
 }  // namespace
 
-void BarArchiver::copy_from_broker(int pid) {
+void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& journal) {
+  if (until_limits_ == 0) {
+    const std::uint64_t bytes = (profile_in_force(data_, account_).service.bars_max_mb << 20U) / 2;
+    archive_.set_limits(bytes == 0 ? BarArchiveLimits{}
+                                   : BarArchiveLimits{bytes / bounded_archive_segments, bounded_archive_segments - 2});
+    until_limits_ = archive_review_every;
+  }
+  until_limits_ -= std::min<Offset>(until_limits_, entries.size());
+  archive_.append(entries, [&] { return flow_times(journal, account_); });
+}
+
+// Strategies warm up on the record if the broker has no price history.
+bool BarArchiver::should_renew_record() {
+  if (next_ <= broker_->end() || next_ < measured_at_ + archive_review_every) return false;
+  measured_at_ = next_;
+  const Profile profile = profile_in_force(data_, account_);
+  const DataDirectory record = ServiceDirectory(data_, account_).broker();
+  const std::uint64_t bytes_max = (profile.service.bars_max_mb << 20U) / 4;
+  if (bytes_max == 0 || profile.products.empty() || bytes_in_directory(record.journal() / "data") < bytes_max) return false;
+  const Time now = wall_clock();
+  if (broker_->history({profile.products.front().product, "", now + -ns_per_day, now}).status != QueryStatus::ok) return false;
+  const auto status = standing_of_running(record);
+  const Offset end = broker_->end().value_or(0);
+  broker_->ask_end();
+  if (broker_->end() != end) {  // it is still catching up
+    measured_at_ = 0;
+    return false;
+  }
+  return status && status->connected && status->orders.empty();
+}
+
+bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {
   if (pid != pid_) {
     Profile profile = profile_in_force(data_, account_);
     locate_service(profile, data_);
@@ -23,32 +70,38 @@ void BarArchiver::copy_from_broker(int pid) {
     broker_.emplace(profile.venue_reach.address, venue_shard_of(profile.venue.venue)).ask_end();
     next_ = offset_after(*broker_, archive_.recorded_through() + -ns_per_s);  // the previous leader's clock may be ahead
     pid_ = pid;
+    measured_at_ = 0;
   }
   broker_->ask_end();
-  for (int pieces = 0; pieces < archive_pieces_per_call && next_ <= broker_->end(); ++pieces) {
+  for (const auto deadline = archive_deadline(); next_ <= broker_->end() && std::chrono::steady_clock::now() < deadline;) {
     BarTape::Piece piece = broker_->read(next_);
     if (!piece.entries.empty() && !settings_.empty()) {
       const auto first = std::make_shared<Entry>(*piece.entries.front());
       first->events.clear();
       for (const Message& setting : settings_) first->events.push_back({EntityRef{}, 0, setting});
-      archive_.append({first});
+      append({first}, journal);
       settings_.clear();
     }
-    archive_.append(piece.entries);
+    append(piece.entries, journal);
     next_ = piece.through + 1;
   }
+  if (!should_renew_record()) return false;
+  const auto is_flat = [](const auto& position) { return position.second == Quantity{}; };
+  // The restart must not delay an exit with real money.
+  return profile_in_force(data_, account_).service.simulated_broker ||
+         std::ranges::all_of(account_books(journal, account_, {}).positions, is_flat);
 }
 
-void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader) {
+void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader, const Journal& journal) {
   Time after = archive_.recorded_through();
-  for (int pieces = 0; pieces < archive_pieces_per_call; ++pieces) {
+  for (const auto deadline = archive_deadline(); std::chrono::steady_clock::now() < deadline;) {
     const boost::json::object page =
         ask_leader({{"op", "archived_bars"}, {"account", account_.text()}, {"wait_for_leader", false}, {"after", after.ns}});
     std::vector<EntryPtr> entries;
     for (const boost::json::value& text : page.at("entries").as_array())
       entries.push_back(std::make_shared<const Entry>(read_entry(from_hex(text.as_string()).value())));
     if (entries.empty()) return;
-    archive_.append(entries);
+    append(entries, journal);
     after = entries.back()->recorded_at;
   }
 }
@@ -56,14 +109,17 @@ void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader) {
 boost::json::object archived_bars(const ServiceDirectory& directory, const boost::json::object& request) {
   BarArchive archive(directory.path, {});
   const Time after{request.at("after").to_number<std::int64_t>()};
+  constexpr std::size_t page_bytes = 128 << 10;  // a slow link must carry it within the timeout
   boost::json::array entries;
+  std::size_t bytes = 0;
   for (Offset next = offset_after(archive, after); entries.empty() && next <= archive.end();) {
     const BarTape::Piece piece = archive.read(next);
     next = piece.through + 1;
     for (const EntryPtr& entry : piece.entries) {
-      if (entry->recorded_at <= after) continue;
+      if (entry->recorded_at <= after || bytes >= page_bytes) continue;
       std::vector<std::byte> stored;
       store_entry(*entry, stored);
+      bytes += stored.size();
       entries.emplace_back(to_hex(stored));
     }
   }

@@ -103,6 +103,8 @@ BrokerSetup inspect_broker(const DataDirectory& data, const Profile& profile) {
       make_adapter(config, config.data_directory);  // parses the keys, and starts nothing
       if (config.broker == "external") require_adapter_program(read_external_settings(config, KeyFileUse::ignore));
     }
+    setup.outdated_adapter = outdated_adapter_of(config);
+    inputs += setup.outdated_adapter;  // an update restarts the process
     setup.inputs = std::to_string(fingerprint_of(inputs));
   } catch (const std::exception& error) {
     setup.missing = error.what();

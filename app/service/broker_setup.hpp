@@ -15,10 +15,11 @@ BrokerConfig service_broker_config(const DataDirectory& data, const Profile& pro
 void validate_service_broker(const DataDirectory& data, const Profile& profile);
 
 struct BrokerSetup {
-  std::string kind{};          // as BrokerConfig::broker
-  bool is_stationary = false;  // a FIX session whose sequence numbers cannot be reset
-  std::string inputs{};        // as ProcessPlan::inputs
-  std::string missing{};       // why this node cannot run it, such as absent keys
+  std::string kind{};              // as BrokerConfig::broker
+  bool is_stationary = false;      // a FIX session whose sequence numbers cannot be reset
+  std::string inputs{};            // as ProcessPlan::inputs
+  std::string missing{};           // why this node cannot run it, such as absent keys
+  std::string outdated_adapter{};  // its name
 };
 
 // Reads local files only.

@@ -7,6 +7,7 @@
 #include "node/broker/broker_process.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/core/worker_supervision.hpp"
 #include "node/venue/venue_process.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
@@ -33,6 +34,7 @@ void BrokerSupervisor::configure(const Profile& profile) {
   const std::lock_guard lock(mutex_);
   profile_ = profile;
   if (setup.missing.empty() && setup.inputs != setup_.inputs) {
+    key_marks_ = profile.service.runs_broker() ? key_marks(service_broker_config(data_, profile)) : KeyMarks{};
     failure_.clear();
     outage_ = {};
   }
@@ -98,6 +100,8 @@ BrokerSupervisor::Condition BrokerSupervisor::condition(const Journal& journal) 
     now.unready = outage_.unready(Clock::now());
     now.is_cut_off = !now.unready.empty();
   }
+  now.outdated_adapter = setup_.outdated_adapter;
+  now.may_be_general = setup_.missing.empty() && !now.unready.empty();
   const auto& assignment = authorization_.assignment;
   if (now.leads && format_ && format_() < format_with_order_deadlines) {
     now.obstacle = "the broker process cannot follow the leader until all cluster nodes are upgraded";
@@ -167,24 +171,38 @@ void BrokerSupervisor::restart_if_hung() {
   }
 }
 
-void BrokerSupervisor::check_connection(const std::function<bool()>& leader_is_connected) {
+void BrokerSupervisor::check_connection() {
   const int pid = process_.status().pid;
   std::unique_lock lock(mutex_);
   // A single node has no successor, and a FIX session is rightly down outside its hours.
-  if (!format_ || setup_.kind == "fix" || (pid == 0 && outage_.unready(Clock::now()).empty())) return;
+  if (!format_ || setup_.kind == "fix" || pid == 0) return;
   lock.unlock();
   try {
-    if (pid == 0) {
-      if (!leader_is_connected()) return;
+    if (const auto running = standing_of_running(directory_.broker()); running && process_.status().pid == pid) {
       lock.lock();
-      outage_.observe_connected_leader();
-    } else if (const auto running = standing_of_running(directory_.broker()); running && process_.status().pid == pid) {
-      lock.lock();
-      outage_.observe(pid, running->connected, running->why, Clock::now());
+      outage_.observe(pid, running->connected, std::chrono::milliseconds(running->failing_ms.value_or(0)), running->why,
+                      Clock::now());
     }
   } catch (const Failure& failure) {
     spdlog::debug("cannot check the connection to the broker: {}", failure.what());  // see restart_if_hung()
   }
+}
+
+void BrokerSupervisor::renew_record() {
+  const std::lock_guard one_request(request_mutex_);
+  std::unique_lock lock(mutex_);
+  if (!journal_ || setup_.is_stationary || !setup_.missing.empty()) return;
+  record_is_stale_ = true;
+  process_.plan(std::nullopt);
+  lock.unlock();
+  process_.await_replacement();
+  lock.lock();
+  if (journal_) replan(*journal_);
+}
+
+KeyMarks BrokerSupervisor::keys_in_use() const {
+  const std::lock_guard lock(mutex_);
+  return key_marks_;
 }
 
 void BrokerSupervisor::require_broker() const {
@@ -265,6 +283,7 @@ void BrokerSupervisor::amend(const std::function<void(const BrokerConfig&, Broke
   const std::shared_ptr<void> resume(nullptr, [this](void*) {
     const std::lock_guard resuming(mutex_);
     amending_ = false;
+    wake_workers("processes");
   });
   process_.await_replacement();
   at_desk(directory_.broker(), config, *adapter, [&](BrokerDesk& desk) { change(config, *adapter, desk); });

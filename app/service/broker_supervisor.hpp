@@ -10,6 +10,7 @@
 
 #include "app/service/broker_outage.hpp"
 #include "app/service/broker_setup.hpp"
+#include "app/service/key_check.hpp"
 #include "app/service/supervised_process.hpp"
 #include "node/account/service_hooks.hpp"
 #include "node/broker/broker_authorization.hpp"
@@ -29,7 +30,9 @@ class BrokerSupervisor {
     bool is_elsewhere = false;  // that is another node
     std::string obstacle{};     // why the journal lets no process start here
     bool needs_confirmation = false;
-    bool is_cut_off = false;  // it is unready because it cannot reach the broker
+    bool is_cut_off = false;      // it is unready because it cannot reach the broker
+    bool may_be_general = false;  // other nodes may have the same fault
+    std::string outdated_adapter{};
   };
 
   BrokerSupervisor(const DataDirectory& data, Symbol account);
@@ -42,7 +45,10 @@ class BrokerSupervisor {
   Condition update(const Journal& journal, const std::function<bool()>& leads);
   void restart_if_hung();
   // Makes a cluster node unready if its process stays disconnected, because another node may have valid keys or a network.
-  void check_connection(const std::function<bool()>& leader_is_connected);
+  void check_connection();
+  // Restarts the process with an empty record, as after a failover. A FIX session that cannot move keeps its record.
+  void renew_record();
+  KeyMarks keys_in_use() const;
 
   // An operator's requests, while a node is attached. They throw Failure, and those that return false had nothing to change.
   BrokerStatus status() const;
@@ -72,6 +78,7 @@ class BrokerSupervisor {
   mutable std::mutex mutex_;
   Profile profile_;
   BrokerSetup setup_;
+  KeyMarks key_marks_;
   std::string session_store_;
   BrokerAuthorization authorization_;
   const Journal* journal_ = nullptr;  // set while this node leads

@@ -3,7 +3,9 @@
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
+#include <set>
 
+#include "app/broker/change_checks.hpp"
 #include "app/notify/settings.hpp"
 #include "app/service/service_operations.hpp"
 #include "files/yaml_document.hpp"
@@ -11,30 +13,17 @@
 #include "node/account/account_node.hpp"
 #include "node/config/feed_config.hpp"
 #include "node/config/profile_in_force.hpp"
+#include "node/core/clock_problems.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/remedies.hpp"
+#include "node/core/worker_supervision.hpp"
 #include "node/external/broker_products.hpp"
 
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds service_update_every{100}, service_configure_every{1'000};
+constexpr std::chrono::milliseconds service_update_every{100}, service_configure_every{1'000}, service_quiet_every{10'000};
 constexpr std::chrono::seconds service_alert_after{2};  // a leader that is not ready hands over sooner
-
-std::jthread repeat_every(std::chrono::milliseconds interval, std::function<void()> step) {
-  return std::jthread([interval, step = std::move(step)](const std::stop_token& stop) {
-    std::mutex mutex;
-    std::condition_variable_any stopped;
-    std::string logged;
-    for (std::unique_lock lock(mutex); !stop.stop_requested(); stopped.wait_for(lock, stop, interval, [] { return false; })) {
-      try {
-        step();
-      } catch (const std::exception& error) {
-        if (std::exchange(logged, error.what()) != error.what())
-          spdlog::error("cannot supervise the child processes: {}", logged);
-      }
-    }
-  });
-}
 
 // One account's failure must not affect the others, so it is thrown at the end.
 void for_each_account(const Service::Host& host, const std::function<void(Symbol)>& visit) {
@@ -49,39 +38,103 @@ void for_each_account(const Service::Host& host, const std::function<void(Symbol
   if (failure) std::rethrow_exception(failure);
 }
 
-bool leader_reaches_broker(const Service::Host& host, Symbol account) {
-  const boost::json::object request{{"op", "broker_status"}, {"account", account.text()}, {"wait_for_leader", false}};
-  return host.operations.at("broker_status")(request).at("status").at("connected").as_bool();
-}
-
 }  // namespace
 
-std::shared_ptr<void> Service::supervise(Host host) {
-  struct Threads {
-    Host host;
-    std::jthread processes{}, alerts{};
-  };
-  const auto threads = std::make_shared<Threads>(Threads{std::move(host)});
-  const Host& kept = threads->host;
-  if (kept.console) plan_console(*kept.console, false);
-  threads->processes = repeat_every(service_update_every, [this, &kept, round = std::int64_t{0}]() mutable {
-    if (round++ % (service_configure_every / service_update_every) == 0) configure(kept);
-    update(kept);
-  });
-  threads->alerts = repeat_every(service_configure_every, [this, &kept] {
-    raise_alerts(kept);
-    for_each_account(kept, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
-    for_each_account(kept, [&](Symbol account) {
-      service_of(account).broker().check_connection([&] { return leader_reaches_broker(kept, account); });
+// A cluster node checks more often, because a failover depends on it.
+class Service::Workers {
+ public:
+  Workers(Service& service, Host host) : service_(service), host_(std::move(host)) {
+    const bool in_cluster = host_.all_accounts != nullptr;
+    processes_.start({.name = "processes",
+                      .step = [this] { update_processes(); },
+                      .interval = in_cluster ? service_update_every : service_configure_every,
+                      .consequence = "the child processes do not follow changes of the configuration or the leader"});
+    alerts_.start({.name = "alerts",
+                   .step = [this] { service_.raise_alerts(host_, alerts_); },
+                   .interval = service_configure_every,
+                   .consequence = "the node's alerts may be late"});
+    brokers_.start({.name = "broker-watch",
+                    .step = [this] { service_.watch_brokers(host_, brokers_); },
+                    .interval = (in_cluster ? 1 : 2) * service_configure_every,
+                    .consequence = "a broker outage causes no restart or leadership transfer"});
+    archive_.start({.name = "bar-archive",
+                    .step = [this] { archive(); },
+                    .interval = in_cluster ? service_configure_every : service_quiet_every,
+                    .silence_limit = std::chrono::minutes(10),  // a new standby copies a long archive
+                    .consequence = "reports and charts lack the newest bars"});
+  }
+  ~Workers() {
+    const auto all = {&archive_, &brokers_, &alerts_, &processes_};
+    for (Worker* worker : all) worker->request_stop();
+    for (Worker* worker : all) worker->stop();
+    service_.stop_standby_checks();
+    service_.console_.plan(std::nullopt);
+    service_.console_.await_replacement();
+  }
+  Workers(const Workers&) = delete;
+  Workers& operator=(const Workers&) = delete;
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  // A failure is reported by a task, because the back-off of a step would delay the failover of all other accounts.
+  void update_processes() {
+    const bool configures = Clock::now() - configured_at_ > service_configure_every - 2 * service_update_every;
+    std::exception_ptr failure;
+    for (const auto part : {&Service::configure, &Service::update}) {
+      try {
+        if (configures || part == &Service::update) (service_.*part)(host_);
+      } catch (const std::exception&) {
+        failure = std::current_exception();
+      }
+    }
+    if (!configures) return;
+    configured_at_ = Clock::now();
+    processes_.post([failure] {
+      if (failure) std::rethrow_exception(failure);
     });
-    for_each_account(kept, [&](Symbol account) { archive_bars(kept, account); });
-  });
-  return {nullptr, [this, threads](void*) {
-            threads->alerts = {};
-            threads->processes = {};
-            console_.plan(std::nullopt);
-            console_.await_replacement();
-          }};
+  }
+
+  // Every bar wakes it, but it copies at most once a second.
+  void archive() {
+    if (Clock::now() < next_archive_) return archive_.wake_after(next_archive_ - Clock::now());
+    for_each_account(host_, [this](Symbol account) { service_.archive_bars(host_, account); });
+    next_archive_ = Clock::now() + service_configure_every - service_update_every;
+  }
+
+  Service& service_;
+  const Host host_;
+  Clock::time_point configured_at_, next_archive_;
+  Worker processes_, alerts_, brokers_, archive_;
+};
+
+std::shared_ptr<void> Service::supervise(Host host) {
+  {
+    const std::lock_guard lock(mutex_);
+    node_ = host.name;
+  }
+  if (host.console) plan_console(*host.console, false);
+  return std::make_shared<Workers>(*this, std::move(host));
+}
+
+void Service::stop_standby_checks() {
+  std::vector<AccountService*> services;
+  std::unique_lock lock(mutex_);
+  for (auto& [account, service] : accounts_) services.push_back(&service);
+  lock.unlock();
+  for (AccountService* service : services) service->standby().stop();
+}
+
+// It also stands in for `alerts`, which cannot report its own failure.
+void Service::watch_brokers(const Host& host, Worker& caller) {
+  for_each_account(host, [this](Symbol account) { service_of(account).broker().restart_if_hung(); });
+  for (const WorkerHealth& worker : worker_statuses())
+    if (worker.name == "alerts" && worker.state != "running") raise_alerts(host, caller);
+  for_each_account(host, [&](Symbol account) { service_of(account).broker().check_connection(); });
+}
+
+void Service::check_change(const Profile& before, const Profile& after, const Journal& journal, bool contacts_broker) const {
+  check_broker_change(data_, before, after, journal, contacts_broker);
 }
 
 AccountService& Service::service_of(Symbol account) {
@@ -101,6 +154,7 @@ std::string Service::complete_products(const std::string& profile, const std::st
 
 void Service::prepare(Profile& profile, const std::shared_ptr<const Journal>& journal, const Format& format) {
   BrokerSupervisor& broker = service_of(profile.account.account.symbol()).broker();
+  service_of(profile.account.account.symbol()).standby().release_keys();
   broker.configure(profile);
   broker.lead(*journal, format);
   locate_service(profile, data_);
@@ -116,13 +170,15 @@ std::shared_ptr<void> Service::attach(AccountNode& node, ControlServer::Operatio
     return health_json(health);
   };
   broker.attach(&node);
+  wake_workers("processes");
   return {nullptr, [&broker](void*) { broker.attach(nullptr); }};
 }
 
 // It is needed every second, and parsing one with thousands of products takes about as long.
-Profile Service::current_profile(Symbol account) {
+const Profile& Service::current_profile(Symbol account) {
   const std::filesystem::path file = unpacked_file(ConfigDirectory(data_, account).current(), bundled_profile);
-  if (std::error_code missing; !std::filesystem::exists(file, missing)) return profile_in_force(data_, account);
+  if (std::error_code missing; !std::filesystem::exists(file, missing))
+    return profiles_.insert_or_assign(account, ParsedProfile{"", profile_in_force(data_, account)}).first->second.profile;
   std::string text = yaml_text_of(file);
   auto known = profiles_.find(account);
   if (known == profiles_.end() || known->second.text != text)
@@ -134,11 +190,14 @@ void Service::configure(const Host& host) {
   ConsoleHabits console = host.console.value_or(ConsoleHabits{});
   bool has_console = false;
   for_each_account(host, [&](Symbol account) {
-    const Profile profile = current_profile(account);
+    const Profile& profile = current_profile(account);
     if (console.listen.empty() && console.public_origin.empty() && (!host.console || profile.service.console))
       console = profile.console;
     has_console = has_console || profile.service.console;
+    deliveries_.expect(account, !profile.service.notifier_file.empty());
     service_of(account).configure(profile);
+    if (host.all_accounts)
+      service_of(account).standby().start([&host, account] { return host.leads(account); }, host.operations.at("broker_status"));
   });
   plan_console(console, has_console);
 }
@@ -157,34 +216,60 @@ void Service::plan_console(ConsoleHabits settings, bool wanted) {
 
 void Service::update(const Host& host) {
   const auto publish = [&](Symbol account, ServiceReport report) {
-    for (ProcessHealth& process : report.processes) process.node = host.name;
-    for (HealthProblem& problem : report.problems) {
-      problem.subject = host.name;
-      problem.text = "Node " + host.name + ": " + problem.text;
-    }
     const std::lock_guard lock(mutex_);
     reports_[account] = std::move(report);
   };
-  ServiceReport console;
-  if (const auto process = console_.status(); process.planned) console.add("", "console", process);
-  publish({}, std::move(console));
+  ServiceReport machine;
+  if (host.problems) machine.problems = host.problems();
+  std::ranges::copy(clock_problems(), std::back_inserter(machine.problems));
+  if (!host.journal->accepts_commands())
+    machine.problems.push_back(disk_low_problem(std::ranges::any_of(host.accounts(), host.leads)));
+  if (const auto process = console_.status(); process.planned) machine.add("", "console", process);
+  publish({}, std::move(machine));
   for_each_account(host, [&](Symbol account) {
-    publish(account, service_of(account).update(*host.journal, [&] { return host.leads(account); }));
+    ServiceReport report = service_of(account).update(*host.journal, [&] { return host.leads(account); });
+    std::ranges::copy(deliveries_.problems(account), std::back_inserter(report.problems));
+    publish(account, std::move(report));
   });
 }
 
-// A problem is identified without the cause at the end of its text, which may differ between two failures.
-void Service::raise_alerts(const Host& host) {
+// The reader adds tallyd's own workers, so that no worker has to report its own silence.
+std::map<Symbol, ServiceReport> Service::current_reports() const {
   std::unique_lock lock(mutex_);
-  const auto reports = reports_;
+  auto reports = reports_;
+  const std::string node = node_;
   lock.unlock();
-  auto known = std::exchange(problems_, {});
-  for (const Symbol account : host.accounts())
+  for (const WorkerHealth& worker : worker_statuses())
+    reports[worker.account.empty() ? Symbol() : Symbol(worker.account)].workers.push_back(worker);
+  for (auto& [account, report] : reports) {
+    for (ProcessHealth& process : report.processes) process.node = node;
+    for (WorkerHealth& worker : report.workers) {
+      worker.node = node;
+      if (auto problem = problem_of_worker(worker)) report.problems.push_back(*std::move(problem));
+    }
+    for (HealthProblem& problem : report.problems) {
+      problem.subject = node;
+      problem.remedy = with_own_directory(problem.remedy, std::filesystem::absolute(data_.path).string());
+      problem.text = "Node " + node + ": " + problem.text;
+    }
+  }
+  return reports;
+}
+
+// A problem is identified without the cause at the end of its text, which may differ between two failures.
+void Service::raise_alerts(const Host& host, Worker& caller) {
+  const std::unique_lock lock(alerts_mutex_, std::try_to_lock);
+  if (!lock) return;
+  const auto reports = current_reports();
+  std::set<std::string> present;
+  std::set<Symbol> unreachable;
+  for (const Symbol account : host.all_accounts ? host.all_accounts() : host.accounts())
     for (const auto& [owner, report] : reports)
       for (const HealthProblem& problem : report.problems) {
         if (owner != account && !owner.empty()) continue;
         const std::string key = fmt::format("{} {} {} {}", account.text(), problem.code, problem.severity, problem.remedy);
-        Problem& state = problems_[key] = known[key];
+        Problem& state = problems_[*present.insert(key).first];
+        if (caller.stopping() || unreachable.contains(account)) continue;
         if (state.alerted || std::chrono::steady_clock::now() - state.since < service_alert_after) continue;
         const std::string text = problem.text + (problem.text.ends_with('.') ? " " : ". ") + problem.remedy;
         try {
@@ -199,8 +284,11 @@ void Service::raise_alerts(const Host& host) {
           spdlog::warn("{}", text);
         } catch (const Failure& failure) {
           spdlog::debug("cannot record {} yet: {}", problem.code, failure.what());
+          unreachable.insert(account);
         }
+        caller.beat();
       }
+  std::erase_if(problems_, [&](const auto& known) { return !present.contains(known.first); });
 }
 
 void Service::archive_bars(const Host& host, Symbol account) {
@@ -211,10 +299,11 @@ void Service::archive_bars(const Host& host, Symbol account) {
   if (broker == processes.end() || !host.journal->accepts_commands()) return;
   BarArchiver& archiver = archivers_.try_emplace(account, data_, account).first->second;
   try {
-    if (broker->pid != 0)
-      archiver.copy_from_broker(static_cast<int>(broker->pid));
-    else if (!host.leads(account))
-      archiver.copy_from_leader(host.operations.at("archived_bars"));
+    if (broker->pid != 0) {
+      if (archiver.copy_from_broker(static_cast<int>(broker->pid), *host.journal)) service_of(account).broker().renew_record();
+    } else if (!host.leads(account)) {
+      archiver.copy_from_leader(host.operations.at("archived_bars"), *host.journal);
+    }
   } catch (const TapeUnavailable& error) {
     spdlog::debug("cannot archive the broker's bars yet: {}", error.what());
   } catch (const Failure& error) {
@@ -228,9 +317,21 @@ std::string Service::unready(Symbol account) const {
   return found == reports_.end() ? "" : found->second.unready;
 }
 
-void Service::report(NodeHealth& health) const {
+bool Service::lacks_only_programs(Symbol account) const {
   const std::lock_guard lock(mutex_);
-  for (const auto& [account, own] : reports_) {
+  return reports_.contains(account) && reports_.at(account).lacks_only_programs;
+}
+
+Service::BrokerReach Service::broker_reach(Symbol account) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = reports_.find(account);
+  return found == reports_.end() ? BrokerReach::unknown : found->second.broker_reach;
+}
+
+void Service::report(NodeHealth& health) const {
+  deliveries_.report_to(health);
+  for (const auto& [account, own] : current_reports()) {
+    health.workers.insert(health.workers.end(), own.workers.begin(), own.workers.end());
     health.processes.insert(health.processes.end(), own.processes.begin(), own.processes.end());
     health.problems.insert(health.problems.end(), own.problems.begin(), own.problems.end());
   }

@@ -23,7 +23,12 @@ std::pair<OperatorId, std::string> author_and_reason(const boost::json::object& 
 
 void add_service_operations(ControlServer::Operations& operations, AccountNode& node, BrokerSupervisor& broker) {
   using boost::json::object;
-  operations["broker_status"] = [&broker](const object&) { return object{{"status", json_codec::write(broker.status())}}; };
+  operations["broker_status"] = [&broker](const object& request) {
+    object response{{"status", json_codec::write(broker.status())}};
+    if (const KeyMarks marks = broker.keys_in_use(); request.contains("key_marks"))
+      response["key_marks"] = boost::json::array(marks.begin(), marks.end());
+    return response;
+  };
   operations["broker_mode"] = [&broker, &node](const object& request) {
     const auto [by, reason] = author_and_reason(request);
     const bool live = request.at("live").as_bool(), changed = broker.set_live(live, by, reason);

@@ -11,13 +11,15 @@
 
 #include "messages/utf8.hpp"
 #include "node/core/child_process.hpp"
+#include "node/core/worker_supervision.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::chrono::milliseconds restart_pause_min{250}, restart_pause_max{30'000};
-constexpr std::chrono::seconds process_stable_after{45};  // longer than an adapter may take to fail its start
-constexpr int process_poll_ms = 50, process_stop_ms = 3'000;
+constexpr std::chrono::seconds process_stable_after{45};    // longer than an adapter may take to fail its start
+constexpr std::chrono::milliseconds process_exit_poll{10};  // between the close of its files and its end
+constexpr int process_stop_ms = 3'000;
 
 // A pipe whose lines go to a rotating file. It stays unused if there is no file.
 class ProcessLog {
@@ -37,9 +39,11 @@ class ProcessLog {
   // Called in the child.
   bool redirect() const { return pipe_[1] < 0 || (::dup2(pipe_[1], STDOUT_FILENO) >= 0 && ::dup2(pipe_[1], STDERR_FILENO) >= 0); }
 
-  void copy(int timeout_ms) {
+  int descriptor() const { return pipe_[0]; }
+
+  void copy() {
     constexpr std::size_t line_max = 4'096;
-    if (pollfd readable{pipe_[0], POLLIN, 0}; ::poll(&readable, 1, timeout_ms) <= 0) return;
+    if (pollfd readable{pipe_[0], POLLIN, 0}; ::poll(&readable, 1, 0) <= 0) return;
     std::string bytes(65'536, '\0');  // a pipe's capacity
     bytes.resize(static_cast<std::size_t>(std::max<ssize_t>(::read(pipe_[0], bytes.data(), bytes.size()), 0)));
     for (const char byte : bytes) {
@@ -70,6 +74,7 @@ SupervisedProcess::~SupervisedProcess() {
     ending_ = replanned_ = true;
   }
   changed_.notify_all();
+  wakeup_.notify();
   if (thread_.joinable()) thread_.join();
 }
 
@@ -82,16 +87,26 @@ void SupervisedProcess::plan(const std::optional<ProcessPlan>& plan) {
   status_.planned = plan.has_value();
   status_.failures = 0;
   changed_.notify_all();
+  wakeup_.notify();
 }
 
 void SupervisedProcess::kill_unresponsive(int pid) {
   const std::lock_guard lock(mutex_);
   if (pid != 0 && pid == status_.pid) unresponsive_ = true;
+  wakeup_.notify();
 }
 
 SupervisedProcess::Status SupervisedProcess::status() const {
   const std::lock_guard lock(mutex_);
-  return status_;
+  Status status = status_;
+  status.is_silent = status.is_silent || std::chrono::steady_clock::now() < silence_reported_until_;
+  return status;
+}
+
+// The problem must last long enough to raise its alert.
+void SupervisedProcess::note_silence() {
+  const std::lock_guard lock(mutex_);
+  silence_reported_until_ = std::chrono::steady_clock::now() + std::chrono::seconds(5);
 }
 
 void SupervisedProcess::await_replacement() {
@@ -113,6 +128,9 @@ void SupervisedProcess::supervise() {
     const std::string end = run(current);
     lock.lock();
     status_.pid = 0;
+    status_.workers.clear();
+    status_.is_silent = false;
+    wake_workers("processes");
     if (replanned_) continue;
     const auto pause = std::min(restart_pause_min * (1 << std::min(status_.failures++, 8)), restart_pause_max);
     status_.last_failure = unresponsive_ ? "it did not respond" : end;
@@ -130,23 +148,42 @@ std::string SupervisedProcess::run(const ProcessPlan& plan) {
     command.insert(command.end(), plan.arguments.begin(), plan.arguments.end());
     ProcessLog output(log_);
     const bool has_log = !log_.empty();
-    ChildOptions options{.death_signal = has_log ? SIGKILL : SIGTERM, .own_process_group = has_log, .close_other_files = true};
-    options.prepare = [&] { return output.redirect() && (plan.directory.empty() || ::chdir(plan.directory.c_str()) == 0); };
+    ChildOptions options{.death_signal = has_log && !plan.reports_orphaning ? SIGKILL : SIGTERM,
+                         .own_process_group = has_log,
+                         .close_other_files = true};
+    HeartbeatReceiver heartbeat;
+    options.environment = HeartbeatReceiver::child_environment();
+    options.last_inherited_file = HeartbeatReceiver::child_descriptor;
+    options.prepare = [&] {
+      return output.redirect() && heartbeat.attach() && (plan.directory.empty() || ::chdir(plan.directory.c_str()) == 0);
+    };
     ChildProcess child(command, options);
+    heartbeat.release_child_end();
     spdlog::info("started {} as process {}{}", name_, child.pid(), has_log ? ", with the log " + log_.string() : "");
     const auto started_at = std::chrono::steady_clock::now();
-    while (child.running() && keeps_running(child.pid(), started_at)) output.copy(process_poll_ms);
+    while (child.running() && keeps_running(child.pid(), started_at, heartbeat)) {
+      wakeup_.wait(heartbeat.descriptor() < 0 ? process_exit_poll : HeartbeatReceiver::check_interval,
+                   {output.descriptor(), heartbeat.descriptor()});
+      output.copy();
+      if (std::string failure = heartbeat.receive(); !failure.empty()) {
+        if (!heartbeat.is_overdue()) note_silence();
+        return failure;  // which kills it
+      }
+    }
     const std::string end = child.terminate(process_stop_ms);
-    output.copy(0);
+    output.copy();
     return child.code() > 0 && !output.last_line().empty() ? end + ", " + output.last_line() : end;
   } catch (const std::exception& error) {
     return error.what();
   }
 }
 
-bool SupervisedProcess::keeps_running(int pid, std::chrono::steady_clock::time_point started_at) {
+bool SupervisedProcess::keeps_running(int pid, std::chrono::steady_clock::time_point started_at,
+                                      const HeartbeatReceiver& heartbeat) {
   const std::lock_guard lock(mutex_);
-  status_.pid = pid;
+  if (std::exchange(status_.pid, pid) != pid) wake_workers("processes");
+  status_.workers = heartbeat.workers();
+  status_.is_silent = heartbeat.is_overdue();
   if (std::chrono::steady_clock::now() - started_at > process_stable_after) status_.failures = 0;
   return !replanned_ && !unresponsive_;
 }

@@ -1,5 +1,5 @@
-// One child process of tallyd. A thread of its own starts it, restarts it with a back-off if it ends, and replaces or stops it on
-// request. At most one instance runs at a time, and none outlives tallyd.
+// One child process of tallyd. A thread of its own starts it, restarts it with a back-off if it ends or its heartbeat stops, and
+// replaces or stops it on request. At most one instance runs at a time, and none outlives tallyd.
 #pragma once
 
 #include <chrono>
@@ -12,12 +12,16 @@
 #include <thread>
 #include <vector>
 
+#include "app/service/heartbeat.hpp"
+#include "node/core/wakeup.hpp"
+
 namespace tally {
 
 struct ProcessPlan {
   std::vector<std::string> arguments{};  // of `tally`
   std::string inputs{};                  // a digest of the files that it reads at its start
   std::filesystem::path directory{};     // its working directory; empty: that of tallyd
+  bool reports_orphaning = false;        // it gets SIGTERM instead of SIGKILL if tallyd dies
   bool operator==(const ProcessPlan&) const = default;
 };
 
@@ -29,6 +33,8 @@ class SupervisedProcess {
     int failures = 0;  // in a row, under the current plan; reset once it has run for a while
     std::string last_failure{};
     bool planned = false;
+    std::vector<WorkerHealth> workers{};  // as of its last heartbeat
+    bool is_silent = false;               // its heartbeat is overdue, or it has just been killed for that
 
     bool is_failing() const { return failures >= 3; }
   };
@@ -50,17 +56,20 @@ class SupervisedProcess {
  private:
   void supervise();
   std::string run(const ProcessPlan& plan);
-  bool keeps_running(int pid, std::chrono::steady_clock::time_point started_at);
+  void note_silence();
+  bool keeps_running(int pid, std::chrono::steady_clock::time_point started_at, const HeartbeatReceiver& heartbeat);
 
   const std::string name_;
   const std::filesystem::path log_;
   const std::function<void()> before_start_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
+  Wakeup wakeup_;  // of the thread, while the process runs
   std::optional<ProcessPlan> plan_;
   bool replanned_ = false;  // the thread has not adopted plan_ yet
   bool unresponsive_ = false;
   bool ending_ = false;
+  std::chrono::steady_clock::time_point silence_reported_until_;
   Status status_;
   std::thread thread_;  // started by the first plan
 };

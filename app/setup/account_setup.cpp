@@ -88,6 +88,7 @@ class AccountSetup {
       connect();
     else
       draft_.write("profile.yaml", first_profile_text(plan_));
+    ask_for_alerts();
     ask_for_investor();
     spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
     if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
@@ -264,6 +265,14 @@ class AccountSetup {
     report_other_holdings(survey.other_holdings);
     if (survey.cash < one_cent && survey.holdings.empty())
       throw Refused("the account at the broker has no " + plan_.currency() + ". Fund it first");
+  }
+
+  void ask_for_alerts() const {
+    const std::string notifier = set_up_alerts(draft_.path(), "", answers_.alerts, interactive_).text;
+    if (notifier.empty()) return;
+    draft_.write(default_notifier_file, notifier);
+    const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
+    write_file_atomically(profile, with_notifier(read_file(profile)));
   }
 
   void ask_for_investor() {

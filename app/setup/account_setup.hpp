@@ -3,6 +3,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "app/setup/account_plan.hpp"
+#include "app/setup/alert_setup.hpp"
 
 namespace tally {
 
@@ -14,6 +15,7 @@ struct SetupAnswers {
   std::optional<std::filesystem::path> keys{};
   bool yes = false;
   bool no_console = false;
+  AlertAnswers alerts{};
 };
 
 struct CreatedAccount {

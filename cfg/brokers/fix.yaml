@@ -46,5 +46,6 @@ fix:
   dailyExecutionIds: false # true if the broker's ExecIDs (tag 17) restart each day
   tradeCapture: false      # true if the broker supports TradeCaptureReportRequest (AD) for missed trades
   answerMs: 5000           # response timeout for requests
+  graceMs: 60000           # how long after its deadline an order that the broker does not know may still appear
   positionReports: true    # false if the broker has no RequestForPositions (AN), or its reports omit today's trades
   markShortSales: true     # false if the broker does not accept side 5 (sell short)

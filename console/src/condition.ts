@@ -47,6 +47,8 @@ const labels: Record<string, string> = {
   SUBSCRIPTION_IDLE: 'Subscription idle',
   NODE_NOT_READY: 'Node not ready',
   PROCESS_DOWN: 'Process down',
+  WORKER_FAILING: 'Worker failing',
+  WORKER_SILENT: 'Worker not responding',
   CONFIRMATION_NEEDED: 'Confirmation needed',
   DRY_RUN: 'Dry run',
   STATUS_UNKNOWN: 'Status unknown',

@@ -14,7 +14,7 @@ const codes_by_screen: Record<string, string[]> = {
   cluster: ['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'CONFIRMATION_NEEDED'],
   statements: ['PERIOD_TO_CLOSE'],
   people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE'],
-  actors: ['ACTOR_STOPPED'],
+  actors: ['ACTOR_STOPPED', 'WORKER_FAILING', 'WORKER_SILENT'],
   charts: ['PRICES_STALE', 'PRICE_UNCONFIRMED'],
 };
 
@@ -80,7 +80,9 @@ export function has_ended(
 /** A problem that this page does not know counts as an obstacle. */
 const allows_trading = ({ code, severity }: StatusProblem): boolean =>
   severity !== 'critical' &&
-  (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'ENTRY_MISSED', 'KEY_EXPIRING'].includes(code) || code.startsWith('CONFIG_'));
+  (['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'ENTRY_MISSED', 'KEY_EXPIRING'].includes(code) ||
+    /^(CONFIG|WORKER|LINK|CLOCK)_/.test(code) ||
+    ['NO_FAILOVER', 'ALERTS_UNDELIVERED', 'SWITCH_FAILING'].includes(code));
 
 export const not_reconciled = 'New positions are blocked until the account is reconciled with the broker';
 

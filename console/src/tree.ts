@@ -9,12 +9,13 @@ export type TreeLine = {
 };
 
 const expanded_children_max = 12;
-const failures = ['stopped', 'restarting', 'unreachable', 'degraded', 'no leader'];
+const failures = ['stopped', 'restarting', 'failing', 'silent', 'unreachable', 'degraded', 'no leader'];
 export const troubled = ({ state }: { state: string }): boolean => failures.includes(state);
 
 /**
  * `toggled` holds the user's choices by id. Without one, a large branch is collapsed unless something in it has failed.
  * With `matches`, only the matching rows and their ancestors remain. With `compact`, every supervisor counts as large.
+ * A branch of workers always does.
  */
 export function tree_lines(
   rows: SupervisionRow[],
@@ -37,7 +38,8 @@ export function tree_lines(
   const lines: TreeLine[] = [];
   const add = (row: SupervisionRow, guides: boolean[]): void => {
     const children = children_of(row.id);
-    const large = children.length > expanded_children_max || (compact && row.level === 'supervisor');
+    const large =
+      children.length > expanded_children_max || children[0]?.level === 'worker' || (compact && row.level === 'supervisor');
     const by_default = matches !== undefined || !large || contains(row, troubled);
     const expanded = toggled.get(row.id) ?? by_default;
     lines.push({ row, guides, children: children.length, expanded });
@@ -47,4 +49,4 @@ export function tree_lines(
   return lines;
 }
 
-const failed_actor = (row: SupervisionRow): boolean => row.level === 'actor' && troubled(row);
+const failed_actor = (row: SupervisionRow): boolean => ['actor', 'worker'].includes(row.level) && troubled(row);

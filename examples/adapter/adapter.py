@@ -75,7 +75,7 @@ class Adapter:
         return {"protocol": "1", "name": "example adapter", "simulated": True, "allows_short": True, "allows_credit": True,
                 "client_id_max_length": "32", "order_types": ["market", "limit"], "time_in_force": ["gtc"],
                 "splits_reversals": True, "late_orders": "deadline", "clock": True, "quotes": True, "paged_fills": True,
-                "cash_rounding": "0.01", "balance_rounding": "0.01"}
+                "cash_rounding": "0.01", "balance_rounding": "0.01", "adopts_clock": True}
 
     def on_connect(self, params: Json) -> Json:
         self.request("GET", "/account")
@@ -107,8 +107,7 @@ class Adapter:
                                 for row in self.request("GET", "/stocks") if row["symbol"] in self.symbols]}
 
     def on_place(self, params: Json) -> Json:
-        if datetime.now(timezone.utc) > datetime.fromisoformat(params["deadline"]):
-            raise ProtocolError("unavailable", "the order's deadline has passed")
+        """The broker enforces the deadline by its own clock, so a wrong clock on this machine does no harm."""
         order = self.request("POST", "/order", tag=params["client_id"], symbol=params["symbol"], side=params["side"],
                              size=params["quantity"], limit=params.get("limit_price"), expires=params["deadline"])
         return {"order_id": order["id"]}

@@ -106,6 +106,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
     request.peer = request.forwarded_for;
   const bool webhook = request.path.starts_with(webhook_prefix);
   auto handle = [this, &lane, request = std::move(request), respond = std::move(respond)] {
+    const auto in_use = watches_.use();
     HttpAnswer answer;
     try {
       answer = answer_now(request);

@@ -42,7 +42,8 @@ std::uint64_t config_version_of(const std::string& field, const std::string& dig
 }
 
 HttpAnswer config_listing(RequestContext& context) {
-  return config_answer<ConfigListing>(context, {{"op", "config_read"}, {"version", config_version_in(context)}});
+  return config_answer<ConfigListing>(context,
+                                      {{"op", "config_read"}, {"overrides", true}, {"version", config_version_in(context)}});
 }
 
 HttpAnswer config_file_content(RequestContext& context) {

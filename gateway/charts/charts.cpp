@@ -8,6 +8,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/storage/remote_journal.hpp"
+#include "node/venue/observed_tape.hpp"
 
 namespace tally {
 namespace {
@@ -15,24 +16,6 @@ namespace {
 constexpr int chart_node_timeout_seconds = 10;
 constexpr std::size_t candle_series_max = 24;
 constexpr std::ptrdiff_t candle_series_loading_max = 3;
-
-// Ends a long read when the console stops.
-class CancellableTape final : public BarTape {
- public:
-  CancellableTape(std::shared_ptr<BarTape> tape, const std::atomic<bool>& cancelled)
-      : tape_(std::move(tape)), cancelled_(cancelled) {}
-
-  Symbol shard() const override { return tape_->shard(); }
-  std::optional<Offset> end() override { return tape_->end(); }
-  Piece read(Offset from) override {
-    if (cancelled_) throw TapeUnavailable("the console is stopping");
-    return tape_->read(from);
-  }
-
- private:
-  std::shared_ptr<BarTape> tape_;
-  const std::atomic<bool>& cancelled_;
-};
 
 // An account's journal and its venue's bars, as far as they go now.
 struct ChartSource {
@@ -43,7 +26,10 @@ struct ChartSource {
     for (const Symbol shard : journal->shards())
       if (is_venue_shard(shard)) opened.venue = shard;
     report = report_source(opened, {data, {}, std::string(account.text())});
-    if (report.bars) report.bars = std::make_shared<CancellableTape>(report.bars, cancelled);
+    if (report.bars)
+      report.bars = std::make_shared<ObservedTape>(report.bars, [&cancelled] {
+        if (cancelled) throw TapeUnavailable("the console is stopping");
+      });
   }
 
   OpenedJournal opened;
@@ -109,8 +95,7 @@ class Charts::State {
     equity.fold.with(
         [this, account, &equity](const std::atomic<bool>& cancelled) {
           const ChartSource source(data_, account, cancelled);
-          const bool restored = source.report.journal->committed(account) < equity.history->books().offset;
-          if (restored) equity.history = std::make_unique<EquityHistory>();
+          if (equity.history->is_outdated(source.report)) equity.history = std::make_unique<EquityHistory>();
           equity.history->follow(source.report, cancelled);
         },
         [&](bool stale) { read(*equity.history, stale); }, may_wait);

@@ -5,6 +5,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/capital.hpp"
 #include "actors/risk_authority/rules.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 namespace {
@@ -12,12 +13,47 @@ namespace {
 double number(Money money) { return static_cast<double>(money.units()) / 1e18; }
 double seconds(std::int64_t ns) { return static_cast<double>(ns) / 1e9; }
 
+std::string metrics_cache_name(std::int64_t lateness_ns) {
+  std::string name = "metrics" + std::to_string(lateness_ns) + "/1/";
+  kept_fold::add_layout<tables::AccountTables::Known>(name);
+  kept_fold::add_layout<AccountMetrics>(name);
+  return name;
+}
+
 }  // namespace
 
 // Rates want a first value: of a series that begins with 50 Prometheus sees no burst.
 AccountMetrics::AccountMetrics(std::size_t top_symbols, std::int64_t lateness_ns)
-    : top_symbols_(top_symbols), tables_(lateness_ns) {
+    : top_symbols_(top_symbols), lateness_ns_(lateness_ns), tables_(lateness_ns) {
   for (const OpeningRule& rule : opening_rules()) rejected_.try_emplace(std::string(rule.id));
+}
+
+Offset AccountMetrics::resume(const Journal& journal, Symbol account) try {
+  const auto row = kept_fold::find(journal, account, metrics_cache_name(lateness_ns_));
+  if (!row) return 0;
+  AccountMetrics cached(top_symbols_, lateness_ns_);
+  StoreReader in(row->state);
+  cached.tables_.know(stored::read_new<tables::AccountTables::Known>(in));
+  stored::read(in, cached);
+  cached.rejected_.merge(rejected_);  // rules that are new in this version
+  *this = std::move(cached);
+  return row->offset;
+} catch (const std::runtime_error&) {  // written by another version, or damage that the caller's own reading reports
+  return 0;
+}
+
+// The cache holds no live prices, so it is folded apart.
+void AccountMetrics::update_cache(const Journal& journal, Symbol account) const {
+  AccountMetrics metrics(top_symbols_, lateness_ns_);
+  const Offset cached = metrics.resume(journal, account);
+  kept_fold::Row row{journal.committed(account), {}};
+  if (row.offset < cached + kept_fold::worth_keeping) return;
+  for_each_entry(journal, account, cached + 1, row.offset, [&](const Entry& entry) { metrics.fold_account(entry); });
+  StoreWriter out;
+  stored::store(metrics.tables_.known(), out);
+  stored::store(metrics, out);
+  out.append_to(row.state);
+  kept_fold::keep(journal, account, metrics_cache_name(lateness_ns_), row);
 }
 
 void AccountMetrics::fold_account(const Entry& entry) {

@@ -19,6 +19,10 @@ class AccountMetrics {
   // `lateness_ns`: how late a trade may come and still be taken in the order of the venue's times (actors/tables/account_tables.hpp).
   explicit AccountMetrics(std::size_t top_symbols, std::int64_t lateness_ns = 0);
 
+  // Before any other call: continues from the journal's cache. Returns the last entry of the account that it covers.
+  Offset resume(const Journal& journal, Symbol account);
+  void update_cache(const Journal& journal, Symbol account) const;
+
   void fold_account(const Entry& entry);
   void fold_venue(const Entry& entry);   // its bars are the live prices
   void see(const std::vector<MarkCaptured>& prices);   // newer ones, as the node sees them
@@ -34,10 +38,12 @@ class AccountMetrics {
     Quantity net;
     Money cost;          // signed, multiplier included
     Time updated;
+    BOOST_DESCRIBE_CLASS(Position, (), (net, cost, updated), (), ())
   };
   struct Seen {
     Price price;
     Time at;
+    BOOST_DESCRIBE_CLASS(Seen, (), (price, at), (), ())
   };
 
   void take(const tables::Change& change);
@@ -47,6 +53,7 @@ class AccountMetrics {
   void fold_solvency(const Message& event);
 
   std::size_t top_symbols_;
+  std::int64_t lateness_ns_;
   tables::AccountTables tables_;
   std::string account_;
   AccountBooks books_;  // for products, splits and exchange rates
@@ -60,6 +67,13 @@ class AccountMetrics {
   std::uint64_t matches_ = 0;
   Money cash_missing_;
   std::set<InvestorId> insolvent_;
+
+  // What the cache holds, besides the state of tables_.
+  BOOST_DESCRIBE_CLASS(AccountMetrics, (), (), (),
+                       (account_, books_, prices_, positions_, realized_, rejected_, alerts_, accepted_, matches_, cash_missing_,
+                        insolvent_))
 };
+
+inline void update_metrics_cache(const Journal& journal, Symbol account) { AccountMetrics(0).update_cache(journal, account); }
 
 }  // namespace tally

@@ -29,6 +29,7 @@ std::vector<MetricFamilyOf> LedAccounts::at(const std::vector<Symbol>& led, Time
   std::size_t left = piece;
   for (const Symbol account : led) {
     Folded& folded = accounts_.try_emplace(account, Folded{AccountMetrics(top_symbols_)}).first->second;
+    if (folded.next == 1) folded.next = folded.metrics.resume(*journal_, account) + 1;
     const Offset committed = journal_->committed(account);
     const Offset until = std::min<Offset>(committed, folded.next + left - 1);
     left -= std::min<std::size_t>(left, until + 1 - std::min(folded.next, until + 1));

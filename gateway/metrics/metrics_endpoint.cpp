@@ -13,6 +13,7 @@
 #include "gateway/metrics/account_metrics.hpp"
 #include "gateway/metrics/health_metrics.hpp"
 #include "gateway/status/readiness.hpp"
+#include "node/storage/starting_point.hpp"
 
 namespace tally {
 namespace {
@@ -46,6 +47,10 @@ class OfAccount {
         metrics_(top_symbols, lateness_ns) {}
 
   std::vector<MetricFamilyOf> look() {
+    constexpr Offset cache_every = 4'096;
+    if (journal_->committed(shards_.account) / cache_every != (next_of_account_ - 1) / cache_every)
+      metrics_.update_cache(*journal_, shards_.account);
+    if (next_of_account_ == 1 && next_of_venue_ == 1) resume();
     const auto follow = [this](Symbol shard, Offset& next, auto fold) {
       for_each_entry(*journal_, shard, next, journal_->committed(shard), [&](const Entry& entry) {
         fold(entry);
@@ -60,6 +65,18 @@ class OfAccount {
   }
 
  private:
+  void resume() {
+    next_of_account_ = metrics_.resume(*journal_, shards_.account) + 1;
+    const StartingPoint venue = starting_point(*journal_, shards_.venue);
+    Entry newest;
+    for (const auto& [product, bar] : venue.bars) {
+      newest.events.push_back({EntityRef{}, 0, bar});
+      newest.recorded_at = std::max(newest.recorded_at, bar.closed_at);
+    }
+    metrics_.fold_venue(newest);
+    next_of_venue_ = venue.folded + 1;
+  }
+
   const std::shared_ptr<const Journal> journal_;
   const MetricsEndpoint::Shards shards_;
   const std::function<Time()> now_;

@@ -21,7 +21,7 @@ RetryingMetricsServer::RetryingMetricsServer(std::string address, std::vector<Me
   if (why.empty()) return;
   spdlog::error("{}. The node runs without metrics until the address is free. Give each node its own metrics address", why);
   if (missing) missing(why);
-  waiting_ = std::jthread([this](const std::stop_token& stop) { wait(stop); });
+  waiting_.start({.name = "metrics-port", .step = [this] { retry(); }, .consequence = "no metrics are served"});
 }
 
 int RetryingMetricsServer::port() const {
@@ -41,11 +41,8 @@ std::string RetryingMetricsServer::listen() {
   return {};
 }
 
-void RetryingMetricsServer::wait(const std::stop_token& stop) {
-  do {
-    std::unique_lock lock(mutex_);
-    stopped_.wait_for(lock, stop, look_again, [] { return false; });
-  } while (!stop.stop_requested() && !listen().empty());
+void RetryingMetricsServer::retry() {
+  if (port() == 0 && !listen().empty()) waiting_.wake_after(look_again);
 }
 
 }  // namespace tally

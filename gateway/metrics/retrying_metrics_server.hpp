@@ -2,11 +2,10 @@
 // free.
 #pragma once
 
-#include <condition_variable>
 #include <mutex>
-#include <thread>
 
 #include "gateway/metrics/metrics_endpoint.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -22,15 +21,14 @@ class RetryingMetricsServer {
 
  private:
   std::string listen();  // returns the error, or an empty string on success
-  void wait(const std::stop_token& stop);
+  void retry();
 
   const std::string address_;
   const std::vector<MetricsEndpoint::Source> sources_;
   const MetricsEndpoint::Health health_;
   mutable std::mutex mutex_;
-  std::condition_variable_any stopped_;
   std::unique_ptr<MetricsEndpoint> endpoint_;
-  std::jthread waiting_;  // declared last because it uses the other members
+  Worker waiting_;  // declared last because it uses the other members
 };
 
 }  // namespace tally

@@ -6,7 +6,6 @@
 
 namespace tally {
 
-BOOST_DESCRIBE_STRUCT(AlertGroup, (), (newest, count, first))
 BOOST_DESCRIBE_STRUCT(RecentActivity::Life, (), (version, last_input, restarts, last))
 
 namespace {

@@ -74,10 +74,7 @@ bool Mirrors::try_with(Symbol account, std::chrono::milliseconds timeout, const 
 }
 
 std::vector<Symbol> Mirrors::follow() {
-  {
-    std::lock_guard lock(status_mutex_);
-    follow_requested_ = false;
-  }
+  had_entries_ = false;
   for (const Symbol account : accounts()) set_barrier(account);
   const auto now = Clock::now();
   try {
@@ -104,6 +101,7 @@ std::vector<Symbol> Mirrors::follow() {
   std::vector<Symbol> moved;
   for (const Symbol account : listed)
     if (follow_account(account, now, with_prices)) moved.push_back(account);
+  if (had_entries_) past_.index_soon();
   return moved;
 }
 
@@ -136,6 +134,7 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point looked_at, bool w
   const AccountHealth* health = node.reachable ? node.health->find(account.text()) : nullptr;
   const bool has_leader = !health || !health->leader.empty();
   bool moved = held.mirror.offset() != before;
+  had_entries_ = had_entries_ || moved;
   if (moved) held.prices.clear();  // a mirror that had to start over has lost them
   if (!complete || (health && has_leader && !health->current())) {
     std::lock_guard status_lock(status_mutex_);
@@ -162,7 +161,7 @@ bool Mirrors::follow_account(Symbol account, Clock::time_point looked_at, bool w
     held.served = held.barrier->ticket;
     held.confirmed = held.barrier->confirmed && prices.has_value();
     held.barrier.reset();
-    follow_requested_ = follow_requested_ || held.requested > held.served;
+    if (held.requested > held.served) wake_follower_();
     status_changed_.notify_all();
   }
   return moved;
@@ -181,9 +180,9 @@ std::optional<std::vector<MarkCaptured>> Mirrors::new_prices(Symbol account, Hel
   }
 }
 
-void Mirrors::pause(std::chrono::milliseconds duration) {
-  std::unique_lock lock(status_mutex_);
-  status_changed_.wait_for(lock, duration, [this] { return follow_requested_; });
+void Mirrors::on_request(std::function<void()> wake) {
+  const std::lock_guard lock(status_mutex_);
+  wake_follower_ = std::move(wake);
 }
 
 Freshness Mirrors::synchronize(Symbol account) {
@@ -193,8 +192,7 @@ Freshness Mirrors::synchronize(Symbol account) {
   const bool cut_off = health && (!node.reachable || health->leader.empty());
   std::unique_lock lock(status_mutex_);
   const std::uint64_t ticket = ++held.requested;
-  follow_requested_ = true;
-  status_changed_.notify_all();
+  wake_follower_();
   status_changed_.wait_for(lock, held.status.behind || cut_off ? loading_timeout : synchronize_timeout,
                            [&] { return held.served >= ticket || !connected_; });
   if (held.served >= ticket) return held.confirmed ? Freshness::current : Freshness::last_known;

@@ -55,8 +55,9 @@ class Mirrors {
 
   MirrorStatus status(Symbol account) const;  // never waits for the mirror
 
-  // The follower's sleep between two calls of follow(). It ends early if a thread waits in synchronize().
-  void pause(std::chrono::milliseconds duration);
+  bool had_entries() const { return had_entries_; }  // whether the last follow() found new entries; for its thread
+  // `wake` is called when a thread waits in synchronize() for the next follow().
+  void on_request(std::function<void()> wake);
 
   // Waits, for a few seconds at most, until the mirror has everything that the leader has committed by now. Not for the
   // follower's thread.
@@ -151,7 +152,8 @@ class Mirrors {
   std::atomic<bool> accounts_known_{false};
   mutable std::mutex status_mutex_;
   std::condition_variable status_changed_;
-  bool follow_requested_ = false;
+  std::function<void()> wake_follower_ = [] {};
+  bool had_entries_ = false;
 };
 
 }  // namespace tally

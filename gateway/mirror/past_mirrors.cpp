@@ -43,8 +43,20 @@ class AccountIndexer {
 
 }  // namespace
 
-PastMirrors::PastMirrors(const Journal& journal, DataDirectory data)
-    : journal_(journal), data_(std::move(data)), indexer_([this](const std::stop_token& stop) { keep_indexes(stop); }) {}
+PastMirrors::PastMirrors(const Journal& journal, DataDirectory data) : journal_(journal), data_(std::move(data)) {
+  const auto step = [this, indexers = std::make_shared<std::map<Symbol, AccountIndexer>>()] {
+    std::unique_lock lock(mutex_);
+    const auto indexes = indexes_;
+    lock.unlock();
+    for (const auto& [account, history] : indexes)
+      if ((*indexers)[account].step(journal_, account, history)) indexer_.wake();
+  };
+  indexer_.start({.name = "history-index",
+                  .step = step,
+                  .interval = indexing_retry_interval,
+                  .silence_limit = std::chrono::minutes(15),
+                  .consequence = "the past loads slowly"});
+}
 
 std::shared_ptr<HistoryIndex> PastMirrors::history_of(Symbol account) {
   const std::lock_guard lock(mutex_);
@@ -53,18 +65,7 @@ std::shared_ptr<HistoryIndex> PastMirrors::history_of(Symbol account) {
   return index;
 }
 
-void PastMirrors::keep_indexes(const std::stop_token& stop) {
-  std::map<Symbol, AccountIndexer> indexers;
-  std::unique_lock lock(mutex_);
-  while (!stop.stop_requested()) {
-    const auto indexes = indexes_;
-    lock.unlock();
-    bool more = false;
-    for (const auto& [account, history] : indexes) more = indexers[account].step(journal_, account, history) || more;
-    lock.lock();
-    if (!more) changed_.wait_for(lock, stop, indexing_interval, [] { return false; });
-  }
-}
+void PastMirrors::index_soon() { indexer_.wake_after(indexing_interval); }
 
 // Prefers the mirror that is closest before `upto`, because a user who steps through time moves it only a little.
 std::unique_ptr<AccountMirror> PastMirrors::take_nearest(Symbol account, Offset upto) {

@@ -1,13 +1,13 @@
-// The past of a node's accounts: their history indexes, a thread that keeps those up to date, and a few mirrors that move to
+// The past of a node's accounts: their history indexes, a worker that keeps those up to date, and a few mirrors that move to
 // whatever moment is requested. Any thread.
 #pragma once
 
 #include <condition_variable>
 #include <list>
 #include <mutex>
-#include <thread>
 
 #include "gateway/mirror/account_mirror.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -20,6 +20,7 @@ class PastMirrors {
 
   // The account is indexed from the first call on.
   std::shared_ptr<HistoryIndex> history_of(Symbol account);
+  void index_soon();  // the journal has grown
 
   // Calls `use(mirror)` with the account after entry `offset`, or after the last entry at or before `time`. Throws NotFound if
   // the journal has no such entry.
@@ -32,7 +33,6 @@ class PastMirrors {
   // The mirror becomes idle again when the pointer is dropped.
   std::shared_ptr<AccountMirror> lease(Symbol account, std::optional<Offset> offset, std::optional<Time> time);
   std::unique_ptr<AccountMirror> take_nearest(Symbol account, Offset upto);
-  void keep_indexes(const std::stop_token& stop);
 
   const Journal& journal_;
   const DataDirectory data_;
@@ -41,7 +41,7 @@ class PastMirrors {
   std::map<Symbol, std::shared_ptr<HistoryIndex>> indexes_;
   std::list<std::unique_ptr<AccountMirror>> idle_;  // the most recently used first
   std::size_t leased_ = 0;
-  std::jthread indexer_;  // last: it uses everything else
+  Worker indexer_;  // last: it uses everything else
 };
 
 }  // namespace tally

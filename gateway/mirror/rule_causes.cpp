@@ -16,6 +16,7 @@ std::string cause_of_rule(RuleId rule) {
       {"OPENINGS_STOPPED", "new positions were blocked before the order was filled"},
       {"ASK_AGAIN", "the order was cancelled by a halt or a corporate action"},
       {"INACTIVE", "the subscription was disabled"},
+      {"CLOCK_UNCHECKED", "the node was checking its clock"},
       {"NOT_RECONCILED", "the account was not yet reconciled with the broker"},
       {"DRIFT_OPEN", "an operator had not yet resolved a difference from the broker's records"},
       // The account's limits

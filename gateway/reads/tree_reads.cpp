@@ -21,8 +21,10 @@ Keyed<SupervisionRow> supervision_rows(QueryContext& query) {
   if (!sees_everything(viewer))
     std::erase_if(actors, [&](const TreeRow& row) { return !restarts.contains(entity_name_of(row, account)); });
   for (TreeRow& row : actors) row.restarts = std::max(row.restarts, restarts[entity_name_of(row, account)]);
+  NodeHealth health = *query.health;
+  if (!sees_everything(viewer)) health.workers.clear();  // they name the strategies
   Keyed<SupervisionRow> rows;
-  for (const SupervisionRow& row : supervision_tree(*query.health, account, actors)) rows.emplace_back(row.id, row);
+  for (const SupervisionRow& row : supervision_tree(health, account, actors)) rows.emplace_back(row.id, row);
   return rows;
 }
 

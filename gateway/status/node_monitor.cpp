@@ -4,19 +4,26 @@
 
 #include <boost/json.hpp>
 
-#include "gateway/status/known_modes.hpp"
-#include "node/control/control_client.hpp"
-
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds node_poll_interval{250};
+constexpr std::chrono::milliseconds node_poll_interval{250}, resting_node_poll_interval{10'000};
 constexpr int node_health_timeout_seconds = 3;  // then a frozen node counts as unreachable
 
 }  // namespace
 
 NodeMonitor::NodeMonitor(std::filesystem::path control_socket)
-    : socket_(std::move(control_socket)), thread_([this](const std::stop_token& stop) { poll(stop); }) {}
+    : socket_(std::move(control_socket)), modes_(socket_.parent_path() / "console" / "modes") {
+  worker_.start({.name = "node-monitor",
+                 .step = [this] { poll(); },
+                 .interval = resting_node_poll_interval,
+                 .consequence = "the console's status is out of date"});
+}
+
+void NodeMonitor::resume(std::chrono::milliseconds timeout) {
+  rests_ = false;
+  if (latest().health->cluster.empty()) worker_.flush(timeout);
+}
 
 NodeStatus NodeMonitor::latest() const {
   const std::lock_guard lock(mutex_);
@@ -33,24 +40,21 @@ std::string NodeMonitor::console() const {
   return console_;
 }
 
-void NodeMonitor::poll(const std::stop_token& stop) {
-  std::optional<ControlClient> client;
-  KnownModes modes(socket_.parent_path() / "console" / "modes");
-  while (!stop.stop_requested()) {
-    std::shared_ptr<NodeHealth> health;
-    try {
-      if (!client) client = ControlClient::connect(socket_, node_health_timeout_seconds);
-      if (client) health = std::make_shared<NodeHealth>(health_in(client->ask({{"op", "health"}, {"console", console()}})));
-    } catch (const std::exception& error) {
-      spdlog::debug("console: no health report from the node: {}", error.what());
-      client.reset();
-    }
-    if (health) modes.complete(*health);
-    std::unique_lock lock(mutex_);
-    if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
-    if (!client) status_.reachable = false;
-    stopped_.wait_for(lock, stop, node_poll_interval, [] { return false; });
+void NodeMonitor::poll() {
+  std::shared_ptr<NodeHealth> health;
+  try {
+    if (!client_) client_ = ControlClient::connect(socket_, node_health_timeout_seconds);
+    if (client_) health = std::make_shared<NodeHealth>(health_in(client_->ask({{"op", "health"}, {"console", console()}})));
+  } catch (const std::exception& error) {
+    spdlog::debug("console: no health report from the node: {}", error.what());
+    client_.reset();
   }
+  if (health) modes_.complete(*health);
+  const std::lock_guard lock(mutex_);
+  if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
+  if (!client_) status_.reachable = false;
+  // A cluster's report may take too long to fetch on demand.
+  if (!rests_ || !status_.reachable || !status_.health->cluster.empty()) worker_.wake_after(node_poll_interval);
 }
 
 }  // namespace tally

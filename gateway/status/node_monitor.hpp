@@ -1,15 +1,17 @@
-// The console's view of its node's health. A thread with its own connection polls the node, so the view stays fresh while the
+// The console's view of its node's health. A worker with its own connection polls the node, so the view stays fresh while the
 // console loads a journal or serves a slow read.
 #pragma once
 
+#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <filesystem>
 #include <memory>
 #include <mutex>
-#include <thread>
 
+#include "gateway/status/known_modes.hpp"
+#include "node/control/control_client.hpp"
 #include "node/core/health.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -29,15 +31,21 @@ class NodeMonitor {
   std::string console() const;
   std::filesystem::path data_directory() const { return std::filesystem::absolute(socket_).parent_path(); }
 
+  // While nobody uses the console, a single node is polled rarely. resume() waits for a current report.
+  void rest() { rests_ = true; }
+  void resume(std::chrono::milliseconds timeout);
+
  private:
-  void poll(const std::stop_token& stop);
+  void poll();
 
   const std::filesystem::path socket_;
   mutable std::mutex mutex_;
-  std::condition_variable_any stopped_;
   NodeStatus status_;
   std::string console_;
-  std::jthread thread_;
+  std::atomic<bool> rests_{false};
+  std::optional<ControlClient> client_;
+  KnownModes modes_;
+  Worker worker_;
 };
 
 }  // namespace tally

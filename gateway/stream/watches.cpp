@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/json.hpp>
 #include <charconv>
-#include <condition_variable>
 
 #include "gateway/status/status_frames.hpp"
 #include "gateway/wire/problem.hpp"
@@ -19,6 +18,8 @@ namespace json = boost::json;
 constexpr std::chrono::milliseconds between_looks{10};
 constexpr std::chrono::milliseconds between_tries{500};  // while no node answers
 constexpr std::chrono::milliseconds between_statuses{100};
+constexpr std::chrono::milliseconds rest_after{1'000}, between_resting_looks{5'000}, waking_timeout{500};
+constexpr std::chrono::minutes console_read_limit{15};  // a read of the past may rebuild an index
 constexpr std::chrono::seconds between_pings{5};
 constexpr std::chrono::seconds kept{60};  // a read that nobody watches: who was cut off comes back
 
@@ -58,6 +59,7 @@ class Watches::Viewer final : public WebSocketHandler {
   Viewer(Watches& all, Principal who, HttpServer::Wake wake) : all_(all), who_(std::move(who)), wake_(std::move(wake)) {
     std::lock_guard lock(all_.mutex_);
     all_.viewers_.insert(this);
+    all_.status_reporter_.wake();
     if (!all_.connected_) others_.push_back(all_.node_text());
     status_.offer(status_frame(all_.mirrors_, who_));
   }
@@ -165,6 +167,7 @@ class Watches::Viewer final : public WebSocketHandler {
         }
       ++seen.watch->viewers;
       seen_[id] = std::move(seen);
+      all_.present_reader_.wake();
     } catch (const Failure& failure) {
       std::lock_guard lock(all_.mutex_);
       say(json::serialize(json::object{{"id", id}, {"problem", problem_of(failure).json()}}));
@@ -207,6 +210,7 @@ class Watches::Viewer final : public WebSocketHandler {
   }
 
   Watches& all_;
+  const std::shared_ptr<void> in_use_ = all_.use();
   const Principal who_;
   const HttpServer::Wake wake_;
   std::map<std::int64_t, Seen> seen_;
@@ -219,19 +223,49 @@ class Watches::Viewer final : public WebSocketHandler {
 Watches::Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_in)
     : mirrors_(mirrors),
       still_in_(std::move(still_in)),
-      epochs_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10),
-      past_reader_([this](const std::stop_token& stop) { read_past(stop); }),
-      present_reader_([this](const std::stop_token& stop) { read_present(stop); }),
-      status_reporter_([this](const std::stop_token& stop) { report_status(stop); }),
-      follower_([this](const std::stop_token& stop) { follow(stop); }) {}
+      epochs_(static_cast<std::uint64_t>(std::chrono::system_clock::now().time_since_epoch().count()) >> 10) {
+  const auto start = [](Worker& worker, const char* name, std::function<void()> step) {
+    worker.start({.name = name,
+                  .step = std::move(step),
+                  .silence_limit = console_read_limit,
+                  .consequence = "the console is out of date"});
+  };
+  mirrors_.on_request(follower_.waker());
+  start(past_reader_, "past-reads", {});
+  start(present_reader_, "live-reads", [this] { read_present(); });
+  start(status_reporter_, "status-frames", [this] { report_status(); });
+  start(follower_, "mirror", [this] { follow(); });
+}
 
 Watches::~Watches() { stop(); }
 
 void Watches::stop() {
-  const auto threads = {&follower_, &status_reporter_, &present_reader_, &past_reader_};
-  for (std::jthread* thread : threads) thread->request_stop();
-  for (std::jthread* thread : threads)
-    if (thread->joinable()) thread->join();
+  const auto all = {&follower_, &status_reporter_, &present_reader_, &past_reader_};
+  for (Worker* worker : all) worker->request_stop();
+  for (Worker* worker : all) worker->stop();
+}
+
+std::shared_ptr<void> Watches::use() {
+  const std::lock_guard waking(waking_);
+  std::unique_lock lock(use_mutex_);
+  ++users_;
+  if (std::exchange(rests_, false)) {
+    lock.unlock();
+    mirrors_.node().resume(waking_timeout);
+    follower_.flush(waking_timeout);
+  }
+  return {nullptr, [this](void*) {
+            const std::lock_guard leaving(use_mutex_);
+            --users_;
+            used_at_ = Clock::now();
+          }};
+}
+
+bool Watches::is_in_use() {
+  const std::lock_guard lock(use_mutex_);
+  rests_ = users_ == 0 && Clock::now() - used_at_ > rest_after;
+  if (rests_) mirrors_.node().rest();
+  return !rests_;
 }
 
 std::shared_ptr<WebSocketHandler> Watches::begin(const Principal& who, HttpServer::Wake wake) {
@@ -243,53 +277,48 @@ std::shared_ptr<Watches::Watch> Watches::watch_of(Target target) {
   std::shared_ptr<Watch>& watch = watches_[target.text()];
   if (watch) return watch;
   watch = std::make_shared<Watch>(std::move(target), ++epochs_);
-  if (!watch->target.moment.now()) {
-    past_.push_back(watch);
-    past_there_.notify_one();
-  }
+  if (!watch->target.moment.now()) past_reader_.post([this, past = watch] { read_past(past); });
   return watch;
 }
 
-void Watches::follow(const std::stop_token& stop) {
-  while (!stop.stop_requested()) {
-    auto pause = between_looks;
-    try {
-      const std::vector<Symbol> moved = mirrors_.follow();
-      say_connected(true, "");
-      std::lock_guard lock(mutex_);
-      moved_.insert(moved.begin(), moved.end());
-      if (!moved.empty()) moved_changed_.notify_one();
-    } catch (const std::exception& error) {
-      say_connected(false, error.what());
-      pause = between_tries;
-    }
-    mirrors_.pause(pause);
+void Watches::follow() {
+  std::vector<Symbol> moved;
+  try {
+    moved = mirrors_.follow();
+  } catch (const std::exception& error) {
+    say_connected(false, error.what());
+    return follower_.wake_after(between_tries);
   }
+  say_connected(true, "");
+  const bool is_loading =
+      !std::ranges::all_of(mirrors_.accounts(), [this](Symbol account) { return mirrors_.caught_up(account); });
+  // While the account is busy, no backlog may build up that a webhook would have to wait for.
+  follower_.wake_after(is_in_use() || is_loading ? between_looks
+                       : mirrors_.had_entries()  ? between_tries
+                                                 : between_resting_looks);
+  std::lock_guard lock(mutex_);
+  moved_.insert(moved.begin(), moved.end());
+  if (!moved.empty() && !watches_.empty()) present_reader_.wake();
 }
 
-void Watches::read_present(const std::stop_token& stop) {
-  while (!stop.stop_requested()) {
-    std::unique_lock lock(mutex_);
-    moved_changed_.wait_for(lock, stop, between_looks, [this] { return !moved_.empty(); });
-    const std::set<Symbol> moved = std::exchange(moved_, {});
-    lock.unlock();
-    look(moved);
-  }
+void Watches::read_present() {
+  std::unique_lock lock(mutex_);
+  const std::set<Symbol> moved = std::exchange(moved_, {});
+  if (!watches_.empty()) present_reader_.wake_after(viewers_.empty() ? kept : between_statuses / 2);
+  lock.unlock();
+  look(moved);
 }
 
-void Watches::report_status(const std::stop_token& stop) {
-  std::condition_variable_any stopped;
-  while (!stop.stop_requested()) {
-    tick();
-    std::unique_lock lock(mutex_);
-    std::map<std::string, StatusFrame> frames;  // by role and owner
-    for (Viewer* viewer : viewers_) {
-      const auto [frame, added] = frames.try_emplace(text_of(viewer->who().role, viewer->who().of) + ' ' + viewer->who().account);
-      if (added) frame->second = status_frame(mirrors_, viewer->who());
-      viewer->offer_status(frame->second);
-    }
-    stopped.wait_for(lock, stop, between_statuses, [] { return false; });
+void Watches::report_status() {
+  tick();
+  std::lock_guard lock(mutex_);
+  std::map<std::string, StatusFrame> frames;  // by role and owner
+  for (Viewer* viewer : viewers_) {
+    const auto [frame, added] = frames.try_emplace(text_of(viewer->who().role, viewer->who().of) + ' ' + viewer->who().account);
+    if (added) frame->second = status_frame(mirrors_, viewer->who());
+    viewer->offer_status(frame->second);
   }
+  if (!viewers_.empty()) status_reporter_.wake_after(between_statuses);
 }
 
 void Watches::look(const std::set<Symbol>& moved) {
@@ -346,16 +375,12 @@ void Watches::read(Watch& watch) {
   }
 }
 
-void Watches::read_past(const std::stop_token& stop) {
-  std::unique_lock lock(mutex_);
-  while (past_there_.wait(lock, stop, [this] { return !past_.empty(); })) {
-    const std::shared_ptr<Watch> watch = std::move(past_.front());
-    past_.pop_front();
-    if (watch->viewers == 0 && watch.use_count() < 3) continue;  // somebody moved on through time
-    lock.unlock();
-    read(*watch);
-    lock.lock();
+void Watches::read_past(const std::shared_ptr<Watch>& watch) {
+  if (std::lock_guard lock(mutex_); watch->viewers == 0 && watch.use_count() < 3) {  // somebody moved on through time
+    std::erase_if(watches_, [&](const auto& one) { return one.second == watch; });
+    return;
   }
+  read(*watch);
 }
 
 std::string Watches::node_text() const {

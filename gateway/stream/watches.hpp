@@ -13,16 +13,15 @@
 // Bounds: watches_max a connection, frames of frame_bytes and one row, reads of past moments one at a time.
 #pragma once
 
-#include <condition_variable>
 #include <deque>
 #include <functional>
 #include <mutex>
 #include <set>
-#include <thread>
 
 #include "gateway/http/http_server.hpp"
 #include "gateway/reads/target.hpp"
 #include "gateway/stream/watched_rows.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -31,7 +30,7 @@ class Watches {
   static constexpr std::size_t watches_max = 64;
   static constexpr std::size_t frame_bytes = std::size_t{128} << 10;
 
-  // `still_in`: whether someone may go on. Follows the node on a thread that no read delays.
+  // `still_in`: whether someone may go on. Follows the node in a worker that no read delays.
   Watches(Mirrors& mirrors, std::function<bool(const Principal&)> still_in);
   ~Watches();
   Watches(const Watches&) = delete;
@@ -41,39 +40,45 @@ class Watches {
 
   std::shared_ptr<WebSocketHandler> begin(const Principal& who, HttpServer::Wake wake);
 
+  // The console rests while it has no request or viewer. This brings it up to date, and keeps it awake while the result exists.
+  [[nodiscard]] std::shared_ptr<void> use();
+
  private:
   class Viewer;
   struct Watch;
   using Clock = std::chrono::steady_clock;
 
-  void follow(const std::stop_token& stop);
-  void read_present(const std::stop_token& stop);
+  void follow();
+  void read_present();
   void look(const std::set<Symbol>& moved);
-  void report_status(const std::stop_token& stop);
+  void report_status();
   void read(Watch& watch);
   void say_connected(bool connected, const std::string& why);
-  void read_past(const std::stop_token& stop);
+  void read_past(const std::shared_ptr<Watch>& watch);
+  bool is_in_use();
   std::shared_ptr<Watch> watch_of(Target target);
   void tick();
   std::string node_text() const;  // with the lock held
 
   Mirrors& mirrors_;
   const std::function<bool(const Principal&)> still_in_;
+  std::mutex waking_;     // held while use() ends a rest
+  std::mutex use_mutex_;  // over the next three
+  std::size_t users_ = 0;
+  Clock::time_point used_at_ = Clock::now();
+  bool rests_ = false;
   std::mutex mutex_;  // over what follows
   std::map<std::string, std::shared_ptr<Watch>> watches_;
   std::set<Viewer*> viewers_;
-  std::deque<std::shared_ptr<Watch>> past_;  // to be read once
-  std::condition_variable_any past_there_;
   std::set<Symbol> moved_;  // accounts that changed since their watches were last read
-  std::condition_variable_any moved_changed_;
   std::uint64_t epochs_;
   bool connected_ = false;
   std::string why_not_;
   Clock::time_point ticked_{};
-  std::jthread past_reader_;
-  std::jthread present_reader_;
-  std::jthread status_reporter_;
-  std::jthread follower_;  // last: everything else is there when it starts
+  Worker past_reader_;
+  Worker present_reader_;
+  Worker status_reporter_;
+  Worker follower_;  // last: everything else is there when it starts
 };
 
 }  // namespace tally

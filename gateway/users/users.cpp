@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <condition_variable>
 
 #include "files/wall_time.hpp"
 #include "gateway/users/peer_address.hpp"
@@ -80,11 +79,16 @@ Users::Users(const DataDirectory& data, UsersSettings settings)
       nobody_(unknown_password(settings_.cost)),
       node_(cluster_node_name(data)),
       log_(data) {
-  if (settings_.record) maintenance_ = std::jthread([this](const std::stop_token& stopping) { maintain(stopping); });
+  if (settings_.record)
+    maintenance_.start({.name = "users",
+                        .step = [this] { maintain(); },
+                        .interval = users_maintenance_interval,
+                        .silence_limit = std::chrono::minutes(10),
+                        .consequence = "failed logins raise no alert"});
 }
 
 Users::~Users() {
-  maintenance_ = {};
+  maintenance_.stop();
   log_users_failure("record the use of sessions", [this] { record_session_use(1); });
   record_failed_logins();
   log_users_failure("raise an alert about users", [this] { raise_alerts(); });
@@ -100,22 +104,16 @@ Users::Directory Users::directory_of(const UserLog::Contents& log) {
 
 // ---- Maintenance
 
-void Users::maintain(const std::stop_token& stopping) {
-  std::mutex mutex;
-  std::condition_variable_any never_notified;
-  std::unique_lock lock(mutex);
-  std::size_t left_unassigned = 0;  // by the last migration, which is repeated only if more logins have no account
-  while (!never_notified.wait_for(lock, stopping, users_maintenance_interval, [&] { return stopping.stop_requested(); })) {
-    try {
-      record_failed_logins();
-      record_session_use(settings_.idle_ns / 4);
-      raise_alerts();
-      const std::size_t unassigned = logins_without_account(*directory(), now()).size();
-      if (unassigned > left_unassigned) assign_accounts();
-      left_unassigned = std::min(unassigned, logins_without_account(*directory(), now()).size());
-    } catch (const std::exception& error) {
-      spdlog::debug("console: user maintenance will be retried: {}", error.what());
-    }
+void Users::maintain() {
+  try {
+    record_failed_logins();
+    record_session_use(settings_.idle_ns / 4);
+    raise_alerts();
+    const std::size_t unassigned = logins_without_account(*directory(), now()).size();
+    if (unassigned > left_unassigned_) assign_accounts();
+    left_unassigned_ = std::min(unassigned, logins_without_account(*directory(), now()).size());
+  } catch (const std::exception& error) {
+    spdlog::debug("console: user maintenance will be retried: {}", error.what());
   }
 }
 

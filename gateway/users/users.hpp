@@ -15,7 +15,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 #include "gateway/users/failed_logins.hpp"
@@ -23,6 +22,7 @@
 #include "gateway/users/password.hpp"
 #include "gateway/users/user_directory.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -225,7 +225,7 @@ class Users {
   void record_failed_logins();
   void queue_alert(const char* rule, const std::string& subject, std::string text);
   void raise_alerts();
-  void maintain(const std::stop_token& stopping);
+  void maintain();
 
   // The migration of logins that have no account (account_assignment.cpp).
   std::vector<std::string> assign_if_unique(const Principal& who);
@@ -253,7 +253,8 @@ class Users {
   std::map<std::string, AlertTriggered> alerts_;   // for each rule, the newest one that has not been raised yet
   std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
   std::string first_;                              // the hash of the setup token
-  std::jthread maintenance_;
+  std::size_t left_unassigned_ = 0;                // by the last migration, which is repeated only if more logins have no account
+  Worker maintenance_;
 };
 
 }  // namespace tally

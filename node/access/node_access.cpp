@@ -218,6 +218,9 @@ AccountConfiguration::Ports open_standalone(const Where& where) {
   const std::filesystem::path file = profile_file(where.profile, data.path, where.account);
   const Profile profile = starting_profile(data, file);
   refuse_cluster_directory(data);
+  const auto service = where.data || where.profile ? std::nullopt : service_data_directory();
+  if (service && service->path == data.path && !data.has_journal())  // a demo account there would block both remedies
+    throw NotFound(data.path.string() + " holds no account. Run `tally init` or `tally restore`, or specify --data");
   if (!data.has_journal())  // a name mistyped begins a second account as easily as a first one
     spdlog::warn("{} holds no account yet. Creating account '{}' from profile {}", data.path.string(),
                  profile.account.account.text(), file.string());

@@ -6,6 +6,7 @@
 #include "node/account/venue_guard.hpp"
 #include "node/admission/admit.hpp"
 #include "node/core/fresh_key.hpp"
+#include "node/venue/clock_poller.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -23,6 +24,8 @@ AdmissionContext AccountNode::admission() const {
 }
 
 void AccountNode::command(Message message, const std::string& producer, Node::Done done) {
+  if (std::holds_alternative<ClosePeriod>(message) && live_marks_ && clock_status().verdict == ClockVerdict::checking)
+    return done({false, "NOT_YET: the node is checking its clock, so no period can end. Try again in 30 seconds", 0, {}});
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&message);
       withdrawal && !(is_own_withdrawal(*withdrawal) && can_say(message))) {
     std::lock_guard lock(outlook_mutex_);
@@ -55,7 +58,7 @@ void AccountNode::fit_to_format(Message& message) const {
 // Every price is validated, so the context is built only if a check needs it. A product's first price needs the positions,
 // which are rebuilt from the journal. Use one context for all prices of a moment.
 boundary::Context AccountNode::ground() const {
-  return {profile_.products, wall_clock(), profile_.account.account,
+  return {profile_.products, latest_possible_time(), profile_.account.account,
           [this](ProductId product) { return admission().boundary_context().last(product); },
           [this, built = std::shared_ptr<AdmissionContext>()](ProductId product) mutable {
             if (!built) built = std::make_shared<AdmissionContext>(admission());
@@ -65,6 +68,7 @@ boundary::Context AccountNode::ground() const {
 
 // If a report is impossible, a reconciliation finds what the venue really holds.
 bool AccountNode::admit(Message& said) {
+  if (clock_poller_ && std::holds_alternative<VenueStateReported>(said)) clock_poller_->ask_if_unverified();
   const boundary::Judged judged = boundary::validate(said, ground(), time_->now());
   for (const boundary::Refusal& refusal : judged.refused) refuse(refusal);
   if (!judged.goes_on) {

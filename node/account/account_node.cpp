@@ -13,10 +13,12 @@
 #include "node/admission/admit.hpp"
 #include "node/account/profile_commands.hpp"
 #include "node/account/step_follower.hpp"
+#include "node/core/worker_supervision.hpp"
 #include "node/marks/live_marks.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/left_behind.hpp"
 #include "node/strategies/strategy_runner.hpp"
+#include "node/venue/clock_poller.hpp"
 #include "node/venue/embedded_venue_link.hpp"
 #include "node/venue/journal_bar_tape.hpp"
 #include "node/venue/remote_bar_tape.hpp"
@@ -75,7 +77,7 @@ AccountNode::AccountNode(Profile profile, std::shared_ptr<Journal> journal, std:
   start_strategies(!may_act_ || !profile_.bundled_models.empty());  // the files of a bundle are never outdated
   const auto running = strategies_ ? strategies_->names() : std::vector<SignalSourceId>();
   for (const std::string& line : left_behind(*journal_, account(), point.strategies, running)) spdlog::warn("{}", line);
-  if (venue_is_remote()) step_follower_->start();
+  if (venue_is_remote()) step_follower_->start(account());
 }
 
 // Effects that are still released have nowhere to go; whether they left is for reconciliation to find out.
@@ -91,7 +93,7 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   for (Message& message : wanted)   // until all nodes know better it asks the venue for more than it needs
     if (auto* configured = std::get_if<AccountConfigured>(&message); configured && !can_say(message))
       configured->reconcile_overlap_ms = 0;
-  for (Message& command : profile_commands(profile_, account_point)) {
+  for (Message& command : profile_commands(profile_, account_point, format())) {
     const auto* budgets = std::get_if<ChangeBudgets>(&command);
     if (!budgets || can_say(command) || !changes_nothing_at_first(*budgets)) wanted.push_back(std::move(command));
   }
@@ -117,6 +119,10 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   if (format_) options.rules = rules_of_format(format_());
   options.capture = [this](const Message& input, std::vector<Message>& captured) { market_.capture(input, captured); };
   options.effect = [this](const Entry& entry, const Event& event, Port port) { link_->perform(entry, event, port); };
+  if (profile_.clock == ClockChoice::live) {
+    options.clock_status = clock_status;
+    if (venue_is_remote()) clock_poller_ = std::make_unique<ClockPoller>(std::string(account().text()), profile_.venue_reach.address);
+  }
   RemoteVenueLink* remote = nullptr;
   if (venue_is_remote()) {
     auto tape = std::make_shared<RemoteBarTape>(profile_.venue_reach.address, venue());
@@ -205,9 +211,16 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.show = [this](std::span<const BarObserved> bars) { see_venue_bars(bars); };
   options.step = std::bind_front(&StepFollower::take, step_follower_.get());
   options.tape = tape;
-  options.told = [tape](Offset end) { tape->told(end); };
-  options.welcomed = [tape = std::move(tape)](Offset end) { tape->welcomed(end); };
+  options.told = [tape](Offset end) {
+    tape->told(end);
+    wake_workers("bar-archive");
+  };
+  options.welcomed = [tape = std::move(tape)](Offset end) {
+    tape->welcomed(end);
+    for (const char* name : {"processes", "health", "bar-archive"}) wake_workers(name);
+  };
   options.extract = [this] { return extract_journal(*journal_, profile_.account.account, time_->now()); };
+  if (clock_poller_) options.before_login = [this] { clock_poller_->ask(); };
   options.created = [this] { return creation_time_of(*journal_, account()); };
   options.objection = [this](const VenueTraits& traits) { return venue_guard_->objection(traits); };
   options.accepted = [this](const VenueTraits& traits) { record_connection(traits); };
@@ -245,6 +258,8 @@ void AccountNode::start_strategies(bool files_at_start) {
   ports.last_bar = [this](ProductId product) { return market_.last_bar(product); };
   ports.bundled_models = profile_.bundled_models;
   ports.live = profile_.clock == ClockChoice::live;
+  ports.has_feeds = !profile_.feeds.empty();
+  ports.settle_timeout = std::chrono::seconds(2);
   ports.has_history = ports.live && venue_is_remote();
   strategies_ = std::make_unique<StrategyRunner>(profile_.strategies, std::move(ports));
   if (!venue_is_remote()) strategies_->settle();

@@ -31,6 +31,7 @@
 namespace tally {
 
 class BarTape;
+class ClockPoller;
 class LiveMarks;
 class RemoteBarTape;
 class RemoteVenueLink;
@@ -110,6 +111,7 @@ class AccountNode {
   Outcome record(std::string_view rule, Severity severity, std::string subject, std::string text);
   const std::string& name() const { return name_; }
   BarTape& tape() { return *tape_; }                            // of the venue's bars, wherever it is
+  std::uint16_t format() const { return format_ ? format_() : newest_format; }  // the newest that all nodes read
   bool may_act() const { return !may_act_ || may_act_(); }
   // Whether the venue has told this node of everything that it recorded up to that number, and strategies have judged it.
   bool judged_up_to(Offset number) const;
@@ -162,6 +164,7 @@ class AccountNode {
   std::unique_ptr<StepFollower> step_follower_;
   std::shared_ptr<BarTape> tape_;
   std::unique_ptr<LiveMarks> live_marks_;
+  std::unique_ptr<ClockPoller> clock_poller_;  // on the live clock, with a remote venue
   std::unique_ptr<VenuePort> link_;
   std::unique_ptr<Node> node_;  // its destructor stops the actors that call the others
   std::shared_ptr<void> mark_threads_;  // of live_marks_; they call the node

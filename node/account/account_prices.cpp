@@ -4,6 +4,7 @@
 #include "node/account/step_follower.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "node/venue/bar_tape.hpp"
+#include "node/venue/clock_poller.hpp"
 
 namespace tally {
 
@@ -15,6 +16,7 @@ bool AccountNode::admits(const Said& said, const boundary::Context& context) {
 }
 
 void AccountNode::see_venue_bars(std::span<const BarObserved> told) {
+  if (clock_poller_) clock_poller_->ask_if_unverified();  // an exit that follows needs the right deadline
   std::vector<BarObserved> bars(told.begin(), told.end());
   const boundary::Context context = ground();
   std::erase_if(bars, [&](const BarObserved& bar) { return !admits(bar, context); });

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/core/fresh_key.hpp"
+#include "node/storage/operator_overrides.hpp"
 #include "strategy/engine/contract_role.hpp"
 
 namespace tally {
@@ -17,6 +18,17 @@ void keep_rolled_terms(ProductDefined& product, const Profile& profile, const St
       if (strategy::is_contract_of(binding.underlying, product.product)) product.contract = recorded->second.contract;
 }
 
+std::vector<FeeTerms> changed_fee_terms(const Profile& profile, const StartingPoint& point, std::uint16_t format) {
+  const std::vector<FeeTerms> before = point.fees ? point.fees->terms : std::vector<FeeTerms>{};
+  std::vector<FeeTerms> all = profile.fees;
+  for (FeeTerms old : before)
+    if (std::exchange(old.rate, {}) != Ratio{} && !lists_fee(profile.fees, old)) all.push_back(old);
+  std::vector<FeeTerms> changed = all;
+  std::erase_if(changed, [&](const FeeTerms& terms) { return std::ranges::count(before, terms) > 0; });
+  // An older node takes the last command for the whole list. It would send the rest at its takeover, without a preview.
+  return format < 8 && !changed.empty() ? all : changed;
+}
+
 }  // namespace
 
 std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point) {
@@ -26,34 +38,15 @@ std::vector<Message> account_configuration(const Profile& profile, const Startin
   return events;
 }
 
-std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point) {
+std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format) {
   const OperatorId by(profile_producer);
   ChangeLimits limits = limits_command(profile, fresh_key(), by);
   const bool had_key = point.limits && point.limits->picker_key;
   if (limits.picker_key == PickerKey::account && !had_key) limits.picker_key.reset();  // the default; older nodes can read that
   std::vector<Message> commands{limits};
   if (auto budgets = budgets_command(profile, fresh_key(), by)) commands.emplace_back(*std::move(budgets));
-  std::ranges::move(accounting_commands(profile, point), std::back_inserter(commands));
-  return commands;
-}
-
-std::vector<Message> accounting_commands(const Profile& profile, const StartingPoint& point) {
-  const std::vector<FeeTerms> before = point.fees ? point.fees->terms : std::vector<FeeTerms>{};
-  std::vector<FeeTerms> terms = profile.fees;
-  bool changed = std::ranges::any_of(terms, [&](const FeeTerms& now) { return std::ranges::find(before, now) == before.end(); });
-  for (FeeTerms old : before) {
-    const auto replaces = [&](const FeeTerms& now) {
-      return now.kind == old.kind && now.investor == old.investor && now.source == old.source;
-    };
-    if (old.rate == Ratio{} || std::ranges::any_of(profile.fees, replaces)) continue;
-    old.rate = {};
-    terms.push_back(old);
-    changed = true;
-  }
-
-  std::vector<Message> commands;
-  const OperatorId by(profile_producer);
-  if (changed) commands.emplace_back(SetFeeTerms{fresh_key(), by, std::move(terms)});
+  if (std::vector<FeeTerms> terms = changed_fee_terms(profile, point, format); !terms.empty())
+    commands.emplace_back(SetFeeTerms{fresh_key(), by, std::move(terms)});
   if (profile.transfers && *profile.transfers != (point.transfers ? point.transfers->policy : TransferPolicy{}))
     commands.emplace_back(SetTransferPolicy{fresh_key(), by, *profile.transfers});
   return commands;

@@ -2,6 +2,7 @@
 // sent them, so that an operator's later changes stay in force.
 #pragma once
 
+#include "messages/formats.hpp"
 #include "node/config/profile.hpp"
 #include "node/storage/starting_point.hpp"
 
@@ -10,10 +11,8 @@ namespace tally {
 // The account and its products, with the contract terms that strategies have recorded.
 std::vector<Message> account_configuration(const Profile& profile, const StartingPoint& point);
 
-// The limits, the budgets and accounting_commands().
-std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point);
-
-// A fee that the profile no longer lists is set to zero.
-std::vector<Message> accounting_commands(const Profile& profile, const StartingPoint& point);
+// The limits, the budgets, the transfer policy, and the fee terms that have changed. A fee that the profile no longer lists is
+// set to zero. `format` is the one that all nodes know.
+std::vector<Message> profile_commands(const Profile& profile, const StartingPoint& point, std::uint16_t format = newest_format);
 
 }  // namespace tally

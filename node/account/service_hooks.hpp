@@ -27,6 +27,8 @@ class ServiceHooks {
 
   // Throws ProfileError if a file that the profile's `service` section names is invalid.
   virtual void validate(const Profile&) const {}
+  // Throws Denied if the second profile fails a check of `tally broker check` that the first one passes.
+  virtual void check_change(const Profile&, const Profile&, const Journal&, bool /*contacts_broker*/) const {}
   // Returns the text of a profile with the lots, ticks and multipliers that it leaves to the broker. Throws ProfileError.
   virtual std::string complete_products(const std::string& profile, const std::string& /*broker_file*/) const { return profile; }
   // Completes the profile from which an AccountNode is about to be built, and starts its broker process.
@@ -36,6 +38,12 @@ class ServiceHooks {
 
   // Why this node could not trade the account as its leader; empty if it is ready.
   virtual std::string unready(Symbol /*account*/) const { return {}; }
+  // It is unready only because a strategy's program cannot start, so the other exits would work.
+  virtual bool lacks_only_programs(Symbol /*account*/) const { return false; }
+  // `lost`: this node is unready because of a failure that may be the broker's own. `proven`: it has reached the broker while the
+  // leader could not.
+  enum class BrokerReach : std::uint8_t { unknown, lost, proven };
+  virtual BrokerReach broker_reach(Symbol /*account*/) const { return BrokerReach::unknown; }
   // Adds this node's child processes and their problems.
   virtual void report(NodeHealth&) const {}
 };

@@ -4,45 +4,53 @@
 
 namespace tally {
 
-void StepFollower::start() {
-  thread_ = std::thread([this] { run(); });
+void StepFollower::start(Symbol account) {
+  started_ = true;
+  worker_.start({.name = "time-steps",
+                 .account = std::string(account.text()),
+                 .step = [this] { serve(); },
+                 .silence_limit = std::chrono::minutes(2),  // a step waits for all strategies
+                 .consequence = "the account does not keep step with a simulated venue"});
 }
 
 void StepFollower::stop() {
-  if (!thread_.joinable()) return;
+  if (!std::exchange(started_, false)) return;
   steps_.stop();
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
+  worker_.stop();
+  try {
+    serve();
+  } catch (const std::exception& error) {
+    spdlog::error("cannot close the venue's last time step: {}", error.what());
   }
-  wake_.notify_one();
-  thread_.join();
 }
 
 void StepFollower::take(venue_protocol::Step step, Respond respond) {
   const std::lock_guard lock(mutex_);
   step_ = std::move(step);
   respond_ = std::move(respond);
-  wake_.notify_one();
+  worker_.wake();
 }
 
 // If the venue falls silent within a step, an empty step closes it, so that timers and stop-losses go on.
-void StepFollower::run() {
-  for (bool last = false; !last;) {
-    std::unique_lock lock(mutex_);
-    wake_.wait_for(lock, std::chrono::seconds(2 * venue_protocol::silence_seconds), [this] { return stopping_ || respond_; });
-    last = stopping_;
-    const venue_protocol::Step step = last ? venue_protocol::Step{} : std::exchange(step_, {});
-    const Respond respond = std::exchange(respond_, nullptr);
-    lock.unlock();
-    venue_protocol::Ready ready{step.number};
-    try {
-      ready = follow(step);
-    } catch (const std::exception& error) {
-      spdlog::error("cannot follow the venue's time step: {}", error.what());
-    }
+void StepFollower::serve() {
+  std::unique_lock lock(mutex_);
+  const venue_protocol::Step step = worker_.stopping() ? venue_protocol::Step{} : std::exchange(step_, {});
+  const Respond respond = std::exchange(respond_, nullptr);
+  lock.unlock();
+  const auto now = std::chrono::steady_clock::now();
+  if (!respond && !worker_.stopping() && now < silent_at_) return worker_.wake_after(silent_at_ - now);
+  venue_protocol::Ready ready{step.number};
+  try {
+    ready = follow(step);
+  } catch (const std::exception&) {
     if (respond) respond(ready);
+    throw;
   }
+  if (!respond) return;
+  constexpr std::chrono::seconds silence_max{2 * venue_protocol::silence_seconds};
+  silent_at_ = std::chrono::steady_clock::now() + silence_max;
+  worker_.wake_after(silence_max);
+  respond(ready);
 }
 
 venue_protocol::Ready StepFollower::follow(const venue_protocol::Step& step) {

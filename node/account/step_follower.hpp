@@ -1,11 +1,10 @@
 // An account's side of the lock step with a simulated venue process (node/venue/lock_step.hpp).
 //
-// It has a thread of its own, because a step waits for responses that the link's reader must deliver.
+// It is a worker, because a step waits for responses that the link's reader must deliver.
 #pragma once
 
-#include <thread>
-
 #include "node/account/time_steps.hpp"
+#include "node/core/worker.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -19,23 +18,23 @@ class StepFollower {
   StepFollower(const StepFollower&) = delete;
   StepFollower& operator=(const StepFollower&) = delete;
 
-  void start();
+  void start(Symbol account);
   void stop();
   // Returns at once. A step that is still queued is replaced, because the venue no longer waits for it.
   void take(venue_protocol::Step step, Respond respond);
 
  private:
-  void run();
+  void serve();
   venue_protocol::Ready follow(const venue_protocol::Step& step);
 
   TimeSteps& steps_;
   Time close_time_{};  // of the bars that were announced last
+  std::chrono::steady_clock::time_point silent_at_{};
+  bool started_ = false;
   std::mutex mutex_;
-  std::condition_variable wake_;
   venue_protocol::Step step_;
   Respond respond_;  // empty if no step is queued
-  bool stopping_ = false;
-  std::thread thread_;
+  Worker worker_;
 };
 
 }  // namespace tally

@@ -2,96 +2,34 @@
 
 #include <algorithm>
 
-#include "actors/tables/split_history.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_booking.hpp"
-#include "node/admission/position_history.hpp"
+#include "node/admission/ledger_summary.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {
 
-// Takes the account's entries in order.
-class CostPeriodReader {
- public:
-  CostPeriodReader(const AccountFact& fact, const CostPeriod& period) : fact_(fact), period_(period), sums_(fact, period) {}
-
-  void take(const Entry& entry) {
-    for (const Event& event : entry.events) {
-      follow(event.body);
-      for_each_mark(event.body, [&](const PeriodMark& mark) {
-        see(std::holds_alternative<ClosingMarksRecorded>(event.body) ? mark : as_quoted(mark));
-      });
-      for_each_ledger_change(event.body, [this](const LedgerChange& change) {
-        if (change.cause == ChangeCause::fill || change.delivery) see({change.product, change.at, change.price});
-      });
-      // A day that waits for its closing marks is accrued with all that has been booked by then.
-      const Time booked_at = waiting_.empty() ? entry.at : *waiting_.begin() + -1;
-      const auto pay_date = [this](std::uint64_t number) { return pay_dates_[number]; };
-      for (accounting::DatedChange& change : accounting::dated_changes(event.body, entry.at, ledger_.drifts, pay_date)) {
-        if (change.investor.empty()) change.investor = ledger_.owners[change.subscription];
-        sums_.add(change, booked_at);
-      }
-    }
-  }
-
-  CostPeriod result() const {
-    CostPeriod period = period_;
-    period.changes = sums_.changes();
-    for (const auto& [place, mark] : marks_)
-      if (ledger_.positions.contains(mark.product) || mark.rate != Price{}) period.marks.push_back(mark);
-    return period;
-  }
-
- private:
-  void follow(const Message& event) {
-    ledger_.fold(event);
-    if (const auto* converted = std::get_if<PositionsConverted>(&event)) note_split(splits_, *converted);
-    if (const auto* recorded = std::get_if<FactRecorded>(&event);
-        recorded && pay_dates_[recorded->number] != accounting::paid_when_booked)
-      pay_dates_[recorded->number] = recorded->fact->pay_at;
-    if (const auto* allocated = std::get_if<FactAllocated>(&event); allocated && allocated->accrued)
-      pay_dates_[allocated->fact] = accounting::paid_when_booked;
-    if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event); awaited && awaited->day_end == day_end_)
-      waiting_.insert(day_end_);
-    if (const auto* accrued = std::get_if<DayAccrued>(&event)) waiting_.erase(accrued->day_end);
-    if (const auto* set = std::get_if<DeadlineSet>(&event);
-        set && set->target.kind == EntityKind::treasury && set->name == treasury_deadline::day_end)
-      day_end_ = set->at;
-  }
-
-  // If the host captures a price from before the newest booked split, it converts the price and keeps its time.
-  PeriodMark as_quoted(PeriodMark mark) {
-    if (const SplitHistory& booked = splits_[mark.product]; !booked.empty() && mark.at <= booked.back().effective_at)
-      mark.price = price_after_split(mark.price, booked.back().old_shares, booked.back().new_shares);
-    return mark;
-  }
-
-  // A bar that closes at the end of a day belongs to that day.
-  void see(PeriodMark mark) {
-    if (mark.at > period_.to || (!fact_.product.empty() && mark.product != fact_.product)) return;
-    PeriodMark& known = marks_.try_emplace({period_day_of(period_, mark.at + -1), mark.product}, mark).first->second;
-    if (mark.rate == Price{}) mark.rate = known.rate;
-    if (mark.at == known.at) known.rate = mark.rate;
-    if (mark.at > known.at) known = mark;
-  }
-
-  const AccountFact& fact_;
-  const CostPeriod& period_;
-  PeriodChangeSums sums_;
-  LedgerPositions ledger_;
-  std::map<ProductId, SplitHistory> splits_;
-  std::map<std::uint64_t, std::optional<Time>> pay_dates_;
-  Time day_end_;
-  std::set<Time> waiting_;
-  std::map<std::pair<std::uint32_t, ProductId>, PeriodMark> marks_;
-};
-
-CostPeriod read_cost_period(const AccountFact& fact, const CostPeriod& period, AdmissionContext& context) {
-  CostPeriodReader reader(fact, period);
-  for_each_entry(*context.journal, context.account, 1, context.history_end(), [&](const Entry& entry) { reader.take(entry); });
-  for (const Entry& entry : context.unrecorded) reader.take(entry);
-  return reader.result();
+CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, AdmissionContext& context) {
+  PeriodChangeSums sums(fact, period);
+  std::map<std::pair<std::uint32_t, ProductId>, PeriodMark> marks;
+  const auto see = [&](const PeriodMark& mark) {
+    if (mark.at > period.to || (!fact.product.empty() && mark.product != fact.product)) return;
+    const std::uint32_t day = period_day_of(period, mark.at + -1);  // a bar that closes at the end of a day belongs to it
+    keep_newer_mark(marks.try_emplace({day, mark.product}, mark).first->second, mark);
+  };
+  const LedgerVisitor visit{std::bind_front(&PeriodChangeSums::add, &sums), see};
+  LedgerSummary before =
+      ledger_summary(*context.journal, context.account, context.history_end(), std::min(period.from, period.to));
+  before.replay(visit);
+  DatedLedger& ledger = before.ledger;
+  for_each_entry(*context.journal, context.account, ledger.sums.through + 1, context.history_end(),
+                 [&](const Entry& entry) { ledger.take(entry, visit); });
+  for (const Entry& entry : context.unrecorded) ledger.take(entry, visit);
+  period.changes = sums.changes();
+  for (const auto& [place, mark] : marks)
+    if (ledger.sums.positions.contains(mark.product) || mark.rate != Price{}) period.marks.push_back(mark);
+  return period;
 }
 
 }  // namespace

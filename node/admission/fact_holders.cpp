@@ -6,6 +6,7 @@
 #include "actors/treasury/valuation.hpp"
 #include "node/admission/cost_period.hpp"
 #include "node/admission/position_history.hpp"
+#include "node/admission/trade_index.hpp"
 
 namespace tally {
 namespace {
@@ -23,14 +24,17 @@ std::optional<Time> holding_time_of(const AccountFact& fact) {
 void write_trade_holders(BookFact& command, AdmissionContext& context) {
   std::vector<FactHolder>& holders = command.holders.emplace();
   const AccountFact& fact = *command.fact;
-  for_each_entry_backwards(context, [&](const Entry& entry) {
+  const auto take = [&](const Entry& entry) {
+    if (!holders.empty()) return;
     for (const Event& event : entry.events)
       for_each_ledger_change(event.body, [&](const LedgerChange& change) {
         if (change.cause == ChangeCause::fill && change.product == fact.product && change.execution == fact.trade)
           holders.push_back({change.investor, change.subscription, change.quantity});
       });
-    return holders.empty();
-  });
+  };
+  std::for_each(context.unrecorded.rbegin(), context.unrecorded.rend(), take);
+  for (const EntryPtr& entry : entries_with_trade(*context.journal, context.account, fact.trade, context.history_end()))
+    take(*entry);
   sort_holders(holders);
 }
 

@@ -4,7 +4,7 @@
 
 #include "market/lots/ledger_changes.hpp"
 #include "actors/treasury/valuation.hpp"
-#include "node/storage/cached_fold.hpp"
+#include "node/admission/ledger_summary.hpp"
 
 namespace tally {
 namespace {
@@ -44,8 +44,7 @@ LedgerPositions ledger_positions(AdmissionContext& context) {
     sums.through = entry.offset;
     for (const Event& event : entry.events) sums.fold(event.body);
   };
-  auto known = folded<LedgerPositions>(*context.journal, context.account, "positions/1", fold);
-  if (known.through > context.history_end()) known = {};  // the journal has grown since a preview began
+  LedgerPositions known = ledger_summary(*context.journal, context.account, context.history_end(), Time{INT64_MAX}).ledger.sums;
   for_each_entry(*context.journal, context.account, known.through + 1, context.history_end(),
                  [&](const Entry& entry) { fold(known, entry); });
   for (const Entry& entry : context.unrecorded) fold(known, entry);

@@ -1,8 +1,7 @@
 #include "node/admission/recorded_fill.hpp"
 
-#include <algorithm>
-
 #include "actors/netting_book/correction.hpp"
+#include "node/admission/trade_index.hpp"
 
 namespace tally {
 namespace {
@@ -11,15 +10,11 @@ namespace {
 template <class Fill>
 std::optional<Fill> newest_of_execution(const Journal& journal, Symbol account, const ClientOrderId& order,
                                         const ExecutionId& execution) {
-  constexpr Offset piece = 4'096;
-  std::optional<Fill> found;
-  for (Offset to = journal.end(account); to > 0 && !found; to -= std::min(to, piece))
-    for_each_entry(journal, account, to - std::min(to, piece) + 1, to, [&](const Entry& entry) {
-      for (const Event& event : entry.events)
-        if (const auto* fill = std::get_if<Fill>(&event.body); fill && fill->order == order && fill->execution == execution)
-          found = *fill;
-    });
-  return found;
+  for (const EntryPtr& entry : entries_with_trade(journal, account, execution, journal.end(account)))
+    for (auto event = entry->events.rbegin(); event != entry->events.rend(); ++event)
+      if (const auto* fill = std::get_if<Fill>(&event->body); fill && fill->order == order && fill->execution == execution)
+        return *fill;
+  return std::nullopt;
 }
 
 }  // namespace

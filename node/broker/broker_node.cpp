@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <boost/json.hpp>
 
+#include "actors/host/live/process_clock.hpp"
 #include "actors/host/shard/inlet.hpp"
 #include "files/time_text.hpp"
 #include "files/yaml_section.hpp"
+#include "market/boundary/possible.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
@@ -80,8 +82,8 @@ void BrokerNode::recover() {
       throw ProfileError("the journal belongs to '" + std::string(shard.text()) + "', but the configuration is for '" +
                          std::string(shard_.text()) + "'. Give each broker its own data directory");
   std::lock_guard lock(mutex_);
-  for_each_entry(*journal_, shard_, 1, journal_->end(shard_), [&](const Entry& entry) { record_.take(entry); });
-  term_ = journal_->take_over(shard_);
+  term_ = journal_->take_over(shard_);  // everything is committed now
+  record_ = read_broker_record(*journal_, shard_, options_.sender);
   recorded_at_ = record_.newest();
   if (!record_.account().empty() && record_.account() != options_.account)
     throw ProfileError("the broker's journal belongs to account '" + std::string(record_.account().text()) +
@@ -109,7 +111,14 @@ Offset BrokerNode::record(std::vector<Message> messages, const std::string& prod
   entry->offset = entry->correlation = journal_->end(shard_) + 1;
   entry->term = term_;
   entry->at = now();
-  entry->recorded_at = recorded_at_ = std::max(recorded_at_, wall_clock());
+  // The record forgets by age, so it must not follow a date that the broker may still contradict.
+  const ClockVerdict verdict = clock_status().verdict;
+  if (const Time time = wall_clock();
+      connected_ || is_verified(verdict) || verdict == ClockVerdict::unchecked || entry->offset == 1)
+    recorded_at_ = boundary::is_future(recorded_at_, time) ? time : std::max(recorded_at_, time);
+  if (!messages.empty() && std::holds_alternative<BarObserved>(messages.back()))  // or else the tape would omit it as future
+    recorded_at_ = std::max(recorded_at_, std::min(wall_clock(), std::get<BarObserved>(messages.back()).closed_at));
+  entry->recorded_at = recorded_at_;
   entry->producer = producer;
   for (Message& message : messages) {
     record_.complete(message, entry->at);
@@ -395,6 +404,7 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.stuck = record_.stuck_products();
   standing.low_margin = low_margin_;
   standing.key_expires = key_expires_;
+  standing.failing_ms = adapter_.failing_ms();
   return standing;
 }
 

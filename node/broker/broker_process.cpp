@@ -11,9 +11,11 @@
 #include "actors/key_fingerprints.hpp"
 #include "messages/json_codec.hpp"
 #include "node/broker/arrived_orders.hpp"
+#include "node/broker/broker_clock.hpp"
 #include "node/broker/broker_node.hpp"
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/failure.hpp"
+#include "node/operations/cache_keeper.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/venue_audit.hpp"
@@ -56,8 +58,7 @@ std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data)
 
 // The desk of nobody: for whoever looks at what a process left.
 BrokerStatus standing_left(const Journal& journal, Symbol shard) {
-  BrokerRecord record;
-  for_each_entry(journal, shard, 1, journal.committed(shard), [&](const Entry& entry) { record.take(entry); });
+  const BrokerRecord record = read_broker_record(journal, shard, "");
   BrokerStatus standing;
   standing.venue = shard.text().substr(venue_prefix.size());
   standing.account = record.account();
@@ -112,12 +113,17 @@ struct BrokerProcess::Parts {
         address_file(venue_address_file(data)),
         reserve(data.path, config.disk_reserve_mb << 20),
         adapter(std::move(its_adapter)),
+        clock(poll_broker_clock(config)),
         journal(open_record_when_free(data)),  // what the broker says is taken on a full disk, too
-        node({config.venue, config.account, products_of(config), arrived_orders(read_venue_history(venue_history_file(data))),
-              [this] { return !reserve.reached(); }, options.would_send, traits_of(config, adapter->traits()),
-              broker_sender_at(listener.local_address()), options.bars_shown, options.other_history},
+        node({config.venue, config.account, products_of(config),
+              arrived_orders(read_recent_venue_history(venue_history_file(data))), [this] { return !reserve.reached(); },
+              options.would_send, traits_of(config, adapter->traits()), broker_sender_at(listener.local_address()),
+              options.bars_shown, options.other_history},
              journal, *adapter),
-        history(venue_history_file(data)) {
+        history(venue_history_file(data)),
+        caches(journal, [sender = broker_sender_at(listener.local_address())](const Journal& record, Symbol shard) {
+          read_broker_record(record, shard, sender);
+        }) {
     if (options.live) node.go_live(options.by, options.reason);
     adapter->start(node);  // before the door opens: whoever comes in may ask it
     server = std::make_unique<VenueServer>(
@@ -139,9 +145,11 @@ struct BrokerProcess::Parts {
   fs::path address_file;
   DiskReserve reserve;
   std::unique_ptr<BrokerAdapter> adapter;
+  std::unique_ptr<ClockPoller> clock;
   std::shared_ptr<RocksDbJournal> journal;
   BrokerNode node;
   VenueHistory history;
+  CacheKeeper caches;
   std::unique_ptr<VenueServer> server;  // last: its threads use all the others
 };
 

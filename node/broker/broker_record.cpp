@@ -5,6 +5,7 @@
 #include "actors/broker_session/order.hpp"
 #include "actors/host/shard/inlet.hpp"
 #include "actors/reconciliation/fact.hpp"
+#include "market/boundary/possible.hpp"
 
 namespace tally {
 namespace {
@@ -109,6 +110,8 @@ OrderFlags BrokerRecord::flags(const OrderCommanded& order) const {
     const DeskOrder& other = orders_.at(id).order;
     if (id != order.order && other.command.batch.product == product && other.command.side == order.side) left -= other.leaves();
   }
+  // Exchanges cut a balance to eight decimals, so after fees in the coin they show a little less than can be sold.
+  if (left > Quantity{} && unfilled - left < Quantity::from_units(10)) left = unfilled;
   const Quantity closing = std::max(std::min(left, unfilled), Quantity{});
   return {closing >= unfilled, order.side == Side::sell && closing < unfilled, closing};
 }
@@ -194,6 +197,17 @@ void BrokerRecord::take(const Entry& entry) {
 }
 
 void BrokerRecord::take(const Message& message, Time at) {
+  if (boundary::is_future(newest_, at)) {  // the clock was set back
+    if (coverage_.reconciled > at) coverage_.reconciled = coverage_.reconciled + (at - newest_);
+    coverage_.began = std::min(coverage_.began, at);
+    newest_ = at;
+    const auto date_again = [at](auto& dated) {
+      for (auto& one : dated) one.first = std::min(one.first, at);
+    };
+    date_again(closed_);
+    date_again(traded_);
+    date_again(beside_);
+  }
   newest_ = std::max(newest_, at);
   if (coverage_.began == Time{}) coverage_.began = at;
   forget(newest_);

@@ -21,7 +21,7 @@
 
 #include "actors/dedupe_window.hpp"
 #include "venues/broker.hpp"
-#include "messages/entry.hpp"
+#include "persistence/journal.hpp"
 
 namespace tally {
 
@@ -99,6 +99,7 @@ class BrokerRecord {
     bool busted = false;
     bool told_otherwise = false;  // since: by a repetition or a revision
     bool restored = false;        // from an extract, which has neither its time nor its order at the broker
+    BOOST_DESCRIBE_CLASS(Trade, (), (report, whole, kept, busted, told_otherwise, restored), (), ())
   };
   struct Known {
     DeskOrder order;
@@ -111,6 +112,9 @@ class BrokerRecord {
     std::vector<VenueOrderId> venue_orders;
     std::uint64_t restored_after = 0;  // states up to this request cannot have looked for it
     std::string alert{};
+    BOOST_DESCRIBE_CLASS(Known, (),
+                         (order, acceptance, end, changes, changed, trades, old_trades, venue_orders, restored_after, alert), (),
+                         ())
   };
 
   void take(const OrderCommanded& command);
@@ -164,6 +168,15 @@ class BrokerRecord {
   std::deque<std::pair<Time, TradeKey>> traded_;
   std::deque<std::pair<Time, Message>> beside_;
   std::deque<std::pair<Time, FactReported>> booked_facts_;  // accounts recognize these however late they are repeated
+
+  // Every member, for the cache.
+  BOOST_DESCRIBE_CLASS(BrokerRecord, (), (), (),
+                       (sender_, last_request_, account_, owner_created_, last_order_, orders_, open_, names_, venue_orders_,
+                        coverage_, trades_, revisions_, facts_, positions_, held_, instruments_, bars_, refused_, notes_,
+                        go_live_, last_report_, newest_, closed_, traded_, beside_, booked_facts_))
 };
+
+// The record of the committed entries. It uses and updates the journal's cache.
+BrokerRecord read_broker_record(const Journal& journal, Symbol shard, const std::string& sender);
 
 }  // namespace tally

@@ -37,10 +37,11 @@ struct BrokerStatus {
   std::optional<std::vector<StuckProduct>> stuck{};
   std::optional<std::string> low_margin{};   // the text of the alert MARGIN_LOW while it applies, or else empty
   std::optional<std::string> key_expires{};  // an ISO time; empty if the API key does not expire
+  std::optional<std::int64_t> failing_ms{};  // for how long all queries have failed
 };
 BOOST_DESCRIBE_STRUCT(BrokerStatus, (),
                       (venue, account, running, live, connected, since, why, last_report, orders, positions, notes, catch_up,
-                       stuck, low_margin, key_expires))
+                       stuck, low_margin, key_expires, failing_ms))
 using BrokerStanding = BrokerStatus;  // released name
 
 std::vector<StandingOrder> standing_orders(const std::vector<DeskOrder>& open);

@@ -80,6 +80,7 @@ void check_product_names(const BrokerConfig& config, const Profile& profile, std
 // Why a strategy on bars of `anchor` would get none of `product`. Empty if it would, or if their source is not known here.
 std::string missing_bars(const BrokerConfig& config, const Profile& profile, ProductId product, const std::string& anchor) {
   std::vector<std::string> intervals;
+  if (!profile.service.synthetic_bars.empty()) intervals.push_back(profile.service.synthetic_bars);
   for (const FeedSetting& feed : profile.feeds)
     for (const FeedProduct& fed : feed.products)
       if (fed.product == product) intervals.push_back(fed.bars);
@@ -96,25 +97,8 @@ std::string missing_bars(const BrokerConfig& config, const Profile& profile, Pro
   };
   if (intervals.empty() || std::ranges::any_of(intervals, fits)) return {};
   return "its bars of " + anchor + " cannot be built from bars of " + intervals.back() +
-         ". Set `bars` to an interval that divides " + anchor;
-}
-
-BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy) {
-  const std::string what = "strategy " + std::filesystem::path(strategy.file).filename().string();
-  const auto is_listed = [&](const StrategyBinding& binding) { return broker_lists(config, binding.product); };
-  if (strategy.contracts.empty() && std::ranges::none_of(strategy.bind, is_listed))
-    return {what, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
-  try {
-    const std::string anchor = read_strategy(read_file(strategy.file), strategy.file).anchor;
-    for (const StrategyBinding& binding : strategy.bind) {
-      if (!strategy.contracts.empty() && !is_listed(binding)) continue;  // an underlying may have only its contracts' bars
-      if (std::string why = missing_bars(config, profile, binding.product, anchor); !why.empty())
-        return {what, Verdict::missing, std::move(why)};
-    }
-    return {what, Verdict::good, "its products are listed"};
-  } catch (const std::exception& error) {
-    return {what, Verdict::warning, std::string("its bars were not checked: ") + error.what()};
-  }
+         (profile.service.synthetic_bars.empty() ? ". Set `bars`" : ". Set `syntheticBars`") + " to an interval that divides " +
+         anchor;
 }
 
 // The names may differ on purpose, as with USD and USDT.
@@ -134,6 +118,24 @@ BrokerCheck check_limits(const Profile& profile) {
 }
 
 }  // namespace
+
+BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy) {
+  const std::string what = "strategy " + std::filesystem::path(strategy.file).filename().string();
+  const auto is_listed = [&](const StrategyBinding& binding) { return broker_lists(config, binding.product); };
+  if (strategy.contracts.empty() && std::ranges::none_of(strategy.bind, is_listed))
+    return {what, Verdict::missing, "it could not trade, because this configuration lists none of its products. Add them"};
+  try {
+    const std::string anchor = read_strategy(read_file(strategy.file), strategy.file).anchor;
+    for (const StrategyBinding& binding : strategy.bind) {
+      if (!strategy.contracts.empty() && !is_listed(binding)) continue;  // an underlying may have only its contracts' bars
+      if (std::string why = missing_bars(config, profile, binding.product, anchor); !why.empty())
+        return {what, Verdict::missing, std::move(why)};
+    }
+    return {what, Verdict::good, "its products are listed"};
+  } catch (const std::exception& error) {
+    return {what, Verdict::warning, std::string("its bars were not checked: ") + error.what()};
+  }
+}
 
 Profile profile_to_check(const DataDirectory& data, const std::optional<std::filesystem::path>& file,
                          const std::optional<std::string>& account) {
@@ -155,7 +157,12 @@ std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<
     return checks;
   }
   const Profile profile = profile_to_check(account.value_or(DataDirectory{"."}), file, std::string(config.account.text()));
-  checks.push_back(check_way(config, profile));
+  for (BrokerCheck& check : profile_checks(config, profile)) checks.push_back(std::move(check));
+  return checks;
+}
+
+std::vector<BrokerCheck> profile_checks(BrokerConfig& config, const Profile& profile) {
+  std::vector<BrokerCheck> checks{check_way(config, profile)};
   for (BrokerProduct& product : config.products) {
     checks.push_back(check_product(product, profile));
     const auto defined = std::ranges::find(profile.products, product.defined.product, &ProductDefined::product);

@@ -11,6 +11,7 @@
 namespace tally {
 
 struct Profile;
+struct StrategySetting;
 
 // The profile in `file`, or else the account's, with readable paths. Throws ProfileError.
 Profile profile_to_check(const DataDirectory& data, const std::optional<std::filesystem::path>& file,
@@ -22,6 +23,10 @@ std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::opt
 // checks.
 std::vector<BrokerCheck> local_checks(BrokerConfig& config, const std::optional<DataDirectory>& account,
                                       const std::optional<std::filesystem::path>& file);
+
+// The part of those that compares the broker's configuration with a profile, and the part of that which concerns one strategy.
+std::vector<BrokerCheck> profile_checks(BrokerConfig& config, const Profile& profile);
+BrokerCheck check_strategy_inputs(const BrokerConfig& config, const Profile& profile, const StrategySetting& strategy);
 
 // Whether the account's earlier trades allow it to use a broker with these traits. Throws like local_checks, and Failure if the
 // journal cannot be read.

@@ -62,7 +62,9 @@ FixLineSettings read_fix_line(YamlSection section, const std::filesystem::path& 
 
 FixSettings read_fix_settings(YamlSection section, const std::filesystem::path& folder) {
   FixSettings settings;
-  section.fill(settings, {"orders", "drop_copy", "market_data", "position_reports", "mark_short_sales"});
+  section.fill(settings, {"orders", "drop_copy", "market_data", "position_reports", "mark_short_sales", "grace_ms"});
+  if (section.has("graceMs")) settings.grace_ms = section.value<std::int64_t>("graceMs");
+  if (settings.grace_ms < 0 || settings.grace_ms > 3'600'000) section.refuse("graceMs", "must be between 0 and 3600000");
   if (section.has("positionReports")) settings.position_reports = section.value<bool>("positionReports");
   if (section.has("markShortSales")) settings.mark_short_sales = section.value<bool>("markShortSales");
   settings.orders = read_fix_line(section.section("orders"), folder);

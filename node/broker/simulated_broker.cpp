@@ -25,7 +25,9 @@ void SimulatedBroker::start(BrokerDesk& desk) {
   desk_ = &desk;
   match(desk.newest_bars());
   desk.connected(true, "simulated exchange");
-  if (!interval_.empty()) ticker_ = std::jthread([this](const std::stop_token& stop) { generate(stop); });
+  if (interval_.empty()) return;
+  for (const BarObserved& bar : desk.newest_bars()) shown_ = std::max(shown_, bar.closed_at);
+  ticker_.start({.name = "synthetic-bars", .step = [this] { generate(); }, .consequence = "no prices arrive", .critical = true});
 }
 
 template <class Input>
@@ -122,15 +124,13 @@ std::vector<BarObserved> SimulatedBroker::synthetic_step(Time opened_at, std::in
 }
 
 // Orders are matched every second, however long the account's bars are.
-void SimulatedBroker::generate(const std::stop_token& stop) {
-  Time shown, matched;
-  for (const BarObserved& bar : desk_->newest_bars()) shown = std::max(shown, bar.closed_at);
-  for (; !stop.stop_requested(); std::this_thread::sleep_for(std::chrono::milliseconds(50))) {
-    const Time second = start_of_period(desk_->now(), ns_per_s);
-    if (std::exchange(matched, second) == second) continue;
+void SimulatedBroker::generate() {
+  const Time second = start_of_period(desk_->now(), ns_per_s);
+  if (std::exchange(matched_, second) != second) {
     match(synthetic_step(second + -ns_per_s, ns_per_s));
-    shown = show_bars_after(shown);
+    shown_ = show_bars_after(shown_);
   }
+  ticker_.wake_after(std::chrono::nanoseconds(std::clamp(second + ns_per_s - desk_->now(), ns_per_ms, ns_per_s)));
 }
 
 // Returns the close of the newest bar.
@@ -140,7 +140,10 @@ Time SimulatedBroker::show_bars_after(Time shown) {
   const std::int64_t steps = shown == Time{} ? 1 : std::min((end - shown) / length, missed_steps_max);
   const auto count = static_cast<std::uint32_t>(products_.size());
   if (steps > 1) desk_->report_bars({BarPhase::fetching, interval_, count, 0, shown});
-  for (std::int64_t left = steps; left > 0; --left) desk_->show(synthetic_step(end + -left * length, length));
+  for (std::int64_t left = steps; left > 0; --left) {
+    desk_->show(synthetic_step(end + -left * length, length));
+    ticker_.beat();
+  }
   desk_->report_bars({BarPhase::live, interval_, count, count, std::max(shown, end)});
   return std::max(shown, end);
 }

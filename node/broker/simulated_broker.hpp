@@ -6,10 +6,10 @@
 
 #include <mutex>
 #include <span>
-#include <thread>
 
 #include "actors/simulated_exchange/state.hpp"
 #include "node/config/profile.hpp"
+#include "node/core/worker.hpp"
 #include "venues/broker.hpp"
 
 namespace tally {
@@ -24,7 +24,7 @@ class SimulatedBroker final : public BrokerAdapter {
   void match(std::span<const BarObserved> bars);
 
   void start(BrokerDesk& desk) override;
-  void stop() override { ticker_ = {}; }
+  void stop() override { ticker_.stop(); }
   std::string preview(const OrderCommanded& order) const override;
   std::optional<std::string> place(const OrderCommanded& order) override;
   void cancel(const OrderCancelCommanded& cancel, const DeskOrder& order) override;
@@ -42,7 +42,7 @@ class SimulatedBroker final : public BrokerAdapter {
   template <class Input>
   std::vector<Message> execute(const Input& input);
   void reopen(const DeskOrder& order);
-  void generate(const std::stop_token& stop);
+  void generate();
   Time show_bars_after(Time shown);
   std::vector<BarObserved> synthetic_step(Time opened_at, std::int64_t length_ns) const;
 
@@ -52,7 +52,8 @@ class SimulatedBroker final : public BrokerAdapter {
   std::mutex mutex_;  // of the next two; held until the desk has the reports, which keeps their order
   SimulatedExchangeState state_;
   Phase phase_ = Phase::empty;
-  std::jthread ticker_;
+  Time shown_{}, matched_{};  // by the ticker
+  Worker ticker_;
 };
 
 }  // namespace tally

@@ -32,6 +32,13 @@ bool lacks_strategy_changes(const NamedProfile& named, const Bundle& base) {
                              [](const YamlChange& change) { return change.path.front() == "strategies"; });
 }
 
+bool changes_a_program(const Bundle& base, const Bundle& next) {
+  return std::ranges::any_of(bundle_changes(base, next), [&](const BundleChange& change) {
+    const BundleItem* item = next.find(change.file);
+    return change.key.starts_with("program.") || (item && item->file.kind == BundleFileKind::program);
+  });
+}
+
 }  // namespace
 
 AccountConfiguration::AccountConfiguration(Ports ports)
@@ -104,6 +111,14 @@ CheckedBundle AccountConfiguration::checked(Bundle bundle, const Bundle& base) {
   }
 }
 
+void AccountConfiguration::check_with_broker(const Bundle& base, const CheckedBundle& next, bool contacts_broker) {
+  if (!ports_.service || base.empty()) return;
+  Lock lock(mutex_);
+  const Profile before = profile_in(folder_.unpack(local_.with_local_keys(base)));
+  lock.unlock();
+  ports_.service->check_change(before, next.profile, *ports_.journal, contacts_broker);
+}
+
 void AccountConfiguration::activate(const Bundle& bundle) {
   node_ = nullptr;
   ports_.tear_down();
@@ -134,7 +149,7 @@ void AccountConfiguration::start() {
       bool is_checked = in_cluster() || has_service;
       if (const Lock reading(mutex_); !is_checked) {
         const auto named = local_.named_profile(base);
-        is_checked = named && lacks_strategy_changes(*named, base) && named_part_at_start(*named) == LocalFiles::NamedPart::whole;
+        is_checked = named && lacks_strategy_changes(*named, base) && named_at_start(*named) == NamedAtStart::yes;
       }
       if (!start_with_edits(is_settings_file, is_checked)) activate(base);
     }
@@ -144,17 +159,18 @@ void AccountConfiguration::start() {
     serves_ = true;
     lock.unlock();
     serve();  // a request may have been approved meanwhile
+    watcher_.wake();
   } catch (...) {
     stop();
     throw;
   }
 }
 
-LocalFiles::NamedPart AccountConfiguration::named_part_at_start(const NamedProfile& named) const {
+NamedAtStart AccountConfiguration::named_at_start(const NamedProfile& named) const {
   const auto content_of = [&](const BundleFile& file) {
     return load_bundle(*ports_.journal, ports_.account, log_, {file}, folder_.current()).profile();
   };
-  return is_superseded(named, log_, content_of) ? LocalFiles::NamedPart::nothing : LocalFiles::NamedPart::whole;
+  return is_superseded(named, log_, content_of) ? NamedAtStart::superseded : NamedAtStart::yes;
 }
 
 void AccountConfiguration::report_unused_named_profile() {
@@ -166,7 +182,7 @@ void AccountConfiguration::report_unused_named_profile() {
     return;  // the watcher reports it
   }
   if (!named || has_same_settings(named->text, bundle_.profile())) return;
-  const bool is_replaced = named_part_at_start(*named) == LocalFiles::NamedPart::nothing;
+  const bool is_replaced = named_at_start(*named) == NamedAtStart::superseded;
   const char* cause = is_replaced                 ? "tally config or the console has replaced it"
                       : log_.requested()          ? "another change waits for a second operator"
                       : !ports_.starts_with_edits ? "this command cannot check the account's child processes"
@@ -176,7 +192,7 @@ void AccountConfiguration::report_unused_named_profile() {
   if (is_replaced || named->text != named->last_read)  // the watcher puts an edit in the status
     spdlog::warn("{} {}", text, remedy);
   else
-    report("ignored --profile", "CONFIG_EDIT_PENDING", text, remedy);
+    report(unused_named_profile, "CONFIG_EDIT_PENDING", text, remedy);
 }
 
 // If `is_checked`, edits that fail are left out, and it returns false. Otherwise their error fails the start.
@@ -188,13 +204,16 @@ bool AccountConfiguration::start_with_edits(const LocalFiles::Selection& selects
     {
       const Lock lock(mutex_);
       const auto named = local_.named_profile(base);
-      edit = local_.edit(base, log, selects, named ? named_part_at_start(*named) : LocalFiles::NamedPart::nothing);
+      edit = local_.edit(base, log, selects, named ? named_at_start(*named) : NamedAtStart::no);
     }
     if (edit.bundle.files() != base.files()) {
       const CheckedBundle next = checked(edit.bundle, base);
       edit.bundle = next.bundle;
       if (is_checked || next.profile.service.runs_broker()) check_open_positions(base, next, log, *ports_.journal);
-      if (is_checked) start_changed_programs(next, log);
+      if (is_checked) check_with_broker(base, next, !in_cluster());  // a takeover must not wait for the broker
+      if (in_cluster() && next.bundle.profile() == base.profile() && changes_a_program(base, next.bundle))
+        throw ProfileError("a changed program is tested after the takeover, because it could delay every exit");
+      if (is_checked) start_changed_programs(next, log, watcher_.stop_token());
     }
     is_valid = true;
     if (const Lock lock(mutex_); !in_cluster()) local_.drop_local_keys(bundle_changes(base, edit.bundle));

@@ -12,15 +12,14 @@
 #pragma once
 
 #include <array>
-#include <condition_variable>
 #include <future>
 #include <mutex>
-#include <thread>
 
 #include "node/bundle/bundle_folder.hpp"
 #include "node/bundle/config_views.hpp"
 #include "node/bundle/local_files.hpp"
 #include "node/control/control_server.hpp"
+#include "node/core/worker.hpp"
 
 namespace tally {
 
@@ -70,10 +69,11 @@ class AccountConfiguration {
   boost::json::object run_as_leader(const boost::json::object& request);
   static bool is_for_leader(std::string_view operation) { return operation == "config_read" || operation == "config_propose"; }
 
-  // Adds the local edits that are not in force.
+  // Adds the local files that differ from the version in force.
   void report_to(NodeHealth& health) const;
   // Makes the account's strategy operations show the files' own names, and refused edits.
   void annotate(ControlServer::Operations& operations);
+  void annotate_strategies(boost::json::object& response) const;
 
  private:
   struct Proposal {
@@ -88,6 +88,11 @@ class AccountConfiguration {
     std::string remedy{};
     Time since{};
   };
+  struct Trial {
+    std::optional<Message> to_approve{};  // the command that needs a second operator, in the requester's name
+    std::vector<BundleChange> effective{};
+  };
+  static constexpr const char* unused_named_profile = "--profile";  // a key of problems_
   using Lock = std::unique_lock<std::recursive_mutex>;
 
   // account_configuration.cpp
@@ -97,8 +102,9 @@ class AccountConfiguration {
   void follow();
   Profile profile_in(const std::filesystem::path& folder) const;
   CheckedBundle checked(Bundle bundle, const Bundle& base);
+  void check_with_broker(const Bundle& base, const CheckedBundle& next, bool contacts_broker);
   void activate(const Bundle& bundle);
-  LocalFiles::NamedPart named_part_at_start(const NamedProfile& named) const;
+  NamedAtStart named_at_start(const NamedProfile& named) const;
   void report_unused_named_profile();
   bool start_with_edits(const LocalFiles::Selection& selects, bool is_checked);
   void start_without_bundle();
@@ -108,7 +114,7 @@ class AccountConfiguration {
   // configuration_changes.cpp
   ConfigResult propose(const boost::json::object& request);
   ConfigResult commit(const CheckedBundle& next, BundleRecorded record, bool dry_run);
-  std::optional<Message> command_to_approve(const Profile& profile, const BundleRecorded& record);
+  Trial try_commands(const Profile& profile, const BundleRecorded& record);
   void take_effect(const CheckedBundle& next, const BundleRecorded& record, bool reloads);
   void store(const Bundle& bundle);
   void submit(std::vector<Message> messages);
@@ -116,15 +122,15 @@ class AccountConfiguration {
   void conclude_request();
 
   // configuration_watch.cpp
+  void watch();
   void look(bool at_once);
-  void look_at_profile();
+  std::set<std::string> survey();
+  void report_pending(const LocalEdit& edit);
   void look_at_strategy(const std::string& name);
   void offer_first_version();
   void accept(const LocalEdit& edit);
   void report(const std::string& subject, const char* code, const std::string& text, const std::string& remedy);
   void report_refused(const std::string& name, const std::string& why);
-  void report_ignored(const LocalEdit& edit);
-  void annotate_strategies(boost::json::object& response) const;
 
   // configuration_requests.cpp
   boost::json::object ask_leader(const boost::json::object& request);
@@ -139,8 +145,9 @@ class AccountConfiguration {
   AccountNode* node_ = nullptr;  // the owner's; null while the account does not run here
 
   std::timed_mutex proposing_;  // one proposal at a time
-  std::mutex looking_;
+  std::recursive_mutex looking_;
   std::string stamps_seen_;
+  std::chrono::steady_clock::time_point settled_at_;
   std::string stamps_taken_;
 
   mutable std::recursive_mutex mutex_;  // over all that follows. It is never held while waiting for the account or the leader.
@@ -154,9 +161,8 @@ class AccountConfiguration {
   std::optional<LocalEdit> unrecorded_;  // the account has started with it
   std::packaged_task<ConfigResult()> waiting_;
   std::map<std::string, Problem> problems_;  // by file; the empty name is for the bundle as a whole
-  bool stops_watching_ = false;
-  std::condition_variable_any stop_signal_;
-  std::thread watcher_;
+  std::vector<DifferingFile> differing_;
+  Worker watcher_;
 };
 
 }  // namespace tally

@@ -14,6 +14,7 @@
 #include "node/storage/shard_reading.hpp"
 #include "node/strategies/strategy_file_source.hpp"
 #include "node/strategies/strategy_watch.hpp"
+#include "strategy/engine/role_copies.hpp"
 
 namespace tally {
 namespace {
@@ -49,9 +50,10 @@ void check_held_roles(const LoggedStrategy& running, const strategy::Program& ne
   for (const auto& [role, direction] : running.held) {
     const ProductId held = product_of(running.version.bindings, role);
     if (direction.value == 0 || held.empty()) continue;
-    const auto kept = std::ranges::find(roles, role);
+    const auto continued = strategy::continued_role(roles, setting.bind, role, held);
+    const auto kept = continued ? roles.begin() + *continued : std::ranges::find(roles, role);
     const bool has_rules = kept != roles.end() && next.roles[static_cast<std::size_t>(kept - roles.begin())].judged;
-    if (!has_rules || product_of(setting.bind, role) != held)
+    if (!has_rules || product_of(setting.bind, *kept) != held)
       throw Denied(fmt::format("POSITION_OPEN: {}: role '{}' is not flat, and the new version {}. Wait for its exit",
                                setting.source->name, role, has_rules ? "binds it to another product" : "has no rules for it"));
   }
@@ -123,15 +125,17 @@ std::vector<strategy::ProgramPtr> load_strategies(const Profile& profile) {
   return programs;
 }
 
-void start_changed_programs(const CheckedBundle& next, const BundleLog& log) {
+void start_changed_programs(const CheckedBundle& next, const BundleLog& log, const std::stop_token& stop) try {
   for (std::size_t i = 0; i < next.strategies.size(); ++i) {
     const StrategySetting& setting = next.profile.strategies[i];
     const strategy::Program& program = *next.strategies[i];
     if (!program.extensions.program || is_recorded_version(program, setting, log)) continue;
-    const auto evaluator = evaluator_factory(setting)(program);
+    const auto evaluator = evaluator_factory(setting, {stop})(program);
     if (const auto failure = evaluator ? evaluator->start({}) : "its files changed while they were being loaded")
       throw ProfileError(setting.source->name + ": the program does not start: " + *failure);
   }
+} catch (const strategy::ProgramFailed& failure) {
+  throw ProfileError(failure.what());
 }
 
 void check_strategy_syntax(const std::string& name, const std::string& text) {
@@ -213,7 +217,7 @@ std::string strategy_name_in(const BundleItem& item) {
 bool needs_reload(const std::vector<BundleChange>& changes) {
   static const std::set<std::string> commanded{"limits", "tradepicker", "budgets", "fees", "transfers"};
   return std::ranges::any_of(changes, [](const BundleChange& change) {
-    if (change.file != bundled_profile) return change.key == "strategy";
+    if (change.file != bundled_profile) return change.key == "strategy" || change.key == "damper" || change.key == "damper.model";
     if (change.key.starts_with("products[") && change.key.ends_with("].prices")) return false;
     return change.key.empty() ? !change.before : !commanded.contains(change.key.substr(0, change.key.find_first_of(".[")));
   });

@@ -1,6 +1,8 @@
 // The rules that a new version of a bundle must meet.
 #pragma once
 
+#include <stop_token>
+
 #include "node/bundle/bundle_log.hpp"
 #include "node/config/profile.hpp"
 #include "strategy/engine/compile.hpp"
@@ -16,7 +18,8 @@ struct CheckedBundle {
 // These throw ProfileError.
 void check_bundle_size(const Bundle& bundle);
 std::vector<strategy::ProgramPtr> load_strategies(const Profile& profile);
-void start_changed_programs(const CheckedBundle& next, const BundleLog& log);  // and stops them again
+void start_changed_programs(const CheckedBundle& next, const BundleLog& log,
+                            const std::stop_token& stop);                      // and stops them again
 void check_strategy_syntax(const std::string& name, const std::string& text);  // opens no file
 
 void check_distinct_products(const Profile& before, const Profile& after);  // throws BadRequest

@@ -8,6 +8,7 @@
 #include "node/storage/cached_fold.hpp"
 #include "node/storage/starting_point.hpp"
 #include "persistence/atomic_file.hpp"
+#include "strategy/engine/role_copies.hpp"
 
 namespace tally {
 namespace {
@@ -41,6 +42,16 @@ void fold_bundle_approval(BundleLog& log, const Message& event) {
   record.transfer = step->transfer.number;
   record.approved_by = step->transfer.approved_by;
   log.approval = step->transfer.status;
+}
+
+// A role changes its name if its binding becomes a list of products, or ceases to be one.
+void fold_strategy_version(LoggedStrategy& logged, const StrategyVersionAdopted& next) {
+  for (const StrategyBinding& old : logged.version.bindings) {
+    const auto role = strategy::continued_role(next.definition.roles, next.bindings, old.role, old.product);
+    if (!role) continue;
+    if (const auto held = logged.held.extract(old.role)) logged.held[next.definition.roles[*role]] = held.mapped();
+  }
+  logged.version = next;
 }
 
 std::string stored_content(const Journal& journal, Symbol account, const BundleLog& log, const BundleFile& file) {
@@ -82,7 +93,8 @@ void BundleLog::fold(const Entry& entry) {
       if (piece->position == 0) contents[piece->hash].clear();  // an earlier attempt may have been interrupted
       contents[piece->hash].push_back(entry.offset);
     } else if (const auto* adopted = std::get_if<StrategyVersionAdopted>(&event.body)) {
-      strategies.try_emplace(adopted->strategy, LoggedStrategy{{}, entry.recorded_at}).first->second.version = *adopted;
+      fold_strategy_version(strategies.try_emplace(adopted->strategy, LoggedStrategy{{}, entry.recorded_at}).first->second,
+                            *adopted);
     } else if (const auto* intent = std::get_if<StrategyIntent>(&event.body); intent && strategies.contains(intent->strategy)) {
       strategies[intent->strategy].held[intent->role] = intent->direction;
     } else if (const auto* model = std::get_if<ModelAdopted>(&event.body)) {
@@ -106,8 +118,8 @@ const BundleVersion* BundleLog::requested() const {
   return !versions.empty() && versions.back().record.status == BundleStatus::requested ? &versions.back() : nullptr;
 }
 
-const BundleVersion* BundleLog::last_change(const std::string& file, const std::string& key) const {
-  const auto matches = [&](const BundleChange& change) { return change.file == file && (key.empty() || change.key == key); };
+const BundleVersion* BundleLog::last_change(const std::string& file) const {
+  const auto matches = [&](const BundleChange& change) { return change.file == file; };
   for (auto one = versions.rbegin(); one != versions.rend(); ++one)
     if (one->record.status == BundleStatus::applied && std::ranges::any_of(one->record.changes, matches)) return &*one;
   return nullptr;

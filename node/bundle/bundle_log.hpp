@@ -39,7 +39,7 @@ struct BundleLog {
   // These return null if there is none.
   const BundleVersion* in_force() const;
   const BundleVersion* requested() const;
-  const BundleVersion* last_change(const std::string& file, const std::string& key) const;  // an empty key: any part of the file
+  const BundleVersion* last_change(const std::string& file) const;
 
   std::uint64_t version() const { return in_force() ? in_force()->record.version : 0; }
   const BundleVersion& numbered(std::uint64_t number) const;  // 0: the one in force. Throws NotFound

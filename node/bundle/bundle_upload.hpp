@@ -1,14 +1,17 @@
 // A profile and its files on their way from the command line to a node. The node may be unable to read the operator's folders.
 #pragma once
 
+#include "node/bundle/config_views.hpp"
 #include "node/config/data_directory.hpp"
 
 namespace tally {
 
 class BundleUpload {
  public:
-  // Looks for each named file beside the profile, then as local_file() does. Throws ProfileError.
-  BundleUpload(const DataDirectory& data, const std::filesystem::path& profile);
+  // `path` is a profile. Each file that it names is looked for beside it, then as local_file() does.
+  // Or else it is another file of the version in force. It then replaces only that file and, for a strategy, those that it names.
+  // Throws ProfileError.
+  BundleUpload(const DataDirectory& data, const std::filesystem::path& path, const std::function<ConfigListing()>& in_force);
   ~BundleUpload();
   BundleUpload(const BundleUpload&) = delete;
   BundleUpload& operator=(const BundleUpload&) = delete;

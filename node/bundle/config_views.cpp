@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "messages/utf8.hpp"
+#include "node/bundle/effective_settings.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
@@ -28,7 +29,13 @@ boost::json::object read_configuration(const Journal& journal, Symbol account, c
     throw NotFound("version " + std::to_string(record.version) + " does not contain " + name + ". See tally config show");
   const std::string content = *load_bundle(journal, account, log, {*file}).find(name)->content;
   if (request.contains("file")) return config_response(ConfigFileContent{*file, to_base64(content)});
-  return config_response(ConfigListing{record.version, record.by, version.at, as_utf8(content), record.files});
+  ConfigListing listing{record.version, record.by, version.at, as_utf8(content), record.files};
+  if (request.contains("overrides") && &version == log.in_force()) {
+    ShardReading reading(journal, account);
+    listing.overrides =
+        setting_changes(effective_settings(read_profile_text(content, name)), effective_settings(reading, account));
+  }
+  return config_response(listing);
 }
 
 }  // namespace tally

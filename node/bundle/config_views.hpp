@@ -33,8 +33,9 @@ struct ConfigListing {
   Time at{};
   std::string profile{};
   std::vector<BundleFile> files{};
+  std::vector<BundleChange> overrides{};  // from the profile's value to the one in effect
 };
-BOOST_DESCRIBE_STRUCT(ConfigListing, (), (version, by, at, profile, files))
+BOOST_DESCRIBE_STRUCT(ConfigListing, (), (version, by, at, profile, files, overrides))
 
 struct ConfigFileContent {
   BundleFile file{};
@@ -54,23 +55,40 @@ struct ConfigResult {
   bool needs_approval = false;
   std::uint64_t transfer = 0;
   std::vector<std::string> notes{};
+  std::vector<BundleChange> effective{};  // of the settings that commands can change too
 };
-BOOST_DESCRIBE_STRUCT(ConfigResult, (), (outcome, version, changes, reloads, needs_approval, transfer, notes))
+BOOST_DESCRIBE_STRUCT(ConfigResult, (), (outcome, version, changes, reloads, needs_approval, transfer, notes, effective))
 
 // The operation config_read. With `history` it returns a ConfigHistory, with `file` a ConfigFileContent, and otherwise a
-// ConfigListing. `version` defaults to the one in force. Throws NotFound.
+// ConfigListing. `version` defaults to the one in force. A listing has its overrides only with `overrides`.
+// Throws NotFound.
 boost::json::object read_configuration(const Journal& journal, Symbol account, const BundleLog& log,
                                        const boost::json::object& request);
 
+// Nodes of earlier releases refuse a result with an unknown key, so this member travels beside the result.
+template <class View>
+inline constexpr std::string_view later_config_key = std::same_as<View, ConfigResult>    ? "effective"
+                                                     : std::same_as<View, ConfigListing> ? "overrides"
+                                                                                         : "";
+
 template <class View>
 boost::json::object config_response(const View& view) {
-  return {{"result", json_codec::write(view)}};
+  boost::json::object response, result = json_codec::write(view).as_object();
+  if (constexpr std::string_view key = later_config_key<View>; !key.empty()) {
+    response[key] = result.at(key);
+    result.erase(key);
+  }
+  response["result"] = std::move(result);
+  return response;
 }
 
 template <class View>
 View config_view(const boost::json::object& response) {
+  boost::json::value result = response.at("result");
+  if (constexpr std::string_view key = later_config_key<View>; !key.empty())
+    result.as_object()[key] = response.contains(key) ? response.at(key) : boost::json::value(boost::json::array_kind);
   View view;
-  json_codec::read(response.at("result"), JsonPath(), view);
+  json_codec::read(result, JsonPath(), view);
   return view;
 }
 

@@ -3,6 +3,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/risk_authority/risk_authority.hpp"
 #include "files/wall_time.hpp"
 #include "messages/utf8.hpp"
 #include "node/account/account_node.hpp"
@@ -10,9 +11,11 @@
 #include "node/bundle/account_configuration.hpp"
 #include "node/bundle/api_guard.hpp"
 #include "node/bundle/bundle_checks.hpp"
+#include "node/bundle/effective_settings.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
+#include "node/storage/operator_overrides.hpp"
 #include "node/storage/shard_configuration.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "node/users/user_log.hpp"
@@ -108,8 +111,10 @@ ConfigResult AccountConfiguration::propose(const boost::json::object& request) {
                     other->record.version, other->record.transfer));
   const CheckedBundle next = checked(std::move(bundle), base);
   check_open_positions(base, next, log, *ports_.journal);
+  check_with_broker(base, next, true);
   const bool dry_run = request.at("dry_run").as_bool();
-  if (!dry_run || record.origin != BundleOrigin::api) start_changed_programs(next, log);  // a dry run leaves no record
+  if (!dry_run || record.origin != BundleOrigin::api)
+    start_changed_programs(next, log, watcher_.stop_token());  // a dry run leaves no record
 
   lock.lock();
   if (!serves_ || log_.version() != version) throw account_not_serving();
@@ -159,30 +164,36 @@ ConfigResult AccountConfiguration::commit(const CheckedBundle& next, BundleRecor
   record = numbered(std::move(record), next.bundle);
   const bool reloads = needs_reload(bundle_changes(base, next.bundle));
   const bool changes_profile = base.empty() || base.profile() != next.bundle.profile();
-  std::optional<Message> guarded = changes_profile ? command_to_approve(next.profile, record) : std::nullopt;
-  if (dry_run) return {ConfigOutcome::valid, log.version(), record.changes, reloads, guarded.has_value()};
+  Trial trial = changes_profile ? try_commands(next.profile, record) : Trial{};
+  if (dry_run)
+    return {ConfigOutcome::valid, log.version(), record.changes, reloads, trial.to_approve.has_value(), 0, {}, trial.effective};
   store(next.bundle);
-  if (guarded) {
+  if (trial.to_approve) {
     record.status = BundleStatus::requested;
-    submit({record, *std::move(guarded)});
+    submit({record, *std::move(trial.to_approve)});
   } else {
     take_effect(next, record, reloads);
   }
-  return result_of_version(current().second.versions.back().record);
+  watcher_.wake();
+  ConfigResult result = result_of_version(current().second.versions.back().record);
+  result.effective = std::move(trial.effective);
+  return result;
 }
 
 // Runs the profile's commands on a copy of the account, because only the entities know which of them they deny or hold back.
-// Returns the one that needs a second operator, in the requester's name.
-std::optional<Message> AccountConfiguration::command_to_approve(const Profile& profile, const BundleRecorded& record) {
+AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& profile, const BundleRecorded& record) {
   const StartingPoint point = starting_point(*ports_.journal, ports_.account);
   std::optional<ShardReading> copy;
   std::optional<Message> guarded;
-  for (Message& command : profile_commands(profile, point)) {
+  EffectiveSettings before;
+  for (Message& command : profile_commands(profile, point, node_->format())) {
     if (is_configured(point, command)) continue;
-    if (!copy) copy.emplace(*ports_.journal, ports_.account);
+    if (!copy) before = effective_settings(copy.emplace(*ports_.journal, ports_.account), ports_.account);
     std::vector<Message> input;
     node_->market().capture(command, input);
     input.push_back(command);
+    if (auto kept = overrides_to_keep(copy->state<RiskAuthority>(ports_.account), point, command))
+      input.push_back(*std::move(kept));
     bool waits = false;
     for (const Entry& entry : copy->try_out(std::move(input), node_->time().now()))
       for (const Event& event : entry.events) {
@@ -200,7 +211,10 @@ std::optional<Message> AccountConfiguration::command_to_approve(const Profile& p
     sign(std::get_if<SetTransferPolicy>(&command));
     guarded = std::move(command);
   }
-  return guarded;
+  if (!copy) return {};
+  EffectiveSettings after = effective_settings(*copy, ports_.account);
+  if (guarded) assume_command(after, *guarded);
+  return {std::move(guarded), setting_changes(before, after)};
 }
 
 void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRecorded& record, bool reloads) {
@@ -210,7 +224,8 @@ void AccountConfiguration::take_effect(const CheckedBundle& next, const BundleRe
     } else if (std::ranges::count(record.changes, bundled_profile, &BundleChange::file) > 0 ||
                record.changes.size() == recorded_changes_max) {
       const StartingPoint point = starting_point(*ports_.journal, ports_.account);
-      configure_shard(node_->node(), *ports_.journal, ports_.account, point, profile_commands(next.profile, point));
+      configure_shard(node_->node(), *ports_.journal, ports_.account, point,
+                      profile_commands(next.profile, point, node_->format()));
     }
     submit({record});
     const Lock lock(mutex_);
@@ -244,7 +259,7 @@ void AccountConfiguration::conclude_request() {
       if (record.origin == BundleOrigin::api) check_approved_api_change(base, bundle, log, ports_.data);
       const CheckedBundle next = checked(std::move(bundle), base);
       check_open_positions(base, next, log, *ports_.journal);
-      if (command_to_approve(next.profile, record)) throw Denied("the approved terms have been changed since");
+      if (try_commands(next.profile, record).to_approve) throw Denied("the approved terms have been changed since");
       record.status = BundleStatus::applied;
       return take_effect(next, record, needs_reload(bundle_changes(base, next.bundle)));
     }

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <boost/json.hpp>
+#include <thread>
 
 #include "actors/risk_authority/rules.hpp"
 #include "node/bundle/account_configuration.hpp"
@@ -153,11 +154,14 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
   } else {
     local_.take_local_keys(base);
     edit = local_.edit(base, log, [](const BundleFile&) { return true; });
-    if (const auto old = edit.ignored.find(bundled_profile); old != edit.ignored.end())
-      throw Denied("CONFIG_FILE_OLD: " + old->second +
-                   ". To use them, name that file: tally config apply FILE. Otherwise undo the edit, or delete the file");
     proposal.bundle = edit.bundle;
-    for (const auto& [name, why] : std::exchange(edit.ignored, {})) notes.push_back("Ignored: " + why);
+    for (const DifferingFile& file : edit.differing) {
+      if (file.state != FileState::conflict) continue;
+      const std::string why = file.conflict + " To put the whole file in force, run: tally config apply " + file.forced_by;
+      const bool holds_back_profile = file.owner.kind == BundleFileKind::profile && edit.bundle.profile() == base.profile();
+      if (holds_back_profile || edit.bundle.files() == base.files()) throw Denied("CONFIG_FILE_OLD: " + why);
+      notes.push_back("Ignored: " + why);
+    }
   }
   lock.unlock();
 
@@ -167,15 +171,10 @@ ConfigResult AccountConfiguration::apply(const json::object& request) {
   if (proposal.dry_run) return result;
   lock.lock();
   if (result.outcome == ConfigOutcome::applied) local_.drop_local_keys(result.changes);
-  if (proposal.record.origin == BundleOrigin::command_line)
-    std::erase_if(problems_, [](const auto& one) { return one.first.starts_with("ignored "); });
+  if (proposal.record.origin == BundleOrigin::command_line) problems_.erase(unused_named_profile);
   if (bundle_.empty()) return result;
   accept(edit);
-  try {
-    look_at_profile();
-  } catch (const ProfileError& error) {
-    report_refused(bundled_profile, error.what());
-  }
+  survey();
   return result;
 }
 
@@ -184,7 +183,9 @@ Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<s
   const json::value upload =
       json::parse(read_file(ports_.data.path / std::filesystem::path(text_at(request, "upload")).filename()));
   const Bundle offered = bundle_from_json(upload.at("files").as_array(), {});
-  const auto lookup = [&](const BundleFile& file, const BundleFile&) -> std::optional<BundleItem> {
+  const bool is_forced = upload.as_object().contains("forced");
+  std::set<std::string> changed;  // owners. A strategy is taken with all its files
+  const auto lookup = [&](const BundleFile& file, const BundleFile& owner) -> std::optional<BundleItem> {
     const json::value* source = upload.at("sources").as_object().if_contains(file.name);
     const BundleItem *item = offered.find(file.name), *known = bundle_.find(file.name);
     if (!source || !item) return std::nullopt;
@@ -195,12 +196,15 @@ Bundle AccountConfiguration::uploaded(const json::object& request, std::vector<s
       notes.push_back("Ignored: " + path + " is older than the upload of that name. To use it, run touch on it and apply again");
       return std::nullopt;
     }
-    if (!local_.is_old(*item, path, modified, log_)) return *item;
-    notes.push_back("Ignored: " + path + " is older than the version in force. To return to it, run tally config rollback");
+    if (is_forced || !local_.is_old(*item, path, modified, log_)) changed.insert(owner.name);
+    if (changed.contains(owner.name)) return *item;
+    notes.push_back("Ignored: " + path + " is older than the version in force. To return to it, run tally config apply " + path);
     return std::nullopt;
   };
   std::string profile = local_.without_local_keys(offered.profile(), bundle_);
-  if (!bundle_.empty() && yaml_changes(bundle_.profile(), profile).empty()) profile = bundle_.profile();
+  if (!bundle_.empty() && (is_forced || yaml_changes(bundle_.profile(), profile).empty())) profile = bundle_.profile();
+  collect_bundle(profile, bundled_profile, bundle_, lookup);  // completes `changed`
+  notes.clear();
   return collect_bundle(profile, bundled_profile, bundle_, lookup);
 }
 

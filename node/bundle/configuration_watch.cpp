@@ -12,46 +12,60 @@
 #include "node/bundle/migration.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
+#include "node/core/remedies.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/core/first_and_last_line.hpp"
 
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds file_watch_interval{300};
-constexpr Offset long_bundle_backlog = 1'024;  // journal entries
+constexpr std::chrono::milliseconds file_watch_interval{1'000}, file_settling_time{200};
+constexpr std::chrono::minutes proposal_time_max{5};  // it starts programs and warms strategies up
+constexpr Offset long_bundle_backlog = 1'024;         // journal entries
 constexpr const char* edit_refused = "CONFIG_EDIT_REFUSED";
+constexpr const char* edit_conflicts = "CONFIG_FILE_OLD";
+
+std::string forcing_remedy(const DifferingFile& file) {
+  const char* quote = file.forced_by.find_first_of(" ()&;$*") == std::string::npos ? "" : "'";
+  return fmt::format(
+      "To put it in force, run `tally config apply {0}{1}{0}` on that node. Otherwise delete it, or replace it with the version "
+      "in force.",
+      quote, file.forced_by);
+}
 
 }  // namespace
 
 void AccountConfiguration::start_watching() {
-  watcher_ = std::thread([this] {
-    std::string last_error;
-    for (Lock lock(mutex_); !stops_watching_;
-         stop_signal_.wait_for(lock, file_watch_interval, [this] { return stops_watching_; })) {
-      lock.unlock();
-      try {
-        look(false);
-        last_error.clear();
-      } catch (const std::exception& error) {
-        if (std::exchange(last_error, error.what()) != error.what())
-          spdlog::info("{}: the local files will be checked again: {}", ports_.account.text(), error.what());
-      }
-      lock.lock();
-    }
-  });
+  watcher_.start({.name = "configuration",
+                  .account = std::string(ports_.account.text()),
+                  .step = [this] { watch(); },
+                  .interval = file_watch_interval,
+                  .silence_limit = proposal_time_max,
+                  .consequence = "edits of local files are not applied"});
 }
 
-void AccountConfiguration::stop_watching() {
-  {
-    const Lock lock(mutex_);
-    stops_watching_ = true;
+void AccountConfiguration::stop_watching() { watcher_.stop(); }
+
+void AccountConfiguration::watch() {
+  const auto postpone = [&](const Failure& failure) {
+    spdlog::debug("{}: the local files will be checked again: {}", ports_.account.text(), failure.what());
+  };
+  try {
+    if (const Lock looking(looking_, std::try_to_lock); looking) look(false);
+  } catch (const Refused& failure) {
+    postpone(failure);
+  } catch (const Unreachable& failure) {
+    postpone(failure);
+  } catch (const OutcomeUnknown& failure) {
+    postpone(failure);
   }
-  stop_signal_.notify_all();
-  if (watcher_.joinable()) watcher_.join();
+  Lock lock(mutex_);
+  const bool owner_has_work = serves_ && (unrecorded_ || (log_.requested() && log_.approval != TransferStatus::requested));
+  lock.unlock();
+  if (owner_has_work && ports_.wake) ports_.wake();
 }
 
-// Unless `at_once`, a file must have been unchanged since the previous look, because an editor may still be writing it.
+// Unless `at_once`, a file must have been unchanged for a moment, because an editor may still be writing it.
 void AccountConfiguration::look(bool at_once) {
   const std::lock_guard looking(looking_);
   Lock lock(mutex_);
@@ -67,45 +81,63 @@ void AccountConfiguration::look(bool at_once) {
   follow();
   const std::string stamps = fmt::format("{} {} {} {} {}\n{}", log_.version(), log_.requested() != nullptr, log_.configured_at.ns,
                                          may_record(), leads_, local_.stamps(bundle_));
-  const bool is_settled = std::exchange(stamps_seen_, stamps) == stamps;
-  if (!at_once && (!is_settled || stamps == stamps_taken_)) return;
+  const auto now = std::chrono::steady_clock::now();
+  if (std::exchange(stamps_seen_, stamps) != stamps) settled_at_ = now + file_settling_time;
+  if (!at_once && now < settled_at_) return watcher_.wake_after(settled_at_ - now);
+  if (!at_once && stamps == stamps_taken_) return;
   if (bundle_.empty()) {
     lock.unlock();
     offer_first_version();
   } else {
-    local_.take_local_keys(bundle_);
-    LocalEdit edit;
-    try {
-      edit = local_.edit(bundle_, log_, std::not_fn(is_settings_file));
-      look_at_profile();
-    } catch (const ProfileError& error) {
-      report_refused(bundled_profile, error.what());
-    }
-    std::erase_if(problems_, [&](const auto& one) {
-      return one.second.code == edit_refused && one.first != bundled_profile && !edit.owners.contains(one.first);
-    });
-    if (edit.owners.empty()) local_.accept(edit);
+    const std::set<std::string> edited = survey();
     problems_.erase("");
     lock.unlock();
-    for (const auto& [name, kind] : edit.owners) look_at_strategy(name);
+    for (const std::string& name : edited) look_at_strategy(name);
+    if (!edited.empty()) survey();
   }
   stamps_taken_ = stamps;
 }
 
-void AccountConfiguration::look_at_profile() {
-  const LocalEdit edit = local_.edit(bundle_, log_, is_settings_file);
-  const std::vector<BundleChange> changes = bundle_changes(bundle_, edit.bundle);
-  if (changes.empty()) {
-    problems_.erase(bundled_profile);
-    return edit.ignored.empty() ? accept(edit) : report_ignored(edit);
+// Compares every local file with the version in force. Returns the strategies and data files whose edits can be proposed.
+std::set<std::string> AccountConfiguration::survey() {
+  const Lock lock(mutex_);
+  local_.take_local_keys(bundle_);
+  std::set<std::string> edited;
+  try {
+    differing_ = local_.edit(bundle_, log_, std::not_fn(is_settings_file)).differing;
+    for (const DifferingFile& file : differing_)
+      if (file.state == FileState::edited) edited.insert(file.owner.name);
+    const LocalEdit edit = local_.edit(bundle_, log_, is_settings_file);
+    report_pending(edit);
+    for (const DifferingFile& file : edit.differing)
+      if (file.state != FileState::edited) differing_.push_back(file);
+  } catch (const ProfileError& error) {
+    report_refused(bundled_profile, error.what());
   }
-  if (log_.requested() && log_.requested()->record.files == edit.bundle.files()) {
+  std::set<std::string> conflicts;
+  for (const DifferingFile& file : differing_)
+    if (file.state == FileState::conflict && conflicts.insert("conflict " + file.path).second)
+      report("conflict " + file.path, edit_conflicts, file.conflict, forcing_remedy(file));
+  std::erase_if(problems_, [&](const auto& one) {
+    if (one.second.code == edit_conflicts) return !conflicts.contains(one.first);
+    return one.second.code == edit_refused && one.first != bundled_profile && !edited.contains(one.first);
+  });
+  accept({});  // saves the baselines of the files that were found in force
+  return edited;
+}
+
+void AccountConfiguration::report_pending(const LocalEdit& edit) {
+  const std::vector<BundleChange> changes = bundle_changes(bundle_, edit.bundle);
+  if (changes.empty() || (log_.requested() && log_.requested()->record.files == edit.bundle.files())) {
     problems_.erase(bundled_profile);
     return;
   }
-  const BundleChange& first = changes.front();
+  std::string paths;
+  for (const DifferingFile& file : edit.differing)
+    if (file.state == FileState::edited) paths.append(paths.empty() ? "" : " and ").append(file.path);
+  const std::string& key = changes.front().key;
   report(bundled_profile, "CONFIG_EDIT_PENDING",
-         fmt::format("A local edit of {} is not in force{}{}.", first.file, first.key.empty() ? "" : ": " + first.key,
+         fmt::format("A local edit of {} is not in force{}{}.", paths, key.empty() ? "" : ": " + key,
                      changes.size() > 1 ? fmt::format(", and {} more changes", changes.size() - 1) : ""),
          "Run `tally config apply` on that node, or undo the edit.");
 }
@@ -156,7 +188,6 @@ void AccountConfiguration::offer_first_version() {
 void AccountConfiguration::accept(const LocalEdit& edit) {
   const Lock lock(mutex_);
   local_.accept(edit);
-  report_ignored(edit);
   if (edit.profiles.contains("kept")) problems_.erase(bundled_profile);
   local_.rewrite_kept_profile(bundle_);
 }
@@ -179,25 +210,33 @@ void AccountConfiguration::report(const std::string& subject, const char* code, 
 void AccountConfiguration::report_refused(const std::string& name, const std::string& why) {
   const bool blocks_start =
       name == bundled_profile && !in_cluster() && read_profile_text(bundle_.profile(), name).service == ServiceSettings{};
-  report(name, edit_refused, why,
+  const bool names_file = name == bundled_profile || why.find(name) != std::string::npos;
+  report(name, edit_refused, names_file ? why : name + ": " + why,
          blocks_start ? "Correct the file before the next start of tallyd, which would fail."
                       : "Correct the file, or undo the edit.");
 }
 
-// It stays until an operator applies a configuration here, because the node may have rewritten the file since.
-void AccountConfiguration::report_ignored(const LocalEdit& edit) {
-  for (const auto& [name, why] : edit.ignored)
-    report(
-        "ignored " + name, "CONFIG_FILE_OLD", why,
-        "To use these values, apply that file by its name. Otherwise undo the edit, and run `tally config apply` on that node.");
-}
-
 void AccountConfiguration::report_to(NodeHealth& health) const {
+  constexpr std::size_t tasks_max = 100;
   const Lock lock(mutex_);
+  const std::string node = in_cluster() ? "Node " + ports_.node + ": " : "";
+  const auto here = [&](const std::string& remedy) {
+    return as_utf8(with_own_directory(remedy, std::filesystem::absolute(ports_.data.path).string()));
+  };
   for (const auto& [subject, problem] : problems_) {
     const std::string text = (problem.code == edit_refused ? "An edit was refused: " : "") + first_and_last_line(problem.text);
-    health.problems.push_back({problem.code, "warning", in_cluster() ? fmt::format("Node {}: {}", ports_.node, text) : text,
-                               ports_.node, problem.since.ns, problem.remedy});
+    health.problems.push_back({problem.code, "warning", node + text, ports_.node, problem.since.ns, here(problem.remedy)});
+  }
+  std::set<std::string> listed;
+  for (const DifferingFile& file : differing_) {
+    const bool is_problem =
+        file.state == FileState::conflict || (file.state == FileState::edited && problems_.contains(file.owner.name));
+    if (is_problem || !listed.insert(file.path).second) continue;
+    if (listed.size() > tasks_max)
+      ++health.tasks.back().more;
+    else
+      health.tasks.push_back({"CONFIG_FILE_DIFFERS", "info", as_utf8(node + file.path + " differs from the version in force."),
+                              std::string(ports_.account.text()), 0, here(forcing_remedy(file))});
   }
 }
 
@@ -206,14 +245,22 @@ void AccountConfiguration::annotate_strategies(boost::json::object& response) co
   const auto annotate_row = [&](boost::json::object& row) {
     const std::string name = with_bundle_names(text_at(row, "file"), folder_.current(), bundle_);
     row["file"] = name;
-    const auto refused = problems_.find(name);
-    if (refused == problems_.end() || !row.contains("mistakes")) return;
+    if (!row.contains("mistakes")) return;
     std::vector<std::string> lines;
-    boost::split(lines, refused->second.text, [](char c) { return c == '\n'; });
-    boost::json::array& mistakes = row["mistakes"].as_array();
-    for (const std::string& line : lines)
-      if (std::ranges::count(mistakes, boost::json::value(line)) == 0) mistakes.emplace_back(line);
-    if (row["detail"] == "") row["detail"] = "the previous version keeps running: " + lines.front();
+    if (const auto refused = problems_.find(name); refused != problems_.end())
+      boost::split(lines, refused->second.text, [](char c) { return c == '\n'; });
+    if (!row.contains("differing_files")) row["differing_files"].emplace_array();
+    const auto add = [&](const char* key, const std::string& text) {
+      boost::json::array& list = row[key].as_array();
+      if (std::ranges::count(list, boost::json::value(text)) == 0) list.emplace_back(text);
+    };
+    for (const DifferingFile& file : differing_) {
+      if (file.owner.name != name) continue;
+      add("differing_files", as_utf8((in_cluster() ? ports_.node + ':' : "") + file.path));
+      if (file.state == FileState::conflict) lines.push_back(as_utf8(file.conflict + ' ' + forcing_remedy(file)));
+    }
+    for (const std::string& line : lines) add("mistakes", line);
+    if (!lines.empty() && row["detail"] == "") row["detail"] = "the previous version keeps running: " + lines.front();
   };
   if (response.contains("file")) annotate_row(response);
   if (auto* rows = response.if_contains("strategies"))

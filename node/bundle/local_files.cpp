@@ -28,13 +28,37 @@ EncodedBaselines recoded_baselines(EncodedBaselines baselines, std::string (*cod
 
 std::string baseline_of(const BundleItem& item) { return item.has_keys() ? *item.content : item.file.hash; }
 
-bool was_replaced(const BundleLog& log, const BundleChange& wanted) {
-  const auto replaces = [&](const BundleChange& change) {
-    return change.file == wanted.file && change.key == wanted.key && change.before == wanted.after;
-  };
-  return std::ranges::any_of(log.versions, [&](const BundleVersion& version) {
-    return version.record.status == BundleStatus::applied && std::ranges::any_of(version.record.changes, replaces);
-  });
+// The status shows this text. A file without a baseline may be unrelated, and a child process's file may contain a secret.
+std::string conflict_text(const fs::path& path, const BundleItem& local, const BundleItem& in_force, bool has_baseline) {
+  constexpr std::size_t listed_max = 10;
+  if (!has_baseline && local.file.kind != BundleFileKind::profile)
+    return path.string() + " is new on this node, and differs from the version in force.";
+  std::string text = path.string() + " is not based on the version in force, so its edit was refused";
+  if (!local.has_keys() || !in_force.has_keys()) return text + '.';
+  const std::vector<YamlChange> changes = yaml_changes(*in_force.content, *local.content);
+  for (std::size_t i = 0; i < std::min(changes.size(), listed_max); ++i) {
+    text.append(i == 0 ? ". It would change " : ", ").append(yaml_path_text(changes[i].path));
+    if (in_force.file.kind != BundleFileKind::service)
+      text += fmt::format(" {} -> {}", changes[i].before.value_or("(omitted)").substr(0, 100),
+                          changes[i].after.value_or("(omitted)").substr(0, 100));
+  }
+  return text + (changes.size() > listed_max ? fmt::format(", and {} more keys.", changes.size() - listed_max) : ".");
+}
+
+// Refuses the edits of each strategy that has another local file which is not in force. Returns those strategies.
+std::set<std::string> refuse_mixed_versions(std::vector<DifferingFile>& files) {
+  std::map<std::string, std::string> stale;
+  for (const DifferingFile& file : files)
+    if (file.state != FileState::edited && file.owner.kind == BundleFileKind::strategy) stale[file.owner.name] = file.path;
+  std::set<std::string> refused;
+  for (DifferingFile& file : files) {
+    if (file.state != FileState::edited || !stale.contains(file.owner.name)) continue;
+    file.state = FileState::conflict;
+    file.conflict = fmt::format("The edit of {} was refused, because it would run with another version of {}.", file.path,
+                                stale[file.owner.name]);
+    refused.insert(file.owner.name);
+  }
+  return refused;
 }
 
 std::optional<std::string> value_at_path(const std::map<YamlPath, std::string>& values, const YamlPath& path) {
@@ -122,9 +146,9 @@ Time LocalFiles::first_profile_time() const {
   return read_if_there(first_profile()) == founding_.text ? founding_.at : modification_time(first_profile());
 }
 
-std::string LocalFiles::kept_baseline(const Bundle& base) const {
+std::optional<std::string> LocalFiles::kept_baseline() const {
   if (const auto known = profiles_.find("kept"); known != profiles_.end()) return known->second;
-  return founding_.text.empty() ? base.profile() : founding_.text;
+  return founding_.text.empty() ? std::nullopt : std::optional(founding_.text);
 }
 
 // Relative within the data directory, so that the directory can be moved.
@@ -132,36 +156,6 @@ std::string LocalFiles::file_key(const fs::path& path) const {
   const fs::path full = fs::absolute(path).lexically_normal();
   const std::string inside = full.lexically_relative(fs::absolute(data_.path).lexically_normal()).string();
   return inside.starts_with("..") ? full.string() : inside;
-}
-
-bool LocalFiles::predates(const BundleVersion* version, Time modified) const {
-  const bool is_own = version && version->record.origin == BundleOrigin::file && version->record.node == node_;
-  return version && !is_own && modified + file_clock_lag_ns < version->at;
-}
-
-std::string LocalFiles::merged(const BundleItem& edited, const fs::path& path, const std::string& baseline, Baseline trust,
-                               const std::string& in_force, const BundleLog& log, LocalEdit& edit) const {
-  const std::string& name = edited.file.name;
-  const auto values = yaml_values(in_force);
-  std::vector<YamlChange> changes = yaml_changes(baseline, *edited.content, path.string());
-  std::string old_keys;
-  std::erase_if(changes, [&](const YamlChange& change) {
-    if (value_at_path(values, change.path) == change.after) return true;
-    const std::string key = yaml_path_text(change.path);
-    const BundleVersion* last = log.last_change(name, key);
-    if (!last && trust == Baseline::assumed) last = &log.versions.front();
-    const bool may_be_copy =
-        trust == Baseline::assumed || (trust == Baseline::rewritten && last && last->record.origin != BundleOrigin::file);
-    if (!predates(last, modification_time(path)) && !(may_be_copy && was_replaced(log, {name, key, {}, change.after})))
-      return false;
-    if (old_keys.size() < 300) old_keys.append(old_keys.empty() ? "" : ", ").append(key);
-    return true;
-  });
-  if (!old_keys.empty()) edit.ignored[name] = path.string() + " has values that a later version replaced: " + old_keys;
-  if (changes.empty() && (edited.file.kind == BundleFileKind::profile || baseline != in_force)) return in_force;
-  std::string text = with_yaml_changes(in_force, changes);
-  if (yaml_changes(text, *edited.content).empty()) return *edited.content;  // with the operator's comments
-  return text;
 }
 
 BundleItem LocalFiles::read_own_profile(const fs::path& path) const {
@@ -178,76 +172,86 @@ std::optional<NamedProfile> LocalFiles::named_profile(const Bundle& base) const 
   return named;
 }
 
-std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log, NamedPart part, LocalEdit& edit) const {
+std::string LocalFiles::edited_profile(const Bundle& base, const BundleLog& log, NamedAtStart named, LocalEdit& edit) {
   if (base.empty()) return edit.profiles["kept"] = edit.profiles["named"] = *read_own_profile(first_profile()).content;
-  std::string text = base.profile();
-  if (const auto kept = read_if_there(kept_profile())) {
-    edit.profiles["kept"] = *kept;
-    const Baseline trust = profiles_.contains("kept") ? Baseline::rewritten : Baseline::assumed;
-    const bool is_edited = *kept != kept_baseline(base);
-    if (is_edited && part != NamedPart::whole)
-      text = merged(read_own_profile(kept_profile()), kept_profile(), kept_baseline(base), trust, text, log, edit);
-    else if (is_edited && !names_kept_profile())
+  const BundleItem in_force = *with_local_keys(base).find(bundled_profile);
+  std::optional<std::string> taken;
+  const auto consider = [&](const char* slot, const fs::path& path, const std::optional<std::string>& baseline, NamedAtStart as) {
+    const auto text = read_if_there(path);
+    if (!text) return;
+    const BundleItem item =
+        text == baseline ? BundleItem::of(bundled_profile, BundleFileKind::profile, *text) : read_own_profile(path);
+    FileState state = file_state({*item.content, *in_force.content, baseline, log.has_listed(item.file), true, as});
+    if (state == FileState::edited && taken && !has_same_settings(*item.content, *taken)) state = FileState::conflict;
+    if (state == FileState::edited)
+      taken = edit.profiles[slot] = *item.content;
+    else if (state != FileState::conflict)
+      profiles_[slot] = *item.content;
+    const bool will_be_rewritten = state == FileState::outdated && path == kept_profile();
+    if (state == FileState::in_force || will_be_rewritten) return;
+    const std::string full = bundle_name(fs::absolute(path));
+    edit.differing.push_back({full, in_force.file, state,
+                              state == FileState::conflict ? conflict_text(full, item, in_force, baseline.has_value()) : "",
+                              full});
+  };
+  const bool has_two = named_ && !names_kept_profile();
+  if (has_two) consider("named", *named_, profiles_.contains("named") ? std::optional(profiles_["named"]) : std::nullopt, named);
+  if (!has_two || named != NamedAtStart::yes) {
+    consider("kept", kept_profile(), kept_baseline(), has_two ? NamedAtStart::no : named);
+  } else if (const auto kept = read_if_there(kept_profile())) {
+    if (*kept != kept_baseline().value_or(base.profile()))
       spdlog::warn("--profile overrides the edit of {}. Make that edit in {}", kept_profile().string(), named_->string());
+    edit.profiles["kept"] = *kept;
   }
-  if (!named_ || !fs::exists(*named_) || (names_kept_profile() && part != NamedPart::whole)) return text;
-  const BundleItem item = read_own_profile(*named_);
-  if (!names_kept_profile()) edit.profiles["named"] = *item.content;
-  if (part == NamedPart::nothing) return text;
-  if (part == NamedPart::whole) {
-    const std::string whole = without_local_keys(*item.content, base);
-    return has_same_settings(whole, text) ? text : whole;
-  }
-  const bool is_known = profiles_.contains("named");
-  return merged(item, *named_, is_known ? profiles_.at("named") : text, is_known ? Baseline::read : Baseline::assumed, text, log,
-                edit);
+  return taken ? without_local_keys(*taken, base) : base.profile();
 }
 
-std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const Bundle& base, const BundleLog& log,
-                                                  LocalEdit& edit) const {
-  const fs::path path = local_file(data_, file.name);
-  auto item = BundleItem::read(path, file.name, file.kind);
-  if (!item) return std::nullopt;
-  const std::string key = file_key(path);
-  if (base.find(file.name) && is_unrelated_to_upload(log, item->file, modification_time(path), files_.contains(key)))
-    return std::nullopt;
-  const std::string& content = edit.files[key] = baseline_of(*item);
+std::optional<BundleItem> LocalFiles::edited_file(const BundleFile& file, const BundleFile& owner, const Bundle& base,
+                                                  const BundleLog& log, LocalEdit& edit) {
+  const fs::path path = fs::absolute(local_file(data_, file.name));
   const BundleItem* in_force = base.find(file.name);
-  if (!in_force || !in_force->content) return item;
-  const auto baseline = files_.find(key);
-  if (item->file.hash == in_force->file.hash || (baseline != files_.end() && baseline->second == content)) return std::nullopt;
-  const BundleVersion* last = log.last_change(file.name, "");
-  if (baseline == files_.end()) {
-    if (log.has_listed(item->file) || !last || modification_time(path) < last->at) return std::nullopt;
-    edit.files.erase(key);
-    edit.ignored[file.name] =
-        path.string() + " is new on this node, and differs from the version in force. If it is outdated, delete it";
-    return std::nullopt;
-  }
-  if (item->has_keys() && in_force->has_keys() && BundleItem::of(file.name, file.kind, baseline->second).has_keys())
-    return BundleItem::of(file.name, file.kind,
-                          merged(*item, path, baseline->second, Baseline::read, *in_force->content, log, edit));
-  if (!predates(last, modification_time(path))) return item;
-  edit.ignored[file.name] = path.string() + " is older than the version in force";
-  return std::nullopt;
+  auto item = BundleItem::read(path, file.name, in_force ? std::max(file.kind, in_force->file.kind) : file.kind);
+  if (!item) return std::nullopt;
+  const std::string key = file_key(path), content = baseline_of(*item);
+  const std::optional<std::string> baseline = files_.contains(key) ? std::optional(files_[key]) : std::nullopt;
+  if (in_force && is_unrelated_to_upload(log, item->file, modification_time(path), baseline.has_value())) return std::nullopt;
+  FileState state = FileState::edited;
+  if (in_force && in_force->file.hash == item->file.hash)
+    state = FileState::in_force;
+  else if (in_force && in_force->content)
+    state = file_state({content, baseline_of(*in_force), baseline, log.has_listed(item->file)});
+  if (state != FileState::conflict) (state == FileState::edited ? edit.files : files_)[key] = content;
+  if (state == FileState::in_force) return std::nullopt;
+  const fs::path owners = fs::absolute(local_file(data_, owner.name));
+  edit.differing.push_back({path.string(), owner, state,
+                            state == FileState::conflict ? conflict_text(path, *item, *in_force, baseline.has_value()) : "",
+                            (fs::exists(owners) ? owners : path).string()});
+  return state == FileState::edited ? item : std::nullopt;
 }
 
-LocalEdit LocalFiles::edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedPart part) {
+LocalEdit LocalFiles::edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedAtStart named) {
   LocalEdit edit;
   std::erase_if(wanted_, [&](const std::string& name) { return base.find(name) || wanted_.size() > bundle_files_max; });
   const bool reads_profile = base.empty() || selects({bundled_profile, BundleFileKind::profile});
-  const std::string profile = reads_profile ? edited_profile(base, log, part, edit) : base.profile();
+  const std::string profile = reads_profile ? edited_profile(base, log, named, edit) : base.profile();
+  std::set<std::string> refused;
   const auto lookup = [&](const BundleFile& file, const BundleFile& owner) -> std::optional<BundleItem> {
     const BundleItem* known = base.find(file.name);
-    if (known && !selects(owner)) return std::nullopt;
+    if ((known && !selects(owner)) || refused.contains(owner.name)) return std::nullopt;
     if (!known) wanted_.insert(file.name);
-    const std::size_t ignored = edit.ignored.size();
-    auto item = edited_file(file, base, log, edit);
-    if ((item && (!known || item->file.hash != known->file.hash)) || edit.ignored.size() > ignored)
-      edit.owners[owner.name] = owner.kind;
-    return item;
+    return edited_file(file, owner, base, log, edit);
   };
-  edit.bundle = collect_bundle(profile, "the profile with its edits", base, lookup);
+  edit.bundle = collect_bundle(profile, "the edited profile", base, lookup);
+  refused = refuse_mixed_versions(edit.differing);
+  if (!refused.empty()) {
+    std::vector<DifferingFile> differing = edit.differing;
+    for (const DifferingFile& file : differing)  // a new strategy has no version in force to fall back to
+      if (file.state == FileState::conflict && !base.find(file.owner.name))
+        throw ProfileError(file.conflict + " First run tally config apply on the older file, or update it");
+    edit.files.clear();
+    edit.bundle = collect_bundle(profile, "the edited profile", base, lookup);
+    edit.differing = std::move(differing);
+  }
   for (const auto& [model, names] : log.models)
     for (const std::string& name : names) {
       const BundleFile file{name, BundleFileKind::model};
@@ -266,7 +270,7 @@ void LocalFiles::accept(const LocalEdit& edit) {
 
 bool LocalFiles::is_old(const BundleItem& item, const fs::path& path, Time modified, const BundleLog& log) const {
   if (const auto baseline = files_.find(file_key(path)); baseline != files_.end()) return baseline->second == baseline_of(item);
-  const BundleVersion* last = log.last_change(item.file.name, "");
+  const BundleVersion* last = log.last_change(item.file.name);
   return last && log.has_listed(item.file) && modified + file_clock_lag_ns < last->at;
 }
 
@@ -288,8 +292,9 @@ std::string LocalFiles::stamps(const Bundle& base) const {
 
 void LocalFiles::rewrite_kept_profile(const Bundle& bundle) {
   const auto present = read_if_there(kept_profile());
-  if (present && *present != kept_baseline(bundle)) return;
+  if (present && *present != kept_baseline().value_or(bundle.profile())) return;
   std::string text = with_local_keys(bundle).profile();
+  if (present == text && profiles_.contains("kept")) return;
   const bool is_valid = present && BundleItem::of(bundled_profile, BundleFileKind::profile, *present).has_keys();
   if (is_valid && yaml_changes(*present, text).empty()) text = *present;
   {
@@ -304,7 +309,9 @@ void LocalFiles::rewrite_kept_profile(const Bundle& bundle) {
 
 void LocalFiles::take_local_keys(const Bundle& base) {
   const auto kept = read_if_there(kept_profile());
-  if (node_.empty() || base.empty() || !kept || *kept == kept_baseline(base)) return;
+  if (node_.empty() || base.empty() || !kept) return;
+  const std::string baseline = kept_baseline().value_or(base.profile());
+  if (*kept == baseline) return;
   try {
     read_profile(kept_profile());
   } catch (const ProfileError&) {
@@ -312,7 +319,7 @@ void LocalFiles::take_local_keys(const Bundle& base) {
   }
   const auto shared = yaml_values(base.profile());
   const auto founding = founding_.text.empty() ? shared : yaml_values(founding_.text);
-  std::vector<YamlChange> changes = yaml_changes(kept_baseline(base), *kept);
+  std::vector<YamlChange> changes = yaml_changes(baseline, *kept);
   std::erase_if(changes, [&](const YamlChange& change) {
     const bool is_of_new_feed = change.path.front() == "feeds" && !shared.contains(change.path);
     if (!is_local_key(yaml_path_text(change.path)) || is_of_new_feed) return true;
@@ -323,10 +330,7 @@ void LocalFiles::take_local_keys(const Bundle& base) {
     return false;
   });
   if (changes.empty()) return;
-  if (profiles_.contains("kept") || founding_.text.empty())
-    profiles_["kept"] = with_yaml_changes(kept_baseline(base), changes);
-  else
-    founding_.text = with_yaml_changes(founding_.text, changes);  // the baseline stays an assumed one
+  profiles_["kept"] = with_yaml_changes(baseline, changes);
   save();
 }
 

@@ -1,17 +1,15 @@
 // The configuration files on one node's disk, and the edits that operators have made to them.
 //
 // Invariants
-//   edit       the difference between a file and its baseline, which is its content when the node last took it or wrote it
-//   old file   a key is ignored if its file was written before somebody else last changed that key
+//   whole      a file is taken as a whole or not at all (file_state.hpp), and so is a strategy with the files that it names
 //   kept       the profile in the data directory is rewritten to the version in force, unless it has an edit
-//   named      a start takes the profile of --profile as a whole or not at all (named_profile.hpp)
 //   local keys in a cluster, an edit of a path or an address applies to this node only
 #pragma once
 
 #include <set>
 
 #include "node/bundle/bundle_log.hpp"
-#include "node/bundle/named_profile.hpp"
+#include "node/bundle/file_state.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/yaml_keys.hpp"
 
@@ -27,19 +25,25 @@ struct FoundingProfile {
   Time at{};
 };
 
+// A local file that differs from the version in force.
+struct DifferingFile {
+  std::string path{};
+  BundleFile owner{};  // as in BundleLookup
+  FileState state = FileState::edited;
+  std::string conflict{};   // the explanation, with the difference
+  std::string forced_by{};  // the path to pass to `tally config apply`
+};
+
 struct LocalEdit {
-  Bundle bundle{};                                 // the version in force with the edits
-  std::map<std::string, BundleFileKind> owners{};  // of the edited files, as in BundleLookup
-  std::map<std::string, std::string> ignored{};    // explanations, by file
-  std::map<std::string, std::string> profiles{};   // the new baselines
+  Bundle bundle{};  // the version in force with the edited files
+  std::vector<DifferingFile> differing{};
+  std::map<std::string, std::string> profiles{};  // the new baselines
   std::map<std::string, std::string> files{};
 };
 
 class LocalFiles {
  public:
   using Selection = std::function<bool(const BundleFile& owner)>;
-  // The part of the named profile that an edit includes.
-  enum class NamedPart : std::uint8_t { edited_keys, whole, nothing };
 
   // `node` is empty outside a cluster. `named` is the profile that was passed with --profile.
   LocalFiles(DataDirectory data, Symbol account, std::string node, std::optional<std::filesystem::path> named,
@@ -53,10 +57,10 @@ class LocalFiles {
   std::optional<NamedProfile> named_profile(const Bundle& base) const;
 
   // Reads the selected files, and any that `base` lacks. Throws ProfileError if the profile is invalid.
-  LocalEdit edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedPart part = NamedPart::edited_keys);
+  LocalEdit edit(const Bundle& base, const BundleLog& log, const Selection& selects, NamedAtStart named = NamedAtStart::no);
   // Makes the files of an edit their own baselines.
   void accept(const LocalEdit& edit);
-  // Whether the file at `path` is an outdated copy, although its content differs from the version in force.
+  // Whether a file that accompanies an uploaded profile is an unedited copy of an earlier version.
   bool is_old(const BundleItem& item, const std::filesystem::path& path, Time modified, const BundleLog& log) const;
   // Changes whenever one of the files may have changed.
   std::string stamps(const Bundle& base) const;
@@ -69,23 +73,14 @@ class LocalFiles {
   std::string without_local_keys(const std::string& profile, const Bundle& base) const;
 
  private:
-  // How far a difference from the baseline can be trusted to be an edit.
-  enum class Baseline : std::uint8_t {
-    read,       // from this file
-    rewritten,  // by the node, so an old copy that replaces the file looks like an edit
-    assumed
-  };
-
   std::filesystem::path kept_profile() const;
-  std::string kept_baseline(const Bundle& base) const;
+  std::optional<std::string> kept_baseline() const;
   std::string file_key(const std::filesystem::path& path) const;
   BundleItem read_own_profile(const std::filesystem::path& path) const;
   bool names_kept_profile() const;
-  std::string edited_profile(const Bundle& base, const BundleLog& log, NamedPart part, LocalEdit& edit) const;
-  std::optional<BundleItem> edited_file(const BundleFile& file, const Bundle& base, const BundleLog& log, LocalEdit& edit) const;
-  std::string merged(const BundleItem& edited, const std::filesystem::path& path, const std::string& baseline, Baseline trust,
-                     const std::string& in_force, const BundleLog& log, LocalEdit& edit) const;
-  bool predates(const BundleVersion* version, Time modified) const;
+  std::string edited_profile(const Bundle& base, const BundleLog& log, NamedAtStart named, LocalEdit& edit);
+  std::optional<BundleItem> edited_file(const BundleFile& file, const BundleFile& owner, const Bundle& base, const BundleLog& log,
+                                        LocalEdit& edit);
   void save() const;
 
   DataDirectory data_;

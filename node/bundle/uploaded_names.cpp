@@ -57,7 +57,7 @@ bool has_uploadable_extension(const std::string& name) {
 
 bool is_offered_file(const std::filesystem::path& root, const std::filesystem::path& file) {
   auto [unmatched, part] = std::mismatch(root.begin(), root.end(), file.begin(), file.end());
-  if (unmatched != root.end() || file.extension() == ".key") return false;
+  if (unmatched != root.end() || file.extension() == ".key" || file.extension() == ".url") return false;
   for (DataDirectory folder{root}; part != file.end(); folder.path /= *part++)
     if ((is_reserved_name(*part) || *part == "config") && folder.has_journal()) return false;
   return true;
@@ -106,7 +106,7 @@ bool is_unrelated_to_upload(const BundleLog& log, const BundleFile& local, Time 
   if (uploaded_name_problem(local.name) && records_addition(upload, local.name)) return true;  // earlier releases accepted it
   if (is_followed) return false;
   if (log.has_listed(local)) return was_uploaded_after(log, local.name, modified);
-  const BundleVersion* last = log.last_change(local.name, "");
+  const BundleVersion* last = log.last_change(local.name);
   return !last || modified < last->at;  // a newer file is not taken either, but is reported
 }
 

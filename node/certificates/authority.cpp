@@ -10,6 +10,7 @@
 
 #include "node/certificates/drafting.hpp"
 #include "persistence/atomic_file.hpp"
+#include "persistence/wall_time.hpp"
 
 namespace tally {
 namespace {
@@ -104,7 +105,7 @@ void write_node(const Authority& authority, const fs::path& out, const std::stri
 }  // namespace
 
 Validity valid_for(int days) {
-  const std::int64_t now = std::time(nullptr);
+  const std::int64_t now = wall_time().ns / ns_per_s;
   return {now - clocks_differ_s, now + days * seconds_a_day};
 }
 

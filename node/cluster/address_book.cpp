@@ -8,6 +8,7 @@
 
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_calls.hpp"
+#include "node/cluster/node_defaults.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -26,15 +27,36 @@ ClusterSettings as_of(ClusterSettings settings, consensus::NodeId self) {
 }  // namespace
 
 AddressBook::AddressBook(ClusterSettings settings, DataDirectory data, consensus::NodeId self, cluster::CafTransport& transport)
-    : data_(std::move(data)), self_(self), transport_(transport), settings_(as_of(std::move(settings), self)) {}
+    : data_(std::move(data)),
+      self_(self),
+      transport_(transport),
+      settings_(as_of(std::move(settings), self)),
+      follows_machine_(settings_.announce.empty() && listens_on_every_interface(settings_)),
+      announced_(announced_address(settings_)) {}
 
 void AddressBook::enter() {
   std::lock_guard lock(mutex_);
   ClusterMember me{self_, settings_.name, settings_.listen, consensus::Duty::voter};
   if (const ClusterMember* known = settings_.find(self_))
     me.duty = known->duty, me.version = known->version, me.spreads = known->spreads;
-  me.version += 1;
-  settings_.merge({me});
+  publish_own(me);
+  write_cluster_settings(data_, settings_);
+}
+
+void AddressBook::publish_own(ClusterMember own) {
+  own.address = announced_;
+  own.host_name = follows_machine_ ? machine_host_name() : "";
+  ++own.version;
+  settings_.merge({own});
+  changed_ = true;
+}
+
+void AddressBook::announce(const std::string& address) {
+  std::lock_guard lock(mutex_);
+  if (std::exchange(announced_, address) == address) return;
+  spdlog::info("this node's address is now {}", address);
+  if (settings_.any_interface) settings_.listen = address;
+  publish_own(*settings_.find(self_));
   write_cluster_settings(data_, settings_);
 }
 
@@ -65,6 +87,12 @@ std::string AddressBook::name_of(consensus::NodeId node) const {
   return member ? member->name : id_text(node);
 }
 
+void AddressBook::dial(consensus::NodeId node, const std::optional<cluster::Address>& address) {
+  std::lock_guard lock(mutex_);
+  if (const ClusterMember* member = settings_.find(node); member && !member->gone)
+    transport_.add_peer(node, address.value_or(address_of(settings_.reached_at(*member))));
+}
+
 bool AddressBook::has_left(consensus::NodeId node) const {
   std::lock_guard lock(mutex_);
   const ClusterMember* member = settings_.find(node);
@@ -92,6 +120,7 @@ void AddressBook::set_address(const std::string& name_or_id, const std::string& 
   std::lock_guard lock(mutex_);
   ClusterSettings changed = settings_;
   const consensus::NodeId node = change_address(changed, self_, name_or_id, address);
+  if (node == self_ && address == announced_) return;
   if (node == self_) throw Unreachable("cannot change the address of '" + name() + "' while it is running. Stop it first");
   write_cluster_settings(data_, changed);
   settings_.book = std::move(changed.book);
@@ -103,13 +132,13 @@ void AddressBook::set_address(const std::string& name_or_id, const std::string& 
 
 // A running node knows where it listens. If another node claims otherwise, it publishes a newer row.
 bool AddressBook::correct_own_address(const std::vector<ClusterMember>& rows) {
-  ClusterMember own = *settings_.find(self_);
+  const ClusterMember own = *settings_.find(self_);
   const bool disputed = std::any_of(rows.begin(), rows.end(), [&](const ClusterMember& row) {
-    return row.id == self_ && row.version >= own.version && row.address != settings_.listen;
+    return row.id == self_ && row.version >= own.version && row.address != announced_;
   });
-  own.address = settings_.listen;
-  ++own.version;
-  return disputed && settings_.merge({own});
+  if (!disputed || own.gone) return false;
+  publish_own(own);
+  return true;
 }
 
 void AddressBook::take(const std::string& text) {
@@ -136,6 +165,7 @@ void AddressBook::pass_on(NodeCalls& calls) {
       calls.ask(other, {{"op", "book"}, {"text", text}}, patience_for_a_book);
     } catch (const Failure& failed) {
       spdlog::debug("cannot send the address book to {}: {}", id_text(other), failed.what());
+      if (dynamic_cast<const OutcomeUnknown*>(&failed)) somebody_came();  // it is sent again
     }
   }
 }

@@ -32,12 +32,16 @@ class AddressBook {
 
   // Enters this node as it is now. Once nobody else can have its journal: another process that runs here has the file, too.
   void enter();
+  // Whether this node announces whichever address its machine has.
+  bool follows_machine() const { return follows_machine_; }
+  void announce(const std::string& address);
 
   std::vector<ClusterMember> members() const;  // also of who has left
   ClusterMember own() const;
   ClusterMember named(const std::string& name_or_id) const;  // throws Failure where there is none
   std::string name_of(consensus::NodeId node) const;         // its id where it is unknown
   bool has_left(consensus::NodeId node) const;
+  void dial(consensus::NodeId node, const std::optional<cluster::Address>& address);  // none: at its known address again
   void disconnect(consensus::NodeId node) { transport_.remove_peer(node); }
 
   // Changes the row of one node, or of all. What `change` throws leaves all as it was.
@@ -55,13 +59,16 @@ class AddressBook {
   // With mutex_ held.
   const ClusterMember& find(const std::string& name_or_id) const;
   void change(std::vector<ClusterMember> rows, const std::function<void(ClusterMember&)>& change);
+  void publish_own(ClusterMember own);
   bool correct_own_address(const std::vector<ClusterMember>& rows);
 
   const DataDirectory data_;
   const consensus::NodeId self_;
   cluster::CafTransport& transport_;
   mutable std::mutex mutex_;
-  ClusterSettings settings_;  // of it only the book and the addresses of other nodes change
+  ClusterSettings settings_;  // of it only the book and the addresses change
+  const bool follows_machine_;
+  std::string announced_;
   bool changed_ = true;
 };
 

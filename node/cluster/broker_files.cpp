@@ -25,4 +25,13 @@ boost::json::array broker_files(const DataDirectory& data, const std::vector<Sym
   return files;
 }
 
+boost::json::array notifier_files(const DataDirectory& data, const std::vector<Symbol>& accounts) {
+  boost::json::array files;
+  for (const Symbol account : accounts) {
+    const std::string file = profile_in_force(data, account).service.notifier_file;
+    if (std::error_code missing; std::filesystem::is_regular_file(file, missing)) files.emplace_back(read_file(file));
+  }
+  return files;
+}
+
 }  // namespace tally

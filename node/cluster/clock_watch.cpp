@@ -26,4 +26,19 @@ std::optional<ClockReported> ClockWatch::look(std::int64_t elapsed, Time at) {
   return ClockReported{node_, state_, ahead_ / 1'000'000, static_cast<std::uint32_t>(all.size()), at};
 }
 
+std::optional<PeerTime> agreed_time(const std::vector<PeerTime>& peers, std::size_t members, const std::vector<std::int64_t>& own) {
+  if (const auto relayed = std::ranges::find_if(peers, &PeerTime::from_broker); relayed != peers.end()) return *relayed;
+  std::optional<PeerTime> agreed;
+  for (const PeerTime& one : peers) {
+    const auto agrees = [&](const PeerTime& other) {
+      return std::max(one.earliest, other.earliest) - std::min(one.latest, other.latest) <= ClockCheck::tolerance_ns;
+    };
+    const bool is_own = std::ranges::any_of(own, [&](std::int64_t time) { return agrees({time, time}); });
+    if (2 * (static_cast<std::size_t>(std::ranges::count_if(peers, agrees)) + (is_own ? 1 : 0)) <= members) continue;
+    if (agreed && !agrees(*agreed)) return std::nullopt;  // this node would have voted twice
+    agreed = one;
+  }
+  return agreed;
+}
+
 }  // namespace tally

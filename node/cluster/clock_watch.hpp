@@ -7,7 +7,9 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "actors/host/live/clock_check.hpp"
 #include "messages/cluster.hpp"
 
 namespace tally {
@@ -16,7 +18,7 @@ class ClockWatch {
  public:
   static constexpr std::int64_t apart_ns = 500'000'000;      // beyond it the clock is apart
   static constexpr std::int64_t together_ns = 250'000'000;   // within it, it is back
-  static constexpr std::int64_t uncertain_ns_max = 100'000'000;
+  static constexpr std::int64_t uncertain_ns_max = 2 * ns_per_s;
   static constexpr std::int64_t heard_for = 120 * ns_per_s;  // what is older says nothing
 
   explicit ClockWatch(std::string node) : node_(std::move(node)) {}
@@ -39,5 +41,16 @@ class ClockWatch {
   ClockState state_ = ClockState::together;
   std::int64_t ahead_ = 0;
 };
+
+// A peer's time, as an offset from this node's boot clock.
+struct PeerTime {
+  std::int64_t earliest = 0;
+  std::int64_t latest = 0;
+  bool from_broker = false;
+};
+
+// The time of a peer that has it from a broker, or else the one on which most of the cluster's `members` agree. This node agrees
+// with each of its `own` times: that of its system clock, and the one from before a jump.
+std::optional<PeerTime> agreed_time(const std::vector<PeerTime>& peers, std::size_t members, const std::vector<std::int64_t>& own);
 
 }  // namespace tally

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/host/cluster/sockets.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -14,12 +15,42 @@ cluster::Address address_of(const std::string& text) {
   return {text.substr(0, colon), static_cast<std::uint16_t>(std::stoul(port))};
 }
 
-consensus::NodeId change_address(ClusterSettings& settings, consensus::NodeId self, const std::string& node,
-                                 const std::string& address) {
+void require_dialable(const std::string& address) {
   if (const cluster::Address parsed = address_of(address); parsed.host.empty() || parsed.port == 0)
     throw BadRequest("'" + address + "' is not an address that other nodes can connect to: expected HOST:PORT");
-  if (node == settings.name || node == id_text(self)) {
-    settings.listen = address;   // the node enters it in the address book when it starts
+}
+
+const std::string& announced_address(const ClusterSettings& settings) {
+  return settings.announce.empty() ? settings.listen : settings.announce;
+}
+
+bool listens_on_every_interface(const ClusterSettings& settings) {
+  const std::string host = address_of(settings.listen).host;
+  return settings.any_interface || host == "0.0.0.0" || host == "::";
+}
+
+void use_default_address(ClusterSettings& settings, const std::string& address) {
+  settings.listen = address;
+  settings.any_interface = !cluster::is_name(address_of(address)) && !cluster::is_loopback(address_of(address));
+}
+
+void use_announced_address(ClusterSettings& settings, const std::string& listen, const std::string& announce) {
+  require_dialable(announce);
+  settings.any_interface = false;
+  settings.listen = listen.empty() ? "0.0.0.0:" + std::to_string(address_of(announce).port) : listen;
+  settings.announce = announce;
+}
+
+consensus::NodeId change_address(ClusterSettings& settings, consensus::NodeId self, const std::string& node,
+                                 const std::string& address) {
+  const bool is_own = node == settings.name || node == id_text(self), automatic = is_own && address == "auto";
+  if (!automatic) require_dialable(address);
+  if (automatic && settings.certificates.empty())
+    throw BadRequest("a node without certificates listens only on loopback. Run `tally cluster certify` first");
+  if (is_own) {  // the node enters it in the address book when it starts
+    if (!automatic) settings.listen = address;
+    settings.any_interface = automatic;
+    settings.announce.clear();
     return self;
   }
   const ClusterMember* known = settings.find(node);

@@ -47,6 +47,11 @@ void ClusterHealth::announce_console(std::string url) {
   console_ = std::move(url);
 }
 
+void ClusterHealth::set_tasks(std::vector<HealthProblem> tasks) {
+  const std::lock_guard lock(mutex_);
+  tasks_ = std::move(tasks);
+}
+
 NodeHealth ClusterHealth::own_report() const {
   NodeHealth health{book_.name(), book_.cluster()};
   service_.report(health);
@@ -72,16 +77,17 @@ NodeHealth ClusterHealth::own_report() const {
   }
   const std::lock_guard lock(mutex_);
   health.nodes.push_back({health.node, true, true, console_});
+  health.tasks.insert(health.tasks.end(), tasks_.begin(), tasks_.end());
   return health;
 }
 
 std::map<std::string, ClusterHealth::PeerReport> ClusterHealth::peer_reports() {
   const std::lock_guard lock(peers_mutex_);
   if (Clock::now() - queried_ < peer_query_interval) return peers_;
-  for (const consensus::NodeId peer : calls_.reachable()) {
+  for (const auto& [peer, response] : calls_.ask_all({{"op", "health"}})) {
     try {
-      NodeHealth health = health_in(calls_.ask(peer, {{"op", "health"}}));
-      peers_[book_.name_of(peer)] = {std::move(health), Clock::now()};
+      throw_if_failed(response);
+      peers_[book_.name_of(peer)] = {health_in(response), Clock::now()};
     } catch (const Failure& failure) {  // it is slow, or runs an older version
       spdlog::debug("no health report from node {}: {}", book_.name_of(peer), failure.what());
     }
@@ -106,9 +112,13 @@ NodeHealth ClusterHealth::report() {
     if (known && (!reachable || Clock::now() - peer->second.received > peer_report_lifetime)) peers.erase(peer);
   }
   std::ranges::sort(health.nodes, {}, &ClusterNodeRow::name);
+  const auto append = [](auto& rows, const auto& more) { rows.insert(rows.end(), more.begin(), more.end()); };
   for (const auto& [name, peer] : peers) {
-    health.problems.insert(health.problems.end(), peer.health.problems.begin(), peer.health.problems.end());
-    health.processes.insert(health.processes.end(), peer.health.processes.begin(), peer.health.processes.end());
+    append(health.problems, peer.health.problems);
+    append(health.processes, peer.health.processes);
+    append(health.workers, peer.health.workers);
+    append(health.deliveries, peer.health.deliveries);
+    append(health.tasks, peer.health.tasks);
   }
   for (AccountHealth& account : health.accounts) find_leader(account, health, peers);
   return health;

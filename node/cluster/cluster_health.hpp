@@ -28,8 +28,9 @@ class ClusterHealth {
                 const LeaderCalls& leaders, const ServiceHooks& service)
       : book_(book), journal_(journal), accounts_(accounts), calls_(calls), leaders_(leaders), service_(service) {}
 
-  // These three are thread-safe.
+  // These four are thread-safe.
   void announce_console(std::string url);
+  void set_tasks(std::vector<HealthProblem> tasks);
   NodeHealth own_report() const;  // for other nodes: this node's replicas, and the accounts that it runs
   NodeHealth report();
 
@@ -64,6 +65,7 @@ class ClusterHealth {
 
   mutable std::mutex mutex_;
   std::string console_;
+  std::vector<HealthProblem> tasks_;
   std::map<Symbol, LeaderOutage> outages_;
 };
 

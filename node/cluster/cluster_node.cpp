@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <thread>
 #include <boost/json.hpp>
 
 #include "messages/json.hpp"
@@ -42,6 +43,8 @@ cluster::TransportSettings link_settings(const ClusterSettings& settings, Access
   link.cluster = settings.cluster;
   link.name = settings.name;
   link.listen = address_of(settings.listen);
+  link.listens_later = true;
+  link.advertised = address_of(announced_address(settings));
   link.certificates = access.certificates();
   link.admission = &access;
   for (const ClusterMember& member : settings.book)
@@ -87,6 +90,10 @@ NodeHealth as_removed(NodeHealth health) {
   return health;
 }
 
+std::size_t present_members(const AddressBook& book) {
+  return static_cast<std::size_t>(std::ranges::count(book.members(), false, &ClusterMember::gone));
+}
+
 bool all_meant(const json::object& request) {
   const json::value* all = request.if_contains("all");
   return all && all->is_bool() && all->get_bool();
@@ -129,11 +136,13 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
       founding_(data_, *journal_, directory_, leaderships_, accounts_, [this](Symbol account) { return host(account); }),
       members_(data_, access_, book_, directory_, *journal_, calls_, leaders_),
       certificates_(access_.certificates(), book_.name()),
+      addresses_(settings, book_, transport_, calls_),
       view_{book_, transport_, *journal_, accounts_, format_, fitness_, clocks_, links_, &certificates_} {
   try {
     if (book_.founds())
       for (const Symbol shard : own_logs()) journal_->found(shard);
     book_.enter();
+    clocks_.set_members(present_members(book_));
     attempt([this] { founding_.follow(); });
     attempt([this] { members_.follow_directory(); });
     format_.refuse_newer();
@@ -143,7 +152,12 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
     topics_ = std::make_unique<TopicServer>(topics_socket(data_), *journal_, cursors_);
     connect();
     users_.start();
-    thread_ = std::thread([this] { keep(); });
+    keeper_.start({.name = "cluster",
+                   .step = [this] { keep(); },
+                   .interval = round_of_keeping,
+                   .silence_limit = std::chrono::minutes(1),
+                   .consequence = "the node does not follow changes of the cluster",
+                   .critical = true});
   } catch (...) {
     end();
     throw;
@@ -181,6 +195,8 @@ std::shared_ptr<HostedAccount> ClusterNode::host(Symbol account) {
   here.unfit = [this, account] { return fitness_.unfit(account); };
   here.declines = [this, account](NodeId peer) { return fitness_.declines(peer, account); };
   here.service = service_;
+  here.fitness = &fitness_;
+  here.link_delay = [this] { return calls_.link_delay(); };
   here.to_leader = [this, account](const json::object& request) { return leaders_.run(account, text_at(request, "op"), request); };
   here.successor = [this](Symbol shard) { return fitness_.successor(shard); };
   here.tell_others = [this](const json::object& words) { calls_.tell_all(words); };
@@ -204,10 +220,12 @@ void ClusterNode::connect() {
   access_.on_join([this](const cluster::PeerIdentity& peer, const std::string& request) {
     json::object response = members_.join(peer, json::parse(request).as_object());
     response["brokers"] = broker_files(data_, accounts_.names());
+    response["notifiers"] = notifier_files(data_, accounts_.names());
     response["ok"] = true;
     return json::serialize(response);
   });
   transport_.start();
+  addresses_.start();
   for (const std::string& address : book_.via()) transport_.introduce(address_of(address));
 }
 
@@ -215,12 +233,8 @@ ClusterNode::~ClusterNode() { end(); }
 
 // Who asks other parts ends before they do.
 void ClusterNode::end() {
-  {
-    std::lock_guard lock(wake_mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_one();
-  if (thread_.joinable()) thread_.join();
+  keeper_.stop();
+  addresses_.stop();
   topics_.reset();
   calls_.stop();
   access_.on_join(nullptr);
@@ -229,39 +243,46 @@ void ClusterNode::end() {
 }
 
 void ClusterNode::keep() {
-  for (;;) {
-    {
-      std::unique_lock lock(wake_mutex_);
-      wake_.wait_for(lock, round_of_keeping, [&] { return stopping_; });
-      if (stopping_) return;
-    }
-    attempt([this] { founding_.follow(); });
-    if (book_.founds()) attempt([this] { founding_.found_given(format_.knows(), book_.given()); });
+  std::exception_ptr unexpected;   // fails the step, but only after the other chores
+  const auto chore = [&](auto does) {
     try {
-      format_.refuse_newer();
-    } catch (const Failure& refused) {
-      spdlog::critical("{}", refused.what());
-      return stop_();
+      does();
+    } catch (const Failure& failure) {
+      spdlog::error("{}", failure.what());
+    } catch (const std::exception&) {
+      unexpected = std::current_exception();
     }
-    attempt([this] { members_.follow_directory(); });
-    attempt([this] { book_.pass_on(calls_); });
-    attempt_quietly([this] { format_.raise(); });
-    journal_->write_format(directory_.format());
-    attempt_quietly([this] { members_.maintain(); });
-    attempt([this] { keep_members(*journal_, book_, calls_); });
-    attempt([this] { members_.revoke_removed(); });
-    attempt([this] { follow_own_removal(); });
-    attempt([this] { watch_members(); });
-    attempt([this] { watch(); });
-    attempt([this] { watch_certificates(); });
-    attempt_quietly([this] { health_.watch(); });
-    attempt_quietly([this] { reports_.tell(directory_.format()); });
-    attempt([this] { hand_overs_.spread(); });
+    keeper_.beat();
+  };
+  chore([this] { founding_.follow(); });
+  if (book_.founds()) chore([this] { founding_.found_given(format_.knows(), book_.given()); });
+  try {
+    format_.refuse_newer();
+  } catch (const Failure& refused) {
+    spdlog::critical("{}", refused.what());
+    keeper_.request_stop();
+    return stop_();
   }
+  chore([this] { members_.follow_directory(); });
+  chore([this] { book_.pass_on(calls_); });
+  attempt_quietly([this] { format_.raise(); });
+  journal_->write_format(directory_.format());
+  attempt_quietly([this] { members_.maintain(); });
+  chore([this] { keep_members(*journal_, book_, calls_); });
+  chore([this] { members_.revoke_removed(); });
+  chore([this] { follow_own_removal(); });
+  chore([this] { watch_members(); });
+  chore([this] { watch(); });
+  chore([this] { watch_certificates(); });
+  attempt_quietly([this] { health_.watch(); });
+  attempt_quietly([this] { reports_.tell(directory_.format()); });
+  chore([this] { hand_overs_.spread(); });
+  if (unexpected) std::rethrow_exception(unexpected);
 }
 
 void ClusterNode::watch() {
   for (LinkReported& report : links_.look(clocks_.now())) reports_.add(std::move(report));
+  clocks_.set_members(present_members(book_));
   const auto changed = clocks_.look();
   const bool apart = clocks_.apart();
   journal_->stand_aside(apart);
@@ -294,6 +315,37 @@ void ClusterNode::watch_members() {
     return true;
   };
   alerts_.watch(NodeAlerts::Clock::now(), view, record);
+  watch_failover(view);
+}
+
+void ClusterNode::watch_failover(const NodeAlerts::View& view) {
+  const auto now = FailoverWatch::Clock::now();
+  if (now < next_failover_look_) return;
+  next_failover_look_ = now + 1s;
+  FailoverWatch::Links links{transport_.round_trips(), {}, directory_.format() >= replication::slow_link_frames_since_format};
+  const auto is_lost = [&](const ClusterMember& member) {
+    return !member.gone && member.id != view.self && !view.reachable.contains(member.id);
+  };
+  if (std::ranges::any_of(view.members, is_lost))
+    for (const auto& [peer, response] : calls_.ask_all({{"op", "reachable"}}))
+      if (const json::value* nodes = response.if_contains("nodes"))
+        links.reached_by_peers.merge(json::value_to<std::set<NodeId>>(*nodes));
+  std::vector<HealthProblem> tasks, warnings;
+  for (HealthProblem& found : failover_.look(now, view, links)) (found.severity == "info" ? tasks : warnings).push_back(found);
+  health_.set_tasks(std::move(tasks));
+  failover_problems_.set(std::move(warnings));
+}
+
+std::vector<HealthProblem> ClusterNode::problems() const {
+  std::vector<HealthProblem> problems = *failover_problems_.get();
+  for (HealthProblem& problem : addresses_.problems()) problems.push_back(std::move(problem));
+  if (clocks_.apart())
+    problems.push_back({"CLOCK_APART", "warning", "Its " + clocks_.text() + ", so it leads only if no other node can.", "", 0,
+                        "Turn on time synchronization on that machine, with timedatectl set-ntp true."});
+  if (journal_->accepts_commands() && !journal_->has_room_to_lead())   // below the reserve, every kind of node reports it
+    problems.push_back({"DISK_LOW", "warning", "Its disk is nearly full, so it declines the leadership.", "", 0,
+                        "Free some space on that disk."});
+  return problems;
 }
 
 // Nodes that a forced recovery has excluded could otherwise elect a leader among themselves, and trade.
@@ -308,7 +360,7 @@ void ClusterNode::follow_own_removal() {
 void ClusterNode::step_aside() {
   accounts_.step_aside();
   hand_on_own_logs(*journal_, leaderships_);
-  const auto until = std::chrono::steady_clock::now() + patience_for_successors;
+  const auto until = std::chrono::steady_clock::now() + patience_for_successors + calls_.link_delay();
   for (const Symbol account : accounts_.names())
     while (leaderships_.term(account) != 0 && std::chrono::steady_clock::now() < until) std::this_thread::sleep_for(5ms);
 }
@@ -339,13 +391,11 @@ ClusterNode::Answers ClusterNode::answers() {
            account->take_failure(from, text_at(request, "signature"));
        })},
       {"health", [this](NodeId, const json::object&) { return health_json(health_.own_report()); }},
+      {"reachable", [this](NodeId, const json::object&) { return json::object{{"nodes", json::value_from(calls_.reachable())}}; }},
       {"format", [this](NodeId, const json::object&) { return own_version(format_.knows()); }},
-      {"declines",
-       [this](NodeId, const json::object& request) {
-         const Symbol account = request.contains("account") ? Symbol(text_at(request, "account")) : Symbol();
-         return json::object{{"why", fitness_.declines(account)}};
-       }},
-      {"clock", [this](NodeId, const json::object&) { return json::object{{"at", clocks_.now().ns}}; }},
+      {"declines", [this](NodeId, const json::object& request) { return fitness_.respond(request); }},
+      {"yielded", nothing([this](NodeId, const json::object& request) { fitness_.take_yield(request); })},
+      {"clock", [this](NodeId, const json::object&) { return clocks_.response(); }},
       {"leader",
        [this](NodeId, const json::object& request) {
          return json::object{{"leader", id_text(leaders_.leader_of(Symbol(text_at(request, "shard"))))}};
@@ -446,10 +496,16 @@ ControlServer::Operations ClusterNode::operations() {
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.run(accounts_.chosen(request), name, request);
     };
-  for (const char* name : {"tree", "state", "time", "prices", "price_history", "strategies", "strategy_source", "models", "feeds"})
+  for (const char* name : {"tree", "state", "time", "prices", "price_history", "strategy_source", "models", "feeds"})
     operations[name] = [this, name = std::string(name)](const json::object& request) {
       return leaders_.read(accounts_.chosen(request), name, request);
     };
+  operations["strategies"] = [this](const json::object& request) {
+    const Symbol account = accounts_.chosen(request);
+    json::object response = leaders_.read(account, "strategies", request);
+    if (!leads(account)) accounts_.find(account)->configuration().annotate_strategies(response);
+    return response;
+  };
   for (const std::string name : service_operation_names)
     operations[name] = [this, name](const json::object& request) {
       return leaders_.read(accounts_.chosen(request), name, request);
@@ -464,7 +520,13 @@ ControlServer::Operations ClusterNode::operations() {
   operations["cluster_status"] = [this](const json::object& request) {
     json::object status = view_.status();
     members_.describe(status);
-    if (request.contains("versions")) add_node_versions(status, format_.knows(), calls_);  // only this waits for other nodes
+    if (!request.contains("versions")) return status;   // only the rest waits for other nodes
+    add_node_versions(status, format_.knows(), calls_);
+    NodeHealth nodes = members_.is_removed(book_.self()) ? NodeHealth{} : health_.report();
+    nodes.problems = problems_of(nodes);
+    for (const HealthProblem& task : nodes.tasks)
+      if (task.code == "NO_FAILOVER") nodes.problems.push_back(task);
+    status["problems"] = health_json(nodes).at("problems");
     return status;
   };
   operations["cluster_accounts"] = [this](const json::object&) { return view_.leaders(); };

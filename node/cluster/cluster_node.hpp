@@ -11,10 +11,8 @@
 // account has its own.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
 #include <mutex>
-#include <thread>
 
 #include "actors/host/cluster/cluster_transport.hpp"
 #include "actors/host/live/time_authority.hpp"
@@ -22,12 +20,14 @@
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/account_founding.hpp"
 #include "node/cluster/address_book.hpp"
+#include "node/cluster/address_watch.hpp"
 #include "node/cluster/certificate_watch.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/cluster_health.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/cluster_view.hpp"
 #include "node/cluster/common_format.hpp"
+#include "node/cluster/failover_watch.hpp"
 #include "node/cluster/fitness.hpp"
 #include "node/cluster/hand_overs.hpp"
 #include "node/cluster/leader_calls.hpp"
@@ -42,6 +42,7 @@
 #include "node/cluster/user_replication.hpp"
 #include "node/control/control_server.hpp"
 #include "node/core/metric_family.hpp"
+#include "node/core/worker.hpp"
 #include "node/topics/cursor_keeper.hpp"
 #include "node/topics/topic_server.hpp"
 
@@ -71,6 +72,8 @@ class ClusterNode {
   std::vector<MarkCaptured> prices(Symbol account) const;   // as this node sees them; none where it does not host the account
   std::shared_ptr<const Journal> shared_journal() const { return journal_; }
 
+  std::vector<HealthProblem> problems() const;    // of this machine and its links; never waits
+  std::vector<Symbol> accounts() const { return accounts_.names(); }
   std::vector<Symbol> eligible_accounts() const;  // that this node may lead: all, or none on a witness
   bool leads(Symbol account) const { return leaderships_.term(account) != 0; }
 
@@ -92,6 +95,7 @@ class ClusterNode {
   void watch();
   void watch_certificates();
   void watch_members();
+  void watch_failover(const NodeAlerts::View& view);
   void follow_own_removal();
 
   Answers answers();                                   // to other nodes
@@ -131,13 +135,14 @@ class ClusterNode {
   MemberRegistry members_;
   std::atomic<bool> excluded_{false};   // removed from the cluster, so it hosts nothing
   CertificateWatch certificates_;
+  AddressWatch addresses_;
+  FailoverWatch failover_;
+  FailoverWatch::Clock::time_point next_failover_look_{};
+  Published<std::vector<HealthProblem>> failover_problems_;
   const ClusterView view_;
   std::unique_ptr<TopicServer> topics_;
 
-  std::mutex wake_mutex_;
-  std::condition_variable wake_;
-  bool stopping_ = false;
-  std::thread thread_;
+  Worker keeper_;
 };
 
 }  // namespace tally

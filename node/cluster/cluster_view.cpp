@@ -1,5 +1,6 @@
 #include "node/cluster/cluster_view.hpp"
 
+#include <algorithm>
 #include <boost/json.hpp>
 #include <map>
 #include <set>
@@ -74,6 +75,21 @@ json::object group_json(const replication::ReplicaStatus& replica, const HostedA
           {"members", std::move(members)}};
 }
 
+// A follower that hears its leader needs no link to the others.
+bool lacks_majority(const replication::ReplicaStatus& replica, consensus::NodeId self,
+                    const std::vector<cluster::PeerStatus>& peers) {
+  const auto reaches = [&](consensus::NodeId node) {
+    return std::ranges::any_of(peers, [&](const cluster::PeerStatus& peer) { return peer.id == node && peer.reachable; });
+  };
+  std::size_t voters = 0, present = 0;
+  for (const replication::MemberStatus& member : replica.members) {
+    if (member.duty == consensus::Duty::learner) continue;
+    ++voters;
+    if (member.id == self || reaches(member.id)) ++present;
+  }
+  return voters > 0 && present <= voters / 2 && !reaches(replica.leader);
+}
+
 json::array certificates_json(const std::vector<CertificateExpiry>& expiries, const std::string& node) {
   json::array rows;
   for (const CertificateExpiry& expiry : expiries)
@@ -90,13 +106,16 @@ json::object ClusterView::status() const {
   json::array nodes, groups;
   const auto peers = transport.peers();
   for (const ClusterMember& member : book.members()) nodes.push_back(node_json(member, member.id == book.self(), peers));
-  for (const replication::ReplicaStatus& replica : journal.replicas())
+  bool majority_lost = false;
+  for (const replication::ReplicaStatus& replica : journal.replicas()) {
     groups.push_back(group_json(replica, accounts.find(replica.shard).get(), book));
+    majority_lost = majority_lost || lacks_majority(replica, book.self(), peers);
+  }
   json::array expiries = certificates ? certificates_json(certificates->expiries(clocks.now()), book.name()) : json::array();
-  return {{"cluster", book.cluster()},          {"name", book.name()},         {"unfit", fitness.unfit()},
-          {"format", format.written()},         {"knows", format.knows()},     {"certified", book.certified()},
-          {"nodes", std::move(nodes)},          {"groups", std::move(groups)}, {"clock_ahead_ms", clocks.ahead_ms()},
-          {"certificates", std::move(expiries)}};
+  return {{"cluster", book.cluster()},           {"name", book.name()},           {"unfit", fitness.unfit()},
+          {"format", format.written()},          {"knows", format.knows()},       {"certified", book.certified()},
+          {"nodes", std::move(nodes)},           {"groups", std::move(groups)},   {"clock_ahead_ms", clocks.ahead_ms()},
+          {"certificates", std::move(expiries)}, {"majority_lost", majority_lost}};
 }
 
 json::object ClusterView::leaders() const {

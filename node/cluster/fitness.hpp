@@ -1,7 +1,16 @@
 // Whether a node should lead. It should not if its disk is nearly full, its clock is wrong, or it is not ready to trade the
-// account. It then leads only if no other node can. Stateless; any thread may call it.
+// account. It then leads only if no other node can. Any thread may call it.
+//
+// Some faults may follow the account to any node, such as a broker that is down or a program that fails on a bar. Each such
+// cause moves it at most once in ten minutes. All nodes remember a move, so the restart of one does not lift the limit.
 #pragma once
 
+#include <boost/json/fwd.hpp>
+#include <chrono>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
 #include <string>
 
 #include "messages/symbol.hpp"
@@ -27,11 +36,34 @@ class Fitness {
   std::string declines(consensus::NodeId peer, Symbol account = {}) const;  // the same for another node, which is queried
   consensus::NodeId successor(Symbol shard) const;                          // a node that may lead it, or nobody
 
+  static constexpr const char* broker_cause = "broker";
+  static constexpr std::chrono::minutes yield_interval{10};
+  // The successor for a fault that may follow the account, or nobody. An empty cause is not limited.
+  consensus::NodeId successor(Symbol account, const std::string& cause) const;
+  void announce_yield(Symbol account, const std::string& cause) const;
+
+  // The requests of other nodes.
+  boost::json::object respond(const boost::json::object& request) const;
+  void take_yield(const boost::json::object& request, bool is_own = false) const;
+
  private:
+  struct Yield {
+    std::chrono::steady_clock::time_point at{};
+    std::int64_t wall_ns = 0;  // the steady clock stands still while a laptop sleeps
+    bool is_own = false;
+  };
+  std::optional<Yield> recent_yield(Symbol account, const std::string& cause) const;
+  boost::json::object query(consensus::NodeId peer, Symbol account, const std::string& cause) const;
+
   const RocksDbJournal& journal_;
   const PeerClocks& clocks_;
   NodeCalls& calls_;
   const ServiceHooks& service_;
+  struct Yields {
+    std::mutex mutex;
+    std::map<std::pair<Symbol, std::string>, Yield> last;  // by account and cause
+  };
+  std::shared_ptr<Yields> yields_ = std::make_shared<Yields>();  // keeps the class copyable
 };
 
 }  // namespace tally

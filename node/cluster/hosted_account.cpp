@@ -52,7 +52,13 @@ TryAgain no_leader(Symbol shard) {
 HostedAccount::HostedAccount(Symbol account, Surroundings surroundings) : account_(account), here_(std::move(surroundings)) {
   configuration_ = make_configuration();
   configuration_->start_watching();
-  thread_ = std::thread([this] { live(); });
+  here_.leaderships.on_wake(account_, worker_.waker());
+  worker_.start({.name = "hosting",
+                 .account = std::string(account_.text()),
+                 .step = [this] { step(); },
+                 .interval = round,
+                 .silence_limit = 5min,   // a start may replay a long journal
+                 .consequence = "this node may be unable to take over or hand over the account"});
 }
 
 std::shared_ptr<AccountConfiguration> HostedAccount::make_configuration() {
@@ -71,29 +77,33 @@ std::shared_ptr<AccountConfiguration> HostedAccount::make_configuration() {
 
 HostedAccount::~HostedAccount() {
   begin_end();
-  thread_.join();
+  taken_down_.get_future().wait_for(patience_for_the_end);
+  worker_.stop();   // ends the process if the worker hangs
 }
 
 void HostedAccount::begin_end() {
-  ending_ = true;
-  here_.leaderships.wake(account_);
+  if (ending_.exchange(true)) return;
+  worker_.post([this] {
+    const std::shared_ptr<void> at_last(nullptr, [this](void*) { taken_down_.set_value(); });
+    stop_hosting();
+  });
   configuration_->stop_watching();
 }
 
-void HostedAccount::live() {
-  for (;;) {
-    here_.leaderships.wait(account_, round);
-    if (ending_) break;
-    try {
-      hand_over_unfit();
-      follow_leadership();
-      serve_configuration();
-      stand_by();
-    } catch (const std::exception& error) {
-      spdlog::error("{}: {}", account_.text(), error.what());
-    }
+void HostedAccount::step() {
+  if (ending_) return;
+  try {
+    hand_over_unfit();
+    follow_leadership();
+    serve_configuration();
+    stand_by();
+  } catch (const Failure& failure) {
+    spdlog::error("{}: {}", account_.text(), failure.what());
+  } catch (const std::exception&) {
+    // As a task, it counts towards WORKER_FAILING without the back-off that would delay a failover.
+    worker_.post([error = std::current_exception()] { std::rethrow_exception(error); });
   }
-  stop_hosting();
+  if (ending_) stop_hosting();   // after a long step, the destructor has dropped the task that would do it
 }
 
 // ---- hosting ----
@@ -106,13 +116,14 @@ void HostedAccount::follow_leadership() {
   const std::uint64_t term = leading();
   const auto now = steady_clock::now();
   std::uint64_t hosted = 0;
+  const auto handover_timeout = patience_for_a_successor + here_.link_delay();
   bool given_up = false;
   bool nobody_took_it = false;
   {
     std::shared_lock lock(mutex_);
     if (hosting_) hosted = hosting_->term;
     given_up = term != 0 && term == given_up_;
-    nobody_took_it = given_up && now - given_up_at_ > patience_for_a_successor;
+    nobody_took_it = given_up && now - given_up_at_ > handover_timeout;
   }
   if (hosted != 0 && (hosted != term || given_up)) stop_hosting();
   if (hosted != 0 && hosted == term) forget_failures();
@@ -265,7 +276,7 @@ void HostedAccount::stand_by() {
   if (!standby_) standby_ = std::make_shared<Standby>(account_program(), account_, *here_.journal);
   try {
     const Offset committed = here_.journal->committed(account_);
-    while (leading() == 0 && !ending_ && !standby_->follow(committed, standby_piece)) continue;
+    while (leading() == 0 && !ending_ && !standby_->follow(committed, standby_piece)) worker_.beat();
     if (const auto snapshot = standby_->take_snapshot(); !snapshot.empty()) here_.journal->put_snapshots(account_, snapshot);
     if (standby_->followed() >= pointed_ + standby_piece) {
       starting_point(*here_.journal, account_);  // kept in the journal's cache
@@ -363,6 +374,8 @@ void HostedAccount::finish_step_aside(steady_clock::time_point until) {
   const std::uint64_t term = leading();
   if (term == 0) return;
   const bool effects_stopped = wait_given_up(term, until);
+  if (const NodeId ready = steady_clock::now() < until ? here_.successor(account_) : consensus::nobody; ready != consensus::nobody)
+    if (here_.journal->transfer(account_, ready, effects_stopped) == Refusal::none) return;
   const auto replica = here_.journal->replica(account_);
   for (const replication::MemberStatus& member : replica->members) {
     if (member.id == here_.journal->self() || member.duty != consensus::Duty::voter || member.suspect) continue;

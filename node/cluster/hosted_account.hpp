@@ -10,6 +10,7 @@
 
 #include <atomic>
 #include <functional>
+#include <future>
 #include <memory>
 #include <optional>
 #include <shared_mutex>
@@ -21,12 +22,14 @@
 #include "node/control/control_server.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/worker.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 namespace tally {
 
 class AccountConfiguration;
 class AccountNode;
+class Fitness;
 class ServiceHooks;
 class Standby;
 struct Profile;
@@ -54,6 +57,8 @@ class HostedAccount {
     std::function<std::uint16_t()> format;               // that the account's log may be written in
     ControlServer::Operation to_leader{};                // runs a request at the account's leader
     std::shared_ptr<ServiceHooks> service{};
+    const Fitness* fitness = nullptr;                    // limits how often the account is yielded
+    std::function<std::chrono::nanoseconds()> link_delay = [] { return std::chrono::nanoseconds(); };
   };
 
   HostedAccount(Symbol account, Surroundings surroundings);
@@ -85,7 +90,7 @@ class HostedAccount {
  private:
   struct Hosting;
 
-  void live();
+  void step();
   void follow_leadership();
   void start_hosting(std::uint64_t term);
   std::shared_ptr<AccountConfiguration> make_configuration();
@@ -117,12 +122,12 @@ class HostedAccount {
 
   mutable std::shared_mutex mutex_;
   std::condition_variable_any ended_;
-  std::shared_ptr<Hosting> hosting_;                 // built and ended by thread_ alone
+  std::shared_ptr<Hosting> hosting_;                 // built and ended by worker_ alone
   bool building_ = false;                            // or taking down: what is on its way is not known
   std::uint64_t given_up_ = 0;                       // the term that was handed on, or is being: not hosted again
   std::chrono::steady_clock::time_point given_up_at_;
 
-  // thread_'s alone
+  // worker_'s alone
   std::shared_ptr<Standby> standby_;                 // while another node leads
   Offset pointed_ = 0;
   std::uint64_t tried_ = 0;                          // the term of
@@ -136,7 +141,8 @@ class HostedAccount {
   mutable std::mutex failures_mutex_;
   HostingFailures failures_told_;
   std::string parked_;                               // why no node can host it; empty: one may
-  std::thread thread_;
+  std::promise<void> taken_down_;
+  Worker worker_;
 };
 
 }  // namespace tally

@@ -33,10 +33,11 @@ json::object exchange_with(const InvitationToken::Contact& contact, const fs::pa
         return cluster::PeerAccess::granted;
       },
       std::chrono::steady_clock::now() + join_connect_timeout);
+  const std::string listen = options.listen.empty() ? default_node_address(local_host_of(socket)) : options.listen;
   const json::object request{{"secret", secret},
                              {"name", options.name.empty() ? default_node_name() : options.name},
                              {"rename", options.name.empty()},
-                             {"address", options.listen.empty() ? default_node_address(local_host_of(socket)) : options.listen},
+                             {"address", options.announce.empty() ? listen : options.announce},
                              {"witness", options.witness}};
   const auto deadline = std::chrono::steady_clock::now() + join_response_timeout;
   tls.write_line(json::serialize(request), deadline);
@@ -67,6 +68,13 @@ json::object redeem_invitation(const InvitationToken& token, const fs::path& ide
       failures);
 }
 
+JoinedCluster joined_cluster(const ClusterSettings& settings, const json::object& response) {
+  JoinedCluster joined{settings, response.at("brokers").as_array()};
+  if (const json::value* texts = response.if_contains("notifiers"))
+    joined.notifiers = json::value_to<std::vector<std::string>>(*texts);
+  return joined;
+}
+
 // The secret is not sent, so the directory of another cluster's node cannot use up the invitation.
 JoinedCluster repeat_join(const DataDirectory& data, const ClusterSettings& settings, InvitationToken token) {
   const std::string taken = data.path.string() + " is already part of a cluster. Join with an empty data directory";
@@ -77,7 +85,7 @@ JoinedCluster repeat_join(const DataDirectory& data, const ClusterSettings& sett
   if (token.contacts.empty()) throw Refused(taken);
   token.secret.clear();
   const fs::path identity = node_certificates(data, settings) / cluster::node_file;
-  return {settings, redeem_invitation(token, identity, {settings.name, settings.listen}).at("brokers").as_array()};
+  return joined_cluster(settings, redeem_invitation(token, identity, {settings.name, announced_address(settings)}));
 }
 
 }  // namespace
@@ -105,6 +113,8 @@ JoinedCluster join_by_invitation(const DataDirectory& data, const InvitationToke
   if (!own) throw Failure("the cluster has not listed this node yet. Run this command again");
   settings.name = own->name;
   settings.listen = own->address;
+  if (options.listen.empty()) use_default_address(settings, own->address);
+  if (!options.announce.empty()) use_announced_address(settings, options.listen, options.announce);
   fs::create_directories(data.certificates());
   fs::create_directories(data.journal());
   write_file_atomically(data.journal() / "NODE", read_file(staged.journal() / "NODE"));
@@ -113,7 +123,7 @@ JoinedCluster join_by_invitation(const DataDirectory& data, const InvitationToke
   write_private_file_atomically(members_file(data), text_at(response, "members"));
   write_cluster_settings(data, settings);
   fs::remove_all(staged.path);
-  return {settings, response.at("brokers").as_array()};
+  return joined_cluster(settings, response);
 }
 
 }  // namespace tally

@@ -13,11 +13,13 @@ struct JoinOptions {
   std::string name{};    // empty: the host name, made unique
   std::string listen{};  // empty: the address from which this machine reaches the cluster
   bool witness = false;
+  std::string announce{};  // empty: as `listen`
 };
 
 struct JoinedCluster {
   ClusterSettings settings{};
   boost::json::array brokers{};  // as broker_files() returns them
+  std::vector<std::string> notifiers{};
 };
 
 // Makes `data` the directory of a member. It can be repeated after a failure or a success. Throws Failure and CertificateError.

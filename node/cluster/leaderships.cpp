@@ -8,6 +8,7 @@ void Leaderships::set(Symbol shard, std::uint64_t term) {
   place.term = term;
   place.woken = true;
   place.changed.notify_all();
+  if (place.call) place.call();
 }
 
 std::uint64_t Leaderships::term(Symbol shard) const {
@@ -21,6 +22,12 @@ void Leaderships::wake(Symbol shard) {
   Place& place = places_[shard];
   place.woken = true;
   place.changed.notify_all();
+  if (place.call) place.call();
+}
+
+void Leaderships::on_wake(Symbol shard, std::function<void()> call) {
+  std::lock_guard lock(mutex_);
+  places_[shard].call = std::move(call);
 }
 
 void Leaderships::wait(Symbol shard, std::chrono::milliseconds longest) {

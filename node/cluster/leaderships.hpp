@@ -4,6 +4,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <mutex>
 
@@ -18,6 +19,7 @@ class Leaderships {
   std::uint64_t term(Symbol shard) const;
 
   void wake(Symbol shard);
+  void on_wake(Symbol shard, std::function<void()> call);  // also for set(); the call must not block
   // Returns when the shard was set or woken since the last wait, or after `longest`.
   void wait(Symbol shard, std::chrono::milliseconds longest);
 
@@ -26,6 +28,7 @@ class Leaderships {
     std::uint64_t term = 0;
     bool woken = false;
     std::condition_variable changed;
+    std::function<void()> call;
   };
 
   mutable std::mutex mutex_;

@@ -1,16 +1,16 @@
 #include "node/cluster/node_calls.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <boost/json.hpp>
 
-#include "node/config/cluster_settings.hpp"
 #include "node/core/failure.hpp"
+#include "persistence/frame_compression.hpp"
 
 namespace tally {
 namespace {
 
 namespace json = boost::json;
+
+constexpr std::size_t compressed_answer_bytes_min = 16 << 10;
 
 json::object unknown(const std::string& why) { return failure_json(OutcomeUnknown(why)); }
 
@@ -20,38 +20,58 @@ NodeCalls::NodeCalls(replication::Transport& transport, Answer answer) : transpo
   for (std::size_t i = 0; i < threads; ++i) workers_.emplace_back([this] { work(); });
 }
 
-json::object NodeCalls::ask(NodeId to, const json::object& request, std::chrono::milliseconds patience) {
+std::shared_ptr<NodeCalls::Question> NodeCalls::send_question(NodeId to, const json::object& request) {
   const auto question = std::make_shared<Question>();
   question->to = to;
   std::unique_lock lock(mutex_);
   if (stopping_ || questions_.size() >= asked_max)
     throw Refused("too many requests to other nodes are pending. Try again in a moment");
-  const std::uint64_t number = ++asked_;
+  const std::uint64_t number = question->number = ++asked_;
   questions_[number] = question;
   lock.unlock();
   try {
-    send(to, {{"ask", number}, {"body", request}});
+    send(to, {{"ask", number}, {"body", request}, {"zstd", true}});
   } catch (...) {
     lock.lock();
     questions_.erase(number);
     throw;
   }
-  lock.lock();
-  const bool answered = question->changed.wait_for(lock, patience, [&] { return question->done; });
-  questions_.erase(number);
-  if (!answered) question->answer = unknown("the request to the other node timed out");
-  throw_if_failed(question->answer);
-  return question->answer;
+  return question;
 }
 
-void NodeCalls::tell_all(const json::object& words) {
+json::object NodeCalls::await_answer(Question& question, std::chrono::steady_clock::time_point until) {
+  std::unique_lock lock(mutex_);
+  const bool answered = question.changed.wait_until(lock, until, [&] { return question.done; });
+  questions_.erase(question.number);
+  return answered ? std::move(question.answer) : unknown("the request to the other node timed out");
+}
+
+json::object NodeCalls::ask(NodeId to, const json::object& request, std::chrono::milliseconds patience) {
+  const auto question = send_question(to, request);
+  json::object answer = await_answer(*question, std::chrono::steady_clock::now() + patience + link_delay());
+  throw_if_failed(answer);
+  return answer;
+}
+
+std::map<replication::NodeId, json::object> NodeCalls::ask_all(const json::object& request) {
+  std::map<NodeId, json::object> answers;
+  std::vector<std::shared_ptr<Question>> pending;
   for (const NodeId other : reachable()) {
     try {
-      ask(other, words);
+      pending.push_back(send_question(other, request));
     } catch (const Failure& failed) {
-      spdlog::debug("cannot notify {}: {}", id_text(other), failed.what());
+      answers[other] = failure_json(failed);
     }
   }
+  const auto until = std::chrono::steady_clock::now() + patience_among_nodes + link_delay();
+  for (const auto& question : pending) answers[question->to] = await_answer(*question, until);
+  return answers;
+}
+
+std::chrono::nanoseconds NodeCalls::link_delay() const {
+  std::chrono::nanoseconds slowest{};
+  for (const auto& [peer, round_trip] : transport_.round_trips()) slowest = std::max(slowest, std::chrono::nanoseconds(round_trip));
+  return 3 * std::min<std::chrono::nanoseconds>(slowest, std::chrono::seconds(2));
 }
 
 std::set<replication::NodeId> NodeCalls::reachable() const {
@@ -68,8 +88,11 @@ void NodeCalls::received(NodeId from, const replication::Frame& frame) {
   json::object call;
   std::uint64_t number = 0;
   const char* kind = nullptr;
+  bool decompresses = false;
   try {
-    call = json::parse({reinterpret_cast<const char*>(frame.data()), frame.size()}).as_object();
+    const replication::Frame plain = replication::decompressed(frame);
+    call = json::parse({reinterpret_cast<const char*>(plain.data()), plain.size()}).as_object();
+    decompresses = call.contains("zstd");
     kind = call.contains("ask") ? "ask" : "answer";
     number = call.at(kind).to_number<std::uint64_t>();
     call = std::move(call.at("body").as_object());
@@ -79,7 +102,7 @@ void NodeCalls::received(NodeId from, const replication::Frame& frame) {
   std::lock_guard lock(mutex_);
   if (std::string_view(kind) == "ask") {
     if (stopping_ || waiting_.size() >= waiting_max) return;
-    waiting_.push_back({from, number, std::move(call)});
+    waiting_.push_back({from, number, std::move(call), decompresses});
     wake_.notify_one();
     return;
   }
@@ -137,7 +160,7 @@ void NodeCalls::work() {
       answer = failure_json(error);
     }
     try {
-      send(next.from, {{"answer", next.number}, {"body", std::move(answer)}});
+      send(next.from, {{"answer", next.number}, {"body", std::move(answer)}}, next.decompresses);
     } catch (const std::exception& error) {
       send(next.from, {{"answer", next.number}, {"body", failure_json(error)}});
     }
@@ -145,13 +168,16 @@ void NodeCalls::work() {
   }
 }
 
-void NodeCalls::send(NodeId to, const json::object& call) {
+void NodeCalls::send(NodeId to, const json::object& call, bool may_compress) {
   const std::string text = json::serialize(call);
   if (text.size() > bytes_max)
     throw Failure("a message of " + std::to_string(text.size() >> 20) + " MiB is too large to send between nodes. "
                   "Run the command on the leader");
   const auto* bytes = reinterpret_cast<const std::byte*>(text.data());
-  transport_.send(to, replication::Lane::calls, {bytes, bytes + text.size()});
+  replication::Frame frame(bytes, bytes + text.size());
+  if (may_compress && frame.size() >= compressed_answer_bytes_min)
+    if (auto packed = replication::compressed(frame)) frame = *std::move(packed);
+  transport_.send(to, replication::Lane::calls, std::move(frame));
 }
 
 }  // namespace tally

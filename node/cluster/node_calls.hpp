@@ -36,11 +36,15 @@ class NodeCalls {
   NodeCalls(replication::Transport& transport, Answer answer);
   ~NodeCalls() { stop(); }
 
-  // Throws Failure: what the other node said, or UNKNOWN.
+  // Throws Failure: what the other node said, or UNKNOWN. Every timeout is extended by link_delay().
   boost::json::object ask(NodeId to, const boost::json::object& request,
                           std::chrono::milliseconds patience = patience_among_nodes);
-  // Everybody who can be reached, one after the other. Who does not answer has not heard it.
-  void tell_all(const boost::json::object& words);
+  // Asks every reachable node at once. Returns each response or failure, for throw_if_failed().
+  std::map<NodeId, boost::json::object> ask_all(const boost::json::object& request);
+  // Everybody who can be reached. Who does not answer has not heard it.
+  void tell_all(const boost::json::object& words) { ask_all(words); }
+  // The time that the slowest link adds to a request, which the other node may have to commit.
+  std::chrono::nanoseconds link_delay() const;
 
   std::set<NodeId> reachable() const;
   bool reaches(NodeId peer) const;
@@ -55,6 +59,7 @@ class NodeCalls {
  private:
   struct Question {
     NodeId to = 0;
+    std::uint64_t number = 0;
     std::condition_variable changed;
     bool done = false;
     boost::json::object answer;
@@ -63,10 +68,13 @@ class NodeCalls {
     NodeId from;
     std::uint64_t number;
     boost::json::object request;
+    bool decompresses = false;
   };
 
+  std::shared_ptr<Question> send_question(NodeId to, const boost::json::object& request);
+  boost::json::object await_answer(Question& question, std::chrono::steady_clock::time_point until);
   void work();
-  void send(NodeId to, const boost::json::object& call);
+  void send(NodeId to, const boost::json::object& call, bool may_compress = false);
 
   replication::Transport& transport_;
   Answer answer_;

@@ -37,6 +37,19 @@ std::string default_route_interface() {
   return "";
 }
 
+// Each with its name and one address.
+std::vector<std::pair<std::string, std::string>> connected_interfaces(int family) {
+  ifaddrs* first = nullptr;
+  if (getifaddrs(&first) != 0) throw Failure("cannot list this machine's addresses. Pass one with --listen");
+  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, freeifaddrs);
+  const socklen_t size = family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
+  std::vector<std::pair<std::string, std::string>> interfaces;
+  for (const ifaddrs* at = first; at; at = at->ifa_next)
+    if (at->ifa_addr && at->ifa_addr->sa_family == family && (at->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK)) == IFF_RUNNING)
+      interfaces.emplace_back(at->ifa_name, numeric_host_of(at->ifa_addr, size));
+  return interfaces;
+}
+
 // Empty if the address is free.
 std::string listen_failure(const std::string& address) {
   try {
@@ -49,25 +62,42 @@ std::string listen_failure(const std::string& address) {
 
 }  // namespace
 
-std::string default_node_name() {
+std::string machine_host_name() {
   std::array<char, 256> buffer{};
-  const std::string host = gethostname(buffer.data(), buffer.size() - 1) == 0 ? buffer.data() : "";
+  return gethostname(buffer.data(), buffer.size() - 1) == 0 ? buffer.data() : "";
+}
+
+std::string default_node_name() {
+  const std::string host = machine_host_name();
   const std::string name = host.substr(0, std::min<std::size_t>(host.find('.'), 32));
   return name.empty() ? "node" : name;
 }
 
+std::set<std::string> network_hosts() {
+  std::set<std::string> hosts;
+  for (const int family : {AF_INET, AF_INET6})
+    for (const auto& [interface, host] : connected_interfaces(family))
+      if (!host.starts_with("fe80:")) hosts.insert(host);
+  return hosts;
+}
+
+std::string local_host_towards(const cluster::Address& peer) {
+  addrinfo hints{}, *first = nullptr;
+  hints.ai_socktype = SOCK_DGRAM;
+  if (getaddrinfo(peer.host.c_str(), std::to_string(peer.port).c_str(), &hints, &first) != 0) return "";
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(first, freeaddrinfo);
+  const cluster::Socket probe(::socket(first->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  if (::connect(probe.fd(), first->ai_addr, first->ai_addrlen) != 0) return "";
+  const std::string host = local_host_of(probe);
+  return cluster::is_loopback({host, 0}) ? "" : host;
+}
+
 std::string default_node_host() {
-  ifaddrs* first = nullptr;
-  if (getifaddrs(&first) != 0) throw Failure("cannot list this machine's addresses. Pass one with --listen");
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, freeifaddrs);
   const std::string preferred = default_route_interface();
-  std::string host;
-  for (const ifaddrs* at = first; at; at = at->ifa_next) {
-    if (!at->ifa_addr || at->ifa_addr->sa_family != AF_INET || (at->ifa_flags & (IFF_RUNNING | IFF_LOOPBACK)) != IFF_RUNNING)
-      continue;
-    if (host.empty() || at->ifa_name == preferred) host = numeric_host_of(at->ifa_addr, sizeof(sockaddr_in));
-  }
-  return host.empty() ? "127.0.0.1" : host;
+  std::string chosen;
+  for (const auto& [interface, host] : connected_interfaces(AF_INET))
+    if (chosen.empty() || interface == preferred) chosen = host;
+  return chosen.empty() ? "127.0.0.1" : chosen;
 }
 
 std::string local_host_of(const cluster::Socket& socket) {
@@ -77,11 +107,15 @@ std::string local_host_of(const cluster::Socket& socket) {
   return numeric_host_of(reinterpret_cast<const sockaddr*>(&address), size);
 }
 
+std::string wildcard_host_like(const std::string& host) { return host.find(':') == std::string::npos ? "0.0.0.0" : "::"; }
+
 std::string default_node_address(const std::string& host) {
-  for (int attempt = cluster::is_loopback({host, 0}) ? 1 : 0; attempt < node_port_attempts; ++attempt) {
+  const bool loopback = cluster::is_loopback({host, 0});
+  const std::string bound = loopback ? host : wildcard_host_like(host);
+  for (int attempt = loopback ? 1 : 0; attempt < node_port_attempts; ++attempt) {
     const std::uint64_t step = attempt == 0 ? 0 : 1 + replication::fresh_number() % spare_node_ports;
-    std::string address = host + ':' + std::to_string(default_node_port + step);
-    if (listen_failure(address).empty()) return address;
+    const std::string port = ':' + std::to_string(default_node_port + step);
+    if (listen_failure(bound + port).empty()) return host + port;
   }
   throw Failure("cannot find a free port on " + host + ". Pass an address with --listen");
 }

@@ -13,10 +13,9 @@
 namespace tally {
 namespace {
 
-boost::json::object peer_version(consensus::NodeId peer, NodeCalls& calls) {
-  boost::json::object version;
+boost::json::object peer_version(boost::json::object version) {
   try {
-    version = calls.ask(peer, {{"op", "format"}});
+    throw_if_failed(version);
   } catch (const BadRequest&) {  // the first release does not know this call
     version["knows"] = AccountDirectory::format_unsaid;
   } catch (const Failure&) {
@@ -36,7 +35,7 @@ boost::json::object own_version(std::uint16_t knows) {
 
 void add_node_versions(boost::json::object& status, std::uint16_t knows, NodeCalls& calls) {
   std::map<std::string, boost::json::object> peers;
-  for (const consensus::NodeId peer : calls.reachable()) peers[id_text(peer)] = peer_version(peer, calls);
+  for (const auto& [peer, response] : calls.ask_all({{"op", "format"}})) peers[id_text(peer)] = peer_version(response);
   for (boost::json::value& node : status.at("nodes").as_array()) {
     boost::json::object& row = node.as_object();
     boost::json::object version = row.at("self").as_bool() ? own_version(knows) : peers[text_at(row, "id")];

@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/host/live/time_authority.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/core/failure.hpp"
@@ -22,16 +23,49 @@ std::int64_t steady_ns() { return steady_clock::now().time_since_epoch().count()
 }  // namespace
 
 // What the way takes is what is not known of the other's clock.
-void PeerClocks::ask(consensus::NodeId peer) {
+std::optional<PeerTime> PeerClocks::ask(consensus::NodeId peer) {
   try {
     const std::int64_t began = steady_ns();
     const Time sent = clock_();
-    const auto said = static_cast<std::int64_t>(number_at(calls_.ask(peer, {{"op", "clock"}}), "at"));
+    const std::int64_t requested_ns = boot_clock_ns();
+    const boost::json::object reply = calls_.ask(peer, {{"op", "clock"}});
+    const auto said = static_cast<std::int64_t>(number_at(reply, "at"));
     const std::int64_t half = (steady_ns() - began) / 2;
     watch_.heard(id_text(peer), said - (sent.ns + half), half, began);
+    const auto time = reply.contains("checked") ? static_cast<std::int64_t>(number_at(reply, "checked")) : said;
+    return PeerTime{time - boot_clock_ns(), time - requested_ns, reply.contains("from_broker")};
   } catch (const Failure& failed) {
     spdlog::debug("cannot read the clock of {}: {}", id_text(peer), failed.what());
+    return std::nullopt;
   }
+}
+
+// During its own check, a node votes with its system clock, so that a jump of all nodes is confirmed.
+boost::json::object PeerClocks::response() const {
+  boost::json::object reply{{"at", clock_().ns}};
+  const ClockStatus status = clock_status();
+  if (is_verified(status.verdict)) reply["checked"] = wall_clock().ns;
+  if (status.source == ClockSource::broker) reply["from_broker"] = true;
+  return reply;
+}
+
+void PeerClocks::set_members(std::size_t members) {
+  members_ = members;
+  if (members < 2)
+    reference_.reset();
+  else if (!reference_)
+    reference_.emplace(ClockSource::peers);
+}
+
+void PeerClocks::check() {
+  checked_ns_ = boot_clock_ns();
+  std::vector<PeerTime> times;
+  for (const consensus::NodeId peer : calls_.reachable())
+    if (const auto time = ask(peer)) times.push_back(*time);
+  const std::int64_t boot = boot_clock_ns();
+  if (const auto time = agreed_time(times, members_, {system_time().ns - boot, wall_clock().ns - boot}))
+    reference_->take(
+        {Time{boot + time->earliest}, checked_ns_, 0, time->from_broker ? ClockSource::peer_broker : ClockSource::peers});
 }
 
 std::optional<ClockReported> PeerClocks::look() {
@@ -41,8 +75,11 @@ std::optional<ClockReported> PeerClocks::look() {
   const std::set<consensus::NodeId> others = calls_.reachable();
   const auto next = others.upper_bound(asked_);
   asked_ = others.empty() ? consensus::nobody : next == others.end() ? *others.begin() : *next;
-  if (asked_ != consensus::nobody) ask(asked_);
-  auto changed = watch_.look(now.time_since_epoch().count(), clock_());
+  if (reference_ && reference_->is_due(checked_ns_))
+    check();
+  else if (asked_ != consensus::nobody)
+    ask(asked_);
+  auto changed = watch_.look(now.time_since_epoch().count(), this->now());
   ahead_ms_ = watch_.ahead_ns() / 1'000'000;
   apart_ = watch_.state() == ClockState::apart;
   return changed;

@@ -21,34 +21,24 @@ constexpr auto user_call_timeout = std::chrono::seconds(3);
 }  // namespace
 
 void UserReplication::start() {
-  thread_ = std::jthread([this](const std::stop_token& stopping) { run(stopping); });
+  worker_.start({.name = "user-replication",
+                 .step = [this] { step(); },
+                 .interval = user_round,
+                 .consequence = "changes to users do not reach the other nodes"});
 }
 
-void UserReplication::stop() { thread_ = {}; }
+void UserReplication::stop() { worker_.stop(); }
 
 void UserReplication::peer_connected() {
-  const std::scoped_lock lock(wake_mutex_);
   connected_ = true;
-  wake_.notify_one();
+  worker_.wake();
 }
 
-void UserReplication::run(const std::stop_token& stopping) {
-  std::chrono::steady_clock::time_point next_probe;
-  std::string reported;
-  while (!stopping.stop_requested()) {
-    std::unique_lock lock(wake_mutex_);
-    wake_.wait_for(lock, stopping, user_round, [this] { return connected_; });
-    const auto now = std::chrono::steady_clock::now();
-    const bool probe = std::exchange(connected_, false) || now >= next_probe;
-    lock.unlock();
-    if (probe) next_probe = now + user_probe_interval;
-    try {
-      if (!stopping.stop_requested()) send_to_all(probe);
-      reported.clear();
-    } catch (const std::exception& error) {
-      if (std::exchange(reported, error.what()) != error.what()) spdlog::error("cannot replicate users: {}", error.what());
-    }
-  }
+void UserReplication::step() {
+  const auto now = std::chrono::steady_clock::now();
+  const bool probe = connected_.exchange(false) || now >= next_probe_;
+  if (probe) next_probe_ = now + user_probe_interval;
+  send_to_all(probe);
 }
 
 boost::json::object UserReplication::sync() { return {{"pending", boost::json::value_from(send_to_all(false))}}; }

@@ -5,12 +5,12 @@
 #pragma once
 
 #include <boost/json/object.hpp>
+#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <map>
 #include <mutex>
-#include <thread>
 
+#include "node/core/worker.hpp"
 #include "node/users/user_log.hpp"
 #include "persistence/consensus/types.hpp"
 
@@ -43,17 +43,16 @@ class UserReplication {
 
   std::vector<std::string> send_to_all(bool probe);
   void send_to(consensus::NodeId peer, const UserLogContents& log, bool probe);
-  void run(const std::stop_token& stopping);
+  void step();
 
   UserLog log_;
   const AddressBook& book_;
   NodeCalls& calls_;
   std::mutex sending_;  // guards progress_
   std::map<consensus::NodeId, Progress> progress_;
-  std::mutex wake_mutex_;
-  std::condition_variable_any wake_;
-  bool connected_ = false;  // a peer has, since the last round
-  std::jthread thread_;
+  std::atomic<bool> connected_{false};  // a peer has, since the last round
+  std::chrono::steady_clock::time_point next_probe_;
+  Worker worker_;
 };
 
 }  // namespace tally

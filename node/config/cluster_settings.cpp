@@ -30,7 +30,8 @@ json::array book_json(const std::vector<ClusterMember>& book) {
                                 {"duty", text_of(member.duty)},
                                 {"gone", member.gone},
                                 {"version", member.version},
-                                {"spreads", member.spreads}});
+                                {"spreads", member.spreads},
+                                {"host_name", member.host_name}});
   return rows;
 }
 
@@ -43,6 +44,7 @@ std::vector<ClusterMember> book_from(const json::array& rows) {
     const json::value* spreads = row.if_contains("spreads");   // missing in directories of old
     book.push_back({*id, member_text(row, "name"), member_text(row, "address"), duty_of(member_text(row, "duty")),
                     row.at("gone").as_bool(), row.at("version").to_number<std::uint64_t>(), !spreads || spreads->as_bool()});
+    if (row.contains("host_name")) book.back().host_name = member_text(row, "host_name");
   }
   return book;
 }
@@ -127,6 +129,8 @@ std::optional<ClusterSettings> read_cluster_settings(const DataDirectory& data) 
       for (const auto& [name, address] : reach->as_object()) settings.reach[name] = std::string(address.as_string());
     if (const json::value* knows = row.if_contains("knows")) settings.knows = knows->to_number<std::uint16_t>();
     if (const json::value* converted = row.if_contains("converted")) settings.converted = converted->as_bool();
+    if (const json::value* any = row.if_contains("any_interface")) settings.any_interface = any->as_bool();
+    if (row.contains("announce")) settings.announce = member_text(row, "announce");
     return settings;
   } catch (const Failure& failed) {
     throw Failure(file.string() + ": " + failed.what());
@@ -149,6 +153,8 @@ void write_cluster_settings(const DataDirectory& data, const ClusterSettings& se
   }
   if (settings.knows < newest_format) row["knows"] = settings.knows;
   if (settings.converted) row["converted"] = true;
+  if (settings.any_interface) row["any_interface"] = true;
+  if (!settings.announce.empty()) row["announce"] = settings.announce;
   write_file_atomically(cluster_file(data), json::serialize(row) + "\n");
 }
 

@@ -21,6 +21,7 @@ struct ClusterMember {
   bool gone = false;                 // it left, and is not taken back
   std::uint64_t version = 0;         // of this row; the newest is believed
   bool spreads = true;               // accounts come to it and leave it by themselves
+  std::string host_name{};           // if its address may change: looked up while it is unreachable
 };
 
 struct ClusterSettings {
@@ -36,6 +37,8 @@ struct ClusterSettings {
                                              // (forwarded ports, a drill's proxies)
   std::uint16_t knows = newest_format;       // the newest format that this node says it knows: less, to rehearse an upgrade
   bool converted = false;                    // from a running single node, whose start command must keep working
+  bool any_interface = false;                // no --listen was given: `listen` has the port, and the last address that it announced
+  std::string announce{};                    // HOST:PORT that the others dial; empty: derived from `listen`
 
   const ClusterMember* find(consensus::NodeId id) const;
   const ClusterMember* find(const std::string& name_or_id) const;

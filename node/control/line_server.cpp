@@ -24,7 +24,7 @@ LineServer::~LineServer() {
 void LineServer::accept_all() {
   while (!stopping_) {
     pollfd ready{listener_.fd(), POLLIN, 0};
-    if (::poll(&ready, 1, 1'000) <= 0) continue;
+    if (::poll(&ready, 1, -1) <= 0) continue;   // the shutdown of the listener ends the wait
     const int fd = ::accept4(listener_.fd(), nullptr, nullptr, SOCK_CLOEXEC);
     if (fd < 0) {
       if (!stopping_) std::this_thread::sleep_for(std::chrono::milliseconds(10));  // out of descriptors: it stays ready

@@ -17,14 +17,21 @@ struct CauseCheck {
 
 constexpr CauseCheck cause_checks[] = {
     {"ACCOUNT_CATCHING_UP"},
+    {"ADAPTER_OUTDATED"},
+    {"ADDRESS_MISSING", CauseMatch::same_subject},
+    {"ALERTS_UNDELIVERED", CauseMatch::same_subject},
     {"APPROVAL_NEEDED", CauseMatch::any_subject, {"APPROVAL_PENDING", "USER_APPROVAL_PENDING"}},
     {"BARS_STUCK", CauseMatch::any_subject, {"PRODUCT_STUCK"}},
     {"BROKER_DISCONNECTED"},
     {"CANCEL_WITHOUT_EFFECT", CauseMatch::same_subject},
     {"CASH_MISSING"},
+    {"CLOCK_APART", CauseMatch::same_subject},
+    {"CLOCK_UNVERIFIED", CauseMatch::same_subject},
+    {"CLOCK_WRONG", CauseMatch::same_subject},
     {"CONFIRMATION_NEEDED"},
     {"DAILY_LOSS_EXCEEDED", CauseMatch::any_subject, {"TRADING_HALTED"}},
     {"DAILY_LOSS_PAUSE"},
+    {"DISK_LOW", CauseMatch::same_subject},
     {"DRAWDOWN_EXCEEDED", CauseMatch::any_subject, {"TRADING_HALTED"}},
     {"DRY_RUN"},
     {"ENTITY_STOPPED", CauseMatch::any_subject, {"ACTOR_STOPPED"}},
@@ -47,12 +54,17 @@ constexpr CauseCheck cause_checks[] = {
     {"KEY_REFUSED", CauseMatch::any_subject, {"BROKER_DISCONNECTED"}},
     {"LEVERAGE_EXCEEDED"},
     {"LIMIT_MISSING"},
+    {"LINK_DOWN", CauseMatch::same_subject},
+    {"LINK_SLOW", CauseMatch::same_subject},
     {"LIVE_REVOKED", CauseMatch::any_subject, {"DRY_RUN"}},
     {"MARGIN_LOW"},
     {"NEGATIVE_EQUITY", CauseMatch::same_subject},
     {"NODE_LOST", CauseMatch::same_subject},
     {"NODE_NOT_READY"},
+    {"NO_FAILOVER", CauseMatch::same_subject},
     {"NO_LEADER"},
+    {"NO_LEASE", CauseMatch::same_subject},
+    {"NO_NETWORK", CauseMatch::same_subject},
     {"ORDER_FORGOTTEN", CauseMatch::any_subject, {"ORDER_IN_DOUBT", "PRODUCT_STUCK"}},
     {"ORDER_IN_DOUBT", CauseMatch::same_subject},
     {"ORDER_UNANSWERED", CauseMatch::any_subject, {"ORDER_IN_DOUBT"}},
@@ -74,12 +86,15 @@ constexpr CauseCheck cause_checks[] = {
     {"STRATEGY_PAUSED", CauseMatch::same_subject},
     {"STRATEGY_STALLED", CauseMatch::same_subject},
     {"SUBSCRIPTION_IDLE", CauseMatch::same_subject},
+    {"SWITCH_FAILING", CauseMatch::same_subject},
     {"TRADING_HALTED"},
     {"VENUE_REFUSED", CauseMatch::any_subject, {"BROKER_DISCONNECTED"}},
     {"VENUE_UNREACHABLE"},
     {"WARM_UP_FAILED", CauseMatch::any_subject, {"STRATEGY_WARMING_UP"}, true},
     {"WITHDRAWAL_COLLECTED", CauseMatch::any_subject, {"MONEY_TO_SEND"}},
     {"WITHDRAWAL_WAITING", CauseMatch::same_subject},
+    {"WORKER_FAILING"},
+    {"WORKER_SILENT"},
 };
 
 const CauseCheck* cause_check_of(std::string_view rule) {
@@ -149,6 +164,8 @@ std::vector<HealthProblem> tasks_of(const NodeHealth& health, const AccountHealt
   for (HealthProblem& task : tasks)
     if (task.is_alert && has_cause_ended(health, account, task.code, task.subject, task.since))
       task.text.insert(0, "The cause has ended. ");
+  for (const HealthProblem& task : health.tasks)
+    if (task.subject == account.account) tasks.push_back(task);
   return tasks;
 }
 

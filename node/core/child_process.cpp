@@ -47,7 +47,7 @@ ChildProcess::ChildProcess(const std::vector<std::string>& command, const ChildO
     sigemptyset(&none);
     ::sigprocmask(SIG_SETMASK, &none, nullptr);
     if (redirects && !redirect_standard_streams(out, error)) return child_setup_failed;
-    if (options.close_other_files) ::syscall(SYS_close_range, 3U, ~0U, 0U);
+    if (options.close_other_files) ::syscall(SYS_close_range, options.last_inherited_file + 1, ~0U, 0U);
     ::execve(arguments[0], arguments.data(), options.environment ? environment.data() : environ);
     return child_exec_failed;
   });

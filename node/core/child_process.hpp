@@ -23,10 +23,11 @@ struct ChildOptions {
   bool truncate = false;                                  // empty these files first
   int death_signal = SIGKILL;                             // sent to the child when the starting thread ends
   bool own_process_group = false;                         // the whole group is killed when the child ends
-  bool close_other_files = false;                         // inherit no file descriptor above 2
+  bool close_other_files = false;                         // inherit no file descriptor above last_inherited_file
   std::optional<std::vector<std::string>> environment{};  // NAME=VALUE; inherited if unset
   // Runs first in the child, and may call only async-signal-safe functions. If it returns false, the child exits with code 126.
   std::function<bool()> prepare{};
+  unsigned last_inherited_file = 2;
 };
 
 class ChildProcess {

@@ -144,7 +144,7 @@ struct ProcessHealth {
   std::string node{};
   std::string account{};
   std::string name{};
-  std::string state{};  // running, restarting, waiting or standby
+  std::string state{};  // running, silent, restarting, waiting or standby
   std::string detail{};
   std::int64_t pid = 0;
   std::uint64_t restarts = 0;

@@ -1,6 +1,8 @@
 #include "node/core/market_view.hpp"
 
 #include "actors/epoch.hpp"
+#include "actors/host/live/process_clock.hpp"
+#include "market/boundary/possible.hpp"
 #include "market/market_data/book_hash.hpp"
 
 namespace tally {
@@ -15,6 +17,13 @@ constexpr std::size_t closures_kept = 16;
 template <class... Types>
 bool is_any_of(const Message& message) {
   return (std::holds_alternative<Types>(message) || ...);
+}
+
+// A price that a wrong clock has stamped must not keep the later ones out.
+bool is_superseded(Time at, Time known) {
+  if (at >= known) return false;
+  const Time now = latest_possible_time();
+  return !boundary::is_future(known, now) || boundary::is_future(at, now);
 }
 
 }  // namespace
@@ -40,7 +49,7 @@ void MarketView::expect_fees() {
 void MarketView::set(const MarkCaptured& mark) {
   std::lock_guard lock(mutex_);
   Seen& seen = seen_[mark.product];
-  if (seen.mark && mark.at < seen.mark->at) return;
+  if (seen.mark && is_superseded(mark.at, seen.mark->at)) return;
   if (seen.mark && day_of(seen.mark->at) < day_of(mark.at)) seen.of_day_before = seen.mark;
   if (seen.mark && seen.mark->at < mark.at) seen.previous = std::move(seen.mark);
   seen.mark = mark;
@@ -50,7 +59,7 @@ void MarketView::set(const MarkCaptured& mark) {
 void MarketView::set(const MidPriceCaptured& top) {
   std::lock_guard lock(mutex_);
   auto& known = seen_[top.product].top;
-  if (!known || known->at <= top.at) known = top;
+  if (!known || !is_superseded(top.at, known->at)) known = top;
 }
 
 void MarketView::show(const BarObserved& bar, Price half_spread, const std::string& source) {
@@ -66,7 +75,7 @@ void MarketView::show(const BarObserved& bar, Price half_spread, const std::stri
   top.at = bar.closed_at;
   std::lock_guard lock(mutex_);
   Seen& seen = seen_[bar.product];
-  if (!seen.top || seen.top->at <= top.at) seen.top = std::move(top);
+  if (!seen.top || !is_superseded(top.at, seen.top->at)) seen.top = std::move(top);
   if (newest_of(seen.last_bar.closed_at, bar.closed_at) == bar.closed_at)
     seen.last_bar = {bar.closed_at, bar.closed_at - bar.opened_at};
 }

@@ -89,7 +89,10 @@ struct PipedProcess::Streams {
 };
 
 PipedProcess::PipedProcess(std::vector<std::string> command, PipedOptions options)
-    : output_bytes_max_(options.output_bytes_max), streams_(std::make_unique<Streams>()) {
+    : output_bytes_max_(options.output_bytes_max),
+      stop_(options.stop),
+      beat_(options.beat),
+      streams_(std::make_unique<Streams>()) {
   const std::filesystem::path executable = find_executable(command.at(0), options.directory);
   if (executable.empty())
     throw std::runtime_error("cannot find the program '" + command[0] + "'. Install it, or give its full path");
@@ -127,9 +130,16 @@ bool PipedProcess::write(std::string_view input, std::chrono::milliseconds timeo
   return true;
 }
 
+void PipedProcess::await_output(const Wakeup& wakeup, std::chrono::milliseconds timeout) const {
+  constexpr std::chrono::milliseconds exit_poll{10};  // a child that has closed its output is about to end
+  auto& [in, out, errors] = *streams_;
+  wakeup.wait(out.ours() < 0 ? exit_poll : timeout, {out.ours(), errors.ours()});
+}
+
 PipeResponse PipedProcess::pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit) {
   constexpr int poll_ms = 20;  // the exit of a child whose own children keep its pipes open wakes no poll
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  constexpr std::chrono::milliseconds timeout_after_stop{200};
+  const auto began = std::chrono::steady_clock::now();
   auto& [in, out, errors] = *streams_;
   PipeResponse response;
   const auto with = [&](PipeOutcome outcome) {
@@ -146,7 +156,9 @@ PipeResponse PipedProcess::pump(std::string_view input, std::chrono::millisecond
     if (response.output.size() > output_bytes_max_ || response.errors.size() > error_bytes_max) return with(PipeOutcome::flooded);
     if (!until_exit && response.output.find('\n', seen) != std::string::npos) return with(PipeOutcome::done);
     if (!running) return with(until_exit && child_->ended() == "exit 0" ? PipeOutcome::done : PipeOutcome::ended);
-    if (std::chrono::steady_clock::now() >= deadline) return with(PipeOutcome::timed_out);
+    if (stop_.stop_requested()) timeout = std::min(timeout, timeout_after_stop);
+    if (std::chrono::steady_clock::now() >= began + timeout) return with(PipeOutcome::timed_out);
+    if (beat_) beat_();
     std::array<pollfd, 3> watched{
         {{input.empty() ? -1 : in.ours(), POLLOUT, 0}, {out.ours(), POLLIN, 0}, {errors.ours(), POLLIN, 0}}};
     ::poll(watched.data(), watched.size(), poll_ms);

@@ -7,9 +7,11 @@
 
 #include <chrono>
 #include <memory>
+#include <stop_token>
 #include <string_view>
 
 #include "node/core/child_process.hpp"
+#include "node/core/wakeup.hpp"
 
 namespace tally {
 
@@ -21,6 +23,8 @@ struct PipedOptions {
   std::optional<std::vector<std::string>> environment{};  // NAME=VALUE; inherited if unset
   std::size_t output_bytes_max = std::size_t{1} << 20;    // per call
   int death_signal = 0;                                   // as in ChildOptions
+  std::stop_token stop{};                                 // makes a call that is still waiting after a moment time out
+  std::function<void()> beat{};                           // called while a call waits
 };
 
 enum class PipeOutcome : std::uint8_t { done, ended, timed_out, flooded };
@@ -47,6 +51,8 @@ class PipedProcess {
   PipeResponse finish(std::string_view input, std::chrono::milliseconds timeout);
   // Only writes, and may run while another thread is in a request() without input. Returns false if not all was written.
   bool write(std::string_view input, std::chrono::milliseconds timeout);
+  // Sleeps until there may be output, `wakeup` is notified, or the timeout has passed.
+  void await_output(const Wakeup& wakeup, std::chrono::milliseconds timeout) const;
 
   // "exit 1" or "signal 9", once a call has seen the child end.
   const std::string& ended() const { return child_->ended(); }
@@ -56,6 +62,8 @@ class PipedProcess {
   PipeResponse pump(std::string_view input, std::chrono::milliseconds timeout, bool until_exit);
 
   std::size_t output_bytes_max_;
+  std::stop_token stop_;
+  std::function<void()> beat_;
   std::unique_ptr<Streams> streams_;
   std::unique_ptr<ChildProcess> child_;
 };

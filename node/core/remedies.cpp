@@ -37,7 +37,7 @@ constexpr ProblemRemedy problem_remedies[] = {
     {"ACTOR_STOPPED", "Find them with `tally tree`, and run `tally entity resume ENTITY`."},
     {"ORDER_IN_DOUBT",
      "If this lasts, make sure at the broker that it cannot fill, and run `tally broker resolve {} --by NAME --reason 'not open "
-     "at the broker'`."},
+     "at the broker'`. If you run a separate broker process, stop it first, and pass its --config and --data."},
     {"PRODUCT_STUCK", exit_by_hand},
     {"EXIT_OVERDUE", exit_by_hand},
     {"ENTRY_DELAYED", "The node keeps trying. `tally order list` shows the broker's response."},
@@ -67,7 +67,7 @@ std::string remedy_shell_word(const std::string& word) {
 }
 
 std::string completed_command(std::string command, const RemedyOptions& options) {
-  if (command.ends_with("--help")) return command;
+  if (command.ends_with("--help") || command.starts_with("tally broker install")) return command;
   constexpr std::string_view anonymous = "--by NAME";
   if (const std::size_t at = command.find(anonymous); at != std::string::npos && !options.by.empty())
     command.replace(at, anonymous.size(), "--by " + remedy_shell_word(options.by));
@@ -81,7 +81,7 @@ std::string completed_command(std::string command, const RemedyOptions& options)
   return command;
 }
 
-// The start and the length of each command, without its backticks.
+// The start and the length of each command, without its backticks. The last one comes first, so each can be replaced.
 std::vector<std::pair<std::size_t, std::size_t>> quoted_commands(std::string_view text) {
   std::vector<std::pair<std::size_t, std::size_t>> found;
   for (std::size_t at = text.find(quoted_command_start); at != std::string_view::npos;) {
@@ -90,15 +90,30 @@ std::vector<std::pair<std::size_t, std::size_t>> quoted_commands(std::string_vie
     found.emplace_back(at + 1, end - at - 1);
     at = text.find(quoted_command_start, end + 1);
   }
+  std::ranges::reverse(found);
   return found;
 }
+
+// `rest` follows the command.
+bool runs_at_subject(std::string_view rest) { return rest.starts_with("` on that ") || rest.starts_with("` there"); }
 
 }  // namespace
 
 std::string with_options(std::string text, const RemedyOptions& options) {
-  auto commands = quoted_commands(text);
-  std::ranges::reverse(commands);
-  for (const auto& [at, length] : commands) text.replace(at, length, completed_command(text.substr(at, length), options));
+  RemedyOptions elsewhere = options;
+  elsewhere.data.clear();
+  for (const auto& [at, length] : quoted_commands(text)) {
+    const std::string_view rest = std::string_view(text).substr(at + length);
+    const bool is_remote = runs_at_subject(rest) || rest.starts_with("` on the leader") || rest.starts_with("` on node ");
+    text.replace(at, length, completed_command(text.substr(at, length), is_remote ? elsewhere : options));
+  }
+  return text;
+}
+
+std::string with_own_directory(std::string text, const std::string& data) {
+  for (const auto& [at, length] : quoted_commands(text))
+    if (runs_at_subject(std::string_view(text).substr(at + length)))
+      text.replace(at, length, completed_command(text.substr(at, length), {data}));
   return text;
 }
 
@@ -109,7 +124,7 @@ std::vector<std::string> remedy_commands(std::string_view remedy) {
     const auto has = [&](std::string_view word) { return command.find(word) != std::string_view::npos; };
     if (command.ends_with("--help") || has(" INVESTOR ") || has(" SUBSCRIPTION ") || has(" PRICE ")) continue;
     if (std::ranges::any_of(decisive_commands, [&](std::string_view start) { return command.starts_with(start); }))
-      commands.emplace_back(command);
+      commands.emplace(commands.begin(), command);
   }
   return commands;
 }

@@ -18,8 +18,11 @@ struct RemedyOptions {
   bool can_confirm = true;  // otherwise a command that would ask for confirmation gets --yes
 };
 
-// Adds the options to each `tally ...` in the text.
+// Adds the options to each `tally ...` in the text. A command that is followed by a place, such as "on that machine", does not
+// get the reader's data directory.
 std::string with_options(std::string text, const RemedyOptions& options);
+// For a node that reports its own problem: adds its data directory to the commands that have to run there.
+std::string with_own_directory(std::string text, const std::string& data);
 
 // The commands of a remedy that end its problem, as alternatives. Those that only show something are left out, and so are those
 // that need a step or a fact from outside.

@@ -31,7 +31,9 @@ using Turn = caf::atom_constant<caf::atom("turn")>;
 constexpr SupervisionPolicy policy;
 constexpr std::chrono::seconds injected_silence_limit{1};
 constexpr std::chrono::milliseconds fault_read_interval{100};
-constexpr int stop_seconds_max = 15, silent_stop_seconds_max = 3;
+constexpr std::uint32_t relapses_max = 5;
+constexpr int computing_allowance = 20;  // times the silence limit, so that a long replay causes no endless restarts
+constexpr int computing_stop_seconds_max = 45, stop_seconds_max = 15, silent_stop_seconds_max = 3;
 
 class Supervisor;
 
@@ -64,7 +66,10 @@ struct Worker::Body {
   bool is_silent() const {
     return silence >= (hangs_on_purpose ? worker_runtime::injected_silence_limit : options.silence_limit);
   }
-  bool is_failing() const { return std::max(step_failures, task_failures) >= worker_runtime::policy.attempts_max; }
+  bool is_failing() const {
+    return std::max(step_failures, task_failures) >= worker_runtime::policy.attempts_max ||
+           relapses >= worker_runtime::relapses_max;
+  }
   bool step_is_due() const { return woken && !backs_off; }
   std::string title() const { return options.account.empty() ? options.name : options.name + " of " + options.account; }
 
@@ -97,6 +102,7 @@ struct Worker::Body {
   // Steps and tasks alternate, so that neither starves the other.
   void take_turn() {
     worker_runtime::Lock lock(worker_runtime::registry().mutex);
+    ::pthread_getcpuclockid(::pthread_self(), &cpu_clock);
     running = true;
     if (!stop.stop_requested() && !tasks.empty()) run_task(lock);
     if (!stop.stop_requested() && step_is_due()) run_step(lock);
@@ -123,6 +129,7 @@ struct Worker::Body {
     ++steps_ended;
     backs_off = !succeeded;
     if (backs_off) {
+      if (step_failures == 0 && fault != WorkerFault::crash) ++relapses;
       const auto pause =
           std::min(worker_runtime::policy.backoff_ms << std::min(step_failures++, 16U), worker_runtime::policy.backoff_ms_max);
       clear_timer();
@@ -169,10 +176,19 @@ struct Worker::Body {
     }
   }
 
+  // A thread that only polls uses far less than 2 % of a core.
+  void count_silence(Clock::duration elapsed) {
+    timespec spec{};
+    ::clock_gettime(cpu_clock, &spec);
+    const Clock::duration used = std::chrono::seconds(spec.tv_sec) + std::chrono::nanoseconds(spec.tv_nsec);
+    computes = used - std::exchange(cpu_used, used) > elapsed / 50;
+    silence += computes ? elapsed / worker_runtime::computing_allowance : elapsed;
+  }
+
   void supervise(Clock::time_point now, Time wall, Clock::duration elapsed) {
-    if (std::exchange(beats_seen, beats) == beats && running) silence += elapsed;
+    if (std::exchange(beats_seen, beats) == beats && running) count_silence(elapsed);
     if (!running) silence = {};
-    if (now - failed_at > std::chrono::milliseconds(worker_runtime::policy.window_ms)) task_failures = 0;
+    if (now - failed_at > std::chrono::milliseconds(worker_runtime::policy.window_ms)) task_failures = relapses = 0;
     if (now < due && wall < wall_due) return;
     clear_timer();
     backs_off = false;
@@ -215,7 +231,11 @@ struct Worker::Body {
 
   std::uint64_t beats = 0, beats_seen = 0;
   Clock::duration silence{};
+  clockid_t cpu_clock{};
+  Clock::duration cpu_used{};
+  bool computes = false;
   std::uint32_t step_failures = 0, task_failures = 0;  // in a row
+  std::uint32_t relapses = 0;                          // a step that drops each request that throws never fails twice in a row
   std::uint64_t restarts = 0;
   std::string last_failure;
   Clock::time_point failed_at;
@@ -322,11 +342,11 @@ void await_end(Worker::Body& body, Lock& lock) {
   std::uint64_t beats = body.beats;
   for (int seconds = 0; !body.changed.wait_for(lock, std::chrono::seconds(1), [&] { return !body.running; });) {
     seconds = std::exchange(beats, body.beats) == body.beats ? seconds + 1 : 0;
-    if (seconds < (body.is_silent() ? silent_stop_seconds_max : stop_seconds_max)) continue;
+    if (seconds < (body.is_silent() ? silent_stop_seconds_max : body.computes ? computing_stop_seconds_max : stop_seconds_max))
+      continue;
     seconds = 0;
-    const auto escalate = registry().escalate;
     lock.unlock();
-    if (escalate) escalate(body.title());
+    escalate_hung_worker(body.title());
     lock.lock();
   }
 }
@@ -443,6 +463,13 @@ void wake_workers(std::string_view name) {
   const worker_runtime::Lock lock(worker_runtime::registry().mutex);
   for (Worker::Body* body : worker_runtime::registry().started)
     if (body->options.name == name) body->wake();
+}
+
+void escalate_hung_worker(const std::string& name) {
+  worker_runtime::Lock lock(worker_runtime::registry().mutex);
+  const auto escalate = worker_runtime::registry().escalate;
+  lock.unlock();
+  if (escalate) escalate(name);
 }
 
 void on_unstoppable_worker(std::function<void(const std::string& name)> escalate) {

@@ -18,5 +18,6 @@ void wake_workers(std::string_view name);
 
 // Worker::stop() calls `escalate` if its worker stays silent, and then goes on waiting.
 void on_unstoppable_worker(std::function<void(const std::string& name)> escalate);
+void escalate_hung_worker(const std::string& name);  // calls it now
 
 }  // namespace tally

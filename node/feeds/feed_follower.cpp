@@ -3,7 +3,9 @@
 #include <spdlog/spdlog.h>
 
 #include <chrono>
+#include <thread>
 
+#include "actors/host/live/shifted_clock.hpp"
 #include "messages/stored.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
@@ -15,6 +17,8 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t look_every_ms = 10;        // at the tape's live end
+constexpr std::int64_t quiet_look_ms = 500;       // while writes are reported, and no step waits
+constexpr int records_per_step = 4'096;
 constexpr std::int64_t tape_poll_ms = 1'000;     // for a tape that cannot be read
 constexpr std::int64_t offer_again_ms = 50;       // a bar that the node's inlet refused
 constexpr std::int64_t final_within_ns = 5 * ns_per_s;
@@ -29,16 +33,18 @@ FeedFollower::FeedFollower(AccountNode& node, FeedSetting setting)
       outlet_(node, setting_.feed),
       bars_(setting_) {
   status_.setting = setting_;
-  thread_ = std::thread([this] { run(); });
+  worker_.start({.name = "feed/" + setting_.feed,
+                 .account = std::string(node.account().text()),
+                 .step = [this] { run(); },
+                 .silence_limit = std::chrono::minutes(2),
+                 .consequence = "the feed's prices do not arrive",
+                 .critical = true});
 }
 
 FeedFollower::~FeedFollower() {
-  {
-    std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  thread_.join();
+  worker_.request_stop();
+  tape_changed_.notify();
+  worker_.stop();
 }
 
 FeedStatus FeedFollower::status() const {
@@ -47,8 +53,9 @@ FeedStatus FeedFollower::status() const {
 }
 
 bool FeedFollower::pause(std::int64_t ms) {
-  std::unique_lock lock(mutex_);
-  return wake_.wait_for(lock, std::chrono::milliseconds(ms), [this] { return stopping_; });
+  worker_.beat();
+  std::this_thread::sleep_for(std::chrono::milliseconds(ms));
+  return worker_.stopping();
 }
 
 void FeedFollower::set_state(FeedState state, std::string trouble) {
@@ -60,17 +67,18 @@ void FeedFollower::set_state(FeedState state, std::string trouble) {
   status_.trouble = std::move(trouble);
 }
 
+// A tape that cannot be read is a state of the feed, because its recorder may not have started yet.
 void FeedFollower::run() {
-  do {
-    try {
-      start_over();
-      follow();
-      return;
-    } catch (const std::exception& error) {
-      set_backlog(false);
-      set_state(FeedState::waiting, error.what());
-    }
-  } while (!pause(tape_poll_ms));
+  try {
+    if (!reader_) start_over();
+    follow();
+    worker_.wake();
+  } catch (const std::exception& error) {
+    reader_.reset();
+    set_backlog(false);
+    set_state(FeedState::waiting, error.what());
+    worker_.wake_after(std::chrono::milliseconds(tape_poll_ms));
+  }
 }
 
 // What was read and not shown is read again; what the venue has it is asked for once.
@@ -90,15 +98,16 @@ void FeedFollower::start_over() {
   bars_.counters() = counted;
   for (const auto& [product, closed_at] : shown_) bars_.knows(product, closed_at);
   steps_.emplace(setting_, shown_);
+  reader_ = std::make_unique<TapeReader>(setting_.tape);
+  is_watched_ = tape_changed_.watch(setting_.tape);
+  begin_at(*reader_);
+  set_state(FeedState::reading);
 }
 
-// Returns when it is told to stop.
+// Reads a batch of records. At the tape's end, it waits a moment for the next one.
 void FeedFollower::follow() {
-  TapeReader reader(setting_.tape);
-  begin_at(reader);
-  set_state(FeedState::reading);
-  for (;;) {
-    if (pause(0)) return;
+  TapeReader& reader = *reader_;
+  for (int records = 0; records < records_per_step && !worker_.stopping(); ++records) {
     bool there = false;
     try {
       there = reader.next();
@@ -114,7 +123,13 @@ void FeedFollower::follow() {
     }
     set_state(FeedState::live);
     idle();
-    if (pause(look_every_ms)) return;
+    const bool is_quiet = is_watched_ && !clock_is_shifted() && records == 0 &&
+                          (setting_.products.size() == 1 || wall_clock() - active_at_ > bars::StepAssembler::grace_ns);
+    // A built bar closes on the clock, so one of the waits must end exactly then.
+    const std::int64_t phase_ms = (wall_clock().ns / ns_per_ms - setting_.lateness_ms) % quiet_look_ms;
+    if (is_quiet) tape_changed_.wait(std::chrono::milliseconds(quiet_look_ms - phase_ms));
+    else pause(look_every_ms);
+    return;
   }
 }
 

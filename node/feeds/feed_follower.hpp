@@ -9,11 +9,11 @@
 // behind the last bar that was taken. It never touches the recorder: a tape that nobody writes is a silent feed, and no more.
 #pragma once
 
-#include <condition_variable>
 #include <memory>
 #include <mutex>
-#include <thread>
 
+#include "node/core/wakeup.hpp"
+#include "node/core/worker.hpp"
 #include "node/feeds/feed_bars.hpp"
 #include "node/feeds/feed_outlet.hpp"
 #include "node/feeds/feed_quotes.hpp"
@@ -91,12 +91,13 @@ class FeedFollower {
   Offset begin_ = 0;                     // where a feed begins that showed nothing yet; 0: at the first record, or not known yet
   Offset shown_at_ = 0;                  // the last record whose bar the node took; 0: none
   std::map<ProductId, Time> shown_;      // the newest close that the node has
+  std::unique_ptr<TapeReader> reader_;   // null: it starts over
+  Wakeup tape_changed_;
+  bool is_watched_ = false;              // the system reports writes to the tape
 
   mutable std::mutex mutex_;     // over what follows
-  std::condition_variable wake_;
-  bool stopping_ = false;
   FeedStatus status_;
-  std::thread thread_;           // last: everything else is there when it starts
+  Worker worker_;                // last: everything else is there when it starts
 };
 
 using FeedFollowers = std::vector<std::unique_ptr<FeedFollower>>;

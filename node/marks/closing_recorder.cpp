@@ -1,11 +1,8 @@
 #include "node/marks/closing_recorder.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <future>
 #include <utility>
 
-#include "actors/host/live/shifted_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "node/storage/closing_marks.hpp"
 #include "node/venue/tape_search.hpp"
@@ -23,70 +20,66 @@ constexpr std::int64_t fine_history_ns_max = 10 * ns_per_day;
 
 void ClosingRecorder::start(Time sealed_until, const std::set<Time>& awaited) {
   for (const Time day_end : awaited) await(day_end);
-  thread_ = std::thread([this, sealed_until] { run(sealed_until); });
+  started_ = true;
+  worker_.start({.name = "closing-marks",
+                 .account = std::string(ports_.account().text()),
+                 .step = [this, sealed_until] { step(sealed_until); },
+                 .interval = std::chrono::seconds(10),
+                 .consequence = "closing prices are not recorded, and daily fees wait"});
 }
 
 void ClosingRecorder::stop() {
-  {
-    const std::lock_guard lock(mutex_);
-    stopping_ = true;
-  }
-  wake_.notify_all();
-  if (!thread_.joinable()) return;
-  ports_.tape->stop();
-  thread_.join();
+  worker_.request_stop();
+  if (std::exchange(started_, false)) ports_.tape->stop();
+  worker_.stop();
   download_.reset();
 }
 
 void ClosingRecorder::await(Time day_end) {
   const std::lock_guard lock(mutex_);
   awaited_.insert(day_end);
-  ++passes_requested_;
-  wake_.notify_all();
+  worker_.wake();
 }
 
 void ClosingRecorder::set_reconciling(bool reconciling) {
-  const std::lock_guard lock(mutex_);
   reconciling_ = reconciling;
-  ++passes_requested_;
-  wake_.notify_all();
+  worker_.wake();
 }
 
 void ClosingRecorder::flush(std::chrono::milliseconds timeout) {
-  std::unique_lock lock(mutex_);
-  if (awaited_.empty()) return;
-  const std::uint64_t pass = ++passes_requested_;
-  wake_.notify_all();
-  wake_.wait_for(lock, timeout, [&] { return stopping_ || passes_done_ >= pass; });
+  if (const std::lock_guard lock(mutex_); awaited_.empty()) return;
+  worker_.flush(timeout);
 }
 
-void ClosingRecorder::run(Time sealed_until) {
-  std::string logged;
-  std::unique_lock lock(mutex_);
-  while (!stopping_) {
-    const std::uint64_t pass = passes_requested_;
-    lock.unlock();
-    try {
-      if (!closes_) load(sealed_until);
-      if (ports_.can_record(ClosingMarksRecorded{})) record_due_days();
-    } catch (const std::exception& error) {
-      if (std::exchange(logged, error.what()) != error.what()) spdlog::warn("cannot record the closing marks: {}", logged);
-    }
-    lock.lock();
-    passes_done_ = pass;
-    wake_.notify_all();
-    wait_on_clock(wake_, lock, std::chrono::milliseconds(download_ ? 50 : 1'000),
-                  [&] { return stopping_ || passes_requested_ > pass; });
+void ClosingRecorder::step(Time sealed_until) {
+  if (const Time now = ports_.now(); last_pass_ - now > ns_per_s) {  // the clock was set back
+    start_over();
+    last_pass_ = now;
+    const std::lock_guard lock(mutex_);
+    awaited_.erase(awaited_.upper_bound(now), awaited_.end());
   }
+  if (!ports_.can_record(ClosingMarksRecorded{})) return worker_.wake_after(std::chrono::seconds(1));
+  if (!closes_) load(sealed_until);
+  record_due_days();
+  const std::int64_t until_due = next_day_end() - ports_.now();
+  worker_.wake_after(std::chrono::nanoseconds(download_ ? 50 * ns_per_ms : until_due > 0 ? until_due : ns_per_s));
+}
+
+void ClosingRecorder::start_over() {
+  closes_.reset();
+  next_ = 0;
+  first_bars_.clear();
+  download_.reset();
+  downloaded_ = false;
+  waited_ns_ = waited_live_ns_ = 0;
 }
 
 void ClosingRecorder::load(Time sealed_until) {
   const std::string& zone = ports_.profile.account.time_zone;
-  const Time created = ports_.journal.read(ports_.account(), 1, 1).at(0)->recorded_at;
+  const Time created = std::min(ports_.journal.read(ports_.account(), 1, 1).at(0)->recorded_at, ports_.now());
   DailyCloses closes(Zone(zone.empty() ? "UTC" : zone), std::max(created, sealed_until), ports_.profile.products);
-  for_each_closing(ports_.journal, ports_.account(), 0, [&](const ClosingMarksRecorded& recorded) {
-    if (!boundary::is_future(recorded.day_end, ports_.now())) closes.take(recorded);
-  });
+  for_each_closing_in_force(ports_.journal, ports_.account(), ports_.now(),
+                            [&](const ClosingMarksRecorded& recorded) { closes.take(recorded); });
   closes_ = std::move(closes);
 }
 
@@ -128,7 +121,7 @@ bool ClosingRecorder::read_bars() {
   if (!end || !ports_.connected()) return false;
   try {
     if (next_ == 0) next_ = tape_offset_at(tape, closes_->recorded_through() + -ns_per_day, *end);
-    while (next_ <= *end && !stopping_) {
+    while (next_ <= *end && !worker_.stopping()) {
       const BarTape::Piece piece = tape.read(next_);
       if (tape.generation() != generation_ || piece.through < next_) return false;
       for (const EntryPtr& entry : piece.entries)
@@ -139,6 +132,7 @@ bool ClosingRecorder::read_bars() {
           closes_->take(*bar);
         }
       next_ = piece.through + 1;
+      worker_.beat();
     }
   } catch (const TapeUnavailable&) {
     return false;  // the status reports an unreachable venue
@@ -190,13 +184,14 @@ bool ClosingRecorder::record(Time day_end) {
     std::future<bool> committed = outcome->get_future();
     ports_.record(close, [outcome](bool accepted) { outcome->set_value(accepted); });
     while (committed.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready)
-      if (stopping_) return false;
+      if (worker_.stopping()) return false;
     if (!committed.get()) return false;
     lock.lock();
     awaited_.erase(day_end);
   }
   closes_->take(close);
-  return !stopping_;
+  worker_.beat();
+  return !worker_.stopping();
 }
 
 }  // namespace tally

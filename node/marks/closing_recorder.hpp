@@ -1,12 +1,10 @@
-// Records each day's closing marks in the account's journal, on a thread of its own.
+// Records each day's closing marks in the account's journal, in a worker.
 //
 // It continues after the last recorded day, or else after the last sealed period. Bars come from the venue's tape, and from the
 // broker's history if the tape begins too late. A day waits a bounded time for its last bars and for a running reconciliation.
 #pragma once
 
-#include <condition_variable>
-#include <thread>
-
+#include "node/core/worker.hpp"
 #include "node/marks/daily_closes.hpp"
 #include "node/marks/mark_ports.hpp"
 #include "node/venue/history_download.hpp"
@@ -30,7 +28,8 @@ class ClosingRecorder {
   void flush(std::chrono::milliseconds timeout);
 
  private:
-  void run(Time sealed_until);
+  void step(Time sealed_until);
+  void start_over();
   void load(Time sealed_until);
   void record_due_days();
   Time next_day_end();
@@ -40,16 +39,13 @@ class ClosingRecorder {
   bool record(Time day_end);
 
   const MarkPorts& ports_;
+  bool started_ = false;
   std::atomic<bool> reconciling_{true};
-  std::atomic<bool> stopping_{false};
 
-  std::mutex mutex_;  // of the members below, up to `wake_`
+  std::mutex mutex_;  // guards awaited_
   std::set<Time> awaited_;
-  std::uint64_t passes_requested_ = 0;
-  std::uint64_t passes_done_ = 0;
-  std::condition_variable wake_;
 
-  // These belong to the thread.
+  // These belong to the worker.
   std::optional<DailyCloses> closes_;
   std::uint64_t generation_ = 0;  // of the tape
   Offset next_ = 0;               // on the tape; 0: not located yet
@@ -59,7 +55,7 @@ class ClosingRecorder {
   Time last_pass_{};
   std::int64_t waited_ns_ = 0;       // since a day became due, without the time in which the machine slept
   std::int64_t waited_live_ns_ = 0;  // the part of it in which the bars had caught up
-  std::thread thread_;
+  Worker worker_;
 };
 
 }  // namespace tally

@@ -3,6 +3,7 @@
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/entry_obstacles.hpp"
 #include "actors/investor/investor.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/fact_booking.hpp"
@@ -138,7 +139,7 @@ void LiveMarks::take_event(const Message& event) {
     return;
   }
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == price_unconfirmed_code)
-    return ports_.record(RequestReconciliation{fresh_key(), "price jump"}, nullptr);
+    return ports_.record(RequestReconciliation{fresh_key(), price_jump_cause}, nullptr);
   const ProductId traded = product_traded_in(event);
   const auto* slot = std::get_if<SlotUpdated>(&event);
   const auto* assigned = std::get_if<SlotAssigned>(&event);
@@ -224,7 +225,7 @@ void LiveMarks::prepare_valuation(bool wait) {
   }
   {
     const std::lock_guard lock(mutex_);
-    if (ports_.now() - polled_at_ < valuation_poll_ns) return;
+    if (std::abs(ports_.now() - polled_at_) < valuation_poll_ns) return;
     polled_at_ = ports_.now();
   }
   quotes_.refresh(held_products(), PriceNeed::display);

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "actors/host/live/shifted_clock.hpp"
 #include "actors/treasury/books.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/marks/broker_prices.hpp"
@@ -31,17 +30,24 @@ QuoteFetcher::QuoteFetcher(const MarkPorts& ports) : ports_(ports), queries_(por
 }
 
 void QuoteFetcher::start() {
-  if (ports_.venue_is_remote()) thread_ = std::thread([this] { run(); });
+  if (!ports_.venue_is_remote()) return;
+  worker_.start({.name = "quotes",
+                 .account = std::string(ports_.account().text()),
+                 .step = [this] { step(); },
+                 .interval = std::chrono::seconds(10),
+                 .silence_limit = std::chrono::minutes(2),  // a query may wait for a frozen adapter
+                 .consequence = "market hours and the prices of products without recent bars are not updated",
+                 .critical = true});
 }
 
 void QuoteFetcher::stop() {
+  worker_.request_stop();
   {
     const std::lock_guard lock(mutex_);
-    stopping_ = true;
+    idle_.notify_all();
   }
-  wake_.notify_all();
   queries_.stop();
-  if (thread_.joinable()) thread_.join();
+  worker_.stop();
 }
 
 void QuoteFetcher::set_mark_age_max(std::int64_t ms) {
@@ -51,7 +57,7 @@ void QuoteFetcher::set_mark_age_max(std::int64_t ms) {
 void QuoteFetcher::expire_hours() {
   const std::lock_guard lock(mutex_);
   hours_due_ = {};
-  wake_.notify_all();
+  worker_.wake();
 }
 
 MarketClosure QuoteFetcher::last_closure(ProductId product) const {
@@ -100,6 +106,7 @@ bool QuoteFetcher::hours_are_due() const { return ports_.now() >= hours_due_; }
 void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed need, std::chrono::milliseconds timeout) {
   if (!supported_ || !ports_.connected()) return;
   std::unique_lock lock(mutex_);
+  follow_clock();
   const std::int64_t pause_ns = need == PriceNeed::watch ? watch_pause_ns : quote_pause_ns;
   for (const ProductId product : products) {
     enqueue({product, need}, need == PriceNeed::now || need == PriceNeed::cap ? 0 : pause_ns);
@@ -107,44 +114,50 @@ void QuoteFetcher::refresh(const std::vector<ProductId>& products, PriceNeed nee
       for (const ProductId rate : {defined->second->rate_product, defined->second->conversion_pair})
         enqueue({rate, is_read_only(need) ? need : PriceNeed::entry}, pause_ns);
   }
-  wake_.notify_all();
-  if (timeout.count() == 0) return;
-  // Counted from the start of the present work, so that a slow broker delays a burst of signals only once.
-  wake_.wait_until(lock, busy_since_.value_or(std::chrono::steady_clock::now()) + timeout, [this] {
-    return stopping_ || ports_.now() < paused_until_ || (!busy_since_ && queue_.empty() && !hours_are_due());
-  });
+  if (hours_are_due() || !queue_.empty()) worker_.wake();
+  if (has_work() && !busy_since_) busy_since_ = std::chrono::steady_clock::now();
+  if (timeout.count() == 0 || !busy_since_) return;
+  // Counted from the start of the present work, so that a slow broker or a hung worker delays a burst of signals only once.
+  idle_.wait_until(lock, *busy_since_ + timeout,
+                   [this] { return worker_.stopping() || ports_.now() < paused_until_ || !busy_since_; });
 }
 
-void QuoteFetcher::run() {
+// If the clock was set back, the pauses would last until its old time.
+void QuoteFetcher::follow_clock() {
+  if (const Time now = ports_.now(); std::exchange(clock_seen_, now) - now <= ns_per_s) return;
+  hours_due_ = paused_until_ = {};
+  attempts_.clear();
+  worker_.post([this] { refused_intervals_.clear(); });
+}
+
+bool QuoteFetcher::has_work() const {
+  return ports_.connected() && ports_.now() >= paused_until_ && (hours_are_due() || !queue_.empty());
+}
+
+// Serves one request.
+void QuoteFetcher::step() {
   std::unique_lock lock(mutex_);
-  const auto has_work = [this] {
-    return ports_.connected() && ports_.now() >= paused_until_ && (hours_are_due() || !queue_.empty());
-  };
-  while (!stopping_) {
-    if (!has_work()) {
-      busy_since_.reset();
-      wake_.notify_all();
-      wait_on_clock(wake_, lock, std::chrono::seconds(1), [&] { return stopping_ || has_work(); });
-      continue;
-    }
-    if (!busy_since_) busy_since_ = std::chrono::steady_clock::now();
-    std::optional<Request> request;
-    if (hours_are_due()) {
-      hours_due_ = ports_.now() + hours_valid_ns;
-    } else {
-      request = queue_.front();
-      queue_.pop_front();
-    }
+  follow_clock();
+  if (!has_work()) {
+    busy_since_.reset();
+    idle_.notify_all();
+    const std::int64_t until_due = std::max(paused_until_, queue_.empty() ? hours_due_ : Time{}) - ports_.now();
+    return worker_.wake_after(std::chrono::nanoseconds(until_due > 0 ? until_due : ns_per_s));
+  }
+  worker_.wake();
+  if (!busy_since_) busy_since_ = std::chrono::steady_clock::now();
+  if (hours_are_due()) {
+    hours_due_ = ports_.now() + hours_valid_ns;
     lock.unlock();
-    try {
-      if (!request)
-        fetch_hours();
-      else if (is_stale(request->product, request->need))
-        fetch_price(*request);
-    } catch (const std::exception& error) {
-      if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
-    }
-    lock.lock();
+    return fetch_hours();
+  }
+  const Request request = queue_.front();
+  queue_.pop_front();
+  lock.unlock();
+  try {
+    if (is_stale(request.product, request.need)) fetch_price(request);
+  } catch (const std::exception& error) {  // one product's absurd quote must not delay the others
+    if (std::exchange(logged_, error.what()) != error.what()) spdlog::warn("cannot use the broker's prices: {}", logged_);
   }
 }
 
@@ -163,11 +176,11 @@ void QuoteFetcher::fetch_hours() {
     else
       complete = false;  // the broker's clock is behind
   }
+  const std::lock_guard lock(mutex_);
   if (ports_.now() < paused_until_) hours_failures_ = 0;  // the broker has set the pause itself
   const std::int64_t pause =
       std::max(ns_per_s << hours_failures_, std::min(reply.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms);
   hours_failures_ = complete ? 0 : std::min(hours_failures_ + 1, hours_backoff_steps);
-  const std::lock_guard lock(mutex_);
   hours_due_ = std::min({hours_due_, due, complete ? due : ports_.now() + pause});
 }
 
@@ -207,7 +220,7 @@ std::optional<Time> QuoteFetcher::infer_last_close(ProductId product) {
   const Time now = ports_.now();
   const Time announced = announced_closes_[product] <= now ? announced_closes_[product] : Time{};
   if (now - announced < valuation_age_ns_max) return announced;
-  if (now < paused_until_) return std::nullopt;  // only this thread writes it
+  if (const std::lock_guard lock(mutex_); now < paused_until_) return std::nullopt;
   const std::optional<Time> newest = fetch_price({product, PriceNeed::valuation});
   if (!newest) return std::nullopt;
   const Time close = std::max(announced, *newest);
@@ -223,7 +236,7 @@ void QuoteFetcher::take_reconciliation() {
   const std::lock_guard lock(mutex_);
   for (auto& [product, jump] : jumps_)
     if (!std::exchange(jump.reconciled, true)) enqueue(jump.request, 0);
-  wake_.notify_all();
+  worker_.wake();
 }
 
 // A group's sale is booked during the catch-up too, and its purchase cannot wait for the end of it.
@@ -247,6 +260,7 @@ HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
   auto &own = refused_intervals_[query.product], &common = refused_intervals_[ProductId{}];
   if (now < std::max(own[query.interval], common[query.interval])) return {};
   HistoryReply reply = queries_.history(query);
+  worker_.beat();
   if (reply.status == QueryStatus::unsupported) own[query.interval] = now + hours_valid_ns;
   if (reply.status == QueryStatus::ok)  // so the earlier refusals were not due to the product
     for (const auto& [interval, until] : own) common[interval] = std::max(common[interval], until);
@@ -255,6 +269,7 @@ HistoryReply QuoteFetcher::fetch_history(const BarQuery& query) {
 
 QuoteReply QuoteFetcher::fetch_quote(ProductId product) {
   QuoteReply quote = queries_.quote(product);
+  worker_.beat();
   entry_quotes_.take(product, quote, ports_.now());
   const std::lock_guard lock(mutex_);
   paused_until_ = ports_.now() + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;

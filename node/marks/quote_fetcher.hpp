@@ -1,4 +1,4 @@
-// Fetches market hours and quotes from an account's broker, on a thread of its own.
+// Fetches market hours and quotes from an account's broker, in a worker.
 //
 // Hours are fetched at each open and close. A quote becomes a mark only if something needs a fresher price than the bars give, so
 // a signal that follows its bar is sized on that bar's close. Callers wait for a bounded time.
@@ -10,9 +10,9 @@
 #include <atomic>
 #include <condition_variable>
 #include <deque>
-#include <thread>
 
 #include "node/core/entry_quotes.hpp"
+#include "node/core/worker.hpp"
 #include "node/marks/mark_ports.hpp"
 #include "node/venue/venue_queries.hpp"
 
@@ -70,7 +70,9 @@ class QuoteFetcher {
     bool failed = false;
   };
 
-  void run();
+  void step();
+  void follow_clock();
+  bool has_work() const;
   void enqueue(const Request& request, std::int64_t pause_ns);
   bool hours_are_due() const;
   void fetch_hours();
@@ -89,25 +91,25 @@ class QuoteFetcher {
   std::atomic<std::int64_t> mark_age_ns_max_{0};
   std::atomic<bool> supported_{true};
 
-  mutable std::mutex mutex_;   // of the members below, up to `wake_`
+  mutable std::mutex mutex_;   // of the members below, up to `idle_`
   std::deque<Request> queue_;  // without duplicates
   std::map<ProductId, Attempt> attempts_;
   std::map<ProductId, Jump> jumps_;
   std::map<ProductId, Time> converted_at_;
+  Time clock_seen_{};
   Time hours_due_{};
   Time paused_until_{};  // by the broker's rate limit
   std::optional<std::chrono::steady_clock::time_point> busy_since_;
-  bool stopping_ = false;
-  std::condition_variable wake_;
+  std::condition_variable idle_;
 
-  // These belong to the thread.
+  // These belong to the worker.
   std::map<ProductId, Time> announced_closes_;
   std::set<ProductId> unrecorded_;  // whose closure waits for the cluster's upgrade
   // Until when an interval is not requested again. The empty product stands for all.
   std::map<ProductId, std::map<std::string, Time>> refused_intervals_;
   int hours_failures_ = 0;
   std::string logged_;
-  std::thread thread_;
+  Worker worker_;
 };
 
 }  // namespace tally

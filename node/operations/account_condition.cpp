@@ -9,6 +9,7 @@
 #include "node/operations/drift_problems.hpp"
 #include "node/operations/entry_probe.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
+#include "actors/subscription/wishes.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
@@ -86,13 +87,19 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
   }
 }
 
-void add_mismatches(const std::vector<PositionMismatch>& mismatches, const RiskState& risk, AccountCondition& condition) {
+bool is_exit_briefly_delayed(const Subscription::State& state) {
+  return (state.exit_delayed || wishes::exit_awaits_open(state)) && state.flat_retries <= Subscription::quiet_exit_retries;
+}
+
+void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& mismatches, const RiskState& risk,
+                    AccountCondition& condition) {
   MismatchCounts& counts = condition.mismatch_counts;
   for (const PositionMismatch& row : mismatches) {
     ++(row.status == MismatchStatus::missed    ? counts.missed
        : row.status == MismatchStatus::pending ? counts.pending
                                                : counts.working);
-    if (row.rule.text() == "EXIT_UNFILLED") condition.failed_exits.insert(row.product);
+    if (row.rule.text() == "EXIT_UNFILLED" && !is_exit_briefly_delayed(reading.state<Subscription>(row.subscription.symbol())))
+      condition.failed_exits.insert(row.product);
     const auto product = risk.products.find(row.product);
     const bool holds = product != risk.products.end() && product->second.is_position(row.position);  // dust cannot be sold
     if (row.status == MismatchStatus::missed && holds && sign(row.position) != row.source_direction.value)
@@ -133,7 +140,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
         {"ACTOR_STOPPED", "critical", stopped_actors_text(stopped.size()), "", 0,
          "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."});
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
-  add_mismatches(mismatches, reading.state<RiskAuthority>(account), condition);
+  add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches);
   condition.gaps = position_gaps(reading, account, mismatches, fold.facts().attempts);
   add_halts(reading.state<RiskAuthority>(account), condition);

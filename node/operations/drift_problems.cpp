@@ -4,6 +4,9 @@
 
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "actors/price_jump.hpp"
+#include "files/time_text.hpp"
 #include "node/admission/pro_rata.hpp"
 
 namespace tally {
@@ -12,6 +15,7 @@ namespace {
 // A placeholder if only the operator can tell for whom the trade was made.
 std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   std::vector<Symbol> followers;
+  std::vector<Symbol> matches;  // whose whole position or last exit has the size of the drift
   std::set<SignalSourceId> holding_sources;
   Quantity net;
   bool one_is_flat = false;
@@ -20,7 +24,8 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
     const bool holds = state.position != Quantity{} && abs(state.position) >= state.lot;
     const Quantity last_exit = !holds && state.intent ? state.intent->close : Quantity{};
     if (state.product != drift.product || (!holds && !state.terms.active && last_exit != drift.difference)) return;
-    may_repeat_exit = may_repeat_exit || sign(last_exit) == sign(drift.difference);
+    may_repeat_exit = may_repeat_exit || (sign(last_exit) == sign(drift.difference) && abs(drift.difference) <= abs(last_exit));
+    if (drift.difference == (holds ? -state.position : last_exit)) matches.push_back(name);
     followers.push_back(name);
     one_is_flat = one_is_flat || !holds;
     if (!holds) return;
@@ -29,18 +34,41 @@ std::string drift_remedy_owners(ShardReading& reading, const OpenDrift& drift) {
   });
   if (followers.size() == 1) return "--assign " + std::string(followers.front().text());
   const bool is_for_holders = holding_sources.size() == 1 && (sign(drift.difference) == -sign(net) || !one_is_flat);
-  return !may_repeat_exit && (is_for_holders || drift.difference == -net) ? "--pro-rata" : "--assign SUBSCRIPTION";
+  if (!may_repeat_exit && (is_for_holders || drift.difference == -net)) return "--pro-rata";
+  return "--assign " + std::string(matches.size() == 1 ? matches.front().text() : "SUBSCRIPTION");
 }
 
-// Without a reported trade, the difference may be a split, so no price is suggested.
-std::string drift_remedy(std::uint64_t number, const std::string& owners, const NettingBook::State& book) {
-  return fmt::format("{} `tally drift resolve {} {} --price {} --reason 'traded at the broker'`.",
-                     book.drift_cash ? "Reverse the trade at the broker, or assign it with"
-                                     : "If it is a split, book that. If it is a trade, assign it with",
-                     number, owners, book.drift_cash ? netting::price_of_drift(book).text() : "PRICE");
+// It names a ratio only if the position and the last price jump agree on one.
+std::string split_command(const TreasuryState& treasury, ProductId product, const NettingBook::State& book) {
+  constexpr std::int64_t ratio_max = 100;
+  constexpr Ratio price_tolerance = Ratio::from_units(1'250'000'000);
+  const auto market = treasury.markets.find(product);
+  const auto jump = market == treasury.markets.end() ? std::nullopt : market->second.last_jump;
+  std::vector<std::string> ratios;
+  for (std::int64_t factor = 2; jump && factor <= ratio_max; ++factor) {
+    const std::int64_t new_shares = jump->to < jump->from ? factor : 1, old_shares = factor / new_shares;
+    const Quantity converted = Quantity::from_units(book.position.units() * new_shares / old_shares);
+    if (abs(book.position + book.drift - converted) < book.lot &&
+        !is_price_jump(price_after_split(jump->from, new_shares, old_shares), jump->to, price_tolerance))
+      ratios.push_back(fmt::format("{}:{} --date {}", new_shares, old_shares, iso_time(jump->at + -1).substr(0, 10)));
+  }
+  return ratios.size() == 1 ? fmt::format("tally fact split {} {}", product.text(), ratios.front()) : "tally fact split --help";
 }
 
-// If the trade exceeds the exits, the other holders bear the rest pro rata. Without any, the last exit bears it.
+// Nothing is known to have been sold, so the command that would book a sale lacks its price.
+std::string untraded_drift_remedy(const std::string& split, const std::string& assignment) {
+  return fmt::format(
+      "The broker has reported no such trade, so check its statement. Book a split with `{}`. Move a transfer back. Only if it "
+      "was a trade, assign it at its price with `{}`.",
+      split, assignment);
+}
+
+std::string drift_assignment(std::uint64_t number, const std::string& owners, const NettingBook::State& book) {
+  return fmt::format("tally drift resolve {} {} --price {} --reason 'traded at the broker'", number, owners,
+                     book.drift_cash ? netting::price_of_drift(book).text() : "PRICE");
+}
+
+// If the trade exceeds the exits, the command that leaves the other holders alone comes first.
 std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& book, OpenDrift rest, Time now) {
   std::map<SubscriptionId, Quantity> shares;
   const std::vector<netting::HeldExit> exits = netting::held_exits(book, now);
@@ -48,7 +76,10 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
     shares[exit.subscription] += exit.quantity;
     rest.difference -= exit.quantity;
   }
-  if (abs(rest.difference) < book.lot) return "If that trade was the exit, run `" + netting::assignment_command(book, now) + "`.";
+  std::string remedy = "If that trade was the exit, run `" + netting::assignment_command(book, now) + "`.";
+  if (abs(rest.difference) < book.lot) return remedy;
+  remedy += fmt::format(" It exceeds the exit by {0}, which goes to {1} and is traded back if {1} is to be flat.",
+                        abs(rest.difference).text(), exits.back().subscription.text());
   std::vector<DriftHolder> holders;
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     if (state.product == rest.product && sign(state.position) == -sign(rest.difference) && !unwanted(state))
@@ -56,13 +87,11 @@ std::string held_exit_remedy(ShardReading& reading, const NettingBook::State& bo
   });
   const std::vector<DriftShare> others = pro_rata(rest, holders, book.lot);
   for (const DriftShare& share : others) shares[share.subscription] += share.quantity.value_or(Quantity{});
-  if (others.empty()) shares[exits.back().subscription] += rest.difference;
+  if (others.empty()) return remedy;
   std::string owners;
   for (const auto& [name, quantity] : shares) owners += fmt::format(" --share {}={}", name.text(), quantity.text());
-  return fmt::format(
-      "The trade exceeds the exit by {}. Reverse that part at the broker, or assign all of it with "
-      "`tally drift resolve {}{} --price={} --reason 'traded at the broker'`.",
-      abs(rest.difference).text(), book.drift_number, owners, netting::price_of_drift(book).text());
+  return remedy + " To reduce the other holders instead, run `" + drift_assignment(book.drift_number, owners.substr(1), book) +
+         "`.";
 }
 
 }  // namespace
@@ -73,13 +102,19 @@ void add_drift_problems(ShardReading& reading, Symbol account, Time now, Account
     if (drift.kind != DriftKind::position) continue;
     const std::string name(drift.product.text());
     const NettingBook::State& book = reading.state<NettingBook>(drift.product.symbol());
-    std::string remedy = drift_remedy(number, drift_remedy_owners(reading, drift), book);
-    if (!netting::held_exits(book, now).empty()) {
+    const bool holds_exit = !netting::held_exits(book, now).empty();
+    const std::string assignment =
+        holds_exit ? netting::assignment_command(book, now) : drift_assignment(number, drift_remedy_owners(reading, drift), book);
+    std::string remedy = "Reverse the trade at the broker, or assign it with `" + assignment + "`.";
+    if (!book.drift_cash)
+      remedy = untraded_drift_remedy(split_command(reading.state<Treasury>(account), drift.product, book), assignment);
+    else if (holds_exit)
       remedy = held_exit_remedy(reading, book, drift, now);
-      condition.problems.push_back({"EXIT_HELD", "critical",
-                                    fmt::format("An exit in {} is held back, because an unassigned trade of {} may be that exit.",
-                                                name, drift.difference.text()),
-                                    name, 0, remedy});
+    if (holds_exit) {
+      condition.problems.push_back(
+          {"EXIT_HELD", "critical",
+           fmt::format("An exit in {} is held back, because the broker's position differs by {}.", name, drift.difference.text()),
+           name, 0, remedy});
       condition.failed_exits.erase(drift.product);
       for (PositionGap& gap : condition.gaps)
         if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;

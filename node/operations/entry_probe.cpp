@@ -12,9 +12,9 @@ namespace {
 
 // The status has other checks for these, or they depend on when the entry comes.
 constexpr std::string_view rules_not_probed[] = {
-    "NOT_RECONCILED", "TRADING_HALTED",    "INPUT_QUARANTINED",  "DRAWDOWN_EXCEEDED", "DAILY_LOSS_EXCEEDED",
-    "DRIFT_OPEN",     "MARK_MISSING",      "MARK_STALE",         "RATE_MISSING",      "RATE_STALE",
-    "STALE",          "PRICE_UNCONFIRMED", daily_loss_pause_code};
+    "NOT_RECONCILED", "TRADING_HALTED",    "INPUT_QUARANTINED", "DRAWDOWN_EXCEEDED",  "DAILY_LOSS_EXCEEDED",
+    "DRIFT_OPEN",     "MARK_MISSING",      "MARK_STALE",        "RATE_MISSING",       "RATE_STALE",
+    "STALE",          "PRICE_UNCONFIRMED", "CLOCK_UNCHECKED",   daily_loss_pause_code};
 
 struct ProbeDenial {
   std::string_view rule{};

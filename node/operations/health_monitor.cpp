@@ -1,8 +1,9 @@
 #include "node/operations/health_monitor.hpp"
 
-#include <condition_variable>
+#include <thread>
 #include <utility>
 
+#include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/shifted_clock.hpp"
 #include "files/wall_time.hpp"
 #include "node/marks/live_marks.hpp"
@@ -13,7 +14,7 @@
 namespace tally {
 namespace {
 
-constexpr std::chrono::milliseconds health_check_interval{500};
+constexpr std::chrono::milliseconds health_check_interval{500}, quiet_health_check_interval{1'000};
 constexpr std::int64_t sleep_ns_min = 30 * ns_per_s;  // a longer pause between two checks is a sleep
 constexpr int refresh_pause_factor = 30;              // reading the account's state takes about 3 % of a core at most
 
@@ -37,51 +38,43 @@ HealthMonitor::HealthMonitor(AccountNode& node, const std::optional<DataDirector
     : node_(node), started_at_(node.time().now()), probe_(node.profile().venue_reach.address) {
   if (data) users_.emplace(*data);
   condition_.reconciling = true;  // until the first check
-  health_ = assess_health(initial_observations());
-  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+  published_.set(health_ = assessed_ = assess_health(initial_observations()));
+  tracker_.note_start(checked_at_);
+  worker_.start({.name = "health",
+                 .account = std::string(node.account().text()),
+                 .step = [this] { step(); },
+                 .interval = quiet_health_check_interval,
+                 .consequence = "the status is out of date, and new problems raise no alert"});
 }
 
 NodeHealth HealthMonitor::report() const {
   AccountHealth account{std::string(node_.account().text()), node_.name()};
   account.age_ms = 0;
   account.replicas = {{node_.name(), "leader", static_cast<std::int64_t>(node_.journal().committed(node_.account()))}};
-  const std::lock_guard lock(mutex_);
-  account.hosted = health_;
+  account.hosted = *published_.get();
   return {node_.name(), "", {{node_.name(), true, true}}, {std::move(account)}};
 }
 
-void HealthMonitor::run(const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable stopped;
-  const std::stop_callback wake(stop, [&] {
-    const std::lock_guard lock(mutex);
-    stopped.notify_all();
-  });
-  HostedHealth assessed = health_;
-  Time previous = wall_clock();
-  tracker_.note_start(previous);
-  while (!stop.stop_requested()) {
-    const Time began = wall_clock();
-    if (began - std::exchange(previous, began) >= sleep_ns_min) tracker_.note_wake(began);
-    HostedHealth health = assessed;
-    try {
-      health = assessed = check(stop);
-    } catch (const std::exception& error) {
-      health.problems.push_back({"STATUS_UNKNOWN", "critical",
-                                 std::string("The health check failed, so the status may be out of date: ") + error.what()});
-    }
-    // An approval restarts the broker process.
-    if (health_.mode == "dry_run" && health.mode != "dry_run") tracker_.note_start(began);
-    health.checked_at = began.ns;
-    for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
-    {
-      const std::lock_guard lock(mutex_);
-      health_ = std::move(health);
-    }
-    std::unique_lock lock(mutex);
-    wait_on_clock(stopped, lock, health_check_interval,
-                  [&] { return stop.stop_requested() || wall_clock() - began >= ns_per_s; });
+void HealthMonitor::step() {
+  const Time began = wall_clock();
+  if (began - std::exchange(checked_at_, began) >= sleep_ns_min) tracker_.note_wake(began);
+  if (const Time now = node_.time().now(); now < started_at_ || clock_status().verdict == ClockVerdict::checking)
+    started_at_ = now;
+  if (broker_alerts_until_ - began > 60 * ns_per_s) broker_alerts_until_ = began;  // the clock was set back
+  const bool is_active = node_.journal().committed(node_.account()) != condition_as_of_;
+  HostedHealth health = assessed_;
+  try {
+    health = assessed_ = check(worker_.stop_token());
+  } catch (const std::exception& error) {  // it has an alert of its own, and the known problems must still be tracked
+    health.problems.push_back({"STATUS_UNKNOWN", "critical",
+                               std::string("The health check failed, so the status may be out of date: ") + error.what()});
   }
+  // An approval restarts the broker process.
+  if (health_.mode == "dry_run" && health.mode != "dry_run") tracker_.note_start(began);
+  health.checked_at = began.ns;
+  for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
+  published_.set(health_ = std::move(health));
+  if (is_active || !health_.problems.empty()) worker_.wake_after(health_check_interval);
 }
 
 HealthObservations HealthMonitor::initial_observations() const {

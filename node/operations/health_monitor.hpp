@@ -3,10 +3,9 @@
 #pragma once
 
 #include <chrono>
-#include <mutex>
-#include <thread>
 
 #include "node/account/account_node.hpp"
+#include "node/core/worker.hpp"
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/operations/status_fold.hpp"
@@ -26,7 +25,7 @@ class HealthMonitor {
  private:
   using Clock = std::chrono::steady_clock;
 
-  void run(const std::stop_token& stop);
+  void step();
   HostedHealth check(const std::stop_token& stop);
   HealthObservations initial_observations() const;
   void refresh_condition();
@@ -35,11 +34,13 @@ class HealthMonitor {
   void record(AlertTriggered alert);
 
   AccountNode& node_;
-  const Time started_at_;
-  mutable std::mutex mutex_;
-  HostedHealth health_;  // guarded by mutex_
+  Time started_at_;
+  Published<HostedHealth> published_;
 
-  // The rest belongs to the monitor's thread.
+  // The rest belongs to the worker.
+  HostedHealth health_;    // as last published
+  HostedHealth assessed_;  // by the last check that succeeded
+  Time checked_at_ = wall_clock();
   BrokerProbe probe_;
   UsualPauses pauses_;
   ProblemTracker tracker_;
@@ -51,7 +52,7 @@ class HealthMonitor {
   Offset condition_as_of_ = 0;
   Time alerts_checked_through_{};
   Clock::time_point refresh_not_before_{};
-  std::jthread thread_;
+  Worker worker_;
 };
 
 }  // namespace tally

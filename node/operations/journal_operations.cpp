@@ -1,14 +1,11 @@
 #include "node/operations/journal_operations.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 #include <boost/json.hpp>
-#include <condition_variable>
-#include <thread>
 
 #include "messages/hex.hpp"
 #include "messages/stored.hpp"
+#include "node/core/worker.hpp"
 #include "node/operations/entity_history.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/cached_fold.hpp"
@@ -91,10 +88,16 @@ json::object keep_row(const Journal& journal, const json::object& request) {
   return {};
 }
 
-// Answers about entities, and the thread that has the answers ready.
+// Answers about entities, and the worker that has the answers ready.
 class KeptHistory {
  public:
-  explicit KeptHistory(const Journal& journal) : history_(journal), keeper_([this](std::stop_token stop) { keep(stop); }) {}
+  explicit KeptHistory(const Journal& journal) : history_(journal) {
+    keeper_.start({.name = "entity-index",
+                   .step = [this] { keep(); },
+                   .interval = between_looks,
+                   .silence_limit = std::chrono::hours(1),  // a lost index is rebuilt in one step
+                   .consequence = "an actor's history loads slowly"});
+  }
 
   json::object newest(const json::object& request) {
     json::array out;
@@ -108,21 +111,15 @@ class KeptHistory {
  private:
   static constexpr std::chrono::seconds between_looks{30};   // the first is no part of a start
 
-  void keep(std::stop_token stop) {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    while (!wake_.wait_for(lock, stop, between_looks, [&] { return stop.stop_requested(); })) {
-      try {
-        history_.keep_up();
-      } catch (const std::exception& error) {
-        spdlog::warn("cannot update the entity index: {}", error.what());   // who asks will wait for it
-      }
-    }
+  void keep() {
+    if (std::chrono::steady_clock::now() < not_before_) return;
+    history_.keep_up();
+    not_before_ = std::chrono::steady_clock::now() + between_looks / 2;
   }
 
   EntityHistory history_;
-  std::condition_variable_any wake_;
-  std::jthread keeper_;   // last: everything else is there when it starts
+  std::chrono::steady_clock::time_point not_before_ = std::chrono::steady_clock::now() + between_looks / 2;
+  Worker keeper_;
 };
 
 }  // namespace

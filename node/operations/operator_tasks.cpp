@@ -71,9 +71,14 @@ std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t numbe
   };
   if (std::ranges::any_of(treasury.drifts, is_its_trade))
     return "Assign the product's position first, because this may be that trade's fee.";
+  std::vector<InvestorId> present;
+  for (const InvestorAccount& account : treasury.accounts)
+    if (treasury.accounts.size() == 1 || !account.positions.empty() || !account.foreign.empty() ||
+        abs(account.cash) >= treasury.minimum_unit)
+      present.push_back(account.investor);
+  const std::string investor(present.size() == 1 ? present.front().text() : "INVESTOR");
   const std::string deposit = "If it is a deposit, record it once, and the next reconciliation closes the break. Otherwise ";
   if (is_foreign) return deposit + "assign it as `tally drift resolve --help` describes.";
-  const std::string investor(treasury.accounts.size() == 1 ? treasury.accounts[0].investor.text() : "INVESTOR");
   return deposit + "run `tally drift resolve " + std::to_string(number) +
          (!product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }

@@ -34,7 +34,8 @@ bool is_intended_gap(const Subscription::State& state, const PositionMismatch& r
   if (rule == "OPENINGS_STOPPED") return !attempt.halted_by_limit;
   if (rule == "BELOW_MIN_LOT") return !is_partial_entry(state);  // otherwise the broker has refused the rest
   // After an unfinished exit, the trade was that exit, and the source has entered again since.
-  if (rule == "DRIFT_ASSIGNED") return attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only;
+  if (rule == "DRIFT_ASSIGNED")
+    return !is_partial_entry(state) && (attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only);
   if (rule == "STALE") return state.heard->while_inactive;
   if (rule == "ORDER_CANCELED" || rule == "ORDER_EXPIRED")
     return !enters_at_market(state) && state.entry->time_in_force != TimeInForce::until_cancelled;
@@ -114,6 +115,8 @@ std::vector<PositionGap> position_gaps(ShardReading& reading, Symbol account, co
     const bool holds =
         abs(held(state)) >= state.lot && (product == risk.products.end() || product->second.is_position(held(state)));
     if (auto gap = position_gap(state, row, attempts.of(row.subscription), holds)) gaps.push_back(*std::move(gap));
+    if (const auto entry = holds ? missed_reversal(state, row) : std::nullopt)
+      if (auto gap = position_gap(state, *entry, attempts.of(row.subscription), false)) gaps.push_back(*std::move(gap));
   }
   std::ranges::stable_sort(gaps, {}, &PositionGap::since);
   return gaps;

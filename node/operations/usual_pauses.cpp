@@ -1,6 +1,8 @@
 #include "node/operations/usual_pauses.hpp"
 
+#include "actors/host/live/time_authority.hpp"
 #include "node/operations/declared_hours.hpp"
+#include "node/venue/tape_search.hpp"
 
 namespace tally {
 namespace {
@@ -101,6 +103,7 @@ bool UsualPauses::read_runs(BarTape& tape, Deadline deadline) {
     read_ = 0;
   }
   const std::optional<Offset> end = tape.end();
+  if (end && read_ == 0) read_ = tape_offset_at(tape, wall_clock() + -4 * pause_period_ns, *end) - 1;
   while (end && read_ < *end && std::chrono::steady_clock::now() <= deadline) {
     const BarTape::Piece piece = tape.read(read_ + 1);
     if (std::exchange(read_, piece.through) == piece.through) return true;

@@ -11,6 +11,7 @@ namespace tally {
 // Pass it the entries from the day's end on, in order.
 class AccrualWindow {
  public:
+  AccrualWindow() = default;
   explicit AccrualWindow(Time day_end) : day_end_(day_end) {}
 
   Time day_end() const { return day_end_; }
@@ -37,6 +38,8 @@ class AccrualWindow {
   Time day_end_;
   std::optional<Time> first_;
   bool awaits_marks_ = false;
+
+  BOOST_DESCRIBE_CLASS(AccrualWindow, (), (), (), (day_end_, first_, awaits_marks_))
 };
 
 }  // namespace tally

@@ -184,6 +184,11 @@ std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account)
 ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {
   const AccountBooks index = account_books(*source.journal, source.account, {});
   require_next_period(index, resolve_period(index, period));
+  if (const ClockHistory& clock = index.clock;
+      clock.rules < 8 && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
+    throw Refused(
+        "cannot close " + std::string(period) +
+        ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
   const ReportSource sealed = source_for_seal(source, index, period);
   const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, options.note, layout_for_seal(source)});
   if (!options.allow_stale) {

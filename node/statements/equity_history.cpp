@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "market/boundary/possible.hpp"
+#include "node/storage/cached_fold.hpp"
 
 namespace tally {
 namespace {
@@ -31,11 +32,34 @@ EquityHistory::EquityHistory()
   open_book();
 }
 
-void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& cancelled) {
+bool EquityHistory::is_outdated(const ReportSource& source) {
   const Offset end = source.journal->committed(source.account);
+  if (books_.offset == 0 || end < books_.offset) return end < books_.offset;
+  ClockHistory newer = clock_history_;
+  for_each_entry(*source.journal, source.account, clock_read_ + 1, end, [&](const Entry& entry) { newer.fold(entry); });
+  if (newer.corrections != clock_history_.corrections) return true;
+  clock_history_ = std::move(newer);
+  clock_read_ = end;
+  return false;
+}
+
+void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& cancelled) {
   prices_.read_from(source.bars.get());
+  if (books_.offset == 0) {
+    const AccountBooks index = account_books(*source.journal, source.account, {});
+    clock_history_ = index.clock;
+    clock_read_ = index.offset;
+    clock_ = BookingClock({}, {}, index.clock.corrections);
+  }
+  bool may_save = books_.offset == 0 && !source.journal_directory.empty() && !source.venue_down;
+  if (may_save) resume(source);
+  const auto position = [this] { return books_.offset + prices_.progress().tape_next; };
+  const auto save_once = [&, resumed_at = position()] {
+    if (std::exchange(may_save, false) && position() >= resumed_at + kept_fold::worth_keeping) save(source);
+  };
+  const Offset end = source.journal->committed(source.account);
   if (books_.offset < end) prices_.read_closing_marks(*source.journal, source.account);
-  newest_ = std::max(newest_, last_bar_time(source.bars.get()));
+  newest_ = std::max({newest_, now_, last_bar_time(source.bars.get())});
   if (books_.offset < end)
     for (const EntryPtr& last : source.journal->read(source.account, end, 1))
       if (!boundary::is_future(last->at, last->recorded_at)) newest_ = std::max(newest_, last->at);
@@ -43,8 +67,12 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
     const auto entries =
         source.journal->read(source.account, books_.offset + 1, std::min<Offset>(equity_read_count, end - books_.offset));
     if (entries.empty() || cancelled) return;
-    for (const EntryPtr& entry : entries) fold(*entry);
+    for (const EntryPtr& entry : entries) {
+      if (entry->at <= newest_ && newest_ < entry->at + price_delay_ns) save_once();
+      fold(*entry);
+    }
   }
+  save_once();
   if (now_ != Time{}) follow_bars(source.bars.get());
 }
 
@@ -76,6 +104,7 @@ void EquityHistory::fold(const Entry& entry) {
   for (const Event& event : entry.events) fold(event.body);
   for (Book* book : assessed_flows_) book->period.revalue_flow(entry.offset, prices_);
   assessed_flows_.clear();
+  if (corrected_time(clock_history_.corrections, entry) != entry.at) books_.date_prices_by(at);
   for (const auto& [index, since] : restated_) restate_growth(index, since);
   restated_.clear();
 }
@@ -145,8 +174,12 @@ void EquityHistory::close_flows(Book& book) const {
 }
 
 void EquityHistory::open_book() {
-  const std::size_t index = all_.size();
-  all_.emplace_back().period.on_restated = [this, index](const EarningTime& earned, const ValueAt& change) {
+  all_.emplace_back();
+  watch_book(all_.size() - 1);
+}
+
+void EquityHistory::watch_book(std::size_t index) {
+  all_[index].period.on_restated = [this, index](const EarningTime& earned, const ValueAt& change) {
     restate_samples(index, earned, change);
   };
 }

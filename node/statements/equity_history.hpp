@@ -64,7 +64,10 @@ class EquityHistory {
   EquityHistory& operator=(const EquityHistory&) = delete;
 
   // Reads the entries and bars that are new. If it throws or is cancelled, the next call continues from there.
+  // The first call starts from the journal's cache, and updates it.
   void follow(const ReportSource& source, const std::atomic<bool>& cancelled);
+  // Whether a new history must replace this one, because the journal was restored or its clock was corrected.
+  bool is_outdated(const ReportSource& source);
 
   // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
   std::vector<EquityChartPoint> points(const EquityQuery& query) const;
@@ -84,6 +87,7 @@ class EquityHistory {
     CashFlow first_flow;
     std::vector<double> first_prices;  // of the first few products, which start a benchmark at the first deposit
     std::map<std::string, PeriodPerformance> closed_months;
+    BOOST_DESCRIBE_CLASS(Book, (), (period, chain, net_deposits, first_flow, first_prices, closed_months), (), ())
   };
 
   // The place of the query's subject in EquitySample::sources or EquitySample::books.
@@ -91,6 +95,8 @@ class EquityHistory {
   const EquitySample* last_sample(std::optional<Time> to) const;
   void take_accrual(const Message& event);
   void close_month(const PeriodSeal& seal);
+  void resume(const ReportSource& source);  // these two are in equity_cache.cpp
+  void save(const ReportSource& source) const;
 
   void fold(const Entry& entry);
   void fold(const Message& event);
@@ -98,6 +104,7 @@ class EquityHistory {
   void add_flow(Book& book, const InvestorLedgerUpdated& flow);
   void close_flows(Book& book) const;
   void open_book();
+  void watch_book(std::size_t index);
   void restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change);
   void restate_growth(std::size_t index, Time since);
   Book& book_of(InvestorId investor);
@@ -113,6 +120,8 @@ class EquityHistory {
   SourceBooks sources_{prices_};
   std::vector<AccrualWindow> accruing_;
   BookingClock clock_{{}, {}};
+  ClockHistory clock_history_;
+  Offset clock_read_ = 0;
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;
   std::vector<ProductId> products_;
@@ -128,6 +137,11 @@ class EquityHistory {
   std::optional<ValuationPrices> later_prices_;
   Time sampled_through_;
   std::optional<EquitySample> latest_;
+
+  // What the cache holds, besides the states of prices_, lots_ and late_.
+  BOOST_DESCRIBE_CLASS(EquityHistory, (), (), (),
+                       (books_, sources_, accruing_, clock_, all_, book_index_, products_, strategies_, now_, started_at_,
+                        samples_, sampled_through_))
 };
 
 }  // namespace tally

@@ -24,6 +24,7 @@ struct SampledEquity {
   double accrued = 0;         // at the end of a day: its fees and interest, which are booked just after it
   double accrued_late = 0;    // later corrections of those fees
 };
+BOOST_DESCRIBE_STRUCT(SampledEquity, (), (equity, net_deposits, growth, unassessed_fee, late, accrued, accrued_late))
 
 inline double sampled_units(Money amount) { return static_cast<double>(amount.units()); }
 Money sampled_money(double units, Money minimum_unit);
@@ -37,6 +38,7 @@ struct EquitySample {
   bool ends_day = false;
   bool ends_month = false;
 };
+BOOST_DESCRIBE_STRUCT(EquitySample, (), (at, books, prices, entry, sources, ends_day, ends_month))
 
 class EquitySamples {
  public:
@@ -58,6 +60,8 @@ class EquitySamples {
   std::size_t added_ = 0;
   Zone zone_{"UTC"};
   Time cached_from_, day_end_, month_end_;  // the next ends after cached_from_, because every entry needs them
+
+  BOOST_DESCRIBE_CLASS(EquitySamples, (), (), (), (samples_, added_))
 };
 
 }  // namespace tally

@@ -1,15 +1,15 @@
 // A PeriodLedger's state at the end of a closed period, in the journal's cache. The state depends only on what that close has
 // recorded, so a report gives the same bytes with and without it.
+//
+// Returns since inception also cache their state at the journal's end. It is used only if nothing since then changes the past.
 #include <algorithm>
 
 #include "node/statements/period_ledger.hpp"
-#include "node/storage/cached_fold.hpp"
+#include "node/storage/cached_rows.hpp"
+#include "persistence/wire.hpp"
 #include "persistence/sha256.hpp"
 
 namespace tally {
-namespace {
-
-constexpr std::size_t cached_closes_max = 13;  // a year's report starts twelve closes back
 
 struct StateAtClose {
   AccountBooks books;
@@ -27,6 +27,19 @@ struct StateAtClose {
 };
 BOOST_DESCRIBE_STRUCT(StateAtClose, (),
                       (books, lots, investors, account, held, shortfalls, now, year_from, next_entry, pulled, tape, late))
+
+namespace {
+
+constexpr std::size_t cached_closes_max = 13;  // a year's report starts twelve closes back
+
+struct RunningReturns {
+  StateAtClose ledger;
+  PriceProgress prices;
+  Offset horizon = 0;
+  Time next_boundary;
+  Time priced_at;
+};
+BOOST_DESCRIBE_STRUCT(RunningReturns, (), (ledger, prices, horizon, next_boundary, priced_at))
 
 // A node accepts cache rows of a limited size from its readers. Row 0 has the size and hash of the state, and the others its
 // parts.
@@ -86,7 +99,13 @@ bool PeriodLedger::resume_from(std::size_t number) {
     return false;
   }
   if (!cached) return false;
-  StateAtClose& state = *cached;
+  next_boundary_ = period.closed.seal.to;
+  if (prices_.skip_to(cached->tape)) cached_end_ = next_boundary_;
+  restore(*std::move(cached));
+  return true;
+}
+
+void PeriodLedger::restore(StateAtClose&& state) {
   books_ = std::move(state.books);
   lots_.restore(state.lots);
   late_.restore(std::move(state.late));
@@ -98,27 +117,84 @@ bool PeriodLedger::resume_from(std::size_t number) {
   year_from_ = state.year_from;
   next_entry_ = state.next_entry;
   pulled_ = std::move(state.pulled);
-  next_boundary_ = period.closed.seal.to;
   prices_.replay(now_);
-  if (prices_.skip_to(state.tape)) cached_end_ = next_boundary_;
-  return true;
+}
+
+StateAtClose PeriodLedger::state() const {
+  return {books_,
+          lots_.state(),
+          {investors_.begin(), investors_.end()},
+          account_,
+          held_,
+          shortfalls_,
+          now_,
+          year_from_,
+          next_entry_,
+          pulled_,
+          {},
+          late_.state()};
 }
 
 void PeriodLedger::cache_close(std::size_t number) {
   const ClosedPeriod& period = earlier_[number];
-  const StateAtClose state{books_,
-                           lots_.state(),
-                           {investors_.begin(), investors_.end()},
-                           account_,
-                           held_,
-                           shortfalls_,
-                           now_,
-                           year_from_,
-                           next_entry_,
-                           pulled_,
-                           prices_.tape_position(period.closed.seal.to),
-                           late_.state()};
-  CachedClose(source_, number, period, seal_.time_zone).write(state);
+  StateAtClose at_close = state();
+  at_close.tape = prices_.tape_position(period.closed.seal.to);
+  CachedClose(source_, number, period, seal_.time_zone).write(at_close);
+}
+
+// A close, a split or a corrected clock changes earlier valuations.
+std::string PeriodLedger::running_cache_name() const {
+  if (request_.purpose != LedgerPurpose::returns || request_.period != "all" || source_.journal_directory.empty() ||
+      source_.venue_down)
+    return {};
+  Offset changed_at = earlier_.empty() ? 0 : earlier_.back().command;
+  for (const auto& [product, bookings] :
+       index_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
+    for (const auto& [split, entry] : bookings)
+      if (entry <= through_) changed_at = std::max(changed_at, entry);
+  std::string name = "returns/1/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
+  name += wire::text_of(store_state(index_.clock.corrections));
+  kept_fold::add_layout<RunningReturns>(name);
+  return name;
+}
+
+bool PeriodLedger::resume_running() {
+  const std::string name = running_cache_name();
+  const auto row =
+      name.empty() ? std::nullopt : CachedRows(source_.journal_directory, source_.account, name).end(*source_.journal);
+  if (!row || row->offset > through_) return false;
+  RunningReturns cached;
+  try {
+    cached = read_state<RunningReturns>(row->state);
+  } catch (const StoredError&) {  // written by another version
+    return false;
+  }
+  if (!prices_.resume(std::move(cached.prices), *source_.journal, source_.account)) return false;
+  const auto extended = [&](Offset horizon) { return horizon == row->offset ? through_ : horizon; };
+  const auto extend = [&](auto& all) {
+    for (auto& [subject, series] : all)
+      for (PastPrice& point : series.points) point.horizon = extended(point.horizon);
+  };
+  extend(cached.ledger.late.prices);
+  extend(cached.ledger.late.rates);
+  prices_.set_horizon(extended(cached.horizon));
+  restore(std::move(cached.ledger));
+  next_boundary_ = cached.next_boundary;
+  priced_at_ = cached.priced_at;
+  resumed_at_ = next_entry_ + prices_.progress().tape_next;
+  return true;
+}
+
+void PeriodLedger::cache_running() {
+  const std::string name = running_cache_name();
+  if (name.empty() || awaits_accruals_ || next_entry_ != through_ + 1) return;
+  prices_.bars_end(now_);
+  const PriceProgress& prices = prices_.progress();
+  if (next_entry_ + prices.tape_next < resumed_at_ + kept_fold::worth_keeping) return;
+  if (prices.awaits_bars() && now_ < prices.valued_at + price_delay_ns) return;
+  if (CachedRows file(source_.journal_directory, source_.account, name); file.begin_anew())
+    file.finish(*source_.journal,
+                {through_, store_state(RunningReturns{state(), prices, prices_.horizon(), next_boundary_, priced_at_})});
 }
 
 }  // namespace tally

@@ -87,7 +87,7 @@ ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& clo
 Time BookingClock::advance(const Entry& entry) {
   for (; passed_ < periods_.size() && entry.offset > periods_[passed_].closed.seal.last_entry; ++passed_)
     now_ = std::max(now_, periods_[passed_].closed.seal.to);
-  if (!boundary::is_future(entry.at, entry.recorded_at)) now_ = std::max(now_, entry.at);
+  if (!boundary::is_future(entry.at, entry.recorded_at)) now_ = std::max(now_, corrected_time(corrections_, entry));
   return now_;
 }
 
@@ -120,6 +120,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   if (!index.splits.empty()) prices_.expect_splits(*source.journal, source.account, next_entry_);
   if (!closed_) prices_.read_closing_marks(*source.journal, source.account);
   read_journal();
+  cache_running();
   finish();
   if (is_first_layout()) return;
   share_shortfalls();
@@ -131,6 +132,7 @@ void PeriodLedger::start_from_last_close() {
   const Time latest = opened_ && request_.purpose == LedgerPurpose::returns ? seal_.to + -1 : seal_.from;
   for (; settled_ < earlier_.size() && earlier_[settled_].closed.seal.to <= latest; ++settled_)
     settled_end_ = earlier_[settled_].closed.seal.to;
+  if (resume_running()) return;
   for (std::size_t count = settled_; count > 0; --count)
     if (resume_from(count - 1)) return;
 }
@@ -162,7 +164,7 @@ void PeriodLedger::read_later_bookings() {
 }
 
 void PeriodLedger::read_journal() {
-  BookingClock clock(now_, earlier_);
+  BookingClock clock(now_, earlier_, index_.clock.corrections);
   read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
     const Time at = clock.advance(entry);
     data_end_ = std::min(at, seal_.to);
@@ -173,6 +175,7 @@ void PeriodLedger::read_journal() {
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
     revalue_flows();
+    if (corrected_time(index_.clock.corrections, entry) != entry.at) books_.date_prices_by(at);
     next_entry_ = entry.offset + 1;
     return true;
   });
@@ -251,12 +254,15 @@ Offset PeriodLedger::horizon_at(Time at) const {
 
 void PeriodLedger::pull_accruals(Time at) {
   AccrualWindow window(at);
+  bool is_open = true;
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
-    if (!window.enter(entry)) return false;
+    is_open = window.enter(entry);
+    if (!is_open) return false;
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (window.take(entry.events[i].body) && pulled_.emplace(entry.offset, i).second) fold(entry.events[i].body);
     return true;
   });
+  awaits_accruals_ = awaits_accruals_ || (is_open && horizon_at(at) == through_);
 }
 
 // Bars are taken once for each moment, so that a replay of the recorded ones gives the same prices to every valuation.

@@ -36,17 +36,23 @@ Zone account_zone(const AccountBooks& index);
 const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label);
 ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& closed);
 
-// The time at which each entry counts. It never decreases, and ignores a time in the future.
+// The time at which each entry counts. It never decreases, follows corrections of the clock, and ignores a time in the future.
 class BookingClock {
  public:
-  BookingClock(Time start, std::vector<ClosedPeriod> periods) : now_(start), periods_(std::move(periods)) {}
+  BookingClock(Time start, std::vector<ClosedPeriod> periods, std::vector<ClockCorrection> corrections = {})
+      : now_(start), periods_(std::move(periods)), corrections_(std::move(corrections)) {}
   Time advance(const Entry& entry);
 
  private:
   Time now_;
   std::vector<ClosedPeriod> periods_;
+  std::vector<ClockCorrection> corrections_;
   std::size_t passed_ = 0;
+
+  BOOST_DESCRIBE_CLASS(BookingClock, (), (), (), (now_))
 };
+
+struct StateAtClose;
 
 class PeriodLedger {
  public:
@@ -74,6 +80,12 @@ class PeriodLedger {
   // `number` is a position in `earlier_` (period_cache.cpp).
   bool resume_from(std::size_t number);
   void cache_close(std::size_t number);
+  StateAtClose state() const;
+  void restore(StateAtClose&& state);
+  // The same at the journal's end, for returns since inception. The name is empty for any other report.
+  std::string running_cache_name() const;
+  bool resume_running();
+  void cache_running();
   void read_journal();
   void read_later_bookings();
   void share_shortfalls();
@@ -121,9 +133,11 @@ class PeriodLedger {
   std::map<InvestorId, Money> held_back_;  // at the end
   IdempotencyKey import_key_;              // of the newest opening balances
 
-  std::size_t settled_ = 0;      // how many of `earlier_` the report needs no details of
-  Time settled_end_{INT64_MIN};  // the end of the last of them
-  Time cached_end_;              // of the close whose cached state is complete
+  std::size_t settled_ = 0;       // how many of `earlier_` the report needs no details of
+  Time settled_end_{INT64_MIN};   // the end of the last of them
+  Time cached_end_;               // of the close whose cached state is complete
+  Offset resumed_at_ = 0;         // the entries and bars that the running cache covers
+  bool awaits_accruals_ = false;  // a valuation may lack accruals that are still to be booked
 
   Time now_;
   Time next_boundary_;

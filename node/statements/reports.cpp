@@ -11,6 +11,7 @@ namespace tally {
 
 ReportSource report_source(const OpenedJournal& opened, const Where& where) {
   ReportSource source{opened.journal.get(), opened.account};
+  source.journal_directory = data_directory(where).journal();
   source.bars = open_bar_archive(where, opened.account);
   if (source.bars) return source;
   if (!opened.venue.empty()) {

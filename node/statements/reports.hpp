@@ -1,6 +1,6 @@
 // Statements, returns and yearly exports for any period. Each function reads the account's committed entries once. Statements
-// and returns start from the cached state of the last close. Their time still grows with the journal, so never call it on a
-// thread that trades.
+// and returns start from the cached state of the last close, and returns since inception from that of the last
+// report. Without a cache they read the whole journal, so never call them on a thread that trades.
 //
 // `period` is text for report_period. The functions throw BadRequest for a malformed period or one that has not begun, and
 // NotFound for an investor who had no account in it.
@@ -20,8 +20,9 @@ class BarTape;
 struct ReportSource {
   const Journal* journal = nullptr;
   Symbol account;
-  std::shared_ptr<BarTape> bars{};  // the venue's; none: only the prices in the account's journal are used
-  bool venue_down = false;          // it has bars, but cannot be reached
+  std::shared_ptr<BarTape> bars{};            // the venue's; none: only the prices in the account's journal are used
+  bool venue_down = false;                    // it has bars, but cannot be reached
+  std::filesystem::path journal_directory{};  // for the caches that are files; empty: they are not used
 };
 
 // `opened` must outlive the result.

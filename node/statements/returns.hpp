@@ -36,7 +36,8 @@ BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role, entry)
 // zero.
 class GrowthChain {
  public:
-  explicit GrowthChain(Money opening = {}, bool closed = false) : start_(opening), closed_(closed) {}
+  GrowthChain() = default;
+  explicit GrowthChain(Money opening, bool closed = false) : start_(opening), closed_(closed) {}
 
   void add(const CashFlow& flow, Money minimum_unit);
   // The factor up to a closing equity. None if equity was negative, or nothing was invested.
@@ -44,10 +45,12 @@ class GrowthChain {
 
  private:
   Money start_;  // equity just after the last flow
-  bool closed_;
+  bool closed_ = false;
   double growth_ = 1;
   bool invested_ = false;
   bool negative_ = false;
+
+  BOOST_DESCRIBE_CLASS(GrowthChain, (), (), (), (start_, closed_, growth_, invested_, negative_))
 };
 
 // 0.05 for the factor 1.05. None if a Ratio cannot hold it.

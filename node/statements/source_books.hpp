@@ -29,11 +29,13 @@ class SourceBooks {
     GrowthChain chain;
     Money net_flows;
     CashFlow first_flow;
+    BOOST_DESCRIBE_CLASS(Book, (), (portfolio, chain, net_flows, first_flow), (), ())
   };
   struct Follower {
     InvestorId investor;
     std::size_t book = 0;
     Quantity position{};
+    BOOST_DESCRIBE_CLASS(Follower, (), (investor, book, position), (), ())
   };
 
   void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
@@ -43,6 +45,8 @@ class SourceBooks {
   std::map<SignalSourceId, std::size_t> index_;
   std::unordered_map<SubscriptionId, Follower> followers_;
   std::map<std::size_t, Money> flows_;  // of the present event, by book
+
+  BOOST_DESCRIBE_CLASS(SourceBooks, (), (), (), (books_, index_, followers_, flows_))
 };
 
 }  // namespace tally

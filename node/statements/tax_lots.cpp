@@ -15,7 +15,7 @@ class TaxYear {
         only_(only),
         period_(std::move(period)),
         zone_(account_zone(index)),
-        clock_(index.started_at, index.periods),
+        clock_(index.started_at, index.periods, index.clock.corrections),
         lots_(LotMatching::tax, [this](const LedgerChange& change) { fold_change(change); }) {}
 
   void fold(const Entry& entry) {

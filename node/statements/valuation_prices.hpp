@@ -14,9 +14,35 @@ struct DatedPrice {
   Price price;
   Time at;
 };
+BOOST_DESCRIBE_STRUCT(DatedPrice, (), (price, at))
 
 // The entry that booked each split of a product, oldest first. A reversal is a split with the inverse ratio.
 using SplitBookings = std::map<ProductId, std::vector<std::pair<BookedSplit, Offset>>>;
+
+SplitBookings split_bookings(const Journal& journal, Symbol account);
+
+// A bar or a closing mark seldom arrives later than this. If one does, the cached valuations that missed it are computed again.
+inline constexpr std::int64_t price_delay_ns = 3'600 * ns_per_s;
+
+// How far the bars and the closing marks have been read and used.
+struct PriceProgress {
+  std::map<ProductId, DatedPrice> applied{};  // not adjusted for splits
+  Offset tape_next = 1;
+  std::pair<Offset, Time> last_read{};                   // of the tape, and when it was recorded
+  std::deque<std::pair<ProductId, DatedPrice>> ahead{};  // the rest of one piece of the tape
+  std::map<std::pair<Time, ProductId>, Price> closes_ahead{};
+  Offset closes_read = 0;
+  std::map<ProductId, DatedPrice> last_bars{};
+  Time last_bar_at{};
+  Time tape_bar_at{INT64_MIN};  // the newest that was read from the tape
+  Time valued_at{INT64_MIN};    // the newest valuation
+
+  // Whether a bar that is still to come could have counted for a valuation.
+  bool awaits_bars() const { return tape_bar_at <= valued_at; }
+};
+BOOST_DESCRIBE_STRUCT(PriceProgress, (),
+                      (applied, tape_next, last_read, ahead, closes_ahead, closes_read, last_bars, last_bar_at, tape_bar_at,
+                       valued_at))
 
 class ValuationPrices {
  public:
@@ -43,6 +69,10 @@ class ValuationPrices {
   // Call it before any bar is read. Returns false if there is a tape, and it does not have that entry.
   bool skip_to(const TapePosition& position);
 
+  // For a cache. resume() returns false and changes nothing if the tape is another one, or if a valuation has missed a price.
+  const PriceProgress& progress() const { return read_; }
+  bool resume(PriceProgress cached, const Journal& journal, Symbol account);
+
   // Until a late split is booked, positions are in old shares, so later prices are converted back. Only the splits that are
   // booked up to the horizon count, because a closed period cannot know the others.
   void expect_splits(const Journal& journal, Symbol account, Offset from);
@@ -55,6 +85,8 @@ class ValuationPrices {
   Price rate(const std::string& currency) const { return currency.empty() ? Price::whole(1) : dated_rate(currency).price; }
 
  private:
+  bool has_entry(const TapePosition& position) const;
+  bool read_piece(PriceProgress& progress);
   void read_bars(Time until);
   void take_bar(ProductId product, const DatedPrice& bar);
   DatedPrice newest_price(ProductId product) const;
@@ -62,21 +94,14 @@ class ValuationPrices {
   const AccountBooks& books_;
   std::vector<ValuationPrice> recorded_;
   std::size_t replayed_ = 0;
-  std::map<ProductId, DatedPrice> applied_;  // not adjusted for splits
 
   SplitBookings splits_;  // that the books have not taken yet
   Offset horizon_ = 0;
 
   BarTape* tape_ = nullptr;
   Offset tape_end_ = 0;
-  Offset tape_next_ = 1;
-  EntryPtr last_read_;
   TapePosition piece_start_{};
-  std::deque<std::pair<ProductId, DatedPrice>> ahead_;  // the rest of one piece of the tape
-  std::map<std::pair<Time, ProductId>, Price> closes_ahead_;
-  Offset closes_read_ = 0;
-  std::map<ProductId, DatedPrice> last_bars_;
-  Time last_bar_at_;
+  PriceProgress read_;
 };
 
 }  // namespace tally

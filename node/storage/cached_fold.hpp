@@ -34,7 +34,7 @@ void add_layout(std::string& out) {
   if constexpr (shape::AnyPair<T>) {
     add_layout<typename T::first_type>(out);
     add_layout<typename T::second_type>(out);
-  } else if constexpr (shape::AnyMap<T>) {
+  } else if constexpr (requires { typename T::mapped_type; }) {
     out += 'm';
     add_layout<typename T::key_type>(out);
     add_layout<typename T::mapped_type>(out);

@@ -45,10 +45,12 @@ void note(const Journal& journal, Symbol shard, Offset checked) {
 }  // namespace
 
 JournalScrubber::JournalScrubber(std::shared_ptr<const Journal> journal, DamageCallback told, Pace pace)
-    : journal_(std::move(journal)),
-      told_(std::move(told)),
-      pace_(pace),
-      thread_([this](const std::stop_token& stop) { run(stop); }) {}
+    : journal_(std::move(journal)), told_(std::move(told)), pace_(pace), due_(CheckClock::now() + pace.before_first) {
+  worker_.start({.name = "journal-scrubber",
+                 .step = [this] { step(); },
+                 .silence_limit = std::chrono::hours(1),  // it runs only while the machine is otherwise idle
+                 .consequence = "damage to the journal may go unnoticed"});
+}
 
 JournalScrubber::~JournalScrubber() = default;
 
@@ -66,15 +68,13 @@ std::vector<MetricFamilyOf> JournalScrubber::metrics() const {
   return all;
 }
 
-void JournalScrubber::run(const std::stop_token& stop) {
-  yield_to_everybody();
-  for (auto time = pace_.before_first; pause(stop, time); time = pace_.between) {
-    try {
-      pass(stop);
-    } catch (const std::exception& error) {
-      spdlog::warn("the journal scrub failed: {}", error.what());
-    }
+void JournalScrubber::step() {
+  if (CheckClock::now() >= due_) {
+    yield_to_everybody();
+    pass(worker_.stop_token());
+    due_ = CheckClock::now() + pace_.between;
   }
+  worker_.wake_after(due_ - CheckClock::now());
 }
 
 void JournalScrubber::pass(const std::stop_token& stop) {
@@ -122,6 +122,7 @@ void JournalScrubber::found(const JournalDamaged& damage) {
 }
 
 bool JournalScrubber::pause(const std::stop_token& stop, std::chrono::nanoseconds time) {
+  worker_.beat();
   std::unique_lock lock(mutex_);
   wake_.wait_for(lock, stop, time, [&] { return stop.stop_requested(); });
   return !stop.stop_requested();

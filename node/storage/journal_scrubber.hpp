@@ -11,10 +11,10 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <thread>
 #include <vector>
 
 #include "node/core/metric_family.hpp"
+#include "node/core/worker.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -43,7 +43,7 @@ class JournalScrubber {
     Offset damaged_at = 0;  // 0: nothing is known to be
   };
 
-  void run(const std::stop_token& stop);
+  void step();
   void pass(const std::stop_token& stop);
   bool read_piece(Symbol shard, Offset from, Offset to);
   void found(const JournalDamaged& damage);
@@ -55,7 +55,8 @@ class JournalScrubber {
   mutable std::mutex mutex_;
   std::condition_variable_any wake_;
   std::map<Symbol, Seen> seen_;
-  std::jthread thread_;  // last: everything else is there when it starts
+  std::chrono::steady_clock::time_point due_;  // of the next pass
+  Worker worker_;                              // last: everything else is there when it starts
 };
 using LogCheck = JournalScrubber;  // released name
 

@@ -59,6 +59,27 @@ std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const Chang
   return keep.budgets.empty() && !keep.on ? std::nullopt : std::optional(std::move(keep));
 }
 
+std::optional<Message> overrides_to_keep(const RiskState& state, const StartingPoint& point, const Message& command) {
+  if (const auto* limits = std::get_if<ChangeLimits>(&command); limits && point.limits)
+    if (auto keep = limits_to_keep(state, *point.limits, *limits)) return std::move(*keep);
+  if (const auto* budgets = std::get_if<ChangeBudgets>(&command); budgets && point.budgets)
+    if (auto keep = budgets_to_keep(state, *point.budgets, *budgets)) return std::move(*keep);
+  return std::nullopt;
+}
+
+bool lists_fee(const std::vector<FeeTerms>& list, const FeeTerms& fee) {
+  return std::ranges::any_of(list, [&](const FeeTerms& one) {
+    return one.kind == fee.kind && one.investor == fee.investor && one.source == fee.source;
+  });
+}
+
+SetFeeTerms with_earlier_terms(SetFeeTerms command, const std::optional<SetFeeTerms>& earlier) {
+  if (!earlier) return command;
+  for (const FeeTerms& terms : earlier->terms)
+    if (!lists_fee(command.terms, terms)) command.terms.push_back(terms);
+  return command;
+}
+
 std::string changed_limits(const RiskState& state, const ChangeLimits& now) {
   const auto old = limits_as_text(state.limits, state.equity_limits, state.picker_key, true);
   const auto fresh = limits_as_text(now.limits, now.equity_limits, now.picker_key.value_or(state.picker_key), true);

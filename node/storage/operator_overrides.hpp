@@ -1,18 +1,27 @@
-// Operator overrides of limits and budgets (`tally risk set`, `tally risk budget`). An override survives a profile change unless
-// the profile changes that same setting.
+// Operator overrides of limits, budgets and fees (`tally risk set`, `tally risk budget`, `tally fee set`). An override survives a
+// profile change unless the profile changes that same setting.
 #pragma once
 
 #include <optional>
 
 #include "actors/risk_authority/state.hpp"
-#include "messages/risk.hpp"
+#include "messages/message.hpp"
 
 namespace tally {
+
+struct StartingPoint;
 
 // The change that restores the overrides, to be recorded after `now` in the same entry. `before` and `now` are the profile's
 // previous and current settings. Returns nothing if no override applies.
 std::optional<ChangeLimits> limits_to_keep(const RiskState& state, const ChangeLimits& before, const ChangeLimits& now);
 std::optional<ChangeBudgets> budgets_to_keep(const RiskState& state, const ChangeBudgets& before, const ChangeBudgets& now);
+// Either of these, for any command of a profile.
+std::optional<Message> overrides_to_keep(const RiskState& state, const StartingPoint& point, const Message& command);
+
+// Whether the list has terms for the same kind of fee, investor and source.
+bool lists_fee(const std::vector<FeeTerms>& list, const FeeTerms& fee);
+// A profile sends only the terms that have changed. This adds those that it sent earlier.
+SetFeeTerms with_earlier_terms(SetFeeTerms command, const std::optional<SetFeeTerms>& earlier);
 
 // Describes how `now` changes the limits in force: "leverageMax 5 -> 7, drawdownMax 0.5 -> none".
 std::string changed_limits(const RiskState& state, const ChangeLimits& now);

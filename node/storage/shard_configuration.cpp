@@ -26,17 +26,14 @@ bool same_but_for_key(const std::optional<M>& before, M wanted) {
 
 // What a person set since, and the profile says nothing new of. Tells how limits change.
 std::optional<Message> what_stays(const Journal& journal, Symbol account, const StartingPoint& point, const Message& wanted) {
-  const auto state = [&] { return ShardReading(journal, account).state<RiskAuthority>(account); };
-  if (const auto* limits = std::get_if<ChangeLimits>(&wanted); limits && point.limits) {
-    const RiskState before = state();
-    auto keep = limits_to_keep(before, *point.limits, *limits);
-    if (const std::string changed = changed_limits(before, keep ? *keep : *limits); !changed.empty())
-      spdlog::warn("{}: the profile has changed since the last start. Changed limits: {}", account.text(), changed);
-    if (keep) return std::move(*keep);
-  }
-  if (const auto* budgets = std::get_if<ChangeBudgets>(&wanted); budgets && point.budgets)
-    if (auto keep = budgets_to_keep(state(), *point.budgets, *budgets)) return std::move(*keep);
-  return std::nullopt;
+  const bool of_limits = std::holds_alternative<ChangeLimits>(wanted) && point.limits;
+  if (!of_limits && !(std::holds_alternative<ChangeBudgets>(wanted) && point.budgets)) return std::nullopt;
+  const RiskState before = ShardReading(journal, account).state<RiskAuthority>(account);
+  auto keep = overrides_to_keep(before, point, wanted);
+  const std::string changed = of_limits ? changed_limits(before, std::get<ChangeLimits>(keep ? *keep : wanted)) : "";
+  if (!changed.empty())
+    spdlog::warn("{}: the profile has changed since the last start. Changed limits: {}", account.text(), changed);
+  return keep;
 }
 
 }  // namespace

@@ -3,12 +3,14 @@
 #include <boost/json.hpp>
 
 #include "market/boundary/possible.hpp"
+#include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
 #include "messages/json.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/stored.hpp"
 #include "node/storage/heard_sources.hpp"
 #include "node/storage/named_investors.hpp"
+#include "node/storage/operator_overrides.hpp"
 #include "persistence/checked_row.hpp"
 #include "persistence/entry_mark.hpp"
 
@@ -137,7 +139,7 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
           } else if constexpr (std::same_as<M, ChangeBudgets>) {
             if (is_profiles(body.by)) budgets = body;
           } else if constexpr (std::same_as<M, SetFeeTerms>) {
-            if (is_profiles(body.by)) fees = body;
+            if (is_profiles(body.by)) fees = with_earlier_terms(body, fees);
           } else if constexpr (std::same_as<M, SetTransferPolicy>) {
             if (is_profiles(body.by)) transfers = body;
           }
@@ -151,7 +153,8 @@ StartingPoint starting_point(const Journal& journal, Symbol shard) {
   const Offset before = point.folded;
   for_each_entry(journal, shard, point.folded + 1, journal.committed(shard),
                  [&, machine = wall_clock()](const Entry& entry) { point.fold(entry, machine); });
-  if (point.folded != before) {
+  // A clock that is behind makes valid prices look like future ones.
+  if (point.folded != before && clock_status().verdict != ClockVerdict::checking) {
     const std::string key = row_key(shard);
     const CacheRow row{key, checked_value(key, to_row(point, mark_of(journal, shard, point.folded)))};
     journal.cache().write({&row, 1}, {});

@@ -57,9 +57,11 @@ void ContractRoller::forget() {
 // ---- at work
 
 void ContractRoller::go_on(Time now) {
-  for (Role& role : roles_)
+  for (Role& role : roles_) {
+    if (role.looked > now + ns_per_day) role.looked = now;  // the clock was corrected
     while (step(role, now)) {
     }
+  }
 }
 
 bool ContractRoller::waits() const {

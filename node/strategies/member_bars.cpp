@@ -2,6 +2,17 @@
 #include "node/strategies/strategy_member.hpp"
 
 namespace tally {
+namespace {
+
+std::int64_t length_of_interval(const std::string& interval) {
+  try {
+    return interval.empty() ? 0 : bars::bar_length_of(interval);
+  } catch (const bars::TimeframeError&) {
+    return 0;
+  }
+}
+
+}  // namespace
 
 std::vector<StrategyIntent> StrategyMember::take(const BarObserved& bar, const Learn& learn, const Record& record) {
   std::vector<StrategyIntent> said;
@@ -89,10 +100,13 @@ std::vector<StrategyProgress::Product> StrategyMember::products() const {
   return all;
 }
 
-std::string StrategyMember::unusable_bars() const {
+std::string StrategyMember::unusable_bars(const std::string& interval) const {
+  const std::int64_t coming_ns = length_of_interval(interval);
+  const bool will_stall = coming_ns > 0 && !builder_.can_use(coming_ns);
   for (const auto& [product, supply] : supply_)
-    if (supply.is_unusable)
-      return "the bars of " + std::string(product.text()) + " are " + std::to_string(supply.unusable_ns / ns_per_s) +
+    if (supply.is_unusable || will_stall)
+      return "the bars of " + std::string(product.text()) + " are " +
+             std::to_string((will_stall ? coming_ns : supply.unusable_ns) / ns_per_s) +
              " s long and cannot be combined into bars of " + running_->definition.anchor +
              ", so no rule or exit is evaluated. Change the bar length of the broker or feed, or the strategy's anchor";
   return {};

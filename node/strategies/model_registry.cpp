@@ -47,22 +47,22 @@ void ModelRegistry::known_until(Time closed_at) { known_until_ = std::max(known_
 
 void ModelRegistry::take_fact(const Message& fact) {
   if (const auto* given = std::get_if<AdviceGiven>(&fact)) {
-    known_until(given->anchor_closed_at);
     Named& named = named_[given->model];
+    named.known_until = std::max(named.known_until, given->anchor_closed_at);
     named.said.insert_or_assign(given->product, *given);
     write_down(named, *given);
   } else if (const auto* switched = std::get_if<ModelSwitched>(&fact)) {
-    known_until(switched->after);
     keys_.insert(std::string(switched->key.text()));
     Named& named = named_[switched->model];
+    named.known_until = std::max(named.known_until, switched->after);
     named.mode = switched->mode;
     named.switched_by = switched->by;
     named.why_switched = switched->reason;
     if (named.mode == ModelMode::off) named.advisers.clear(), named.kept.clear();
   } else if (const auto* adopted = std::get_if<ModelAdopted>(&fact)) {
-    known_until(adopted->after);
     keys_.insert(std::string(adopted->key.text()));
     Named& named = named_[adopted->model];
+    named.known_until = std::max(named.known_until, adopted->after);
     const bool another = named.line.empty() || named.line.back().hash != adopted->hash;
     const bool gone_back = another && named.line.size() > 1 && named.line[named.line.size() - 2].hash == adopted->hash;
     if (gone_back) named.line.pop_back();
@@ -173,7 +173,7 @@ void ModelRegistry::take(const std::string& model, const BarObserved& bar, const
     confidence = adviser->take(bar.closed_at.ns, bar_of(bar), bar.closed_at > named.since);
   }
   if (!adviser) named.kept.erase(bar.product);  // a bar has passed that the state knows nothing of
-  if (bar.closed_at <= known_until_) return;
+  if (bar.closed_at <= std::max(known_until_, named.known_until)) return;
   if (!adviser && named.mode != ModelMode::off && !all_known) return;
   say(named, bar, confidence);
   if (adviser && named.mode == ModelMode::live) step_back(named, bar);

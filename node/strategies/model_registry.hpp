@@ -106,6 +106,7 @@ class ModelRegistry {
   struct Named {
     std::vector<ModelAdopted> line;  // those that can be gone back to; the last one is meant
     Time since;                      // bars that close later are its own: adopted again in another mode it goes on
+    Time known_until{INT64_MIN};     // the bar of its newest recorded fact. Another model's worker may be further
     ModelMode mode = ModelMode::off;
     OperatorId switched_by;
     std::string why_switched;

@@ -1,4 +1,4 @@
-// The part of StrategyRunner that connects the roles that trade contracts to the account (contract_roller.hpp).
+// The part of StrategyWorker that connects the roles that trade contracts to the account (contract_roller.hpp).
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace tally {
 
-void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
+void StrategyWorker::open_desk(const std::vector<StrategySetting>& settings) {
   if (std::all_of(settings.begin(), settings.end(), [](const StrategySetting& one) { return one.contracts.empty(); })) return;
   desk_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
@@ -33,24 +33,22 @@ void StrategyRunner::open_desk(const std::vector<StrategySetting>& settings) {
       desk_->add(slots_[i]->member.name(), binding, contract_rule_of(binding));
 }
 
-void StrategyRunner::restore_desk() {
+void StrategyWorker::restore_desk() {
   if (!desk_) return;
   desk_->forget();
   account_.reset();
-  for_each_entry(*ports_.journal, ports_.account, 1, ports_.journal->end(ports_.account), [&](const Entry& entry) {
-    for (const auto& slot : slots_)
-      if (entry.is_input() && entry.producer == strategy_producer(slot->member.name()))
-        for (const Event& event : entry.events) desk_->fold(slot->member.name(), event.body);
-  });
+  for (const auto& slot : slots_)
+    for_each_contract_fact(*ports_.journal, ports_.account, slot->member.name(),
+                           [&](const Message& fact) { desk_->fold(slot->member.name(), fact); });
 }
 
 // A step that fails is tried again after the next bar, or in a second.
-void StrategyRunner::trade_contracts() {
+void StrategyWorker::trade_contracts() {
   if (!desk_ || !is_settled()) return;
   const Time now = ports_.now();
   std::string why;
   try {
-    if (const auto look = desk_->next_look(); look && *look <= now) desk_->look(now);
+    if (const auto look = desk_->next_look(); look && *look <= now && !doubts_clock()) desk_->look(now);
     desk_->go_on(now);
   } catch (const OutcomeUnknown& error) {
     start_over(error.what());
@@ -62,24 +60,12 @@ void StrategyRunner::trade_contracts() {
 }
 
 // As of the committed journal, which includes the consequences of every signal that was acknowledged.
-std::vector<strategy::Subscriber> StrategyRunner::subscribers(SignalSourceId strategy) {
-  constexpr std::size_t entries_at_once = 1'024;
+std::vector<strategy::Subscriber> StrategyWorker::subscribers(SignalSourceId strategy) {
   const Offset end = ports_.journal->committed(ports_.account);
-  if (!account_) {
-    account_ = std::make_unique<ShardReading>(*ports_.journal, ports_.account, ShardReading::FromNothing{});
-    account_read_ = 0;
-  }
-  std::unique_ptr<ShardReading> whole;  // read from the beginning, if the entries cannot be followed
-  while (account_ && account_read_ < end) {
-    const std::vector<EntryPtr> entries = ports_.journal->read(ports_.account, account_read_ + 1, entries_at_once);
-    if (entries.empty()) break;
-    account_read_ = entries.back()->offset;
-    if (account_->follow(entries)) continue;
-    whole = std::make_unique<ShardReading>(*ports_.journal, ports_.account);
-    account_.reset();
-  }
+  if (!account_ || account_read_ != end) account_ = std::make_unique<ShardReading>(*ports_.journal, ports_.account);
+  account_read_ = end;
   std::vector<strategy::Subscriber> all;
-  ShardReading& reading = whole ? *whole : *account_;
+  ShardReading& reading = *account_;
   reading.for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
     if (state.source != strategy) return;
     all.push_back(subscriber_of(SubscriptionId(key.text()), state));

@@ -1,15 +1,21 @@
-// The part of StrategyRunner that supplies past bars: the warm-up of versions and models, and the bars that a new venue journal
-// lacks. Downloads run in the background, and wake the runner when they end.
+// The part of StrategyWorker that supplies past bars: the warm-up of versions and models, and the bars that a new venue journal
+// lacks. Downloads run in the background, and wake the workers when they end.
 #include <algorithm>
 
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/strategies/strategy_slot.hpp"
+#include "node/venue/tape_search.hpp"
 
 namespace tally {
+namespace {
+
+constexpr std::int64_t warm_up_retry_ns = 60 * ns_per_s;
+
+}  // namespace
 
 // Returns whether the strategy has all the history that it needs to read the tape.
-bool StrategyRunner::load_history(Slot& slot) {
+bool StrategyWorker::load_history(Slot& slot) {
   if (slot.stage == Slot::Stage::loading) {
     constexpr std::size_t versions_max = 8;  // older ones replay on the recorded bars alone
     auto versions = slot.member.recorded_versions();
@@ -24,10 +30,17 @@ bool StrategyRunner::load_history(Slot& slot) {
   return fetch_gap(slot) && warm_up_model(slot);
 }
 
-WarmUpBars StrategyRunner::past_bars(Slot& slot, const WarmUpRequest& request) {
+WarmUpBars StrategyWorker::past_bars(Slot& slot, const WarmUpRequest& request) {
   std::vector<BarObserved> recorded;
+  Offset from = 1;
+  if (ports_.has_history && request.until.ns > 0) {  // a stock exchange trades in one hour in six
+    const Time last = std::min(request.until, slot.member.oldest_entry().value_or(request.until));
+    const std::int64_t span_ns = std::min(request.span_ns + bars::bar_length_of(request.anchor) + ns_per_day, last.ns / 6);
+    from = tape_offset_at(*ports_.bars, last + -6 * span_ns, tape_end_);
+  }
   if (request.until.ns != INT64_MIN)
-    read_tape(*ports_.bars, 1, [&](const Entry& entry) {
+    read_tape(*ports_.bars, from, [&](const Entry& entry) {
+      worker_.beat();
       for (const Event& event : entry.events)
         if (const auto* bar = std::get_if<BarObserved>(&event.body); bar && bar->closed_at <= request.until)
           if (const auto read = as_read_by(slot, *bar); read && request.products.contains(read->product))
@@ -36,8 +49,7 @@ WarmUpBars StrategyRunner::past_bars(Slot& slot, const WarmUpRequest& request) {
   return slot.history.take(request, recorded, actions_);
 }
 
-WarmUpBars StrategyRunner::warm_up_bars(Slot& slot, const WarmUpRequest& request) {
-  constexpr std::int64_t retry_ns = 60 * ns_per_s;
+WarmUpBars StrategyWorker::warm_up_bars(Slot& slot, const WarmUpRequest& request) {
   WarmUpBars history = past_bars(slot, request);
   const bool failed = history.is_temporary || history.has_bad_file;
   if (failed && !slot.warm_up_failed)
@@ -55,12 +67,12 @@ WarmUpBars StrategyRunner::warm_up_bars(Slot& slot, const WarmUpRequest& request
     raise(slot, "BAR_REPAIRED", Severity::info, "the broker's history for the warm-up has flaws. " + history.flaws);
   slot.warm_up_failed = failed;
   slot.warm_up_problem = history.problem;
-  slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + retry_ns) : std::nullopt;
+  slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + warm_up_retry_ns) : std::nullopt;
   return history;
 }
 
 // Starts the version of a changed file once its history is there. The previous version runs until then.
-bool StrategyRunner::update_version(Slot& slot) {
+bool StrategyWorker::update_version(Slot& slot) {
   StrategyMember& member = slot.member;
   slot.is_updating = false;
   const auto next = ports_.live ? member.next_version() : std::nullopt;
@@ -87,8 +99,9 @@ bool StrategyRunner::update_version(Slot& slot) {
 }
 
 // A strategy that has too few bars looks for more at each start and reload, and after a failed download.
-void StrategyRunner::retry_warm_up(Slot& slot) {
+void StrategyWorker::retry_warm_up(Slot& slot) {
   StrategyMember& member = slot.member;
+  if (slot.warm_up_due > ports_.now() + warm_up_retry_ns) slot.warm_up_due = ports_.now();  // the clock was corrected
   if (!slot.warm_up_due || ports_.now() < *slot.warm_up_due || !member.is_between_steps()) return;
   if (!slot.history.has_any() || (!member.shortfall() && !slot.warm_up_failed)) return slot.warm_up_due.reset();
   WarmUpRequest request = warm_up_request(member.version(), std::nullopt);
@@ -99,7 +112,7 @@ void StrategyRunner::retry_warm_up(Slot& slot) {
 
 // ---- missed bars that the tape lacks
 
-bool StrategyRunner::tape_reaches_back(const Slot& slot) {
+bool StrategyWorker::tape_reaches_back(const Slot& slot) {
   std::set<ProductId> missing;
   for (const auto& one : slot.member.products()) missing.insert(one.product);
   const BarTape::Piece first = ports_.bars->read(1);
@@ -110,7 +123,7 @@ bool StrategyRunner::tape_reaches_back(const Slot& slot) {
   return missing.empty();
 }
 
-void StrategyRunner::request_gap(Slot& slot) {
+void StrategyWorker::request_gap(Slot& slot) {
   constexpr std::int64_t gap_bars_max = 100'000;
   const StrategyMember& member = slot.member;
   const std::int64_t bar_ns = std::min(member.anchor_ns(), ns_per_day);
@@ -127,7 +140,7 @@ void StrategyRunner::request_gap(Slot& slot) {
 }
 
 // Returns false while the download runs. If it fails, the bars count as missing.
-bool StrategyRunner::fetch_gap(Slot& slot) {
+bool StrategyWorker::fetch_gap(Slot& slot) {
   if (!slot.may_have_gap || !ports_.has_history) return true;
   if (slot.gap_download && !slot.gap_download->done()) return false;
   if (!slot.gap_download || slot.gap_download_is_stale) {
@@ -154,7 +167,7 @@ bool StrategyRunner::fetch_gap(Slot& slot) {
 }
 
 // If the tape and the history both have a bar, the tape's comes first and counts.
-void StrategyRunner::take_gap(Slot& slot, Time before) {
+void StrategyWorker::take_gap(Slot& slot, Time before) {
   for (; !slot.gap.empty() && slot.gap.front().closed_at < before; slot.gap.pop_front())
     take(slot, slot.gap.front(), std::nullopt);
 }
@@ -162,7 +175,7 @@ void StrategyRunner::take_gap(Slot& slot, Time before) {
 // ---- models
 
 // Returns false while the download runs.
-bool StrategyRunner::warm_up_model(Slot& slot) {
+bool StrategyWorker::warm_up_model(Slot& slot) {
   const StrategyDamper* const damper = slot.member.damper();
   if (!damper || !slot.history.has_any()) return true;
   WarmUpRequest request{.until = slot.member.last_bar()};
@@ -190,7 +203,7 @@ bool StrategyRunner::warm_up_model(Slot& slot) {
 }
 
 // Passes a bar to the strategy's model. Without other history, a model that is new to a product warms up on the tape.
-void StrategyRunner::advise(const Slot& slot, const BarObserved& bar) {
+void StrategyWorker::advise(const Slot& slot, const BarObserved& bar) {
   const StrategyDamper* const damper = slot.member.damper_of(bar.product);
   if (!damper) return;
   const auto past = [&](const std::function<void(const BarObserved&)>& visit) {

@@ -1,4 +1,4 @@
-// The part of StrategyRunner that writes intents, signals, advice and alerts to the account's journal.
+// The part of StrategyWorker that writes intents, signals, advice and alerts to the account's journal.
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
@@ -23,12 +23,12 @@ std::string describe_missed(const StrategyIntent& intent) {
 }  // namespace
 
 // These return false if the account refuses an entry. It is offered again later.
-bool StrategyRunner::record_intents() {
+bool StrategyWorker::record_intents() {
   refusal_.clear();
   return std::ranges::all_of(slots_, [&](const auto& slot) { return record_intents(*slot); });
 }
 
-bool StrategyRunner::record_intents(Slot& slot) {
+bool StrategyWorker::record_intents(Slot& slot) {
   constexpr std::size_t listed_max = 10;
   const std::vector<bool> net =
       ports_.live ? net_signals(slot.intents, slot.member.signalled()) : std::vector<bool>(slot.intents.size(), true);
@@ -50,7 +50,8 @@ bool StrategyRunner::record_intents(Slot& slot) {
 }
 
 // A live entry is sent even if it has expired, because the account then exits the other side and lists the missed entry.
-bool StrategyRunner::record_next_intent(Slot& slot, bool is_net) {
+bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
+  lock_switches(slot).unlock();  // the account denies an entry that a later switch overtakes
   StrategyMember& member = slot.member;
   const auto& [intent, bar_end] = slot.intents.front();
   const bool of_contract = desk_ && desk_->takes(intent), is_entry = intent.direction.value != 0;
@@ -83,7 +84,7 @@ bool StrategyRunner::record_next_intent(Slot& slot, bool is_net) {
 
 // Exits each position that the strategy no longer wants. There is one if its intent waits behind an entry that the account
 // refuses, or if an earlier release dropped a late reversal.
-void StrategyRunner::send_missing_exits(Slot& slot) {
+void StrategyWorker::send_missing_exits(Slot& slot) {
   StrategyMember& member = slot.member;
   std::map<ProductId, Direction> unwanted = member.signalled();
   for (std::uint32_t role = 0; role < member.version().definition.roles.size(); ++role)
@@ -103,17 +104,17 @@ void StrategyRunner::send_missing_exits(Slot& slot) {
 }
 
 // The advice for bars that led to no intent.
-bool StrategyRunner::record_advice() {
+bool StrategyWorker::record_advice() {
   if (!models_.told().empty() && !try_record(models_.told(), models_producer, "model advice")) return false;
   models_.forget_told();
   return true;
 }
 
-void StrategyRunner::raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text) {
+void StrategyWorker::raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text) {
   slot.member.supervisor().alert(slot.member.name(), rule, severity, text);
 }
 
-void StrategyRunner::record_alerts(Slot& slot) {
+void StrategyWorker::record_alerts(Slot& slot) {
   std::erase_if(slot.member.supervisor().alerts(), [&](AlertTriggered alert) {
     alert.at = ports_.now();
     return recorded({std::move(alert)}, strategy_producer(slot.member.name())).accepted;
@@ -121,7 +122,7 @@ void StrategyRunner::record_alerts(Slot& slot) {
 }
 
 // Throws if the outcome is unknown, so that the state is rebuilt from the journal.
-bool StrategyRunner::try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject) {
+bool StrategyWorker::try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject) {
   const Outcome outcome = recorded(std::move(messages), producer);
   if (outcome.unknown) throw OutcomeUnknown(subject + " may or may not have been recorded (" + outcome.refusal + ")");
   if (!outcome.accepted) refusal_ = "the account refused " + subject + ": " + outcome.refusal;
@@ -129,16 +130,21 @@ bool StrategyRunner::try_record(std::vector<Message> messages, const std::string
 }
 
 // A node that has lost the leadership may have to stop before the outcome is known.
-Outcome StrategyRunner::recorded(std::vector<Message> messages, const std::string& producer) {
+Outcome StrategyWorker::submit(std::vector<Message> messages, const std::string& producer) const {
   std::future<Outcome> response = ports_.record(std::move(messages), producer);
   while (response.wait_for(std::chrono::milliseconds(50)) != std::future_status::ready)
-    if (stopping()) return nobody_knows("STOPPING");
-  Outcome outcome = response.get();
+    if (worker_.stopping()) return nobody_knows("STOPPING");
+  return response.get();
+}
+
+Outcome StrategyWorker::recorded(std::vector<Message> messages, const std::string& producer) {
+  Outcome outcome = submit(std::move(messages), producer);
+  worker_.beat();
   if (outcome.accepted) facts_ = outcome.offset;
   return outcome;
 }
 
-Time StrategyRunner::expiry_of(const Slot& slot, ProductId product, Time bar_end) const {
+Time StrategyWorker::expiry_of(const Slot& slot, ProductId product, Time bar_end) const {
   return entry_expiry(bar_end, slot.member.anchor_ns(), slot.entry_expiry_bars,
                       ports_.closures ? ports_.closures(product) : std::vector<MarketClosure>{});
 }

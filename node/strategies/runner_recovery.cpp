@@ -1,4 +1,4 @@
-// The part of StrategyRunner that saves the strategies' state and recovers it.
+// The part of StrategyWorker that saves the strategies' state and recovers it.
 //
 // A strategy starts from its newest valid checkpoint in the account's journal, or else from this node's cached one, or else from
 // its first version. It then replays the later bars and recorded facts.
@@ -29,7 +29,7 @@ EntryPtr shortened_entry(const EntryPtr& entry) {
 }  // namespace
 
 // Returns false if the tape's end is unknown, or if the journal has entries that are not committed yet.
-bool StrategyRunner::begin() {
+bool StrategyWorker::begin() {
   generation_ = ports_.bars->generation();
   const auto end = ports_.bars->end();
   if (!end) {
@@ -40,9 +40,14 @@ bool StrategyRunner::begin() {
   if (ports_.journal->committed(ports_.account) < *settled_log_) return false;
   settled_log_.reset();
   known_end_ = tape_end_ = *end;
-  const auto cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard());
-  const bool is_cached = cached && recover(&*cached);
-  if (!is_cached) recover(nullptr);
+  const auto cached = cached_checkpoint();
+  const bool is_cached = cached && recover(&*cached, FactLookback::all);
+  if (!is_cached && !recover(nullptr, FactLookback::recent) && !recover(nullptr, FactLookback::weeks))
+    recover(nullptr, FactLookback::all);
+  for (const std::lock_guard lock(switch_mutex_); const auto& slot : slots_)
+    slot->switches.keys.insert(slot->member.switch_keys().begin(), slot->member.switch_keys().end());
+  // A first version ignores all bars up to the start, so that date must be right. A new strategy has no exits to delay.
+  if (unchecked_start_ && std::ranges::all_of(slots_, [](const auto& slot) { return slot->member.is_new(); })) return false;
   adopt_first();
   for (const auto& slot : slots_)
     if (const auto version = ports_.live && ports_.files_at_start ? slot->member.replacement_version() : std::nullopt) {
@@ -57,26 +62,43 @@ bool StrategyRunner::begin() {
   return true;
 }
 
-// With a cached checkpoint, only the journal after it is read. Returns false if that is not enough.
-bool StrategyRunner::recover(const StrategyCheckpoint* cached) {
+// An earlier release cached all strategies in one row. A former leader's row may be so old that the journal's index is faster.
+std::optional<StrategyCheckpoint> StrategyWorker::cached_checkpoint() const {
+  constexpr Offset behind_max = 16'384;
+  auto cached = is_alone_ ? std::nullopt : kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), name_);
+  if (!cached) cached = kept_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard());
+  if (cached && ports_.live && cached->actions.read + behind_max < ports_.journal->end(ports_.account)) return std::nullopt;
+  return cached;
+}
+
+// Reads the journal after the cached checkpoint, or else as far as `lookback`. Returns false if that is not enough.
+bool StrategyWorker::recover(const StrategyCheckpoint* cached, FactLookback lookback) {
   models_.forget();
-  if (cached) models_.restore(cached->models);
-  actions_ = cached ? cached->actions : ActionLog{};
-  if (cached) actions_.follow(*ports_.journal, ports_.account);
-  std::vector<ActionLog::Change> changes;
-  StrategyFacts recorded = strategy_facts(*ports_.journal, ports_.account, cached ? cached->facts : 0, [&](const Entry& entry) {
-    if (!cached) actions_.take(entry, changes);
-  });
+  RecoveryFacts facts;
+  StrategyFacts& recorded = facts.recorded;
+  if (cached) {
+    models_.restore(cached->models);
+    facts.actions = cached->actions;
+    facts.actions.follow(*ports_.journal, ports_.account);
+    recorded = strategy_facts(*ports_.journal, ports_.account, cached->facts);
+  } else {
+    std::vector<SignalSourceId> names;
+    for (const auto& slot : slots_) names.push_back(slot->member.name());
+    facts = recovery_facts(*ports_.journal, ports_.account, names, lookback);
+    if (is_alone_) models_.known_until(facts.last_intent);
+  }
+  actions_ = facts.actions;
   if (cached && std::ranges::any_of(cached->members, [](const auto& member) { return !member.live; }))
     recorded.signals = strategy_facts(*ports_.journal, ports_.account, 0).signals;
   facts_ = recorded.through;
   for (const Message& fact : recorded.facts) {
-    if (const auto* intent = std::get_if<StrategyIntent>(&fact)) models_.known_until(intent->anchor_closed_at);
+    if (const auto* intent = std::get_if<StrategyIntent>(&fact); intent && (is_alone_ || slot_of(intent->strategy)))
+      models_.known_until(intent->anchor_closed_at);
     if (is_model_fact(fact)) models_.take_fact(fact);
   }
   std::multimap<std::int64_t, Slot*> by_time;  // strategies may share a model, whose newest state counts
   for (const auto& slot : slots_) {
-    if (!recover(*slot, recorded, cached)) return false;
+    if (!recover(*slot, facts, cached)) return false;
     by_time.emplace(slot->member.strategy().moment(), slot.get());
   }
   for (const auto& [moment, slot] : by_time) {
@@ -88,7 +110,8 @@ bool StrategyRunner::recover(const StrategyCheckpoint* cached) {
   return true;
 }
 
-bool StrategyRunner::recover(Slot& slot, const StrategyFacts& recorded, const StrategyCheckpoint* cached) {
+bool StrategyWorker::recover(Slot& slot, const RecoveryFacts& facts, const StrategyCheckpoint* cached) {
+  const StrategyFacts& recorded = facts.recorded;
   const StrategyMember& member = slot.member;
   static const RecordedCheckpoints none;
   const auto found = recorded.checkpoints.find(member.name());
@@ -110,6 +133,7 @@ bool StrategyRunner::recover(Slot& slot, const StrategyFacts& recorded, const St
     seek(slot, checkpoint);
     return true;
   }
+  if (facts.partial.contains(member.name())) return false;
   if (!cached) {
     reset(slot);
     // An earlier release did not warm up on the history, and the broker may have revised or shortened it since.
@@ -125,14 +149,14 @@ bool StrategyRunner::recover(Slot& slot, const StrategyFacts& recorded, const St
   return !member.overtaken();
 }
 
-void StrategyRunner::reset(Slot& slot) {
+void StrategyWorker::reset(Slot& slot) {
   static_cast<StrategyCursor&>(slot) = {};
   slot.gap_download_is_stale = true;
   slot.member.forget();
   for (const auto& [number, action] : actions_.actions) slot.member.schedule(action);
 }
 
-bool StrategyRunner::restore(Slot& slot, const StrategyCheckpoint& checkpoint) {
+bool StrategyWorker::restore(Slot& slot, const StrategyCheckpoint& checkpoint) {
   const auto saved =
       std::ranges::find(checkpoint.members, slot.member.name(), [](const auto& one) { return one.version.strategy; });
   if (saved == checkpoint.members.end()) return false;
@@ -147,7 +171,7 @@ bool StrategyRunner::restore(Slot& slot, const StrategyCheckpoint& checkpoint) {
 }
 
 // The recorded positions keep the exits exact if some of the bars before them no longer exist.
-void StrategyRunner::replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from,
+void StrategyWorker::replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from,
                                   const RecordedCheckpoints::One* positions) {
   StrategyMember& member = slot.member;
   const StrategyVersionAdopted* version = member.strategy().version() > 0 ? &member.version() : nullptr;
@@ -162,7 +186,7 @@ void StrategyRunner::replay_facts(Slot& slot, const StrategyFacts& recorded, std
 }
 
 // Skips to the checkpoint's offset if the tape is still the same one.
-void StrategyRunner::seek(Slot& slot, const StrategyCheckpoint& checkpoint) {
+void StrategyWorker::seek(Slot& slot, const StrategyCheckpoint& checkpoint) {
   const EntryPtr& last = checkpoint.last;
   const BarTape::Piece piece = last && last->offset <= tape_end_ ? ports_.bars->read(last->offset) : BarTape::Piece{};
   const auto identity = [](const Entry& entry) { return std::tuple(entry.offset, entry.at, entry.recorded_at); };
@@ -174,7 +198,7 @@ void StrategyRunner::seek(Slot& slot, const StrategyCheckpoint& checkpoint) {
 }
 
 // A new strategy starts flat. The bars from before its first start only warm it up.
-void StrategyRunner::adopt_first() {
+void StrategyWorker::adopt_first() {
   if (std::ranges::none_of(slots_, [](const auto& slot) { return slot->member.is_new(); })) return;
   Time after = ports_.live ? started_at_ : Time{INT64_MIN};
   if (!ports_.live)
@@ -190,17 +214,21 @@ void StrategyRunner::adopt_first() {
   }
 }
 
-void StrategyRunner::keep_place() {
+void StrategyWorker::keep_place() {
   if (slots_.empty() || !is_settled() || !models_.told().empty()) return;
   const Slot& first = *slots_.front();
   if (std::ranges::any_of(slots_, [&](const auto& slot) { return slot->next != first.next; })) return;
-  StrategyCheckpoint checkpoint{facts_, first.next - 1, first.last, {}, models_.state(), actions_};
+  if (!follow_journal()) return;
+  const std::lock_guard lock(switch_mutex_);
+  if (switch_in_doubt_) return;
+  for (const auto& slot : slots_) apply_switches(*slot);
+  StrategyCheckpoint checkpoint{std::max(facts_, actions_.read), first.next - 1, first.last, {}, models_.state(), actions_};
   for (const auto& slot : slots_) checkpoint.members.push_back(slot->member.checkpoint());
-  keep_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), checkpoint);
+  keep_checkpoint(*ports_.journal, ports_.account, ports_.bars->shard(), checkpoint, is_alone_ ? "" : name_);
   kept_at_ = checkpoint.taken;
 }
 
-std::string StrategyRunner::packed_state(Slot& slot) {
+std::string StrategyWorker::packed_state(Slot& slot) {
   StrategyCheckpoint checkpoint{0, slot.next - 1, shortened_entry(slot.last), {slot.member.checkpoint()}, {}};
   if (slot.member.damper()) checkpoint.models.advisers = models_.state().advisers;
   std::erase_if(checkpoint.models.advisers, [&](const auto& adviser) {
@@ -217,13 +245,14 @@ std::string StrategyRunner::packed_state(Slot& slot) {
 }
 
 // The account refuses a checkpoint if its disk is full, or if some nodes are of an earlier release. The next step tries again.
-void StrategyRunner::record_checkpoint(Slot& slot) {
+void StrategyWorker::record_checkpoint(Slot& slot) {
   constexpr std::size_t bytes_per_position = 128;
   const StrategyMember& member = slot.member;
   const Strategy& strategy = member.strategy();
   const Time through = member.evaluated_through();
   if (through <= slot.checkpointed && !slot.needs_full_checkpoint && !slot.has_new_intents) return;
   if (!member.is_between_steps()) return;
+  const auto lock = lock_switches(slot);
   slot.checkpointed = through;
   StrategyCheckpointed checkpoint{member.name(), strategy.version(), through, member.actions_until()};
   checkpoint.positions = strategy.positions();

@@ -1,35 +1,61 @@
-// The part of StrategyRunner that serves operators: the kill switch, models, reloads and the status.
+// The part of StrategyWorker that serves operators: the kill switch, models, reloads and the status.
 #include <algorithm>
+#include <boost/json.hpp>
 
+#include "files/time_text.hpp"
+#include "market/boundary/possible.hpp"
 #include "node/core/failure.hpp"
 #include "node/strategies/model_rows.hpp"
 #include "node/strategies/strategy_slot.hpp"
 
 namespace tally {
 
-bool StrategyRunner::switch_strategy(SignalSourceId strategy, bool running, const IdempotencyKey& key, OperatorId by) {
-  std::lock_guard lock(mutex_);
+bool StrategyWorker::switch_strategy(SignalSourceId strategy, bool running, const IdempotencyKey& key, OperatorId by) {
   Slot* const slot = slot_of(strategy);
   if (!slot) return false;
-  if (slot->member.was_switched(key)) return true;
-  const StrategySwitched fact = slot->member.switching(key, by, running);
-  try {
-    slot->record(fact);
-  } catch (const OutcomeUnknown&) {
-    start_over("a strategy switch may or may not have been recorded");
-    throw;
-  }
-  if (begun_ && slot->stage == Slot::Stage::current)
-    slot->member.switched(fact);
-  else if (begun_)
-    slot->member.take_fact(fact);  // after the facts that were recorded before it
-  publish_progress();
+  const std::lock_guard lock(switch_mutex_);
+  if (slot->switches.keys.contains(std::string(key.text()))) return true;
+  const StrategySwitched fact{key, by, strategy, running, slot->switches.after};
+  const Outcome outcome = submit({fact}, strategy_producer(strategy));
+  if (outcome.unknown) switch_in_doubt_ = true;
+  worker_.wake();
+  throw_if_not_recorded(outcome);
+  slot->switches.keys.emplace(key.text());
+  slot->switches.pending.push_back(fact);
+  Report next = *report();
+  for (StrategyStatus& status : next.strategies)
+    if (status.strategy == strategy) status.running = status.progress.on = running;
+  report_.set(std::move(next));
   return true;
 }
 
-void StrategyRunner::change_model(ModelChange change, const ModelRequest& wish) {
-  std::lock_guard lock(mutex_);
-  if (!begun_ || std::ranges::any_of(slots_, [](const auto& slot) { return slot->stage != Slot::Stage::current; }))
+// Needs both locks. A recovery may already have found a switch in the journal.
+void StrategyWorker::apply_switches(Slot& slot) {
+  if (!begun_) return;
+  for (StrategySwitched& fact : std::exchange(slot.switches.pending, {})) {
+    if (slot.stage != Slot::Stage::current) {
+      slot.member.take_fact(fact);  // after the facts that were recorded before it
+    } else if (!slot.member.was_switched(fact.key)) {
+      fact.after = Time{INT64_MIN};  // or else it would end the open time step, whose exits would be lost
+      slot.member.switched(fact);
+    }
+  }
+}
+
+std::unique_lock<std::mutex> StrategyWorker::lock_switches(Slot& slot) {
+  std::unique_lock lock(switch_mutex_);
+  if (switch_in_doubt_) throw OutcomeUnknown("a strategy switch may or may not have been recorded");
+  apply_switches(slot);
+  return lock;
+}
+
+void StrategyWorker::change_model(ModelChange change, const ModelRequest& wish) {
+  // ThreadSanitizer does not know the timed lock of the steady clock.
+  const std::unique_lock lock(mutex_, std::chrono::system_clock::now() + std::chrono::seconds(3));
+  if (!lock) throw TryAgain("BUSY: " + name_ + " is evaluating bars. Try again in a moment");
+  worker_.wake();  // it may have to recover, or to warm up the model
+  if (!begun_ || !follow_journal() ||
+      std::ranges::any_of(slots_, [](const auto& slot) { return slot->stage != Slot::Stage::current; }))
     throw TryAgain("the model history is still loading. Try again in a moment");
   if (models_.was_done(wish.key)) return;
   const Message fact = change == ModelChange::adopt         ? Message(models_.adoption(wish))
@@ -39,45 +65,45 @@ void StrategyRunner::change_model(ModelChange change, const ModelRequest& wish) 
   if (outcome.unknown) start_over("a model change may or may not have been recorded");
   throw_if_not_recorded(outcome);
   models_.take_fact(fact);
+  publish();
 }
 
-boost::json::array StrategyRunner::models() const {
-  std::lock_guard lock(mutex_);
-  std::vector<const StrategyMember*> members;
-  for (const auto& slot : slots_) members.push_back(&slot->member);
-  return model_rows(models_, members);
-}
-
-void StrategyRunner::reload() {
-  std::unique_lock lock(mutex_);
-  poll_files(true);
-  for (const auto& slot : slots_) slot->warm_up_due = Time{INT64_MIN};
-  if (ports_.live) {  // waits briefly for the history, so that the response usually shows the new version
-    lock.unlock();
-    settle();
-    lock.lock();
-    stepped_.wait_for(lock, std::chrono::seconds(3),
-                      [this] { return std::ranges::none_of(slots_, [](const auto& slot) { return slot->is_updating; }); });
-  } else if (is_settled()) {
-    try {
-      for (const auto& slot : slots_) slot->member.between_bars(slot->learn, slot->record);
-    } catch (...) {
-      begun_ = false;
-      throw;
-    }
+void StrategyWorker::request_reload() {
+  if (ports_.live) {
+    reload_requested_ = true;
+    return wake();
   }
+  const std::lock_guard lock(mutex_);
+  poll_files(true);
+  try {
+    if (is_settled())
+      for (const auto& slot : slots_) slot->member.between_bars(slot->learn, slot->record);
+  } catch (...) {
+    begun_ = false;
+    throw;
+  }
+  publish();
 }
 
-void StrategyRunner::poll_files(bool as_filed) {
+void StrategyWorker::await_reload(Clock::time_point deadline) {
+  worker_.flush(std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now()));
+  std::unique_lock lock(switch_mutex_);
+  reported_.wait_until(lock, deadline, [this] { return !report()->is_updating; });
+}
+
+void StrategyWorker::poll_files(bool as_filed) {
   polled_at_ = std::chrono::steady_clock::now();
-  for (const auto& slot : slots_) slot->member.poll(as_filed);
+  for (const auto& slot : slots_) {
+    slot->member.poll(as_filed);
+    if (as_filed) slot->warm_up_due = Time{INT64_MIN};
+  }
   models_.look_for_files();
   if (desk_) desk_->reload();
 }
 
 // ---- status
 
-StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
+StrategyProgress StrategyWorker::progress_of(const Slot& slot) const {
   using State = StrategyProgress::State;
   const StrategyMember& member = slot.member;
   StrategyProgress progress{member.name(), State::running};
@@ -93,6 +119,7 @@ StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
   progress.evaluated_through = Time{member.strategy().moment()};
   if (member.strategy().version() > 0) progress.anchor_ns = member.anchor_ns();
   progress.program = member.strategy().program();
+  progress.down_since = slot.down_since;
   progress.products = member.products();
   for (auto& product : progress.products) product.last_bar = std::max(product.last_bar, started_at_);
 
@@ -100,12 +127,17 @@ StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
   if (!trouble_.empty()) return in_state(State::paused, trouble_);
   if (!begun_) return in_state(State::catching_up, "loading its state");
   if (!member.program_failure().empty()) return in_state(State::paused, member.program_failure());
-  if (const BarProgress venue = ports_.bars->progress(); venue.phase != BarPhase::live)
+  const BarProgress venue = ports_.bars->progress();
+  if (venue.phase != BarPhase::live)
     return in_state(State::catching_up, "waiting for missed bars", venue.products_done, venue.products);
   if (!slot.is_reading) return in_state(State::catching_up, "fetching history");
   if (slot.stage != Slot::Stage::current || slot.next <= tape_end_ || awaits_backlog_)
     return in_state(State::catching_up, "evaluating missed bars", slot.next - 1, tape_end_);
-  if (std::string cause = member.unusable_bars(); !cause.empty()) return in_state(State::stalled, std::move(cause));
+  if (std::string cause = member.unusable_bars(ports_.has_feeds ? "" : venue.interval); !cause.empty())
+    return in_state(State::stalled, std::move(cause));
+  if (ports_.live && !doubts_clock() && boundary::is_future(member.version().after, ports_.now()))
+    return in_state(State::stalled, "it ignores all bars up to " + iso_time(member.version().after) +
+                                        ". If the node's clock is right now, add the strategy again under a new name");
   if (const auto shortfall = member.shortfall())
     return in_state(State::warming_up,
                     "warming up, " + shortfall->text + (slot.warm_up_failed ? " (" + slot.warm_up_problem + ')' : ""),
@@ -114,51 +146,40 @@ StrategyProgress StrategyRunner::progress_of(const Slot& slot) const {
   return progress;
 }
 
-void StrategyRunner::publish_progress() {
-  std::vector<StrategyProgress> all;
-  for (const auto& slot : slots_) all.push_back(progress_of(*slot));
-  stepped_.notify_all();
-  std::lock_guard lock(progress_mutex_);
-  progress_ = std::move(all);
-  published_at_ = std::chrono::steady_clock::now();
+StrategyStatus StrategyWorker::status_of(Slot& slot) const {
+  StrategyMember& member = slot.member;
+  const Strategy& strategy = member.strategy();
+  StrategyStatus status{member.name(),      strategy.version(),
+                        strategy.running(), member.file(),
+                        member.roles(),     Time{strategy.moment()},
+                        strategy.counts(),  member.late_openings,
+                        member.other_bars,  strategy.damping() ? strategy.damping()->counts().withheld : 0,
+                        member.mistakes(),  member.missed_trades(),
+                        progress_of(slot)};
+  std::ranges::move(member.supervisor().problems(), std::back_inserter(status.mistakes));
+  if (!slot.switches.pending.empty()) status.running = status.progress.on = slot.switches.pending.back().running;
+  return status;
 }
 
-std::vector<StrategyProgress> StrategyRunner::progress() const {
-  constexpr std::chrono::seconds silence_max{30};
-  std::lock_guard lock(progress_mutex_);
-  std::vector<StrategyProgress> all = progress_;
-  if (std::chrono::steady_clock::now() - published_at_ > silence_max)
-    for (StrategyProgress& one : all) {
-      one.state = StrategyProgress::State::stalled;
-      one.text = "the evaluation has made no progress for 30 s. Check the node's log, its disk and its strategy programs";
-    }
-  return all;
-}
-
-std::vector<StrategyStatus> StrategyRunner::status() const {
-  std::lock_guard lock(mutex_);
-  std::vector<StrategyStatus> all;
+void StrategyWorker::publish() {
+  const std::lock_guard lock(switch_mutex_);
+  Report next{.trouble = trouble_, .judged = is_settled() && models_.told().empty() ? tape_end_ : 0};
+  std::vector<const StrategyMember*> members;
   for (const auto& slot : slots_) {
-    StrategyMember& member = slot->member;
-    const Strategy& strategy = member.strategy();
-    all.push_back({member.name(), strategy.version(), strategy.running(), member.file(), member.roles(), Time{strategy.moment()},
-                   strategy.counts(), member.late_openings, member.other_bars,
-                   strategy.damping() ? strategy.damping()->counts().withheld : 0, member.mistakes(), member.missed_trades(),
-                   progress_of(*slot)});
-    std::ranges::move(member.supervisor().problems(), std::back_inserter(all.back().mistakes));
+    const StrategyMember& member = *members.emplace_back(&slot->member);
+    apply_switches(*slot);
+    slot->switches.after = member.switching({}, {}, false).after;
+    const bool is_down = has_failed_ || !member.program_failure().empty();
+    slot->down_since = is_down ? std::optional(slot->down_since.value_or(Clock::now())) : std::nullopt;
+    next.strategies.push_back(status_of(*slot));
+    next.judged = std::min(next.judged, slot->next - 1);
+    next.runs_program = next.runs_program || member.strategy().program_run();
+    next.is_updating = next.is_updating || slot->is_updating;
+    if (member.damper()) next.used_models.insert(member.damper()->model);
   }
-  return all;
-}
-
-std::vector<SignalSourceId> StrategyRunner::names() const {
-  std::vector<SignalSourceId> all;
-  for (const auto& slot : slots_) all.push_back(slot->member.name());
-  return all;
-}
-
-std::string StrategyRunner::trouble() const {
-  std::lock_guard lock(mutex_);
-  return trouble_;
+  next.models = model_rows(models_, members);
+  report_.set(std::move(next));
+  reported_.notify_all();
 }
 
 }  // namespace tally

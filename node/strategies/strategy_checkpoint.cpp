@@ -16,8 +16,8 @@ namespace {
 
 namespace json = boost::json;
 
-std::string row_key(Symbol account, Symbol tape) {
-  return "app/strategies/" + std::string(account.text()) + '/' + std::string(tape.text());
+std::string row_key(Symbol account, Symbol tape, const std::string& worker) {
+  return "app/strategies/" + std::string(account.text()) + '/' + std::string(tape.text()) + (worker.empty() ? "" : '/' + worker);
 }
 
 std::string hex_of(const std::string& bytes) { return to_hex(std::as_bytes(std::span(bytes))); }
@@ -164,13 +164,22 @@ StrategyCheckpoint unpack_checkpoint(const std::string& packed) {
 }
 
 void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint) {
-  const std::string key = row_key(account, tape);
+  keep_checkpoint(journal, account, tape, checkpoint, "");
+}
+
+void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint,
+                     const std::string& worker) {
+  const std::string key = row_key(account, tape, worker);
   const CacheRow row{key, checked_value(key, checkpoint_text(checkpoint))};
   journal.cache().write({&row, 1}, {});
 }
 
 std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape) {
-  const std::string key = row_key(account, tape);
+  return kept_checkpoint(journal, account, tape, "");
+}
+
+std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape, const std::string& worker) {
+  const std::string key = row_key(account, tape, worker);
   const auto value = journal.cache().read(key);
   const auto text = value ? checked_body(key, *value) : std::nullopt;
   if (!text) return std::nullopt;

@@ -47,6 +47,11 @@ void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const 
 // Nothing where there is none, or none that can be read, or it is of a longer log than this one.
 std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape);
 
+// The same for one of several workers, each of which has its own row.
+void keep_checkpoint(const Journal& journal, Symbol account, Symbol tape, const StrategyCheckpoint& checkpoint,
+                     const std::string& worker);
+std::optional<StrategyCheckpoint> kept_checkpoint(const Journal& journal, Symbol account, Symbol tape, const std::string& worker);
+
 // StrategyCheckpointed::state: compressed JSON in base64. The text is empty if it would be longer than packed_checkpoint_max.
 inline constexpr std::size_t packed_checkpoint_max = 768 << 10;
 std::string pack_checkpoint(const StrategyCheckpoint& checkpoint);

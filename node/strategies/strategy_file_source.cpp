@@ -1,16 +1,14 @@
 #include "node/strategies/strategy_file_source.hpp"
 
-#include "node/programs/child_evaluator.hpp"
-
 namespace tally {
 
-strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting) {
-  if (!setting.source) return make_child_evaluator;
-  return [source = setting.source](const strategy::Program& program) {
+strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting, const ProgramOwner& owner) {
+  return [source = setting.source, owner](const strategy::Program& program) {
+    if (!source) return make_owned_evaluator(program, owner);
     strategy::Program moved = program;
     moved.directory = source->local_folder.string();
-    auto local = make_child_evaluator(moved);
-    return local ? std::move(local) : make_child_evaluator(program);
+    auto local = make_owned_evaluator(moved, owner);
+    return local ? std::move(local) : make_owned_evaluator(program, owner);
   };
 }
 

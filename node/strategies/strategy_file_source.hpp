@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "node/config/strategy_setting.hpp"
-#include "strategy/engine/evaluator.hpp"
+#include "node/programs/child_evaluator.hpp"
 
 namespace tally {
 
@@ -16,7 +16,7 @@ class StrategyFileSource {
 
 // A program runs in the operator's folder if its files there are those of its version, because that folder may also hold its
 // virtual environment or its data. Otherwise it runs in the unpacked bundle.
-strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting);
+strategy::EvaluatorFactory evaluator_factory(const StrategySetting& setting, const ProgramOwner& owner = {});
 
 // Whether `version` was adopted from the same files and settings.
 bool is_version_of(const StrategyVersionAdopted& version, const strategy::Program& program,

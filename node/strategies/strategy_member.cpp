@@ -6,6 +6,7 @@
 
 #include "node/strategies/strategy_file_source.hpp"
 #include "strategy/engine/contract_role.hpp"
+#include "strategy/engine/role_copies.hpp"
 
 namespace tally {
 namespace {
@@ -36,9 +37,13 @@ bool has_same_bars(const StrategyVersionAdopted& a, const StrategyVersionAdopted
 }  // namespace
 
 StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live)
+    : StrategyMember(setting, std::move(advice), live, evaluator_factory(setting)) {}
+
+StrategyMember::StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live,
+                               strategy::EvaluatorFactory make_evaluator)
     : watch_(setting.file, setting.parameters, setting.bind),
       file_(setting.file),
-      make_evaluator_(evaluator_factory(setting)),
+      make_evaluator_(std::move(make_evaluator)),
       bind_(setting.bind),
       name_(watch_.program()->definition.strategy),
       advice_(std::move(advice)),
@@ -281,10 +286,11 @@ void StrategyMember::between_bars(const Learn& learn, const Record& record) {
 std::vector<StrategyIntent> StrategyMember::supervise(std::int64_t steady_ms) {
   const strategy::ProgramRun* const run = strategy_.program_run();
   if (live_ && next_ && run && !run->is_running() && !run->failure() && strategy_.between_moments()) return {};  // it is replaced
+  std::vector<StrategyIntent> intents = supervisor_.supervise(strategy_, steady_ms);
   if (run && run->is_running() && !next_ && mistakes_.empty() && run->runtime() != running_->extensions->program->runtime &&
       !file_differs() && std::exchange(other_runtime_, run->runtime()) != run->runtime())
     next_ = watch_.program();
-  return supervisor_.supervise(strategy_, steady_ms);
+  return intents;
 }
 
 const StrategyDamper* StrategyMember::damper_of(ProductId product) const {
@@ -346,8 +352,9 @@ bool StrategyMember::was_adjusted_for(const strategy::CorporateAction& action) c
 
 std::optional<Time> StrategyMember::oldest_entry() const {
   std::optional<Time> oldest;
-  std::map<std::string, const StrategyIntent*> last_of_role;  // before the replay, only the journal knows the positions
-  for (const StrategyIntent& intent : recorded_) last_of_role[intent.role] = &intent;
+  // Before the replay, only the journal knows the positions.
+  std::map<std::pair<std::string, ProductId>, const StrategyIntent*> last_of_role;
+  for (const StrategyIntent& intent : recorded_) last_of_role[{strategy::original_role(intent.role), intent.product}] = &intent;
   for (const auto& [role, last] : last_of_role)
     if (last->direction.value != 0) oldest = std::min(oldest.value_or(last->anchor_closed_at), last->anchor_closed_at);
   for (const StrategyPosition& position : strategy_.positions())

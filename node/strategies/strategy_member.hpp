@@ -27,6 +27,8 @@ class StrategyMember {
   // `advice`: what its damper goes by. On a `live` clock it uses late bars, and only between_bars() starts a new version.
   explicit StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice = nullptr,
                           bool live = false);
+  StrategyMember(const StrategySetting& setting, std::shared_ptr<const strategy::AdviceBook> advice, bool live,
+                 strategy::EvaluatorFactory make_evaluator);
 
   SignalSourceId name() const { return name_; }
   const std::string& file() const { return file_; }
@@ -78,6 +80,7 @@ class StrategyMember {
   void between_bars(const Learn& learn, const Record& record);
   StrategySwitched switching(const IdempotencyKey& key, OperatorId by, bool running) const;
   bool was_switched(const IdempotencyKey& key) const { return switch_keys_.contains(std::string(key.text())); }
+  const std::set<std::string>& switch_keys() const { return switch_keys_; }
   void switched(const StrategySwitched& fact);
   // Looks at the file. `as_filed`: what it says is the next version even where it did not change since the last look.
   void poll(bool as_filed);
@@ -97,7 +100,8 @@ class StrategyMember {
   Direction direction(std::uint32_t role) const;
   std::optional<WarmUpShortfall> shortfall() const { return warm_up_shortfall(strategy_, needs_, state_.steps); }
   std::vector<StrategyProgress::Product> products() const;
-  std::string unusable_bars() const;   // the cause and its remedy, if a product has only bars of an unusable length
+  // The cause and its remedy, if a product has only bars of an unusable length. `interval` is that of the coming bars, if known.
+  std::string unusable_bars(const std::string& interval = {}) const;
 
   bool is_between_steps() const;   // no time step is open, or waits for the program
   bool was_adjusted_for(const strategy::CorporateAction& action) const;   // whether its warm-up already reflects this split

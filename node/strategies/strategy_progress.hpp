@@ -1,7 +1,9 @@
 // The state of a running strategy, for the account's status.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -38,7 +40,8 @@ struct StrategyProgress {
   Time evaluated_through{INT64_MIN};
   std::int64_t anchor_ns = 0;
   std::vector<Product> products{};
-  std::shared_ptr<const strategy::Program> program{};  // null until it has started
+  std::shared_ptr<const strategy::Program> program{};                 // null until it has started
+  std::optional<std::chrono::steady_clock::time_point> down_since{};  // of its program or its worker
 
   bool is_stopped() const { return state == State::paused || state == State::stalled; }
   std::string_view state_name() const {

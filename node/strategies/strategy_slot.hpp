@@ -1,8 +1,8 @@
-// One strategy in a StrategyRunner, with its place in the tape and everything that it waits for. Only the runner includes this.
+// One strategy in a StrategyWorker, with its place in the tape and everything that it waits for. Only the worker includes this.
 #pragma once
 
 #include "node/strategies/net_signals.hpp"
-#include "node/strategies/strategy_runner.hpp"
+#include "node/strategies/strategy_worker.hpp"
 #include "node/strategies/warm_up_sources.hpp"
 
 namespace tally {
@@ -44,10 +44,10 @@ struct StrategyCursor {
   bool has_new_intents = false;  // since the last checkpoint
 };
 
-struct StrategyRunner::Slot : StrategyCursor {
+struct StrategyWorker::Slot : StrategyCursor {
   static constexpr std::size_t intents_max = 100'000;
 
-  Slot(const StrategySetting& setting, StrategyRunner& runner);
+  Slot(const StrategySetting& setting, StrategyWorker& runner);
 
   StrategyMember member;
   const std::uint32_t entry_expiry_bars;
@@ -59,6 +59,13 @@ struct StrategyRunner::Slot : StrategyCursor {
   bool gap_download_is_stale = false;
   CheckpointBudget state_budget, position_budget;
   bool is_oversized = false;
+  std::optional<Clock::time_point> down_since;
+
+  struct Switches {
+    std::vector<StrategySwitched> pending{};  // recorded, but not yet applied
+    std::set<std::string> keys{};
+    Time after{INT64_MIN};  // the evaluation of the bars up to here has begun
+  } switches;
 };
 
 }  // namespace tally

@@ -37,13 +37,21 @@ struct ArchiveSegment {
   std::filesystem::path index() const { return directory / (std::to_string(first) + ".index"); }
   Offset last() const { return first - 1 + size_or_zero(index()) / sizeof(ArchivePosition); }
 
-  void append(const Entry& entry) const {
-    std::vector<std::byte> stored;
-    store_entry(entry, stored);
+  // Stops when the segment has `bytes_max`. Returns the remaining entries.
+  std::span<const Entry> append(std::span<const Entry> entries, std::uint64_t bytes_max) const {
     const OpenFile positions(index(), O_WRONLY | O_CREAT | O_APPEND), rows(bars(), O_WRONLY | O_CREAT | O_APPEND);
-    rows.write(checked_value(std::to_string(entry.offset), wire::text_of(stored)));
-    const ArchivePosition end = std::filesystem::file_size(bars());
-    positions.write({reinterpret_cast<const char*>(&end), sizeof end});
+    const ArchivePosition begin = std::filesystem::file_size(bars());
+    std::string new_rows, new_positions;
+    for (; !entries.empty() && (new_rows.empty() || begin + new_rows.size() < bytes_max); entries = entries.subspan(1)) {
+      std::vector<std::byte> stored;
+      store_entry(entries.front(), stored);
+      new_rows += checked_value(std::to_string(entries.front().offset), wire::text_of(stored));
+      const ArchivePosition end = begin + new_rows.size();
+      new_positions.append(reinterpret_cast<const char*>(&end), sizeof end);
+    }
+    rows.write(new_rows);
+    positions.write(new_positions);
+    return entries;
   }
 
   void remove() const {
@@ -73,6 +81,41 @@ std::vector<ArchiveSegment> archive_segments(const std::filesystem::path& direct
   return segments;
 }
 
+// What remains of removed entries: the newest settings, and each product's last price before each flow and before the end.
+class RemovedBars {
+ public:
+  explicit RemovedBars(std::set<Time> flows) : flows_(std::move(flows)) {}
+
+  void take(const Event& event) {
+    if (const auto* bar = std::get_if<BarObserved>(&event.body)) return take({bar->product, bar->close, "", bar->closed_at, {}});
+    if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) return take(*mark);
+    std::erase_if(settings_, [&](const Event& earlier) { return earlier.body.index() == event.body.index(); });
+    settings_.push_back(event);
+  }
+
+  std::vector<Event> events() && {
+    constexpr std::size_t marks_max = 30'000;  // they must fit in one entry. Older flows fall back on the journal's marks
+    for (const auto& [product, mark] : newest_) kept_.push_back(mark);
+    std::ranges::stable_sort(kept_, {}, &MarkCaptured::at);
+    for (const MarkCaptured& mark : std::span(kept_).last(std::min(kept_.size(), marks_max)))
+      settings_.push_back({EntityRef{}, 0, mark});
+    return std::move(settings_);
+  }
+
+ private:
+  void take(const MarkCaptured& mark) {
+    if (flows_.empty()) return;
+    MarkCaptured& last = newest_.try_emplace(mark.product, mark).first->second;
+    if (const auto flow = flows_.lower_bound(last.at); flow != flows_.end() && *flow < mark.at) kept_.push_back(last);
+    if (last.at < mark.at) last = mark;
+  }
+
+  std::set<Time> flows_;
+  std::vector<Event> settings_;
+  std::map<ProductId, MarkCaptured> newest_;
+  std::vector<MarkCaptured> kept_;
+};
+
 }  // namespace
 
 std::optional<Offset> BarArchive::end() { return archive_segments(directory_).back().last(); }
@@ -87,13 +130,19 @@ BarTape::Piece BarArchive::read(Offset from) {
   std::ifstream index(segment.index(), std::ios::binary), bars(segment.bars(), std::ios::binary);
   Piece piece{{}, from - 1};
   ArchivePosition row_end = end_of_archived(index, from - segment.first);
+  ArchivePosition position = 0;  // in `bars`. A seek discards the stream's buffer
   for (std::size_t bytes = 0; piece.through < last && bytes < piece_bytes;) {
-    const ArchivePosition begin = std::exchange(row_end, end_of_archived(index, ++piece.through - segment.first + 1));
+    ++piece.through;
+    const ArchivePosition begin = std::exchange(row_end, 0);
+    index.read(reinterpret_cast<char*>(&row_end), sizeof row_end);
     if (row_end - begin > entry_bytes_max) continue;
     std::string row(row_end - begin, '\0');
     bytes += row.size();
-    bars.clear();
-    bars.seekg(static_cast<std::streamoff>(begin)).read(row.data(), std::ssize(row));
+    if (std::exchange(position, row_end) != begin || !bars) {
+      bars.clear();
+      bars.seekg(static_cast<std::streamoff>(begin));
+    }
+    bars.read(row.data(), std::ssize(row));
     const auto body = checked_body(std::to_string(piece.through), row);
     if (!body) continue;
     auto entry = std::make_shared<const Entry>(read_entry(wire::bytes_of(*body)));
@@ -124,27 +173,24 @@ void BarArchive::recover() {
   is_recovered_ = true;
 }
 
-void BarArchive::prune() {
+void BarArchive::prune(const FlowTimes& flow_times) {
   const std::vector<ArchiveSegment> segments = archive_segments(directory_);
   if (segments.size() <= limits_.segments) return;
   const ArchiveSegment head{directory_, segments[segments.size() - limits_.segments].first - 1};
   Entry summary;
-  std::vector<Event> settings;
+  RemovedBars removed(flow_times ? flow_times() : std::set<Time>());
   for (Offset next = 1; next <= head.first;) {
     const Piece piece = read(next);
     next = std::max(next, piece.through) + 1;
     if (!piece.entries.empty()) summary = *piece.entries.back();
     for (const EntryPtr& entry : piece.entries)
-      for (const Event& event : entry->events) {
-        if (std::holds_alternative<BarObserved>(event.body)) continue;
-        std::erase_if(settings, [&](const Event& earlier) { return earlier.body.index() == event.body.index(); });
-        settings.push_back(event);
-      }
+      for (const Event& event : entry->events) removed.take(event);
   }
+  const std::vector<Event> events = std::move(removed).events();
   summary.offset = summary.correlation = head.first;
-  summary.events.assign(settings.begin(), settings.end());
+  summary.events.assign(events.begin(), events.end());
   head.remove();
-  if (!settings.empty()) head.append(summary);
+  if (!events.empty()) head.append({&summary, 1}, 0);
   for (const ArchiveSegment& segment : segments)
     if (segment.first < head.first) segment.remove();
 }
@@ -154,13 +200,14 @@ Time BarArchive::recorded_through() {
   return recorded_through_;
 }
 
-void BarArchive::append(const std::vector<EntryPtr>& entries) {
+void BarArchive::append(const std::vector<EntryPtr>& entries, const FlowTimes& flow_times) {
   if (entries.empty()) return;
   recover();
   is_recovered_ = false;  // if a write fails
   std::filesystem::create_directories(directory_);
   ArchiveSegment segment = archive_segments(directory_).back();
   Offset offset = segment.last();
+  std::vector<Entry> added;
   for (const EntryPtr& given : entries) {
     Entry entry = *given;
     std::erase_if(entry.events, [this](const Event& event) {
@@ -172,11 +219,14 @@ void BarArchive::append(const std::vector<EntryPtr>& entries) {
     if (entry.events.empty()) continue;
     entry.offset = entry.correlation = ++offset;
     entry.recorded_at = recorded_through_ = std::max(entry.recorded_at, recorded_through_ + 1);
+    added.push_back(std::move(entry));
+  }
+  for (std::span<const Entry> rest = added; !rest.empty();) {
     if (size_or_zero(segment.bars()) >= limits_.segment_bytes) {
-      prune();
-      segment.first = offset;
+      prune(flow_times);
+      segment.first = rest.front().offset;
     }
-    segment.append(entry);
+    rest = segment.append(rest, limits_.segment_bytes);
   }
   is_recovered_ = true;
 }

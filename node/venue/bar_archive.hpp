@@ -5,10 +5,12 @@
 // position at which each one ends, in 8 bytes. Neither is synced. The writer drops a damaged end, and readers skip any other
 // damaged entry. Entry::recorded_at rises strictly.
 //
-// The oldest segments are replaced by one entry with the venue's settings at their end. The remaining offsets do not change.
+// The oldest segments are replaced by one entry with the venue's settings at their end, and with a MarkCaptured for each of
+// their bars that values a deposit or a withdrawal. The remaining offsets do not change.
 #pragma once
 
 #include <filesystem>
+#include <set>
 
 #include "node/venue/bar_tape.hpp"
 
@@ -29,17 +31,20 @@ class BarArchive final : public BarTape {
   std::optional<Offset> end() override;
   Piece read(Offset from) override;
 
-  // These two are for the only writer. Bars that are not newer than the archive's are left out. Throws std::system_error.
-  void append(const std::vector<EntryPtr>& entries);
+  using FlowTimes = std::function<std::set<Time>()>;
+
+  // These three are for the only writer. Bars that are not newer than the archive's are left out. Throws std::system_error.
+  void append(const std::vector<EntryPtr>& entries, const FlowTimes& flow_times = {});
+  void set_limits(BarArchiveLimits limits) { limits_ = limits; }
   Time recorded_through();
 
  private:
   void recover();
-  void prune();
+  void prune(const FlowTimes& flow_times);
 
   const std::filesystem::path directory_;
   const Symbol venue_;
-  const BarArchiveLimits limits_;
+  BarArchiveLimits limits_;
   bool is_recovered_ = false;
   Time recorded_through_;
   std::map<ProductId, Time> closes_;

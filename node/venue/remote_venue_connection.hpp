@@ -26,6 +26,7 @@ struct RemoteVenueLink::Connection {
   std::optional<venue_protocol::Ready> ready{};  // to be written
   std::optional<VenueStateRequested> question;   // the newest one that the venue took; these two belong to the reader
   std::uint64_t reported = 0;                    // the request of the newest state
+  bool has_state = false;                        // a complete one has ended the first gap; the reader's own
   bool has_terms = false;                        // set before `welcome`
   bool extracted = false;                        // these three belong to the writer
   Clock::time_point extracted_at{};

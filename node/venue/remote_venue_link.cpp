@@ -35,7 +35,16 @@ RemoteVenueLink::RemoteVenueLink(Node& node, RemoteVenueOptions options)
       producer_("venue:" + std::string(options_.venue.text())),
       cap_(options_.cap) {}
 
-void RemoteVenueLink::start() { thread_ = std::thread([this] { run(); }); }
+void RemoteVenueLink::start() {
+  if (node_.time().mode() == TimeAuthority::Mode::live)
+    bookings_.start({.name = "bookings",
+                     .account = std::string(options_.account.text()),
+                     .step = [this] { book_queued(); },
+                     .silence_limit = std::chrono::minutes(2),
+                     .consequence = "a charge of the broker and its later reports are not booked",
+                     .critical = true});
+  thread_ = std::thread([this] { run(); });
+}
 
 void RemoteVenueLink::await_first_login() {
   std::unique_lock lock(mutex_);
@@ -55,13 +64,15 @@ void RemoteVenueLink::stop() {
     std::unique_lock lock(mutex_);
     if (orderly)
       wake_.wait_for(lock, drain_max, [this] {
-        return !connection_ || (waiting_.empty() && connection_->in_flight.empty() && delivering_ == 0);
+        return !connection_ || (waiting_.empty() && connection_->in_flight.empty() && delivering_ == 0 && queued_.empty());
       });
     stopping_ = true;
     if (connection_) connection_->socket.shut_down();
   }
   wake_.notify_all();
   if (thread_.joinable()) thread_.join();
+  bookings_.stop();
+  for (; !queued_.empty(); queued_.pop_front()) node_.port_work_finished();
   for (; !waiting_.empty(); waiting_.pop_front()) node_.port_work_finished();
 }
 
@@ -143,6 +154,7 @@ bool RemoteVenueLink::open(Connection& connection) {
 }
 
 void RemoteVenueLink::log_in(Connection& connection) {
+  if (options_.before_login) options_.before_login();
   protocol::Login login;
   if (!on_trial_) {
     std::lock_guard lock(mutex_);
@@ -175,6 +187,7 @@ void RemoteVenueLink::speak(Connection& connection) {
   connection.socket.shut_down();
   if (listener.joinable()) listener.join();
   abandon(connection);
+  await_queue();  // the next login requests the reports after these
 }
 
 }  // namespace tally

@@ -12,6 +12,7 @@
 //  - While there is no connection, what is performed waits order_wait_ms, then it is refused; at most waiting_max wait.
 //  - After every login the reports from the last one on that the account took are asked for, its own included (execution ids
 //    tell repeats), and a reconciliation is requested.
+//  - On a live clock, a worker books the facts that only move cash. Later reports wait behind them, and prices do not.
 //  - A broker process that states its terms gets an extract of the journal first. No request for its state precedes that.
 //  - A login ends the session of whoever spoke for the account before; so none is tried while may_act() says no.
 //  - A venue that is there, and says what cannot be read or refuses this node, is not one that is gone: it is on record once, and
@@ -34,6 +35,7 @@
 #include <thread>
 
 #include "actors/host/live/node.hpp"
+#include "node/core/worker.hpp"
 #include "node/venue/journal_extract.hpp"
 #include "node/venue/send_cap.hpp"
 #include "node/venue/venue_port.hpp"
@@ -70,6 +72,7 @@ struct RemoteVenueOptions {
   std::shared_ptr<RemoteBarTape> tape{};                 // receives the progress of the bars and of the facts before them
   std::function<JournalExtract()> extract{};             // reads the journal; none: no extract is sent
   std::chrono::milliseconds retry_pause_max{2'000};      // between attempts to connect; at least 50 ms
+  std::function<void()> before_login{};  // on each new connection; it may wait for a few seconds
 };
 
 class RemoteVenueLink final : public VenuePort {
@@ -123,6 +126,10 @@ class RemoteVenueLink final : public VenuePort {
   void take_terms(Connection& connection, BrokerTermsReported terms);
   void listen(Connection& connection);
   void take_line(Connection& connection, const std::string& line);
+  void take_report(Connection& connection, venue_protocol::Report report);
+  bool queue_report(Connection& connection, const venue_protocol::Report& report, bool ends_gap);
+  void book_queued();
+  void await_queue();
   bool may_lack_split(const Connection& connection) const;
   void take_prices(Connection& connection, std::span<const BarObserved> bars);
   void release_prices(Connection& connection, const AccountFact* before = nullptr);
@@ -158,11 +165,13 @@ class RemoteVenueLink final : public VenuePort {
   std::condition_variable wake_;
   std::deque<Hop> waiting_;
   std::size_t delivering_ = 0;
+  std::deque<venue_protocol::Report> queued_;  // for bookings_, until they are durable
   std::optional<Offset> last_report_;
   Connection* connection_ = nullptr;  // that stop() shuts
   bool stopping_ = false;
   bool login_tried_ = false;
   std::thread thread_;
+  Worker bookings_;
 };
 
 }  // namespace tally

@@ -2,6 +2,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <array>
 
 #include "node/core/fresh_key.hpp"
 #include "node/venue/remote_bar_tape.hpp"
@@ -20,6 +21,14 @@ VenueTraits traits_in(const protocol::Welcome& welcome) {
 [[noreturn]] void throw_venue_failure(const protocol::Failed& failed) {
   if (failed.login_refused) throw protocol::LoginRefused(failed.error);
   throw protocol::BadLine("the venue reported an error: " + failed.error);
+}
+
+// Strategies see a dividend only on its ex-date.
+bool only_moves_cash(const AccountFact& fact, Time now) {
+  using enum FactKind;
+  if (fact.kind == broker_fee) return fact.into.empty();
+  if (fact.kind == dividend) return fact.effective_at != Time{} && fact.effective_at + ns_per_day < now;
+  return std::ranges::count(std::array{withholding_tax, funding, borrow_fee, interest, account_charge}, fact.kind) > 0;
 }
 
 }  // namespace
@@ -89,34 +98,7 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     check_venue(traits_in(*welcome));
     take_terms(connection, *welcome->terms);
   }
-  if (auto* report = std::get_if<protocol::Report>(&said)) {
-    if (const auto* state = std::get_if<VenueStateReported>(&report->message)) connection.reported = state->request;
-    const bool revision = std::holds_alternative<TradeRevisionReported>(report->message);
-    const bool fact = std::holds_alternative<FactReported>(report->message);
-    const auto* answer = std::get_if<VenueStateReported>(&report->message);  // only a complete one follows all facts
-    const bool ends_gap = answer && answer->complete && options_.tape && options_.tape->awaits_state(report->number);
-    Connection::Split* split = nullptr;
-    if (const auto* reported = std::get_if<FactReported>(&report->message); reported && reported->fact->kind == FactKind::split) {
-      std::lock_guard lock(mutex_);
-      Connection::Split& known = connection.splits[reported->fact->product];
-      if (known.effective_at < reported->fact->effective_at) {
-        known = {reported->fact->effective_at, Clock::time_point::max()};
-        split = &known;
-      }
-    }
-    if (revision || fact) await_delivery();  // both look up earlier fills
-    if (fact) release_prices(connection, &*std::get<FactReported>(report->message).fact);
-    if (ends_gap) release_prices(connection);
-    if (!options_.admit || options_.admit(report->message)) deliver(std::move(report->message), report->number);
-    if (revision) compare_revised();
-    if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
-    if (split) {
-      std::lock_guard lock(mutex_);
-      split->booked_at = Clock::now();
-    }
-    if (ends_gap) options_.tape->state_recorded();
-    return;
-  }
+  if (auto* report = std::get_if<protocol::Report>(&said)) return take_report(connection, std::move(*report));
   if (const auto* progress = std::get_if<BarProgress>(&said); progress && options_.tape)
     return options_.tape->take_progress(*progress);
   if (const auto* taken = std::get_if<protocol::Taken>(&said))
@@ -136,6 +118,82 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     connection.why = "node '" + kicked->by + "' logged in for the account";
     throw SocketError(connection.why);
   }
+}
+
+void RemoteVenueLink::take_report(Connection& connection, protocol::Report report) {
+  if (const auto* state = std::get_if<VenueStateReported>(&report.message)) connection.reported = state->request;
+  const bool revision = std::holds_alternative<TradeRevisionReported>(report.message);
+  const bool fact = std::holds_alternative<FactReported>(report.message);
+  const auto* answer = std::get_if<VenueStateReported>(&report.message);  // only a complete one follows all facts
+  const bool ends_gap = answer && answer->complete && options_.tape && options_.tape->awaits_state(report.number);
+  if (queue_report(connection, report, ends_gap)) return;
+  await_queue();
+  Connection::Split* split = nullptr;
+  if (const auto* reported = std::get_if<FactReported>(&report.message); reported && reported->fact->kind == FactKind::split) {
+    std::lock_guard lock(mutex_);
+    Connection::Split& known = connection.splits[reported->fact->product];
+    if (known.effective_at < reported->fact->effective_at) {
+      known = {reported->fact->effective_at, Clock::time_point::max()};
+      split = &known;
+    }
+  }
+  if (revision || fact) await_delivery();  // both look up earlier fills
+  if (fact) release_prices(connection, &*std::get<FactReported>(report.message).fact);
+  if (ends_gap) release_prices(connection);
+  if (!options_.admit || options_.admit(report.message)) deliver(std::move(report.message), report.number);
+  if (revision) compare_revised();
+  if (fact || ends_gap) await_delivery();  // strategies must find a split in the journal before they see the next bar
+  if (split) {
+    std::lock_guard lock(mutex_);
+    split->booked_at = Clock::now();
+  }
+  if (ends_gap) options_.tape->state_recorded();
+  connection.has_state = connection.has_state || ends_gap;
+}
+
+// Returns false if the reader must pass the report on itself, because prices may not overtake it.
+bool RemoteVenueLink::queue_report(Connection& connection, const protocol::Report& report, bool ends_gap) {
+  constexpr std::chrono::milliseconds state_wait_max{250};
+  if (node_.time().mode() != TimeAuthority::Mode::live || std::holds_alternative<TradeRevisionReported>(report.message))
+    return false;
+  const auto* fact = std::get_if<FactReported>(&report.message);
+  const auto is_no_trade = [](const protocol::Report& one) {
+    return std::holds_alternative<FactReported>(one.message) || std::holds_alternative<VenueStateReported>(one.message);
+  };
+  std::unique_lock lock(mutex_);
+  if (queued_.size() >= delivering_max || (fact ? !only_moves_cash(*fact->fact, node_.time().now()) : queued_.empty()))
+    return false;
+  // A session's first state may be the only report of a fill, and strategies must not act without it.
+  if (ends_gap && !(connection.has_state && std::ranges::all_of(queued_, is_no_trade))) return false;
+  node_.port_work_begun();
+  queued_.push_back(report);
+  bookings_.wake();
+  if (!ends_gap) return true;
+  wake_.wait_for(lock, state_wait_max, [this] { return stopping_ || queued_.empty(); });
+  lock.unlock();
+  release_prices(connection);
+  options_.tape->state_recorded();
+  return true;
+}
+
+// If a report throws, it stays in the queue for the worker's next attempt.
+void RemoteVenueLink::book_queued() {
+  for (std::unique_lock lock(mutex_); !stopping_ && !queued_.empty(); wake_.notify_all()) {
+    protocol::Report report = queued_.front();
+    lock.unlock();
+    await_delivery();
+    if (!options_.admit || options_.admit(report.message)) deliver(std::move(report.message), report.number);
+    await_delivery();
+    node_.port_work_finished();
+    bookings_.beat();
+    lock.lock();
+    queued_.pop_front();
+  }
+}
+
+void RemoteVenueLink::await_queue() {
+  std::unique_lock lock(mutex_);
+  wake_.wait(lock, [this] { return stopping_ || queued_.empty(); });
 }
 
 // The broker process applies deadlines by its own clock, so the window includes the time by which that clock is ahead.

@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <cerrno>
 #include <cstring>
+#include <fstream>
 #include <system_error>
 
 #include "actors/host/live/time_authority.hpp"
@@ -29,13 +30,24 @@ std::int64_t clock_ns(clockid_t clock) {
   storage_failed(std::string("the venue history file ") + what + ": " + std::strerror(errno));
 }
 
+// The last MiB, from the start of a line.
+std::string recent_history_text(const std::filesystem::path& file) {
+  const std::uintmax_t size = std::filesystem::file_size(file);
+  std::string text(std::min<std::uintmax_t>(size, 1 << 20), '\0');
+  if (!std::ifstream(file, std::ios::binary).seekg(-std::ssize(text), std::ios::end).read(text.data(), std::ssize(text)))
+    throw std::system_error(errno, std::generic_category(), file.string());
+  if (text.size() == size) return text;
+  const std::size_t first_end = text.find('\n');
+  return first_end == std::string::npos ? read_file(file) : text.substr(first_end + 1);
+}
+
 // A line that a crash cut in the middle would join the next one: it is cut off.
 void cut_torn_line(const std::filesystem::path& file) {
   if (!std::filesystem::exists(file)) return;
-  const std::string text = read_file(file);
+  const std::string text = recent_history_text(file);
   const auto end = text.rfind('\n');
-  const std::size_t whole = end == std::string::npos ? 0 : end + 1;
-  if (whole != text.size()) std::filesystem::resize_file(file, whole);
+  const std::size_t torn = text.size() - (end == std::string::npos ? 0 : end + 1);
+  if (torn > 0) std::filesystem::resize_file(file, std::filesystem::file_size(file) - torn);
 }
 
 }  // namespace
@@ -69,12 +81,14 @@ void VenueHistory::add(VenueHistoryLine line) {
     if (count <= 0) history_failed("cannot be written");
     written += static_cast<std::size_t>(count);
   }
+  if (!unsynced_) wake_.notify_one();
   unsynced_ = true;
 }
 
 void VenueHistory::sync_until_stopped() {
   std::unique_lock lock(mutex_);
   for (;;) {
+    wake_.wait(lock, [this] { return stopping_ || unsynced_; });
     wake_.wait_for(lock, std::chrono::milliseconds(sync_ms), [this] { return stopping_; });
     if (unsynced_) {
       unsynced_ = false;
@@ -86,10 +100,8 @@ void VenueHistory::sync_until_stopped() {
   }
 }
 
-std::vector<VenueHistoryLine> read_venue_history(const std::filesystem::path& file) {
+static std::vector<VenueHistoryLine> venue_history_in(const std::string& text, const std::filesystem::path& file) {
   std::vector<VenueHistoryLine> lines;
-  if (!std::filesystem::exists(file)) return lines;
-  const std::string text = read_file(file);
   for (std::size_t from = 0, end; (end = text.find('\n', from)) != std::string::npos; from = end + 1) {
     try {
       VenueHistoryLine line;
@@ -100,6 +112,16 @@ std::vector<VenueHistoryLine> read_venue_history(const std::filesystem::path& fi
     }
   }
   return lines;
+}
+
+std::vector<VenueHistoryLine> read_venue_history(const std::filesystem::path& file) {
+  return venue_history_in(std::filesystem::exists(file) ? read_file(file) : "", file);
+}
+
+std::vector<VenueHistoryLine> read_recent_venue_history(const std::filesystem::path& file) try {
+  return venue_history_in(std::filesystem::exists(file) ? recent_history_text(file) : "", file);
+} catch (const std::runtime_error&) {
+  return read_venue_history(file);  // for the right line number
 }
 
 }  // namespace tally

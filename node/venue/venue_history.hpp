@@ -61,5 +61,7 @@ class VenueHistory {
 // In the order in which they were written; none where there is no file. A last line without its end was never whole, and is
 // left out. Throws std::runtime_error, with the line's number, on any other that cannot be read.
 std::vector<VenueHistoryLine> read_venue_history(const std::filesystem::path& file);
+// The same for the last MiB of the file.
+std::vector<VenueHistoryLine> read_recent_venue_history(const std::filesystem::path& file);
 
 }  // namespace tally

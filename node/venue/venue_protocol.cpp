@@ -192,6 +192,7 @@ struct ObjectOf {
   json::object operator()(const AskStanding&) const { return {{"op", "standing"}}; }
   json::object operator()(const Ping&) const { return {{"op", "ping"}}; }
   json::object operator()(const BarQuery& query) const { return line_with("history", query); }
+  json::object operator()(const ClockQuery&) const { return {{"op", "clock"}}; }
   json::object operator()(const HoursQuery&) const { return {{"op", "hours"}}; }
   json::object operator()(const QuoteQuery& query) const { return {{"op", "quote"}, {"product", query.product.text()}}; }
 
@@ -230,6 +231,7 @@ struct ObjectOf {
   }
   json::object operator()(const Audited& audited) const { return {{"op", "audited"}, {"audit", json::parse(audited.json)}}; }
   json::object operator()(const HistoryReply& reply) const { return line_with("history", reply); }
+  json::object operator()(const ClockReply& reply) const { return line_with("clock", reply); }
   json::object operator()(const HoursReply& reply) const { return line_with("hours", reply); }
   json::object operator()(const QuoteReply& reply) const { return line_with("quote", reply); }
   json::object operator()(const BarProgress& progress) const { return line_with("bar_progress", progress); }
@@ -246,6 +248,7 @@ ToVenue to_venue_of(const json::object& line) {
   if (op == "standing") return AskStanding{};
   if (op == "ping") return Ping{};
   if (op == "history") return fields_in<BarQuery>(line);
+  if (op == "clock") return ClockQuery{};
   if (op == "hours") return HoursQuery{};
   if (op == "quote") return QuoteQuery{ProductId(text_in(line, "product"))};
   throw BadLine("unknown op '" + op + "'");
@@ -271,6 +274,7 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "failed") return Failed{text_in(line, "error"), flag_in(line, "login_refused", false)};
   if (op == "audited") return Audited{json::serialize(field(line, "audit"))};
   if (op == "history") return fields_in<HistoryReply>(line);
+  if (op == "clock") return fields_in<ClockReply>(line);
   if (op == "hours") return fields_in<HoursReply>(line);
   if (op == "quote") return fields_in<QuoteReply>(line);
   if (op == "bar_progress") return fields_in<BarProgress>(line);

@@ -72,7 +72,9 @@ struct QuoteQuery {
   ProductId product;
 };
 struct HoursQuery {};
-using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery, Ready, HoursQuery>;
+struct ClockQuery {};
+using ToVenue = std::variant<Login, Send, Show, ReadTape, AskAudit, AskStanding, Ping, BarQuery, QuoteQuery, Ready, HoursQuery,
+                             ClockQuery>;
 
 // ---- from the venue ----
 struct Welcome {
@@ -126,9 +128,16 @@ struct Failed {
 struct Audited {
   std::string json;                  // of an audit: see venue_audit.hpp
 };
+// The time of a broker process, once the broker has confirmed or corrected it.
+struct ClockReply {
+  QueryStatus status = QueryStatus::unsupported;
+  std::string error{};
+  Time time{};
+};
+BOOST_DESCRIBE_STRUCT(ClockReply, (), (status, error, time))
 using FromVenue =
     std::variant<Welcome, Taken, Report, Bars, Taped, Kicked, Pong, Failed, Audited, HistoryReply, QuoteReply, BarProgress,
-                 Step, HoursReply>;
+                 Step, HoursReply, ClockReply>;
 
 // Without the newline.
 std::string text_of(const ToVenue& said);

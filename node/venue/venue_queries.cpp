@@ -4,10 +4,10 @@
 
 namespace tally {
 
-std::optional<std::string> VenueQueries::exchange(const std::string& line) {
+std::optional<std::string> VenueQueries::exchange(const std::string& line, int seconds) {
   auto socket = LineSocket::connect_tcp(address_, venue_protocol::connect_seconds);
   if (!socket) return std::nullopt;
-  socket->give_up_after(timeout_seconds);
+  socket->give_up_after(seconds);
   {
     std::lock_guard lock(mutex_);
     if (stopped_) return std::nullopt;
@@ -23,10 +23,10 @@ std::optional<std::string> VenueQueries::exchange(const std::string& line) {
 }
 
 template <class Reply>
-Reply VenueQueries::request(const std::string& line) {
+Reply VenueQueries::request(const std::string& line, int seconds) {
   const std::string venue = "the venue at " + address_;
   try {
-    const auto text = exchange(line);
+    const auto text = exchange(line, seconds);
     if (!text) return {QueryStatus::try_again, venue + " did not respond"};
     venue_protocol::FromVenue response = venue_protocol::read_from_venue(*text);
     if (auto* reply = std::get_if<Reply>(&response)) return std::move(*reply);
@@ -48,6 +48,11 @@ QuoteReply VenueQueries::quote(ProductId product) {
 
 HoursReply VenueQueries::hours() {
   return request<HoursReply>(venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::HoursQuery{})));
+}
+
+ClockReply VenueQueries::clock() {
+  const std::string line = venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::ClockQuery{}));
+  return request<ClockReply>(line, venue_protocol::silence_seconds - 1);  // a session may be waiting for it
 }
 
 void VenueQueries::stop() {

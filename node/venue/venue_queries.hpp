@@ -6,9 +6,11 @@
 #include <set>
 
 #include "node/control/line_socket.hpp"
-#include "venues/market_queries.hpp"
+#include "node/venue/venue_protocol.hpp"
 
 namespace tally {
+
+using venue_protocol::ClockReply;
 
 class VenueQueries {
  public:
@@ -19,12 +21,13 @@ class VenueQueries {
   HistoryReply history(const BarQuery& query);
   QuoteReply quote(ProductId product);
   HoursReply hours();
+  ClockReply clock();
   void stop();  // fails the current requests and all later ones
 
  private:
   template <class Reply>
-  Reply request(const std::string& line);
-  std::optional<std::string> exchange(const std::string& line);
+  Reply request(const std::string& line, int seconds = timeout_seconds);
+  std::optional<std::string> exchange(const std::string& line, int seconds);
 
   const std::string address_;
   std::mutex mutex_;  // of the two below

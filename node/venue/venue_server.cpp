@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "node/venue/bar_tape.hpp"
+#include "node/venue/clock_poller.hpp"
 
 namespace tally {
 
@@ -160,6 +161,7 @@ void VenueServer::serve_visitor(LineSocket& socket, protocol::ToVenue asked) {
     else if (std::holds_alternative<protocol::AskStanding>(asked)) socket.write_line(said(protocol::Audited{node_.standing()}));
     else if (std::holds_alternative<protocol::Ping>(asked)) socket.write_line(said(protocol::Pong{node_.end()}));
     else if (const auto* query = std::get_if<BarQuery>(&asked)) socket.write_line(said(node_.history(*query)));
+    else if (std::holds_alternative<protocol::ClockQuery>(asked)) socket.write_line(said(own_clock_reply()));
     else if (std::holds_alternative<protocol::HoursQuery>(asked)) socket.write_line(said(node_.hours()));
     else if (const auto* quote = std::get_if<protocol::QuoteQuery>(&asked)) socket.write_line(said(node_.quote(quote->product)));
     else throw protocol::BadLine("this request requires a login on a separate connection. Open a new connection and log in "

@@ -192,7 +192,16 @@ void AccountBooks::fold(const Entry& entry) {
   offset = entry.offset;
   at = entry.at;
   if (started_at == Time{} && !boundary::is_future(entry.at, entry.recorded_at)) started_at = entry.at;
+  if (clock.fold(entry)) {
+    date_prices_by(at);
+    if (periods.empty() && started_at > at) started_at = started_at + -clock.corrections.back().ahead_ns;
+  }
   for (const Event& event : entry.events) fold(event.body);
+}
+
+void AccountBooks::date_prices_by(Time now) {
+  for (auto& [product, mark] : marks) mark.at = std::min(mark.at, now);
+  for (auto& [currency, rate] : rates) rate.at = std::min(rate.at, now);
 }
 
 void AccountBooks::fold(const Message& event) {
@@ -222,7 +231,7 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {
   auto books =
-      folded<AccountBooks>(journal, account, "books/5", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
+      folded<AccountBooks>(journal, account, "books/6", [](AccountBooks& known, const Entry& entry) { known.fold(entry); });
   if (venue.empty()) return books;
   using Marks = std::map<ProductId, MarkCaptured>;
   const auto marks = folded<Marks>(journal, venue, "marks/1", [](Marks& known, const Entry& entry) {

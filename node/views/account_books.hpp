@@ -10,6 +10,7 @@
 #include "actors/tables/income_lines.hpp"
 #include "actors/tables/split_history.hpp"
 #include "messages/json_codec.hpp"
+#include "node/views/clock_history.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -90,18 +91,20 @@ struct AccountBooks {
   std::map<std::string, Offset> closing{};  // undecided ClosePeriod commands, by key
   std::map<std::uint64_t, FactTotal> fact_totals{};
   std::map<SignalSourceId, Money> provider_shares{};  // charged so far, less refunds
+  ClockHistory clock{};
 
   void fold(const Entry& entry);
   void fold(const Message& event);        // one event of the entry at `offset`
   void see(const MarkCaptured& mark);     // a price as the venue quoted it, before any split. The newer one counts
   void record(const MarkCaptured& mark);  // a price from the account's journal, which is already adjusted for splits
+  void date_prices_by(Time now);           // after a clock ran ahead, so that later prices count
   Price rate_of(const std::string& currency) const;  // 1 for an empty currency; zero if no rate is known
   std::string name_of(InvestorId investor, Offset as_of) const;
 };
 BOOST_DESCRIBE_STRUCT(AccountBooks, (),
                       (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
                        rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing,
-                       fact_totals, provider_shares))
+                       fact_totals, provider_shares, clock))
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue);

@@ -11,6 +11,7 @@
 #include "files/time_text.hpp"
 #include "messages/shape.hpp"
 #include "node/storage/shard_reading.hpp"
+#include "node/views/account_books.hpp"
 
 namespace tally {
 namespace {
@@ -252,11 +253,12 @@ Time first_time(const Journal& journal, Symbol account) {
 std::string ledger_export(const Journal& journal, Symbol account, const std::optional<InvestorId>& only) {
   std::string currency = "USD";
   Owners owners;
-  Time at = first_time(journal, account);
+  const AccountBooks books = account_books(journal, account, {});
+  Time at = books.clock.corrections.empty() ? first_time(journal, account) : books.started_at;
   std::optional<LedgerFile> file;
   std::set<InvestorId> investors;
   for_each_entry(journal, account, 1, journal.committed(account), [&](const Entry& entry) {
-    at = std::max(at, entry.at);
+    at = std::max(at, corrected_time(books.clock.corrections, entry));
     for (const Event& event : entry.events) {
       if (const auto* configured = std::get_if<AccountConfigured>(&event.body); configured && !file)
         currency = configured->currency;

@@ -12,6 +12,7 @@ struct AlertGroup {
   std::uint64_t count = 0;
   Offset first = 0;  // the journal entry of its oldest alert
 };
+BOOST_DESCRIBE_STRUCT(AlertGroup, (), (newest, count, first))
 
 // Alerts by rule and subject. Beyond `groups_max`, the further subjects of a rule share one group.
 class AlertGroups {

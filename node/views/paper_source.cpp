@@ -1,3 +1,4 @@
+#include "node/views/account_books.hpp"
 #include "node/views/paper_source.hpp"
 
 #include <algorithm>
@@ -43,8 +44,15 @@ class EntryCursor {
   std::size_t at_ = 0;
 };
 
-BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from) {
+BarTape::Piece piece_of(const Journal& journal, Symbol shard, Offset from, std::optional<ClockHistory>& clock) {
   BarTape::Piece piece{journal.read(shard, from, 256), from - 1};
+  if (!clock) clock = account_books(journal, shard, {}).clock;
+  for (EntryPtr& entry : piece.entries)  // one with a wrong date would hold up all later ones
+    if (const Time at = corrected_time(clock->corrections, *entry); at != entry->at) {
+      Entry corrected = *entry;
+      corrected.at = at;
+      entry = std::make_shared<const Entry>(std::move(corrected));
+    }
   if (!piece.entries.empty()) piece.through = piece.entries.back()->offset;
   return piece;
 }
@@ -92,7 +100,8 @@ Offset PaperSource::advance(const OpenedJournal& opened, BarTape& tape, Time unt
   const Offset end = journal.committed(opened.account);
   const Offset before = next_of_venue_ + next_of_account_;
   EntryCursor venue([&](Offset from) { return tape.read(from); }, next_of_venue_, tape.end().value_or(0));
-  EntryCursor account([&](Offset from) { return piece_of(journal, opened.account, from); }, next_of_account_, end);
+  std::optional<ClockHistory> clock;
+  EntryCursor account([&](Offset from) { return piece_of(journal, opened.account, from, clock); }, next_of_account_, end);
   std::vector<tables::Change> changes;
   const auto tell = [&] {
     for (const tables::Change& change : changes) {

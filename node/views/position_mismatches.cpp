@@ -83,6 +83,14 @@ std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool qu
   return rows;
 }
 
+std::optional<PositionMismatch> missed_reversal(const Subscription::State& state, PositionMismatch row) {
+  if (!has_missed_reversal(state)) return std::nullopt;
+  row.status = MismatchStatus::missed;
+  row.rule = state.missed->rule;
+  row.reason = reason_for_missed_entry(state, row.subscription);
+  return row;
+}
+
 boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches) {
   return {{"mismatches", state_json(mismatches)}};
 }

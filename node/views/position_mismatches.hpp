@@ -1,6 +1,7 @@
 // The subscriptions whose position differs from their source's direction, each with the reason.
 #pragma once
 
+#include "actors/subscription/subscription.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
@@ -30,6 +31,9 @@ BOOST_DESCRIBE_STRUCT(PositionMismatch, (),
 // Ascending by subscription. Partial entries and unfinished exits are listed too. Do not quote the broker to an
 // investor, because a rejection may show the account's totals.
 std::vector<PositionMismatch> position_mismatches(ShardReading& reading, bool quotes_broker = true);
+
+// The row of an unfinished reversal describes its exit. This one describes its entry, if that was missed.
+std::optional<PositionMismatch> missed_reversal(const Subscription::State& state, PositionMismatch row);
 
 // {"mismatches": [...]}
 boost::json::object mismatches_json(const std::vector<PositionMismatch>& mismatches);

@@ -9,7 +9,7 @@ namespace {
 
 // A supervisor shows the worst state of its actors.
 std::string supervisor_state(const std::vector<SupervisionRow>& actors) {
-  for (const char* state : {"stopped", "restarting", "at rest"})
+  for (const char* state : {"stopped", "silent", "failing", "restarting", "at rest"})
     if (std::ranges::find(actors, state, &SupervisionRow::state) != actors.end()) return state;
   return "running";
 }
@@ -24,6 +24,26 @@ void add_to_ancestors(std::vector<SupervisionRow>& tree, std::string parent, con
 }
 
 std::string child_id(const std::string& parent, const std::string& name) { return parent.empty() ? name : parent + '/' + name; }
+
+// `process` is empty for tallyd itself.
+std::vector<SupervisionRow> worker_rows(const NodeHealth& health, const std::string& node, const std::string& process,
+                                        const std::string& account, const std::string& parent) {
+  std::vector<SupervisionRow> rows;
+  for (const WorkerHealth& worker : health.workers)
+    if (worker.node == node && worker.process == process && (worker.account.empty() || worker.account == account))
+      rows.push_back(
+          {child_id(parent, worker.name), parent, "worker", worker.name, worker.state, "", worker.restarts, worker.mailbox});
+  std::ranges::sort(rows, {}, &SupervisionRow::name);
+  return rows;
+}
+
+void add_with_workers(std::vector<SupervisionRow>& tree, const SupervisionRow& parent, std::vector<SupervisionRow> rows) {
+  rows.insert(rows.begin(), parent);
+  for (const SupervisionRow& row : rows) {
+    add_to_ancestors(tree, row.parent, row);
+    tree.push_back(row);
+  }
+}
 
 }  // namespace
 
@@ -94,9 +114,11 @@ std::vector<SupervisionRow> supervision_tree(const NodeHealth& health, const std
       if (process.node != node.name || (!process.account.empty() && process.account != account)) continue;
       const SupervisionRow row{
           child_id(id, "process:" + process.name), id, "process", process.name, process.state, "", process.restarts};
-      add_to_ancestors(tree, id, row);
-      tree.push_back(row);
+      add_with_workers(tree, row, worker_rows(health, node.name, process.name, account, row.id));
     }
+    const std::string group = child_id(id, "supervisor:workers");
+    if (const auto rows = worker_rows(health, node.name, "", account, group); !rows.empty())
+      add_with_workers(tree, {group, id, "supervisor", "workers", supervisor_state(rows)}, rows);
     const auto replica = std::ranges::find(status.replicas, node.name, &ReplicaHealth::node);
     if (replica == status.replicas.end()) continue;
     SupervisionRow shard{"", "", "account", account, replica->role};

@@ -9,7 +9,7 @@ namespace tally {
 struct SupervisionRow {
   std::string id;      // the path from the root. It contains the node's name, so an actor's id changes in a failover.
   std::string parent;  // empty for the root
-  std::string level;   // cluster, node, process, account, supervisor or actor
+  std::string level;   // cluster, node, process, account, supervisor, actor or worker
   std::string name;
   std::string state;
   std::string entity{};        // of an actor, such as subscription/ann-btc

@@ -21,6 +21,7 @@
 #include "persistence/disk_reserve.hpp"
 #include "persistence/tape/tape_files.hpp"
 #include "persistence/tape/tape_reader.hpp"
+#include "persistence/wall_time.hpp"
 #include "persistence/watermark.hpp"
 
 namespace tally {
@@ -32,10 +33,6 @@ using Clock = std::chrono::steady_clock;
 namespace {
 
 constexpr auto keep_every = std::chrono::seconds(60);
-
-Time wall_now() {
-  return {std::chrono::duration_cast<std::chrono::nanoseconds>(std::chrono::system_clock::now().time_since_epoch()).count()};
-}
 
 std::string failed(const fs::path& file) { return file.string() + ": " + std::strerror(errno); }
 
@@ -106,7 +103,7 @@ class SegmentWriter {
 
   void seal(Offset last, Time last_at, bool closed) {
     Bytes bytes;
-    append_seal({last, last_at, last + 1 - first_, wall_now(), closed}, bytes);
+    append_seal({last, last_at, last + 1 - first_, wall_time(), closed}, bytes);
     write(bytes);
     sync();
     ::close(std::exchange(file_, -1));
@@ -348,7 +345,7 @@ struct TapeWriter::State {
       held.unlock();
       KeepReport report;
       try {
-        report = keep_tape(tape, options.retention, wall_now(), [this] { return !leaving.load(); });
+        report = keep_tape(tape, options.retention, wall_time(), [this] { return !leaving.load(); });
       } catch (const std::exception&) {  // a directory that cannot be read fails the writing, too
       }
       held.lock();

@@ -69,7 +69,7 @@ Coverage run_without_failure(const SeedRange& range, const std::string& test) {
 void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
   const auto check_reached = coverage_check(coverage);
   check_reached(produced_by(generators()), 3);
-  check_reached({"exit held back", "exit beside a stalled order"}, 2);
+  check_reached({"exit held back", "exit beside a stalled order", "peak reset", "CLOCK_UNCHECKED"}, 2);
   check_reached(
       {"FillSplit", "CommandDenied", "withdrawal paid in full", "books compared with the true balances", "exports checked"},
       seeds);

@@ -54,6 +54,18 @@ void send_quoted_signal(World& world, Random& random) {
   if (random.chance(70)) world.node().set_quote_status(current);
 }
 
+void boot_with_wrong_date(World& world, Random& random) {
+  world.node().start_with_wrong_clock(ns_per_s << (2 + random.below(24)));
+  world.restart(random.chance(50));
+}
+
+void signal_during_clock_check(World& world, Random& random) {
+  world.report(ClockChecked{"node", ClockVerdict::checking, {}, 0, world.now()});
+  send_quoted_signal(world, random);
+  world.advance(random.below(5 * ns_per_s));
+  world.report(ClockChecked{"node", ClockVerdict::confirmed, {}, 0, world.now()});
+}
+
 }  // namespace
 
 std::vector<Generator> entry_generators() {
@@ -61,6 +73,8 @@ std::vector<Generator> entry_generators() {
       {"signal that meets an obstacle", 10, Usage::sometimes, {"SendSignal"}, send_obstructed_signal},
       {"temporary rejections", 3, Usage::sometimes, {"ExecutionReported"}, end_orders_temporarily},
       {"signal with a quote", 6, Usage::sometimes, {"SendSignal"}, send_quoted_signal},
+      {"signal during a clock check", 2, Usage::sometimes, {"SendSignal"}, signal_during_clock_check},
+      {"boot with a wrong date", 1, Usage::sometimes, {}, boot_with_wrong_date},
       {"late entry", 4, Usage::sometimes, {"EnterLate"}, enter_late},
   };
 }

@@ -29,6 +29,7 @@ Money exactly(Quantity quantity) { return notional(Price::whole(1), quantity); }
 // It keeps coins with 18 decimals, and cuts its cash to four after each fill.
 struct NoisyExchange {
   Money cash, coins;
+  std::optional<Money> accrued;  // fees on sales that have left the cash, and are charged later
   Price price = Price::parse("51858.3");
   int fills = 0;
   SymbolTable symbols{{{coin_universe().products.front(), "COIN"}}, "USDT"};
@@ -41,6 +42,10 @@ struct NoisyExchange {
     if (fee_in_bnb) fee = {"BNB", fraction_of(value, 1, 800'000)};
     coins += (buys ? exactly(quantity) : -exactly(quantity)) - (fee.currency == "COIN" ? fee.amount : Money{});
     cash = multiple_of(cash + (buys ? -value : value) - (fee.currency == "USDT" ? fee.amount : Money{}), Money::parse("0.0001"));
+    if (accrued && !buys) {
+      *accrued += one_cent;
+      cash -= one_cent;
+    }
     if (coins < Money{}) violate("an exit never exceeds the broker's balance", coins);
     const adapter_wire::WireFill wire{
         std::to_string(++fills), word(order.order), "", "COIN", order.side, quantity, price, now, {fee}};
@@ -52,6 +57,7 @@ struct NoisyExchange {
     adapter_wire::WireAccount account;
     account.balances.push_back({"USDT", cash});
     account.positions.push_back({"COIN", Quantity::from_units((coins.units() + 500'000'000) / 1'000'000'000), {}, {}, {}});
+    account.accrued_fees = accrued.value_or(Money{});
     add_account(state, account, symbols);
     reports.emplace_back(std::move(state));
   }
@@ -63,7 +69,9 @@ class NoisyHistory {
 
   void run() {
     open_account();
+    if (!pays_rewards_) exchange_.accrued.emplace();
     while (exchange_.fills < 1'000) step();
+    charge_accrued_fees();
     for (std::size_t i = 0; i < traders; ++i) signal(i, 1);
     for (int week = 0; week < 3; ++week) {
       reconcile();
@@ -74,6 +82,21 @@ class NoisyHistory {
     check_losses_are_found();
     if (verify_replay(account_program(), node_.journal(), node_.shard(), observed_).first)
       violate("a replay makes the same decisions", "with remainders");
+  }
+
+  // The first two traders sell before a reward arrives, and the third buys afterwards.
+  std::map<InvestorId, Money> income_of_late_reward() {
+    open_account();
+    for (const int direction : {1, 0})
+      for (const std::size_t trader : {0U, 1U}) signal(trader, static_cast<std::int8_t>(direction));
+    exchange_.coins += Money::parse("0.0005");
+    reconcile();
+    node_.restart(true);
+    start();
+    signal(2, 1);
+    reconcile();
+    check_everything_is_owned();
+    return rewards_;
   }
 
  private:
@@ -108,6 +131,16 @@ class NoisyHistory {
     advance(ns_per_s);
   }
 
+  void charge_accrued_fees() {
+    if (exchange_.accrued.value_or(Money{}) == Money{}) return;
+    AccountFact charge{FactKind::account_charge, now_};
+    charge.broker_amount = -std::exchange(*exchange_.accrued, {});
+    charge.investor = universe().investors.front();
+    charge.reference = key().text();
+    send(BookFact{key(), universe().operator_name, charge});
+    log_.coverage.count("accrued fees charged");
+  }
+
   void step() {
     if (keys_ > 5'000) violate("the account keeps trading", std::to_string(exchange_.fills), "fills");
     advance(random_.below(ns_per_day / 3));
@@ -122,6 +155,7 @@ class NoisyHistory {
       if (exchange_.cash != before - Money::whole(200)) violate("noise holds no withdrawal", universe().investors[trader]);
     }
     if (random_.chance(25)) reconcile();
+    if (random_.chance(10)) charge_accrued_fees();
     if (!random_.chance(2)) return;
     node_.restart(random_.chance(70));
     start();
@@ -182,6 +216,8 @@ class NoisyHistory {
       violate("noise needs no operator", alert->rule, alert->text);
     if (const auto* cash = std::get_if<CashAttributed>(&event)) {
       log_.coverage.count(boost::describe::enum_to_string(cash->kind, ""));
+      if (cash->kind == FactKind::broker_fee)
+        for (const CashRow& row : cash->rows) rewards_[row.investor] += row.amount();
       if (cash->kind != FactKind::interest &&
           std::ranges::count(cash->rows, universe().investors[traders], &CashRow::investor) > 0)
         violate("a remainder goes to its owners", "an investor who never traded has a share");
@@ -231,6 +267,7 @@ class NoisyHistory {
   SimulatedNode node_{now_, coin_universe()};
   NoisyExchange exchange_;
   DriftDetected drift_;
+  std::map<InvestorId, Money> rewards_;
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;
 };
@@ -253,8 +290,18 @@ TEST_CASE("Noise opens no break in 1,000 fills with restarts, and a real loss is
     coverage.add(log.coverage);
   }
   if (count < 3) return;
-  for (const char* situation : {"REWARD_BOOKED", "FEE_OUTSIDE_BOOKS", "PositionsConverted", "interest", "account_charge"}) {
+  for (const char* situation :
+       {"REWARD_BOOKED", "FEE_OUTSIDE_BOOKS", "PositionsConverted", "interest", "account_charge", "accrued fees charged"}) {
     INFO(situation);
     CHECK(coverage.of(situation) >= 3);
   }
+}
+
+TEST_CASE("A reward that arrives while nobody holds the coin is income of its previous holders") {
+  HistoryLog log(LogDetail::none);
+  auto income = NoisyHistory(1, log).income_of_late_reward();
+  const Money first = income[universe().investors[0]], second = income[universe().investors[1]];
+  CHECK(std::min(first, second) > Money::whole(5));
+  CHECK(abs(first + second - Money::parse("25.93")) < one_cent);
+  CHECK(income[universe().investors[2]] < one_cent);
 }

@@ -1,6 +1,8 @@
 // An operator's commands, restarts, and failures of entities.
 #include <algorithm>
 
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
 #include "tests/account_simulation/generators.hpp"
 
 namespace tally::account_simulation {
@@ -68,6 +70,22 @@ void resume_trading(World& world, Random& random) {
     if (random.chance(50)) world.command(RequestRearm{world.next_key(), by_operator(), "loss accepted", scope, true});
     world.command(ConfirmRearm{world.next_key(), by_operator(), world.last_resume_request() + (random.chance(10) ? 1 : 0)});
   }
+}
+
+// The tightest limit halts the account after any loss, so only a new peak lets it resume.
+void accept_drawdown(World& world, Random&) {
+  const auto risk = [&]() -> const RiskState& { return world.node().state<RiskAuthority>(world.node().shard()); };
+  ChangeLimits change{world.next_key(), by_operator(), generous_limits()};
+  change.limits.drawdown_max = Ratio::from_units(1);
+  world.command(change);
+  const std::uint64_t earlier = world.last_resume_request();
+  world.command(RequestRearm{world.next_key(), by_operator(), "loss accepted", {}, true});
+  if (world.last_resume_request() != earlier) {
+    world.command(ConfirmRearm{world.next_key(), by_operator(), world.last_resume_request()});
+    if (world.node().stopped().empty() && risk().halts.empty() && risk().peak > equity(risk()))
+      violate("a reset leaves no drawdown", risk().peak, equity(risk()));
+  }
+  world.command(ChangeLimits{world.next_key(), by_operator(), generous_limits()});
 }
 
 void flatten_positions(World& world, Random& random) {
@@ -209,6 +227,7 @@ std::vector<Generator> operator_generators() {
       {"change budgets", 1, Usage::sometimes, {"ChangeBudgets"}, change_source_budgets},
       {"halt", 2, Usage::sometimes, {"HaltTrading"}, halt_trading},
       {"resume", 5, Usage::always, {"RequestRearm", "ConfirmRearm"}, resume_trading},
+      {"reset the peak", 2, Usage::sometimes, {"RequestRearm"}, accept_drawdown},
       {"flatten", 3, Usage::sometimes, {"FlattenPositions"}, flatten_positions},
       {"set a ceiling", 2, Usage::sometimes, {"SetInvestorCeiling"}, set_investor_ceiling},
       {"confirm a price", 1, Usage::sometimes, {"ConfirmPrice"}, confirm_price},

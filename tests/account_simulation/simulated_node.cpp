@@ -4,6 +4,7 @@
 #include "actors/host/shard/replayer.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/programs.hpp"
+#include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"
 #include "node/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
@@ -57,6 +58,15 @@ void SimulatedNode::sequence(Message input) {
 void SimulatedNode::submit(Message input) {
   sequence(std::move(input));
   run_due_inputs();
+}
+
+void SimulatedNode::start_with_wrong_clock(std::int64_t ahead_ns) {
+  const Time wrong = clock_ + ahead_ns;
+  host_->submit(ShardStarted{"node", "simulation", wrong, 0, newest_rules, true}, wrong);
+  host_->submit(ClockChecked{"node", ClockVerdict::checking, {}, 0, wrong}, wrong);
+  for (const Deadline& due : std::set(host_->core().state().deadlines))
+    if (due.at <= wrong && !follows_calendar(due)) host_->submit(DeadlineReached{due.target, due.name, due.at}, wrong);
+  host_->submit(ShardStarted{"node", "simulation", clock_, 0, newest_rules, true, ahead_ns}, clock_);
 }
 
 void SimulatedNode::run_due_inputs() {

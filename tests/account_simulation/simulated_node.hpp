@@ -31,6 +31,8 @@ class SimulatedNode {
 
   // Replaces the host with one that recovers from the journal, and checks that it has the same state.
   void restart(bool from_new_snapshot);
+  // Starts with a clock that is ahead. Its timers fire until the broker corrects it.
+  void start_with_wrong_clock(std::int64_t ahead_ns);
   // The entity throws this many times on its next input. Three failures stop it.
   void inject_failure(const EntityRef& entity, std::uint32_t times);
   void end_injected_failure() { host_->on_fault(nullptr); }

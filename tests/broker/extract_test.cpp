@@ -2,7 +2,9 @@
 #include "node/broker/broker_record.hpp"
 #include "node/venue/journal_extract.hpp"
 #include "node/venue/venue_protocol.hpp"
+#include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
+#include "tests/starts/counted_reads.hpp"
 
 using namespace tally;
 
@@ -75,4 +77,33 @@ TEST_CASE("A stale record reopens an order that another process has replaced") {
   CHECK(record.missed_by(extract).empty());
   REQUIRE(record.open_orders().size() == 1);
   CHECK(record.find("L2")->sent_elsewhere);
+}
+
+TEST_CASE("A record starts from its cache, and still knows its orders, fills and facts") {
+  const Symbol shard("venue/broker");
+  CountedReads journal(std::make_shared<MemoryJournal>());
+  const auto append = [&](Message message) {
+    Entry entry;
+    entry.offset = journal.end(shard) + 1;
+    entry.at = entry.recorded_at = noon;
+    entry.events.push_back({EntityRef{}, 0, std::move(message)});
+    journal.append(shard, entry);
+  };
+  FactReported fact;
+  fact.id = ExecutionId("interest");
+  append(with_open_exit(2));
+  append(report_on_exit(ExecutionType::trade));
+  append(fact);
+  for (int bar = 0; bar < 2'000; ++bar) append(BarObserved{});
+  read_broker_record(journal, shard, "here");
+  CHECK(journal.entries() > 2'000);
+
+  const BrokerRecord record = read_broker_record(journal, shard, "here");
+  CHECK(journal.entries() < 10);
+  CHECK(record.open_orders().at(0).filled == Quantity::whole(32));
+  CHECK(record.expected_position(stock) == Quantity::whole(70));
+  CHECK_FALSE(record.is_news(report_on_exit(ExecutionType::trade)));
+  CHECK(std::get<FactReported>(record.told_beside_executions(noon, noon).at(0)).id == fact.id);
+  CHECK_FALSE(record.find("T1")->sent_elsewhere);
+  CHECK(read_broker_record(journal, shard, "there").find("T1")->sent_elsewhere);
 }

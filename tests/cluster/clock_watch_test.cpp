@@ -49,7 +49,20 @@ TEST_CASE("A clock is apart where it is more than half a second from the median 
 TEST_CASE("A slow way says little of a clock, and a very slow one nothing") {
   CHECK(state_among({600, 600}, 99) == ClockState::apart);
   CHECK(state_among({590, 590}, 99) == ClockState::together);
-  CHECK(state_among({9'000, 9'000}, 101) == ClockState::together);
+  CHECK(state_among({9'000, 9'000}, 300) == ClockState::apart);
+  CHECK(state_among({9'000, 9'000}, 2'001) == ClockState::together);
+}
+
+TEST_CASE("The peers' time counts if most members agree on it, or if one has it from the broker") {
+  constexpr std::int64_t day = ns_per_day;
+  const PeerTime right{0, 600 * ms}, ahead{day, day};
+  CHECK(agreed_time({right, right}, 3, {day}).value().earliest == 0);
+  CHECK(agreed_time({ahead, right}, 3, {0}).value().earliest == 0);
+  CHECK(agreed_time({right}, 3, {day, 0}).value().earliest == 0);
+  CHECK(agreed_time({ahead, ahead}, 3, {day, 0}).value().earliest == day);
+  CHECK(agreed_time({ahead, {0, 0, true}}, 3, {day}).value().earliest == 0);
+  CHECK_FALSE(agreed_time({right}, 3, {day}));
+  CHECK_FALSE(agreed_time({right, ahead}, 3, {day, 0}));
 }
 
 TEST_CASE("That a clock left the others is told once, and once that it is back, not at the border but well within it") {

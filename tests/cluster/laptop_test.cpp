@@ -125,10 +125,13 @@ TEST_CASE("A cluster comes back after one node, or every node, has changed its a
   const std::vector<std::string> names{"a", "b", "c"}, addresses{free_address(), free_address(), free_address()};
   for (std::size_t i = 0; i < names.size(); ++i) {
     REQUIRE(set_address(fleet[i], names[i], addresses[i]) == 0);
-    REQUIRE(set_address(fleet[i], "a", addresses[0]) == 0);
     fleet[i].start();
   }
+  CHECK(fleet[0].ask({{"op", "cluster_status"}}).at("majority_lost").as_bool());
+  CHECK(set_address(fleet[0], "b", addresses[1] + " c") == 2);
+  REQUIRE(set_address(fleet[0], "b", addresses[1] + " c " + addresses[2]) == 0);
   for (std::size_t i = 0; i < names.size(); ++i) CHECK(eventually([&] { return known_to_all(names[i], addresses[i]); }));
+  CHECK_FALSE(fleet[0].ask({{"op", "cluster_status"}}).at("majority_lost").as_bool());
   fleet[2].ask(Fleet::deposit("one", "d2"));
   spdlog::set_level(spdlog::level::warn);
 }

@@ -15,6 +15,7 @@ void ClusterWorld::send(Machine& from, cluster::ChannelId channel, cluster::Pack
     if (dice_.chance(plan_.loss)) return;
     if (dice_.chance(plan_.duplicates)) copies = 2;
     if (dice_.chance(plan_.late)) takes = dice_.between(5, 300) * ms;
+    takes += plan_.latency;
     if (blocked(a, b)) {
       if (dice_.chance(500)) return;
       takes += blocked_until_[a][b] - now_;

@@ -74,6 +74,8 @@ Plan plan_of(std::uint64_t seed) {
   plan.session.chunk_bytes_max = static_cast<std::size_t>(dice.between(2, 32)) << 10;
   plan.session.pulse_every = 100 * ms;
   plan.session.silence_max = 500 * ms;
+  core.hold_max = 800 * ms;
+  if (dice.chance(150)) plan.latency = dice.between(40, 130) * ms;
   return plan;
 }
 

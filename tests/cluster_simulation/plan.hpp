@@ -42,6 +42,7 @@ struct Plan {
 
   consensus::Settings core;
   consensus::LeaseSettings lease;
+  Nanoseconds latency = 0;   // one way, until the faults end
   cluster::SessionSettings session;
 };
 

@@ -115,9 +115,9 @@ void VirtualJournal::received(NodeId from, const Frame& bytes) {
   }
 }
 
-void VirtualJournal::tick() {
+void VirtualJournal::tick(const consensus::Links& links) {
   const replication::Beats::Pass pass(beats_);
-  if (replica_) replica_->tick();
+  if (replica_) replica_->tick(false, links);
 }
 
 void VirtualJournal::begin_round() { round_.swap(waiting_); }

@@ -57,7 +57,7 @@ class VirtualJournal final : public Journal {
   bool accepts_commands() const override { return !low_on_room; }
 
   void received(NodeId from, const Frame& bytes);
-  void tick();
+  void tick(const consensus::Links& links);
 
   // ---- the writer's rounds ----
   bool idle() const { return waiting_.empty() && round_.empty(); }

@@ -92,3 +92,21 @@ TEST_CASE("The log in memory is bounded: a leader refuses, a follower waits, and
     refusal = cluster.core(1).propose(bytes(std::string(1'000, 'x'))).refusal;
   CHECK(refusal == Refusal::full);
 }
+
+TEST_CASE("Entries that are slow to arrive are not sent again") {
+  Cluster cluster(voters(3));
+  cluster.stand(1);
+  std::vector<Message> delayed;
+  std::size_t entries = 0;
+  cluster.passes = [&](const Message& message) {
+    if (!is<Append>(message) || message.to != 2) return true;
+    entries += std::get<Append>(message.body).entries.size();
+    delayed.push_back(message);
+    return false;
+  };
+  for (int i = 0; i < 20; ++i) cluster.propose(1, "entry");
+  cluster.pass(5'000 * ms);
+  CHECK(entries == 20);
+  for (const Message& message : delayed) cluster.deliver(message);
+  CHECK(cluster.core(2).log().last() == cluster.core(1).log().last());
+}

@@ -32,4 +32,49 @@ void one_lease_at_a_time() {
   expect(acted, "the new leader never acted");
 }
 
+void holds_cover_the_lease() {
+  Cluster cluster(voters(3));
+  cluster.stand(1);
+  const auto unopposed_for = [&] { return cluster.core(1).take_output().unopposed_until - cluster.now; };
+  Links links{{{2, 600 * ms}, {3, 600 * ms}}, false};
+  cluster.core(1).set_links(links);
+  cluster.pass(200 * ms);
+  expect(unopposed_for() < 0 && !cluster.at(2).disk.hard_state.holds_vote, "a hold was requested in a mixed cluster");
+
+  links.holds_understood = true;
+  cluster.core(1).set_links(links);
+  cluster.at(2).syncs = cluster.at(3).syncs = false;
+  cluster.pass(100 * ms);
+  expect(unopposed_for() < 0, "a hold was granted before it was durable");
+  for (const NodeId id : {NodeId{2}, NodeId{3}}) {
+    cluster.at(id).syncs = true;
+    cluster.sync(id);
+  }
+  cluster.pass(100 * ms);
+  const Nanoseconds end = cluster.now + unopposed_for();
+  expect(end > cluster.now + 1'000 * ms, "the holds do not cover the round trip");
+
+  const auto votes_at = [](Core voter, Clocks clocks) {
+    voter.tick(clocks);
+    voter.step({1, voter.term() + 1, 3, 2, VoteRequest{false, false, voter.log().last(), voter.log().last_term()}});
+    return voter.hard_state().vote == 3;
+  };
+  const auto restarted = [&] {
+    Core voter(cluster.at(2).settings, cluster.at(2).disk, cluster.now);
+    voter.tick(cluster.now);
+    return voter;
+  };
+  expect(!votes_at(restarted(), {end, end}), "a restart ended the hold");
+  expect(!votes_at(restarted(), {end, end + 60'000 * ms}), "a clock jump ended the hold");
+  expect(votes_at(restarted(), {end + 2'000 * ms, end + 2'000 * ms}), "the hold never ends");
+
+  expect(cluster.core(1).transfer(2, false) == Refusal::none, "no transfer");
+  cluster.pump(1);
+  expect(unopposed_for() < 0, "the leader relies on holds that its transfer overrides");
+  cluster.settle();
+  expect(cluster.leads(2), "holds delayed a transfer");
+  cluster.pass(4'000 * ms);
+  expect(!cluster.at(3).disk.hard_state.holds_vote, "a restart would still wait, although the links are fast again");
+}
+
 }  // namespace tally::consensus

@@ -52,3 +52,6 @@ TEST_CASE("Scenario 15: A node votes once in a term, across restarts, too") {
 TEST_CASE("Scenario 16: Two nodes never hold the lease, whoever slept") {
   CHECK_NOTHROW(scenarios()[15].run());
 }
+TEST_CASE("Scenario 17: A vote hold outlasts a restart and a clock jump, and the leader relies only on granted holds") {
+  CHECK_NOTHROW(scenarios()[16].run());
+}

@@ -20,6 +20,7 @@ constexpr Scenario all[] = {
     {14, disks_that_forgot},
     {15, one_vote_a_term},
     {16, one_lease_at_a_time},
+    {17, holds_cover_the_lease},
 };
 
 }  // namespace

@@ -22,6 +22,7 @@ void other_histories_stop();
 void disks_that_forgot();
 void one_vote_a_term();
 void one_lease_at_a_time();
+void holds_cover_the_lease();
 
 struct Scenario {
   int number;

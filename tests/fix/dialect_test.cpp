@@ -1,5 +1,6 @@
 // Fees, fills, rejects, short sales and positions, in the forms that the standard and real brokers use.
 #include "tests/fix/desk_and_broker.hpp"
+#include "venues/doubtful_fills.hpp"
 
 using namespace tally;
 
@@ -163,4 +164,20 @@ TEST_CASE("A broker that never reports positions is unverified, and one that sto
   REQUIRE(both.desk.wait([&] { return !both.ask().unverified; }));
   both.broker.reports_positions = false;
   CHECK_FALSE(both.ask().complete);
+}
+
+TEST_CASE("An order that the broker does not know ends only after the grace time, and only if the position has not moved") {
+  DeskAndBroker both([](FixSettings& settings) { settings.grace_ms = 66'000; });  // the desk's orders are a minute old
+  both.broker.takes_orders = false;
+  both.begin();
+  const OrderCommanded order = both.place("T1");
+  const bool moves = GENERATE(false, true);
+  if (moves) both.broker.trade_of_somebody_else("1", 10, false);
+  const VenueStateReported state = both.ask();
+  CHECK(state.complete);
+  CHECK(state.since > order.commanded_at);
+  CHECK(listed_position(state.positions, order.batch.product) == Quantity{});
+  REQUIRE(both.desk.wait([&] { return both.desk.order("T1").closed || both.desk.noted("ORDER_UNKNOWN") > 0; }));
+  CHECK(both.desk.now() - order.commanded_at >= 66 * ns_per_s);
+  CHECK(both.desk.order("T1").closed != moves);
 }

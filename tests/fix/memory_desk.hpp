@@ -65,6 +65,7 @@ class MemoryDesk final : public BrokerDesk {
       if (one.at >= from) found.push_back(one);
     return found;
   }
+  std::optional<Quantity> expected_position(ProductId) const override { return position(); }
   OrderFlags flags(const OrderCommanded& order) const override {
     return {false, order.side == Side::sell && order.quantity > position(), {}};
   }

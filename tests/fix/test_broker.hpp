@@ -49,14 +49,14 @@ class TestBroker {
     for (FixField& field : more) report.fields.push_back(std::move(field));
     line.send(report);
   }
-  void trade_of_somebody_else(const char* side, std::int64_t quantity) {
+  void trade_of_somebody_else(const char* side, std::int64_t quantity, bool reported = true) {
     const std::lock_guard lock(mutex_);
     Order order{"BYHAND1", "V-HAND", side, "SPY US", Quantity::whole(quantity), Quantity::whole(quantity), '2'};
     orders_["BYHAND1"] = order;
     FixMessage report = report_of(order, 'F');
     report.fields.push_back({32, std::to_string(quantity)});
     report.fields.push_back({31, "10"});
-    line.send(report);
+    if (reported) line.send(report);
   }
 
   // ---- what it knows ----

@@ -213,6 +213,102 @@ TEST_CASE("An entry that has waited behind a stalled order is capped at a new qu
   CHECK(account.position("A") == "90");
 }
 
+TEST_CASE("Only half of a full entry rests in a trading halt, and the rest is capped at the price after it") {
+  for (const auto& [name, product] : {std::pair("A", "A"), std::pair("g.B", "B")}) {
+    QuotedAccount account;
+    account.add_group();
+    account.submit(BrokerTermsReported{"machine", 5'000, {}, {}, account.rig.now});
+    account.unfilled = {product};
+    account.quote(QuoteStatus::current, "100", "0", product);
+    account.signal(product, 1);
+    for (const int seconds : {2, 15, 1, 15, 600}) account.wait_seconds(seconds);
+    CHECK(account.orders() == 2);
+    CHECK(account.rig.last<OrderCommanded>().quantity == Quantity::whole(50));
+    account.unfilled.clear();
+    account.quote(QuoteStatus::current, "130", "0", product);
+    account.price(product, "130");
+    account.wait_seconds(1);
+    CHECK(account.position(name) == "76");
+    CHECK_FALSE(is_partial_entry(account.of(name)));
+    account.check_books();
+  }
+}
+
+TEST_CASE("An entry that is sent again is capped at a new quote") {
+  QuotedAccount account;
+  account.add_bob(std::string(account.source.text()).c_str());
+  account.unfilled = {"A"};
+  account.quote(QuoteStatus::current, "100");
+  account.signal("A", 1);
+  account.wait_seconds(5);
+  account.quote(QuoteStatus::current, "110");
+  account.submit(HaltTrading{account.key(), account.ada, "test", {ScopeKind::investor, Symbol("bob")}});
+  CHECK(outstanding(account.of("A")) == Quantity::whole(90));
+}
+
+TEST_CASE("A limit entry that becomes a market order is capped at a new quote") {
+  QuotedAccount account;
+  AddSubscription patient = account.subscription("B", 10'000);
+  patient.entry.emplace().type = OrderType::limit;
+  patient.entry->patience_ms = 60'000;
+  REQUIRE(account.submit(patient).empty());
+  account.unfilled = {"B"};
+  account.quote(QuoteStatus::current, "100", "0", "B");
+  account.signal("B", 1);
+  REQUIRE(account.rig.last<OrderCommanded>().type == OrderType::limit);
+  account.quote(QuoteStatus::current, "110", "0", "B");
+  account.wait_seconds(61);
+  CHECK(account.rig.last<OrderCommanded>().type == OrderType::market);
+  CHECK(account.rig.last<OrderCommanded>().quantity == Quantity::whole(90));
+}
+
+TEST_CASE("A quote in new shares does not shrink an entry while its reverse split is being booked") {
+  QuotedAccount account;
+  account.quote(QuoteStatus::queueing, "0");
+  account.submit(account.timed("A", 1));
+  account.quote(QuoteStatus::current, "400");
+  account.wait_seconds(3'600);
+  CHECK(account.orders() == 0);
+  AccountFact split{FactKind::split, account.rig.now, ProductId("A")};
+  split.new_shares = 1;
+  split.old_shares = 4;
+  account.rig.submit(BookFact{account.key(), account.ada, split});
+  account.price("A", "400");
+  account.wait_seconds(2);
+  CHECK(account.position("A") == "24");
+}
+
+TEST_CASE("A temporary refusal of an exit is critical after a minute, and any other at once") {
+  for (const int temporary : {0, 2, 9}) {
+    QuotedAccount account;
+    account.signal("A", 1);
+    account.unfilled = {"A"};
+    account.signal("A", 0);
+    for (int attempt = 0; attempt < 8; ++attempt) {
+      account.end_order(ExecutionType::rejected, attempt < temporary ? "RATE_LIMITED: slow down" : "account restricted");
+      CHECK(account.alerts("FORCED_FLAT_UNFILLED") == (attempt < std::min(temporary, 6) ? 0 : 1));
+      account.wait_seconds(1 << attempt);
+    }
+  }
+}
+
+TEST_CASE("Only the second cancel of an exit or of a withdrawal's sale is critical") {
+  for (const bool withdraws : {false, true}) {
+    QuotedAccount account;
+    account.signal("A", 1);
+    account.unfilled = {"A"};
+    if (withdraws)
+      account.withdraw("25000", true);
+    else
+      account.signal("A", 0);
+    for (const int alerts : {0, 1, 1}) {
+      account.end_order(ExecutionType::canceled, "corporate action");
+      CHECK(static_cast<int>(account.alerts(withdraws ? "REDUCTION_UNFILLED" : "FORCED_FLAT_UNFILLED")) == alerts);
+      account.wait_seconds(5);
+    }
+  }
+}
+
 TEST_CASE("An operator can accept a missed entry, but not an open order or a missed exit") {
   QuotedAccount account;
   SECTION("a member then returns the unused cash to its group") {

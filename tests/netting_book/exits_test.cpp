@@ -140,6 +140,38 @@ TEST_CASE("Exits bypass a stalled order one side at a time, and entries wait") {
   CHECK(book.give({book.fill(2, Side::sell, "40")}) == Lines{"split P#2 -40 a=-40", "returned P#0 QUOTE_MISSING d#1=5"});
 }
 
+TEST_CASE("A stalled entry gives way to an opposite exit, and is sent again after it") {
+  TwoHolders book;
+  book.give({book.wish("c", "0", "5")});
+  book.approve(2);
+  book.exit("a");
+  book.wait_ms(15'000);
+  const BatchId bypass = book.batch(1, BatchKind::withdrawal);
+  SECTION("at once if the broker has acknowledged it") {
+    CHECK(book.stall(false) == Lines{"cancel P#2", "formed P#w1 a#2:-40/0"});
+    book.approve(1, BatchKind::withdrawal);
+    CHECK(book.give({book.order_canceled(2, "5")}) == Lines{"returned P#2 ASK_AGAIN c#1=5"});
+    CHECK(book.give({book.wish("c", "0", "5", 2)}).empty());
+    CHECK(book.give({book.fill(bypass, Side::sell, "40")}).back() == "returned P#0 QUOTE_MISSING c#2=5");
+  }
+  SECTION("in doubt, once the broker has rejected the exit") {
+    CHECK(book.stall() == Lines{"formed P#w1 a#2:-40/0"});
+    book.approve(1, BatchKind::withdrawal);
+    const OrderRejected wash{ClientOrderId("exit"), bypass, qty("40"), RuleId("VENUE_REJECTED"), "wash trade", OrderCause::other};
+    CHECK(book.give({wash}).back() == "cancel P#2");
+  }
+}
+
+TEST_CASE("The excess of a trade goes to the held exit, and a drift without a trade has no price") {
+  TwoHolders book;
+  book.trade_by_hand("-50");
+  book.exit("a");
+  CHECK(netting::assignment_command(book.state(), book.now).starts_with("tally drift resolve 7 --assign a --price 97 "));
+  const auto events = book.step({DriftDetected{8, DriftKind::position, book.product(), {}, {}, qty("-40"), "", book.now}});
+  CHECK(std::get<AlertTriggered>(events.at(0).body).text.find("drift resolve") == std::string::npos);
+  CHECK(netting::assignment_command(book.state(), book.now).starts_with("tally drift resolve 8 --assign a --price PRICE "));
+}
+
 TEST_CASE("Only the exit of a reversal bypasses a stalled order") {
   TwoHolders book;
   book.exit("a");

@@ -1,7 +1,9 @@
 // The comparison of wanted and actual positions.
 #include "node/operations/position_gaps.hpp"
 
+#include "node/core/remedies.hpp"
 #include "tests/catch.hpp"
+#include "tests/groups/entry_account.hpp"
 
 using namespace tally;
 
@@ -44,6 +46,7 @@ TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is
       {"BELOW_MIN_LOT", 0, {}},
       {"BELOW_MIN_LOT", 50, missed_entry},
       {"DRIFT_ASSIGNED", 0, {}},
+      {"DRIFT_ASSIGNED", 50, missed_entry},
       {"JOINED_LATE", 0, {}},
       {"NO_FREE_SLOT", 0, {}},
       {"ENTRY_GIVEN_UP", 30, {}},
@@ -104,4 +107,41 @@ TEST_CASE("The retried exit of a reversal does not hide that a limit's halt has 
     attempts.fold(retry, {});
     CHECK(attempts.of({}).halted_by_limit == by_limit);
   }
+}
+
+TEST_CASE("A command for another machine has that machine's data directory, and never the reader's") {
+  const std::string remedy = "Run `tally broker check` on that machine, then `tally reconcile`.";
+  CHECK(with_options(remedy, {"/here"}) == "Run `tally broker check` on that machine, then `tally reconcile --data /here`.");
+  CHECK(with_options(with_own_directory(remedy, "/there"), {"/here"}) ==
+        "Run `tally broker check --data /there` on that machine, then `tally reconcile --data /here`.");
+}
+
+TEST_CASE("The entry of a reversal that a resume has cancelled is missed before the exit fills") {
+  tally::account::EntryAccount account;
+  TradeAttempts attempts;
+  attempts.subscriptions[SubscriptionId("A")].halted_by_limit = true;
+  const auto missed = [&] {
+    ShardReading reading(account.rig.journal(), account.rig.shard());
+    std::string rules;
+    for (const PositionGap& gap : position_gaps(reading, account.rig.shard(), position_mismatches(reading), attempts))
+      if (gap.kind == GapKind::missed_entry) rules += gap.row.rule.text();
+    return rules;
+  };
+  account.signal("A", -1);
+  account.set_open("A", false);
+  account.rig.market[ProductId("A")].quote = BrokerQuote{QuoteStatus::closed, {}, {}, account.rig.now + 600 * ns_per_s};
+  account.submit(HaltTrading{account.key(), account.ada, "test", {}});
+  account.submit(account.timed("A", 1));
+  CHECK(missed().empty());
+  account.submit(RequestRearm{account.key(), account.ada, "test", {}});
+  account.submit(ConfirmRearm{account.key(), account.ada, account.rig.last<RearmRequested>().request});
+  CHECK(missed() == "OPENINGS_STOPPED");
+  const bool enters = GENERATE(true, false);
+  CHECK(account.submit(EnterLate{account.key(), account.ada, SubscriptionId("A"), late_entry_wait_ms_default, !enters}).empty());
+  CHECK(missed().empty());
+  account.rig.market[ProductId("A")].quote = BrokerQuote{QuoteStatus::current, Price::whole(100)};
+  account.set_open("A", true);
+  account.wait_seconds(3'600);
+  CHECK(account.position("A") == (enters ? "99" : "0"));
+  CHECK(missed().empty());
 }

@@ -7,11 +7,10 @@ TALLY_SOAK_FILLS sets the number of fills.
 import itertools
 import json
 import os
-import re
 import time
 from decimal import Decimal
 
-from adapter_support import LIST_LAG_MS, MockProcess
+from adapter_support import MockProcess
 
 FILLS = int(os.environ.get("TALLY_SOAK_FILLS", "10"))
 ORDERS_PER_DAY = 20
@@ -20,9 +19,9 @@ ORDERS_PER_DAY = 20
 class Soak:
     def __init__(self, test, broker, symbol, currency):
         self.test, self.broker, self.symbol = test, broker, symbol
+        self.product = symbol.replace("/", "-")
         self.mock = MockProcess(test, "alpaca" if broker == "alpaca" else "ccxt")
-        self.started = self.mock("start", symbols=[symbol], currency=currency, settings={"exchange": broker},
-                                 list_lag_ms=LIST_LAG_MS)
+        self.started = self.mock("start", symbols=[symbol], currency=currency, settings={"exchange": broker})
         self.mock("credit", currency=currency, amount="0.37" if broker == "alpaca" else "0.37481926")
         self.mock("match")
 
@@ -30,25 +29,19 @@ class Soak:
         return self.test.tally(*command.split(), "--data", "data")
 
     def open_account(self, capital):
-        """Returns the product. The broker is polled more often than usual, and the test's entries may wait like a strategy's."""
+        """The account is as `tally init` writes it, plus a group, whose entries may wait like those of a strategy."""
         test = self.test
         test.write("keys.yaml", json.dumps(self.started["credentials"])).chmod(0o600)
         money = "real" if self.broker in ("bybit", "coinbase", "kraken") else "paper"  # Bybit's demo has no fee rates
         settings = " ".join(f"--setting {name}={value}" for name, value in self.started["settings"].items() if name != "paper")
         self.do(f"init --yes --no-console --broker {self.broker} --money {money} --keys keys.yaml {settings} "
                 f"--product {self.symbol} --investor ann --strategy trend --capital 0")
-        config = test.folder / "data/broker.yaml"
-        config.write_text(re.sub(r"pollMs: \d+", "pollMs: 200", config.read_text()))
-        with open(test.folder / "data/profile.yaml", "a") as profile:
-            profile.write("signals: {entryExpiryMs: 300000}\n")
         self.node = test.start_node("data")
         if money == "real":
             self.wait(lambda: test.run_tally(*"broker approve --by test --reason test --data data".split()).returncode == 0)
-        product = self.symbol.replace("/", "-")
-        self.do(f"subscription add ann --investor ann --source soak --product {product} --capital {capital} "
-                "--risk 0.1 --leverage 1")
+        self.do(f"group add soak --investor ann --source soak --products {self.product} --capital {capital} --slots 1 "
+                "--window-ms 10")
         self.wait(self.is_ready, pause=0.5)
-        return product
 
     def status(self):
         return self.test.run_tally("status", "--data", "data")
@@ -73,22 +66,21 @@ class Soak:
         return [alert for alert in json.loads(self.do("alert list --all --json")) if alert["severity"] == "critical"]
 
     def booked(self):
-        """Whether the subscription's position is the broker's."""
-        position = Decimal(json.loads(self.do("subscription list --json"))[0]["position"])
-        return abs(position - Decimal(self.mock("match")["position"])) < Decimal("1e-7")
+        """Whether the subscription's position is the broker's, apart from rounded fees that are not booked back yet."""
+        position = sum(Decimal(row["position"]) for row in json.loads(self.do("subscription list --json")))
+        return abs(position - Decimal(self.mock("match")["position"])) < Decimal("1e-6")
+
+    def trade(self, direction):
+        filled = self.mock("match")["filled"]
+        self.do(f"signal send --source soak --product {self.product} --direction {direction} --stop 0.1")
+        self.wait(lambda: self.mock("match")["filled"] > filled)
+        self.wait(self.booked, pause=0.5)
 
     def run(self, capital, end_day=lambda: None):
-        test, product = self.test, self.open_account(capital)
-        expected_alerts = set()
+        test = self.test
+        self.open_account(capital)
         for orders, direction in enumerate(itertools.cycle(("long", "flat")), 1):
-            halts = self.mock("match")["halt"]
-            self.do(f"signal send --source soak --product {product} --direction {direction} --stop 0.1")
-            self.wait(lambda: self.mock("match")["filled"] >= orders)
-            self.wait(self.booked)
-            if direction == "flat" and self.mock("match")["halt"] > halts:
-                # A refused exit is critical by design. Its alert must end by itself once the retry has filled.
-                expected_alerts.add("FORCED_FLAT_UNFILLED")
-                self.wait(lambda: all(alert.get("ended") for alert in self.critical_alerts()))
+            self.trade(direction)
             self.assert_green()
             if orders % ORDERS_PER_DAY == 2:
                 self.do("reconcile")
@@ -101,5 +93,5 @@ class Soak:
         self.do("reconcile")
         self.do("investor withdraw ann 100")
         self.assert_green()
-        test.assertEqual([alert for alert in self.critical_alerts() if alert["rule"] not in expected_alerts], [])
+        test.assertEqual(self.critical_alerts(), [])
         test.assertTrue(json.loads(self.do("statement --json"))["conservation"]["holds"])

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from support import ROOT, main
 
-LIST_LAG_MS = "100"  # from a fill until a mock lists it
+MISBEHAVIOUR = {"list_lag_ms": "100", "mishaps": True}  # of every mock, unless its `start` says otherwise
 
 
 def skip(reason):
@@ -69,6 +69,8 @@ class MockProcess:
         test.addCleanup(self.process.communicate)
 
     def __call__(self, method, **params):
+        if method == "start":
+            params = {**MISBEHAVIOUR, **params}
         print(json.dumps({"id": "1", "method": method, "params": params}), file=self.process.stdin, flush=True)
         response = json.loads(self.process.stdout.readline())
         if "error" in response:

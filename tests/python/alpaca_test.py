@@ -8,11 +8,13 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 from decimal import Decimal
+from unittest import mock
 
 from adapter_soak import Soak
-from adapter_support import LIST_LAG_MS, MockProcess, adapter_main, compiled
+from adapter_support import MockProcess, adapter_main, compiled
 from broker_rig import BrokerTest
 from support import ROOT, ProgramTest, contents
 
@@ -21,7 +23,7 @@ class Alpaca(BrokerTest):
     def setUp(self):
         super().setUp()
         self.mock = MockProcess(self, "alpaca")
-        started = self.mock("start", symbols=["SPY"], currency="USD", settings={}, list_lag_ms=LIST_LAG_MS)
+        started = self.mock("start", symbols=["SPY"], currency="USD", settings={})
         self.url, self.keys = started["settings"]["mockUrl"], started["credentials"]
         self.write("alpaca-keys.yaml", json.dumps(self.keys)).chmod(0o600)
         text = (ROOT / "cfg/brokers/alpaca.yaml").read_text() + f"    mockUrl: {self.url}\n"
@@ -38,7 +40,7 @@ class Alpaca(BrokerTest):
 
     def begin(self):
         self.start_broker("external")
-        self.start_account()
+        self.start_account("signals: {entryExpiryMs: 300000}\n")
         self.show_price("100")
         self.join("ann", 60000)
         self.join("bob", 40000)
@@ -57,7 +59,7 @@ class Alpaca(BrokerTest):
         before = len(self.read("order list"))
         self.signal(name, direction)
         self.fill_next()
-        self.eventually(lambda: [order["status"] for order in self.read("order list")[before:]] == ["filled"])
+        self.eventually(lambda: [order["status"] for order in self.read("order list")[before:]][-1:] == ["filled"])
 
     def green_status(self, words):
         self.show_price("100")
@@ -126,7 +128,7 @@ class Alpaca(BrokerTest):
         self.trade("ann", "long")
         self.signal("ann", "short")
         self.assertEqual([self.fill_next(), self.fill_next()], [("sell", "120"), ("sell", "120")])
-        self.eventually(lambda: all(order["status"] == "filled" for order in self.read("order list")))
+        self.eventually(lambda: self.read("subscription list")[0]["position"] == "-120")
         self.assert_reconciled()
         self.assertEqual(self.mock("books")["positions"][0]["quantity"], "-120")
         for file in self.folder.rglob("*"):
@@ -146,6 +148,21 @@ class SoakTest(ProgramTest):
         soak = Soak(self, "alpaca", "SPY", "USD")
         soak.mock("accrue_fees")
         soak.run(capital=99000, end_day=lambda: soak.mock("accrue_fees"))
+
+    def test_an_adapter_of_another_release_is_a_problem_until_it_is_updated(self):
+        soak = Soak(self, "alpaca", "SPY", "USD")
+        installed, copy = compiled("alpaca").parents[2], self.folder / "adapters/alpaca"
+        shutil.copytree(installed, copy, ignore=shutil.ignore_patterns("node_modules"))
+        (copy / "alpaca/node_modules").symlink_to(installed / "alpaca/node_modules")
+        self.enterContext(mock.patch.dict(os.environ, TALLY_ADAPTERS=str(copy.parent)))
+        soak.open_account(1000)
+        (copy / "kit/decimal.ts").write_text("")
+        (copy / "run").touch()
+        soak.wait(lambda: "ADAPTER_OUTDATED" in soak.status().stdout, pause=1)
+        self.assertIn("`tally broker install alpaca` on that machine", soak.status().stdout)
+        shutil.copy(installed / "kit/decimal.ts", copy / "kit")
+        (copy / "run").touch()
+        soak.wait(soak.is_ready, pause=1)
 
 
 if __name__ == "__main__":

@@ -21,14 +21,14 @@ class BrokerTest(ProgramTest):
             return status and json.loads(status).get("connected")
         self.eventually(connected)
 
-    def start_account(self):
+    def start_account(self, more=""):
         text = (ROOT / "cfg/default.yaml").read_text()
         for key, value in {"venue": f"test\n  address: {self.listen}", "diskReserveMb": 1, "midAgeMsMax": 3600000,
                            "markAgeMsMax": 3600000}.items():
             text = re.sub(rf"(?m)^(  {key}:) \S+", rf"\1 {value}", text)
         text = re.sub(r"(?m)^clock: \S+", "clock: live", text)
         text = re.sub(r"(?ms)^products:.*?(?=^\w)", "products: [{product: SPY, lot: 1, tick: 0.01, multiplier: 1}]\n", text)
-        self.start_node("data", "--profile", self.write("profile.yaml", text))
+        self.start_node("data", "--profile", self.write("profile.yaml", text + more))
 
     def do(self, command):
         return self.tally(*command.split(), "--data", "data")

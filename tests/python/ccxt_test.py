@@ -7,7 +7,6 @@ import datetime
 import itertools
 import json
 import os
-import re
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
@@ -15,7 +14,7 @@ from pathlib import Path
 
 from accounts import AccountTest
 from adapter_soak import Soak
-from adapter_support import LIST_LAG_MS, MockProcess, adapter_main, compiled
+from adapter_support import MockProcess, adapter_main, compiled
 from setup_support import Terminal
 from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port
 
@@ -36,7 +35,7 @@ class CcxtTest(AccountTest):
 
     def start_mock(self, exchange, symbol):
         self.mock = MockProcess(self, "ccxt")
-        started = self.mock("start", symbols=[symbol], currency="USDT", settings={"exchange": exchange}, list_lag_ms=LIST_LAG_MS)
+        started = self.mock("start", symbols=[symbol], currency="USDT", settings={"exchange": exchange})
         self.keys = started["credentials"]
         self.write("keys.yaml", json.dumps(self.keys)).chmod(0o600)
         # The long window keeps a loaded machine from missing an order's deadline.
@@ -54,6 +53,7 @@ class CcxtTest(AccountTest):
         text = self.profile(venue=f"  address: {self.address}\n").read_text()
         products = text[text.index("\nproducts:\n"):text.index("\nnetting:")]
         text = text.replace(products, f"\nproducts:\n  - {{product: BTC, {terms}, tick: 0.1, multiplier: 1}}\n")
+        text += "signals: {entryExpiryMs: 300000}\n"
         self.write("profile.yaml", text.replace("clock: bars", "clock: live").replace("currency: USD", "currency: USDT"))
         self.node = self.start_node("data", "--profile", "profile.yaml")
         for name, notional in sides.items():
@@ -221,14 +221,16 @@ class CcxtTest(AccountTest):
 class SoakTest(ProgramTest):
     """The subscription has 1 % of the equity, so that the fees of a thousand fills in one day stay below the daily loss limit."""
 
-    def test_binance_with_fees_in_a_third_coin_until_the_clock_is_too_slow(self):
+    def test_binance_with_fees_in_a_third_coin_and_then_with_a_slow_clock(self):
         soak = Soak(self, "binance", SPOT, "USDT")
         soak.mock("credit", currency="BNB", amount="100")
         in_bnb = itertools.cycle((True, False))
         soak.run(capital=10000, end_day=lambda: soak.mock("configure", feesInBnb=next(in_bnb)))
         soak.mock("configure", clockOffsetMs=40000)
-        named = r"critical BROKER_DISCONNECTED.*clock is \d+ s behind.*NTP"
-        soak.wait(lambda: re.search(named, soak.status().stdout), pause=2)
+        self.kill(soak.node)
+        self.start_node("data")
+        soak.wait(lambda: "CLOCK_WRONG" in soak.status().stdout, pause=2)
+        soak.trade("long")
 
     def test_bybit_until_its_key_is_about_to_expire(self):
         soak = Soak(self, "bybit", SPOT, "USDT")

@@ -134,29 +134,61 @@ class SingleNode(ConfigTest):
                 self.write("next.yaml", text)
                 self.assertIn(cause, self.refusal("config apply next.yaml"))
                 self.assertEqual((self.limits(), len(self.history()), self.strategies()), ((9000, 2), 1, {"rules": 1}))
+        self.apply(PROFILE + WITH_RULES.replace("SPY", "[SPY, GLD]"))
+        self.eventually(lambda: self.strategies() == {"rules": 2})
+        self.write("next.yaml", PROFILE + WITH_RULES.replace("SPY", "GLD"))
+        self.assertIn("role 'main:SPY' is not flat", self.refusal("config apply next.yaml"))
 
-    def test_only_edited_keys_apply_and_an_old_file_overrides_nothing(self):
+    def test_an_edit_of_a_replaced_profile_must_be_forced_but_a_value_can_be_edited_back(self):
         self.begin()
         self.apply(PROFILE.replace("9000", "500"))
         self.edit("first.yaml", "leverageMax: 2", "leverageMax: 3")
-        self.assertIn("leverageMax", self.eventually(self.problems)["CONFIG_EDIT_PENDING"])
-        self.do("config apply")
-        self.restart("--profile", "first.yaml")
-        self.assertEqual(self.limits(), (500, 3))
-
-        shutil.copy(self.folder / "first.yaml", self.folder / "data/profile.yaml")
-        self.restart()
-        self.assertEqual(self.limits(), (500, 3))
-        self.assertIn("dailyLossMax", self.problems()["CONFIG_FILE_OLD"])
-        self.do("config apply")
-        self.assertEqual(self.problems(), {})
-
-        self.edit("data/profile.yaml", "Max: 500", "Max: 700")
-        os.utime(self.folder / "data/profile.yaml", (1, 1))
+        self.assertIn("dailyLossMax 500 -> 9000", self.eventually(self.problems)["CONFIG_FILE_OLD"])
         self.assertIn("CONFIG_FILE_OLD", self.refusal("config apply"))
-        (self.folder / "data/profile.yaml").unlink()
+        self.assertEqual(self.limits(), (500, 2))
+        self.do("config apply first.yaml")
+        self.assertEqual((self.limits(), self.problems()), ((9000, 3), {}))
+
+        self.edit("data/profile.yaml", "9000", "500")
+        os.utime(self.folder / "data/profile.yaml", (1, 1))
+        self.assertIn("dailyLossMax", self.eventually(self.problems)["CONFIG_EDIT_PENDING"])
+        self.do("config apply")
+        self.assertEqual((self.limits(), self.problems()), ((500, 3), {}))
+
+    def test_a_strategy_never_runs_as_a_mixture_of_two_versions(self):
+        self.begin(WITH_BOTH)
+        self.edit("rules.yaml", "0.1}", "0.1, exits: {stop: 0.05}}")
+        self.edit("program.yaml", "lookback: 2", "lookback: 3")
+        self.do("strategy reload")
+        self.do("config rollback 1")
+        for command in ("status", "strategy list"):
+            self.assertRegex(self.run_tally(*command.split(), "--data", "data").stdout, r"rules\.yaml differs")
+        self.assertEqual(self.problems(), {})
+        self.edit("rules.yaml", "50", "60")
+        self.edit("mine.py", "0.1", "0.2")
+        self.refusal("strategy reload")
+        self.assertRegex(self.refusal("status"), r"(?s)another version of \S*program.yaml.*exits.stop \(omitted\) -> 0.05")
+        self.assertEqual([self.do("config show " + name) for name in ("rules.yaml", "mine.py")], [RULES, CODE])
+        for name in ("rules.yaml", "program.yaml"):
+            self.do("config apply " + name)
+        for name in ("rules.yaml", "program.yaml", "mine.py"):
+            self.assertEqual(self.do("config show " + name), self.read(name))
+        self.assertEqual((self.problems(), self.ask("health")["tasks"]), ({}, []))
+
+    def test_the_preview_and_the_listing_show_the_values_in_effect(self):
+        fees = PROFILE + "fees:\n  - {to: manager, performance: 0.2}\n"
+        self.begin(fees[len(PROFILE):])
+        self.assertNotIn("Overridden", self.do("config show"))
+        for command in ("investor deposit bob 100", "investor deposit manager 100", "fee set --performance 0.1 --to manager",
+                        "risk set dailyLossMax=700 leverageMax=1"):
+            self.do(command)
+        edited = fees.replace("9000", "800") + "  - {to: manager, investor: bob, performance: 0.05}\n"
+        for options in ("--json --dry-run", "--json"):
+            rows = json.loads(self.apply(edited, options))["effective"]
+            self.assertEqual([(row["key"], row.get("before")) for row in rows],
+                             [("fees[bob].performance_fee", None), ("limits.dailyLossMax", "700")])
         self.restart()
-        self.assertEqual(self.limits(), (500, 3))
+        self.assertRegex(self.do("config show"), r"investors\].performance_fee is 0.1 .*\n.*leverageMax is 1, .* has 2\naccount")
 
     def limits_with(self, profile):
         self.restart("--profile", profile)
@@ -210,8 +242,8 @@ class SingleNode(ConfigTest):
         self.edit("first.yaml", "9000", "500")
         self.assertEqual((self.limits_with("first.yaml"), self.strategies()), ((9000, 2), {"rules": 1}))
         self.assertRegex(self.read("background.log"), "(?s)POSITION_OPEN.*first.yaml is not in force, because it did not pass")
-        self.assertIn("dailyLossMax", self.eventually(lambda: self.problems().get("CONFIG_EDIT_PENDING")))
-        self.do("config apply")
+        self.assertIn("dailyLossMax", self.eventually(lambda: self.problems().get("CONFIG_FILE_OLD")))
+        self.write("first.yaml", self.read("first.yaml") + WITH_RULES)
         self.assertEqual((self.limits_with("first.yaml"), self.strategies()), ((500, 2), {"rules": 1}))
 
     def test_a_command_warns_that_it_leaves_the_named_profile_of_a_service_to_the_node(self):
@@ -299,10 +331,8 @@ class SingleNode(ConfigTest):
         self.assertEqual([(row["by"], row["origin"]) for row in call("/history")["rows"]], [("ada", "api"), ("profile", "file")])
         self.assertIn("Ignored", self.do("config apply first.yaml"))
 
-        self.edit("rules.yaml", "0.1", "0.2")
         self.write("mine.py", CODE + "# more\n")
         self.do("strategy reload")
-        self.assertRegex(self.do("config show rules.yaml"), r"close > 60.*0\.2")
         self.assertIn("COMMAND_LINE_ONLY", json.dumps(call(base=call()["version"], rollback="1")))
 
     def test_a_backup_is_all_that_a_new_machine_needs(self):
@@ -420,6 +450,26 @@ class Broker(ServiceTest):
             self.boot("a")
             self.assertIn("broker: broker.yaml", self.do("config show"))
             self.assertIn(cause, self.attempt("config apply").stderr)
+
+    def test_an_edit_that_fails_a_check_of_the_broker_is_refused(self):
+        self.configure("{broker: broker.yaml}", WITH_RULES)
+        self.write("broker.yaml", "broker: external\nexternal:" + (self.folder / "broker.yaml").read_text().split("external:")[1])
+        self.edit("broker.yaml", "bars: 1s", "bars: 1m")
+        self.write("rules.yaml", RULES)
+        self.start_single()
+        self.await_broker()
+        for file, old, new, cause in (("rules.yaml", "1m", "30s", "cannot be built from bars of 1m"),
+                                      ("a/broker.yaml", "bars: 1m", "bars: 1h", "cannot be built from bars of 1h"),
+                                      ("a/broker.yaml", "adapter.py", "absent.py", "adapter"),
+                                      ("a/profile.yaml", "tick: 0.01", "tick: 0.001", "the broker has lot 1 and tick 0.01")):
+            self.edit(file, old, new)
+            self.assertRegex(self.attempt("config apply").stderr, "BROKER_CHECK_FAILED.*" + cause)
+            self.edit(file, new, old)
+        self.lose("a")
+        self.edit("rules.yaml", "1m", "30s")
+        self.boot("a")
+        self.eventually(lambda: self.problems("CONFIG_EDIT_REFUSED"))
+        self.assertIn("# Version 1,", self.do("config show"))
 
 
 if __name__ == "__main__":

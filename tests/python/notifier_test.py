@@ -4,25 +4,38 @@ import http.server
 import json
 import shutil
 import threading
+import time
 
-from support import ROOT, ProgramTest, free_port, main
+from service_rig import ServiceTest
+from setup_support import Terminal
+from support import ROOT, ProgramTest, contents, free_port, main
 
 
 class Receiver(http.server.ThreadingHTTPServer):
-    def __init__(self):
+    def __init__(self, test):
         super().__init__(("127.0.0.1", 0), Handler)
-        self.status, self.refused, self.bodies = 200, 0, []
+        self.status, self.refused, self.bodies, self.pings = 200, 0, [], 0
         self.address = f"127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
+        test.addCleanup(self.server_close)
+        test.addCleanup(self.shutdown)
 
     def subjects(self, kind):
         return [alert["subject"] for body in self.bodies if body.get("kind") == kind for alert in body["alerts"]]
+
+    def rules(self):
+        return {alert["rule"] for body in self.bodies for alert in body["alerts"]}
 
     def count(self, kind):
         return sum(body.get("kind") == kind for body in self.bodies)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.server.pings += 1
+        self.send_response(self.server.status)
+        self.end_headers()
+
     def do_POST(self):
         body, status = json.loads(self.rfile.read(int(self.headers["Content-Length"]))), self.server.status
         if status == 200:
@@ -39,9 +52,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 class NotifierTest(ProgramTest):
     def setUp(self):
         super().setUp()
-        self.receiver = Receiver()
-        self.addCleanup(self.receiver.server_close)
-        self.addCleanup(self.receiver.shutdown)
+        self.receiver = Receiver(self)
 
     def configure(self, *others, **settings):
         webhook = {"name": "hook", "webhook": f"http://{self.receiver.address}/secret"}
@@ -143,6 +154,105 @@ class NotifierTest(ProgramTest):
         failed = self.run_tally("notify", "test", "--command", "echo broken >&2; exit 3")
         self.assertEqual(failed.returncode, 1)
         self.assertIn("exit 3: broken", failed.stdout)
+        for key in ("url", "urlFile"):
+            config = self.configure(deadMansSwitch={key: f"http://{self.receiver.address}/t0ken"})
+            refusal = self.run_tally("notify", "test", "--config", config).stderr
+            self.assertIn("private file", refusal)
+            self.assertNotIn("t0ken", refusal)
+
+    def test_init_tests_a_phone_and_the_switch_and_keeps_their_urls_private(self):
+        url = f"http://{self.receiver.address}/t0ken"
+        self.assertIn("private file", self.run_tally("init", "--yes", "--phone", url).stderr)
+        terminal = Terminal(self, "init", "--broker=none", "--product=A", "--strategy=quickstart", "--investor=me",
+                            "--deposit=1000", "--capital=all", "--risk=1")
+        terminal.answer(("Phone", f"http://127.0.0.1:{free_port()}/t0ken"))
+        terminal.expect("FAILED")
+        terminal.answer(("Phone", url.replace("http", "json") if shutil.which("apprise") else url), ("Dead man's switch", url))
+        terminal.expect("Created the account")
+        self.assertEqual((len(self.receiver.bodies), self.receiver.pings), (1, 1))
+        self.assertRegex(self.tally("config", "show", "notify.yaml"), "(?s)phone.key.*switch.key")
+        self.assertNotIn("t0ken", terminal.screen)
+        self.assertEqual(files_with_token(self.folder / "data"), {"phone.key": 0o600, "switch.key": 0o600})
+
+
+def files_with_token(folder):
+    return {file.name: file.stat().st_mode & 0o777 for file in folder.rglob("*") if file.is_file() and b"t0ken" in contents(file)}
+
+
+class SupervisedNotifier(ServiceTest):
+    def setUp(self):
+        super().setUp()
+        self.phone = Receiver(self)
+
+    def store_url(self, file, receiver):
+        (self.folder / file).parent.mkdir(exist_ok=True)
+        self.write(file, f"http://{receiver.address}/t0ken\n").chmod(0o600)
+
+    def await_pings(self, count=2):
+        wanted = self.phone.pings + count
+        self.eventually(lambda: self.phone.pings >= wanted)
+
+    def test_the_switch_is_requested_only_while_exits_work_and_a_shutdown_is_announced(self):
+        def tasks():
+            return [task["code"] for task in self.ask("health")["accounts"][0]["hosted"]["tasks"]]
+        self.use_real_money()
+        self.configure("{broker: broker.yaml}")
+        self.start_single()
+        self.subscribe()
+        self.eventually(lambda: "NO_NOTIFIER" in tasks())
+        self.store_url("url", self.phone)
+        self.do("notify setup --phone url --dead-mans-switch url")
+        self.write("a/notify.yaml", "destinations: [{name: phone, webhookFile: phone.key, severity: critical}]\n"
+                                    "deadMansSwitch: {urlFile: switch.key, intervalSeconds: 1}")
+        self.do("config apply")
+        self.eventually(lambda: b"switch: DRY_RUN" in contents(self.folder / "a/log/demo.notifier.log"))
+        self.assertEqual((self.phone.count("test"), self.phone.pings, "NO_NOTIFIER" in tasks()), (1, 1, False))
+        self.reconcile()
+        self.do("broker approve --by ada --reason ready")
+        self.await_pings()
+        self.reconcile()
+        self.signal("long")
+        self.eventually(lambda: self.events("order.fill"))
+        self.do("halt")
+        self.await_pings(4)
+        self.nodes["a"].terminate()
+        self.assertEqual(self.nodes["a"].wait(), 0)
+        self.assertEqual(["SPY" in body["text"] for body in self.phone.bodies if body["kind"] == "shutdown"], [True])
+        self.assertEqual(set(files_with_token(self.folder / "a")), {"phone.key", "switch.key"})
+
+    def test_alerts_arrive_below_the_disk_reserve_and_beside_an_unusable_destination(self):
+        self.configure("{notifier: notify.yaml}")
+        self.store_url("a/phone.key", self.phone)
+        self.write("a/notify.yaml", "destinations: [{name: phone, webhookFile: phone.key}, {name: chat, webhookFile: absent}]")
+        self.start_single()
+        self.eventually(lambda: "ALERTS_UNDELIVERED" in self.phone.rules())
+        self.nodes["a"].terminate()
+        self.nodes["a"].wait()
+        self.assertEqual(self.phone.count("shutdown"), 0)
+        self.edit("a/profile.yaml", "diskReserveMb: 1", "diskReserveMb: 1000000000")
+        self.boot("a")
+        self.eventually(lambda: "DISK_LOW" in self.phone.rules())
+        self.do("alert ack DISK_LOW")
+
+    def test_a_standby_delivers_while_the_leader_cannot(self):
+        self.write("notify.yaml", "{destinations: [{name: phone, webhookFile: phone.key}], heartbeatSeconds: 0}")
+        self.configure("{broker: broker.yaml, notifier: notify.yaml}", "cluster: {spread: false}")
+        self.start_cluster()
+        leader = self.await_broker()
+        self.eventually(lambda: len(self.problems("ALERTS_UNDELIVERED")) == 3)
+        revoked = Receiver(self)
+        revoked.status = 401
+        for name in "abc":
+            self.store_url(f"{name}/phone.key", revoked if name == leader else self.phone)
+
+        def failures():
+            time.sleep(0.5)
+            return self.problems("ALERTS_UNDELIVERED")
+        self.eventually(lambda: "HTTP status 401" in failures().get(leader, ""))
+        self.do("halt")
+        self.eventually(lambda: "TRADING_HALTED" in self.phone.rules())
+        self.store_url(f"{leader}/phone.key", self.phone)
+        self.eventually(lambda: not failures())
 
 
 if __name__ == "__main__":

@@ -65,7 +65,10 @@ class Scenario:
                             refuses_reversals=random.random() < 0.5, rounds_to_cents=not self.is_plain,
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
         self.is_from_init = not facade and seed % 4 != 1
-        self.adapter = MockAdapter(rules if self.is_plain else rules.with_noise(), features)
+        self.is_spot = self.is_from_init and self.always_open and self.recipe.long_only
+        if self.is_spot:
+            self.has_facts, rules = False, replace(rules, has_coin_fees=True, rounds_to_cents=False)
+        self.adapter = MockAdapter(rules if self.is_plain else rules.with_noise(seed // 4), features)
         self.broker_options = [] if facade else ["--closed-market", "queue" if rules.queues_while_closed else "refuse",
                                                  *([] if "quotes" in features else ["--no-quotes"])]
         self.decimals = 3 if rules.rounds_to_cents and not facade else 2
@@ -74,7 +77,8 @@ class Scenario:
         self.draw_calendar(Random(-seed - 1000), facade)
 
     def __str__(self):
-        return f"{self.strategy}, {'always open' if self.always_open else 'exchange hours'}" + ", init" * self.is_from_init
+        market = "spot" if self.is_spot else "always open" if self.always_open else "exchange hours"
+        return f"{self.strategy}, {market}" + ", init" * self.is_from_init
 
     def trades_at(self, time):
         in_session = self.recipe.daily or (14, 30) <= (time.hour, time.minute) < (21, 0)
@@ -156,7 +160,8 @@ class Scenario:
         config = {
             "backtest": "scenario", "timeframe": timeframe, "from": self.times[self.recipe.history].isoformat() + "Z",
             "account": {"currency": self.currency},
-            "products": [{"product": product, "lot": 1, "tick": 10**-self.decimals} for product in self.products],
+            "products": [{"product": product, "lot": 0.0001 if self.is_spot else 1, "tick": 10**-self.decimals}
+                         for product in self.products],
             "bars": [{"product": product, "file": f"{product}.csv", "adjusted": "none"} for product in self.products],
             **({"facts": [{"file": "facts.csv", "fileZone": self.zone}]} if facts else {}),
             "strategies": [{"file": str(ROOT / f"cfg/strategies/{self.strategy}.yaml"), "name": name, "anchor": timeframe,
@@ -170,7 +175,7 @@ class Scenario:
         """Runs `tally init` with the plan's strategy, and adds a second investor. Returns a backtest's configuration."""
         random = self.random
         sizes = SizeLimits(min_notional=Decimal(5), max_quantity=Decimal(random.choice([0, 0, 400])))
-        is_cash_account = self.recipe.long_only and random.random() < 0.6
+        is_cash_account = self.is_spot or (self.recipe.long_only and random.random() < 0.6)
         self.adapter.rules = replace(self.adapter.rules, sizes=dict.fromkeys(self.products, sizes),
                                      allows_short=not is_cash_account,
                                      allows_credit=not is_cash_account or random.random() < 0.5,

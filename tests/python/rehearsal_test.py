@@ -1,6 +1,7 @@
-"""The rehearsal of the whole stack: a seed for each shipped strategy, the user's command, and checks that are able to fail."""
+"""The rehearsal of the whole stack: a few seeds in rotation, the user's command, and checks that are able to fail."""
 
 import json
+import os
 import shlex
 from datetime import date, timedelta
 from decimal import Decimal
@@ -8,6 +9,7 @@ from subprocess import CompletedProcess
 from unittest import mock
 
 from rehearsal_accounts import FULLY_INVESTED, init_account
+from rehearsal_parts import run_parts
 from rehearsal_scenarios import RECIPES
 from rehearse import run_seed
 from support import ROOT, TALLY, ProgramTest, main
@@ -20,15 +22,22 @@ from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
 
+TURN = int(os.environ.get("TALLY_TURN", 0))
+SEEDS, SEEDS_PER_TURN, PART_SHARES = 36, 4, 16
+
 
 class SeedsTest(ProgramTest):
     def test_every_shipped_strategy_has_a_scenario(self):
         self.assertEqual(set(RECIPES), {file.stem for file in (ROOT / "cfg/strategies").glob("*.yaml")})
 
     def test_the_account_follows_its_backtest_and_survives_faults(self):
-        for seed in range(1, len(RECIPES) + 1):
+        first = 1 + TURN * SEEDS_PER_TURN % SEEDS
+        for seed in range(first, first + SEEDS_PER_TURN):
             with self.subTest(seed=seed):
-                self.assertTrue(*run_seed(seed))
+                self.assertTrue(*run_seed(seed, always_faults=True))
+
+    def test_exits_go_on_while_a_worker_or_a_child_process_fails(self):
+        self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))
 
 
 class DrillTest(ProgramTest):
@@ -127,6 +136,11 @@ class DrillTest(ProgramTest):
         with mock.patch("tallystick.rehearsal.invariants.alarms_in", return_value=[]):
             report = self.run_with_fault_at_the_exit(halt_the_market, "request")
         self.assertEqual((report.passed, len(report.days_out_of_position)), (False, 1))
+
+    def test_a_third_of_an_entry_under_a_green_status_counts_as_out_of_position(self):
+        positions = Stack.positions
+        with mock.patch.object(Stack, "positions", lambda stack: {name: held / 3 for name, held in positions(stack).items()}):
+            self.assertTrue(self.run_plan(self.prepare()).days_out_of_position)
 
     def test_a_program_with_one_role_runs_on_each_product_of_a_group(self):
         self.write("other.csv", (self.folder / "prices.csv").read_text().replace(",104,1000", ",103,1000"))

@@ -14,6 +14,7 @@ from functools import partial
 from pathlib import Path
 
 from rehearsal_accounts import YEARS
+from rehearsal_parts import run_parts
 from rehearsal_scenarios import Scenario
 from support import TALLY
 from tallystick.rehearsal.comparison import SIZE_LIMITS
@@ -114,6 +115,7 @@ def main():
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed seeds, and print their reports")
     parser.add_argument("--faults", action="store_true", help="inject faults into every run")
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
+    parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
     options = parser.parse_args()
     if options.adapter:
         from rehearsal_facades import isolate
@@ -123,6 +125,8 @@ def main():
     if options.years is not None:
         seeds = options.years or list(YEARS)
         run = partial(run_year, options=["--seed", str(options.seed), "--faults", str(6 * options.faults)])
+    if options.parts:
+        seeds, run = range(options.parts), partial(run_parts, shares=options.parts)
     with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:
         for seed, (passed, text) in zip(seeds, pool.map(run, seeds)):
             print(text, flush=True)

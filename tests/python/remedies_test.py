@@ -20,6 +20,9 @@ class Remedies(live_marks_test.DailyAccount):
     def run_remedy(self, code, choice=0):
         return self.run_tally(*shlex.split(self.problem(code)["commands"][choice])[1:])
 
+    def positions_held(self):
+        return [row["position"] for row in json.loads(self.command("subscription", "list", "--json"))]
+
     def alerts(self, rule):
         return [(row["subject"], row["severity"]) for row in json.loads(self.command("alert", "list", "--all", "--json"))
                 if row["rule"] == rule]
@@ -64,14 +67,31 @@ class Remedies(live_marks_test.DailyAccount):
             self.broker.trade_by_hand("SPY", Decimal(-110))
             self.await_problems("EXIT_HELD", "EXIT_OVERDUE", "DRIFT_OPEN")
             self.assertEqual(self.run_remedy("EXIT_OVERDUE").returncode, 0)
+        self.broker.advance_to(self.broker.clock.now() + 70 * SECOND)
+        self.until(lambda: self.positions_held() == ["0", "100"])  # Ann has bought the excess back
         self.await_problems()
         self.broker.trade_by_hand("SPY", Decimal(-20))
         self.await_problems("DRIFT_OPEN")
-        drift = self.problem("DRIFT_OPEN")
-        self.assertEqual(drift["commands"], [])  # it may be a late fill of Ann's exit
-        self.tally(*shlex.split(drift["remedy"].split("`")[1].replace("SUBSCRIPTION", "bob"))[1:])
-        self.await_problems()
-        self.assertEqual([row["position"] for row in json.loads(self.command("subscription", "list", "--json"))], ["0", "70"])
+        self.assertEqual(self.run_remedy("DRIFT_OPEN").returncode, 0)
+        self.await_problems("ENTRY_MISSED")
+        self.assertIn("holds 80 of 100", self.problem("ENTRY_MISSED")["text"])
+        self.assertEqual((self.run_remedy("ENTRY_MISSED").returncode, self.positions_held()), (0, ["0", "100"]))
+
+    def test_no_command_books_a_sale_that_was_not_reported_or_guesses_its_owner(self):
+        for name, direction, total in (("ann", "long", 100), ("bob", "long", 200), ("ann", "flat", 100)):
+            self.signal(name, direction)
+            self.until(lambda: self.broker.positions["SPY"] == total)
+        self.broker.trade_by_hand("SPY", Decimal(-20))
+        self.await_problems("DRIFT_OPEN")
+        self.assertEqual(self.problem("DRIFT_OPEN")["commands"], [])  # it may be a late fill of Ann's exit
+        self.broker.trade_by_hand("SPY", Decimal(20))
+        self.until(lambda: "DRIFT_OPEN" not in self.run_tally("status", "--data", "node").stdout)
+        self.broker.positions["SPY"] = Decimal(0)
+        self.run_tally("reconcile", "--data", "node")
+        self.signal("bob", "flat")
+        self.await_problems("EXIT_HELD", "DRIFT_OPEN")
+        self.assertEqual(self.problem("EXIT_HELD")["commands"], [])
+        self.assertRegex(self.problem("EXIT_HELD")["remedy"], "no such trade.*fact split.*transfer.*--assign bob --price PRICE")
 
     def test_an_entry_that_is_signalled_before_an_exit_by_hand_is_assigned_is_missed(self):
         self.signal("ann", "long")

@@ -212,6 +212,11 @@ class Cluster(ServiceTest):
         self.install(first)
         self.eventually(lambda: first not in self.problems("NODE_NOT_READY"))
 
+        second = self.await_broker()  # a standby that reaches the broker need not wait ten minutes
+        offline.add(f"key-of-{second}")
+        self.attempt("reconcile")
+        self.eventually(lambda: time.sleep(0.5) or self.ask("health")["accounts"][0]["leader"] not in ("", second))
+
     def test_a_paper_account_keeps_its_position_and_its_open_order_on_synthetic_prices(self):
         self.write("s.yaml", STRATEGY.replace("strategy: s", "strategy: warm"))
         self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")

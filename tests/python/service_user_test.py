@@ -30,6 +30,7 @@ class ServiceUser(ProgramTest):
         return [row["investor"] for row in json.loads(self.as_service("statement --json"))["investors"]]
 
     def test_restore_and_later_commands_use_the_services_directory(self):
+        self.as_service("investor deposit bob 5", code=5)
         self.as_service("restore --from backup")
         self.as_service("investor deposit bob 5")
         self.as_service("restore --from backup", code=4)

@@ -22,6 +22,8 @@ class Terminal:
         while text not in self.screen[self.answered:]:
             self.test.assertTrue(select.select([self.keyboard], [], [], 60)[0], f"no '{text}' in: {self.screen}")
             self.screen += os.read(self.keyboard, 4096).decode()
+            if self.screen.endswith("not shown as you type) [none]: ") and text not in self.screen[self.answered:]:
+                os.write(self.keyboard, b"\n")  # declines a phone or a dead man's switch
         self.answered = self.screen.index(text, self.answered) + len(text)
 
     def answer(self, *dialogue):
@@ -42,5 +44,6 @@ def await_status(test, *codes, data="data"):
         # On a loaded machine, a slow start leaves an alert.
         tasks = [task for task in hosted["tasks"] if task["severity"] != "info" or "alert ack" not in task["remedy"]]
         tasks = [task for task in tasks if task["code"] != "PERIOD_TO_CLOSE"]  # a month may end during the test
+        tasks = [task for task in tasks if task["code"] != "NO_NOTIFIER" or task["code"] in codes]
         return hosted["checked_at"] and {row["code"] for row in hosted["problems"] + tasks} == set(codes) and hosted
     return test.eventually(listed)

@@ -48,7 +48,7 @@ TEST_CASE("Only a fraction of a cent or a small surplus at a coin exchange is no
   };
   for (const Row& row :
        {Row{false, "10000.0099", "100", ""}, Row{false, "9999.9901", "100", ""}, Row{true, "9999.99", "100", "-0.01"},
-        Row{true, "10033.17", "100", ""}, Row{false, "10033.17", "100", "33.17"}, Row{true, "10033", "100", "33"},
+        Row{true, "10003.17", "100", ""}, Row{false, "10003.17", "100", "3.17"}, Row{true, "10033", "100", "33"},
         Row{true, "10100.01", "100", "100.01"}, Row{true, "10000", "100.5", ""}, Row{true, "10000", "100.51", "0.51 COIN"},
         Row{false, "10000", "100.1", "0.1 COIN"}, Row{true, "9990", "100.1", "0.1 COIN"},
         Row{true, "10000", "99.999999999", "-0.000000001 COIN"}}) {
@@ -58,24 +58,35 @@ TEST_CASE("Only a fraction of a cent or a small surplus at a coin exchange is no
   CHECK(CoinAccount(false, 7).breaks("10000.005") == "0.005");
 }
 
+TEST_CASE("A surplus that is round, or that came faster than interest, may be a deposit") {
+  for (const auto& [days, cash, breaks] : {std::tuple{0, "10033.1742", "33.1742"},
+                                           {30, "10033.1742", ""},
+                                           {30, "10033.17", "33.17"},
+                                           {300, "10100.1742", "100.1742"}}) {
+    CoinAccount ours;
+    ours.pass(days * ns_per_day / ns_per_ms);
+    CHECK(ours.breaks(cash) == breaks);
+  }
+}
+
 TEST_CASE("A cash reward hides no loss, and is booked once it can no longer be a transfer") {
   CoinAccount ours;
-  REQUIRE(ours.breaks("10020.5").empty());
+  REQUIRE(ours.breaks("10004.5").empty());
   CHECK(ours.booked.empty());
   ours.pass(default_cash_transit_ms);
-  SECTION("a loss") { CHECK(ours.breaks("10019.5") == "-1"); }
+  SECTION("a loss") { CHECK(ours.breaks("10003.5") == "-1"); }
   SECTION("a deposit that is recorded late") {
-    ours.transfer("20.5");
-    CHECK(ours.breaks("10020.5").empty());
+    ours.transfer("4.5");
+    CHECK(ours.breaks("10004.5").empty());
     CHECK(ours.booked.empty());
   }
   SECTION("a withdrawal that is not transferred yet") {
-    ours.transfer("-10.5");
-    CHECK(ours.breaks("10020.5") == "10.5");
+    ours.transfer("-3.5");
+    CHECK(ours.breaks("10004.5") == "3.5");
   }
   SECTION("a newer reward waits for its own time") {
-    CHECK(ours.breaks("10021.75").empty());
-    CHECK(ours.booked.at(0).amount == Money::parse("20.5"));
+    CHECK(ours.breaks("10005.75").empty());
+    CHECK(ours.booked.at(0).amount == Money::parse("4.5"));
   }
 }
 
@@ -83,11 +94,12 @@ TEST_CASE("A reward after an exit is carried until the coin has holders again") 
   CoinAccount ours;
   ours.fill("exit", "COIN", -100);
   CHECK(ours.breaks("20000", "0.1").empty());
-  CHECK(ours.booked.empty());
+  CHECK(ours.booked.at(0).quantity == Quantity{});
   ours.fill("entry", "COIN", 50);
   CHECK(ours.breaks("15000", "50.09") == "-0.01 COIN");
   CHECK(ours.breaks("15000", "50.1").empty());
   CHECK(ours.booked.at(0).quantity == Quantity::parse("0.099999999"));
+  CHECK(ours.booked.at(0).unheld == ours.booked.at(0).quantity);
 }
 
 TEST_CASE("Rewards without holders do not add up beyond the bound") {
@@ -124,4 +136,24 @@ TEST_CASE("Accrued fees are not missing cash, whether or not the balance lacks t
     ours.pass(5 * ns_per_day / ns_per_ms);
     CHECK(ours.breaks("9999.09") == "-0.91");
   }
+}
+
+TEST_CASE("A drift gets the price of a trade that the broker lists after its position has moved") {
+  CoinAccount ours;
+  ours.breaks("13880", "60");
+  CHECK_FALSE(ours.state().drifts.begin()->second.origin->cash);
+  ReportMismatched trade{{}, ExecutionId("by hand"), RuleId("UNKNOWN_ORDER"), "", ProductId("COIN")};
+  trade.quantity = Quantity::whole(-40);
+  trade.price = Price::whole(97);
+  ours.give(trade);
+  REQUIRE(ours.breaks("13880", "60") == "-40 COIN");
+  CHECK(ours.state().drifts.begin()->second.origin->cash == Money::whole(3'880));
+}
+
+TEST_CASE("Only the reconciliation for a price jump does not join an open one") {
+  CoinAccount ours;
+  ours.ask();
+  CHECK(ours.give(RequestReconciliation{IdempotencyKey("a"), "operator"}).empty());
+  CHECK(only<VenueStateRequested>(ours.give(RequestReconciliation{IdempotencyKey("b"), price_jump_cause})).cause ==
+        price_jump_cause);
 }

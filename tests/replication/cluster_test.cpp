@@ -107,14 +107,19 @@ TEST_CASE("Two nodes never may act at once, whoever is cut off") {
   CHECK(acts > 0);
 }
 
-TEST_CASE("A node that joins late gets the whole history from a leader's disk") {
+TEST_CASE("A node that joins late gets the whole history from a leader's disk, and only a lost piece is sent twice") {
   LoopbackCluster cluster(1);
   cluster.commit_up_to(3'000);
   cluster.nodes.front()->stop();
   cluster.nodes.front()->start();
   cluster.commit_up_to(5'000);
   LoopbackNode& late = cluster.add(false);
+  cluster.network.stall();
   cluster.change({consensus::Change::Kind::add_learner, late.id, false, false});
+  REQUIRE(comes_true([&] { return !cluster.network.stalled().empty(); }));
+  std::this_thread::sleep_for(1s);  // the node repeats its request twice
+  CHECK(std::ranges::count_if(cluster.network.stalled(), [](const Frame& frame) { return frame.size() > 10'000; }) == 1);
+  cluster.network.lose_stalled();
   cluster.await_everywhere(5'000);
   cluster.change({consensus::Change::Kind::promote, late.id, false, false});
   cluster.commit_up_to(5'100);

@@ -4,6 +4,7 @@
 #include "messages/hex.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/consensus/log.hpp"
+#include "persistence/frame_compression.hpp"
 #include "persistence/replication/frames.hpp"
 #include "persistence/replication/group_rows.hpp"
 #include "persistence/replication/marks.hpp"
@@ -42,7 +43,9 @@ std::vector<GroupFrame> samples_of_every_kind() {
           frame(Body(Install{founding(3, {{1, Duty::voter}})})),
           frame(Body(TimeoutNow{true})),
           frame(HistoryRequest{17, founding(3, {{1, Duty::voter}}).chain}),
-          frame(Founding{founding(3, {{1, Duty::voter}, {5, Duty::learner}})})};
+          frame(Founding{founding(3, {{1, Duty::voter}, {5, Duty::learner}})}),
+          frame(Body(Heartbeat{4, 5, 6, 7, 8})),
+          frame(Body(HeartbeatReply{4, 5, {6, false}, 8}))};
 }
 
 }  // namespace
@@ -153,4 +156,24 @@ TEST_CASE("A row is read only under its own shard and checksum") {
   CHECK(refused(promise_value(shard, promise), [](const std::string& value) { return read_promise(shard, value).has_value(); }));
   CHECK(refused(base_value(shard, base), [](const std::string& value) { return read_base(shard, value).has_value(); }));
   CHECK(refused(mark_value(shard, mark), [](const std::string& value) { return read_mark(shard, 5, value).has_value(); }));
+}
+
+TEST_CASE("A vote hold is stored, and a row without one keeps its released length") {
+  const std::string plain = promise_value(shard, {{3, 9, 11, 0, false, false}, 1});
+  const std::string held = promise_value(shard, {{3, 9, 11, 0, false, true}, 1});
+  CHECK(held.size() == plain.size() + 1);
+  CHECK(read_promise(shard, held)->hard_state.holds_vote);
+  CHECK_FALSE(read_promise(shard, plain)->hard_state.holds_vote);
+}
+
+TEST_CASE("Only a large append of committed entries is compressed, and a truncated one is dropped") {
+  Append append = sample_append();
+  append.entries[1].payload = payload_of(std::string(100'000, 'x'));
+  CHECK_FALSE(compressed_catch_up({shard, 3, 9, 11, 12, Body(append)}));
+  append.commit = 4;
+  const GroupFrame frame{shard, 3, 9, 11, 12, Body(append)};
+  Frame packed = compressed_catch_up(frame).value();
+  CHECK(packed.size() < 1'000);
+  CHECK(decompressed(packed) == encode_frame(frame));
+  for (packed.pop_back(); !packed.empty(); packed.pop_back()) CHECK(decompressed(packed).empty());
 }

@@ -70,6 +70,21 @@ class LoopbackNetwork {
     std::lock_guard lock(mutex_);
     cut_.insert(id);
   }
+  // The next large append, and the log's frames after it, stay on their way.
+  void stall() {
+    std::lock_guard lock(mutex_);
+    stalling_ = true;
+  }
+  std::vector<Frame> stalled() {
+    std::lock_guard lock(mutex_);
+    std::vector<Frame> frames;
+    for (const Waiting& waiting : stalled_) frames.push_back(waiting.frame);
+    return frames;
+  }
+  void lose_stalled() {
+    std::lock_guard lock(mutex_);
+    stalling_ = false;
+  }
   void heal() {
     std::lock_guard lock(mutex_);
     cut_.clear();
@@ -77,7 +92,8 @@ class LoopbackNetwork {
   void send(NodeId from, NodeId to, Lane lane, Frame frame) {
     {
       std::lock_guard lock(mutex_);
-      waiting_.push_back({from, to, lane, std::move(frame)});
+      const bool stalls = stalling_ && lane == Lane::log && (!stalled_.empty() || frame.size() > 10'000);
+      (stalls ? stalled_ : waiting_).push_back({from, to, lane, std::move(frame)});
     }
     wake_.notify_one();
   }
@@ -111,7 +127,8 @@ class LoopbackNetwork {
   std::condition_variable wake_, idle_;
   std::map<NodeId, LoopbackTransport*> nodes_;
   std::set<NodeId> cut_;
-  std::deque<Waiting> waiting_;
+  std::deque<Waiting> waiting_, stalled_;
+  bool stalling_ = false;
   NodeId delivering_ = 0;
   bool stopping_ = false;
   std::thread thread_;

@@ -34,7 +34,10 @@ struct GrowingAccount : Account {
     if (position != 0) hold("BTC", position, 100);
   }
 
-  void reconcile() { give(ReconciliationCompleted{1, true, 0}); }
+  void reconcile() {
+    give(VenueStateRequested{});
+    give(ReconciliationCompleted{1, true, 0});
+  }
   std::vector<Message> set_only(const char* field, EquityLimits fractions, RiskLimits amounts = {}) {
     return give(ChangeLimits{next_key(), OperatorId("ada"), amounts, {}, {field}, fractions});
   }
@@ -253,7 +256,9 @@ TEST_CASE("A true jump counts for the peak once a later price agrees and a split
   account.now = check.at;
   CHECK(only<DeadlineSet>(account.give(DeadlineReached{check.target, check.name, check.at})).at > check.at);
   account.price(200);
-  account.give(ReconciliationCompleted{2, false, 1});
+  account.give(ReconciliationCompleted{2, true, 0});  // it began before the jump
+  account.give(VenueStateRequested{});
+  account.give(ReconciliationCompleted{3, false, 1});
   CHECK(account.state().peak == money("100000"));
   const bool was_split = GENERATE(false, true);
   if (was_split) account.split(1, 2, before);

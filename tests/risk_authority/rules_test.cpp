@@ -19,6 +19,7 @@ struct Situation {
   bool halted = false;
   bool quarantined = false;
   bool drifts = false;
+  bool checks_clock = false;
   std::int64_t price = 100;
   std::int64_t mark_age_ms = 0;
   std::int64_t batch_age_ms = 0;
@@ -36,6 +37,7 @@ const Break breaks[] = {
     {"TRADING_HALTED", [](Situation& s) { s.halted = true; }},
     {"INPUT_QUARANTINED", [](Situation& s) { s.quarantined = true; }},
     {"DRIFT_OPEN", [](Situation& s) { s.drifts = true; }},
+    {"CLOCK_UNCHECKED", [](Situation& s) { s.checks_clock = true; }},
     {"LIMIT_MISSING", [](Situation& s) { s.limits.open_positions_max.reset(); }},
     {"MARK_MISSING", [](Situation& s) { s.price = 0; }},
     {"MARK_STALE", [](Situation& s) { s.mark_age_ms = s.limits.mark_age_ms_max + 1; }},
@@ -65,6 +67,7 @@ std::vector<Message> judged(const Situation& situation) {
   account.set(situation.limits);
   if (situation.weight) account.budget({{"alpha", situation.weight}}, {});
   if (situation.budgets) account.budget({}, true);
+  if (situation.checks_clock) account.give(ClockChecked{"node", ClockVerdict::checking});
   if (situation.halted) account.halt();
   if (situation.quarantined) account.give(InputQuarantined{{EntityKind::signal, Symbol("BTC")}, 1, "a broken law"});
   account.pass(situation.mark_age_ms);

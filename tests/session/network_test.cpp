@@ -260,3 +260,30 @@ TEST_CASE("A lost packet does not close the window for ever") {
   CHECK(world.status(1, 2).unacknowledged_bytes == 0);
   CHECK(world.status(1, 2).sessions == 1);
 }
+
+TEST_CASE("A peer is found at its new address after another node has answered at its old one") {
+  World world(1, {1, 2, 3}, {}, {});
+  world.node(1).mesh->add_peer(world.now(), 2, World::address_of(2));
+  world.run_for(1'000 * ms);
+  world.node(1).mesh->add_peer(world.now(), 3, World::address_of(2));
+  world.run_for(2'000 * ms);
+  CHECK(world.status(1, 3).trouble.starts_with("this address belongs to node"));
+  world.node(1).mesh->add_peer(world.now(), 3, World::address_of(3));
+  world.run_for(1'000 * ms);
+  CHECK(world.linked(1, 3));
+  CHECK(world.status(1, 2).sessions == 1);
+}
+
+TEST_CASE("Latency alone neither shrinks the window nor ends a session that waits for a retransmission") {
+  World world(1, {1, 2}, {}, {0, 0, 300 * ms, 300 * ms});
+  world.know_each_other();
+  world.run_for(5'000 * ms);
+  world.send(1, 2, Lane::log, Frame(4u << 20));
+  world.run_for(8'000 * ms);
+  CHECK(world.node(2).heard.size() == 1);
+  world.hold(1, 2);
+  world.run_for(1'500 * ms);
+  world.release();
+  world.run_for(1'000 * ms);
+  CHECK(world.status(1, 2).changes == 1);
+}

@@ -1,9 +1,11 @@
 // The runner on a live clock, with a broker whose process may lose its directory: catch-up, warm-up and failover.
 #include <spdlog/spdlog.h>
 
+#include <boost/json.hpp>
 #include <fstream>
 
 #include "files/time_text.hpp"
+#include "node/core/worker_supervision.hpp"
 #include "node/strategies/net_signals.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "node/strategies/strategy_runner.hpp"
@@ -97,6 +99,11 @@ struct LiveAccount {
     std::filesystem::rename(path("s.new"), path("s.yaml"));
   }
 
+  void add_second(const std::string& rules, ProductId product = second_product) {
+    std::ofstream(path("t.yaml")) << "strategy: t\nuniverse: [main]\ntimeframes: {anchor: 1m}\n" << rules << '\n';
+    settings.push_back({path("t.yaml"), {{"main", product}}, {}});
+  }
+
   Outcome record(std::vector<Message> messages, const std::string& producer) {
     const std::lock_guard lock(mutex);
     if (refuses && refuses(messages.front())) return {false, "DISK_RESERVE", 0, {}};
@@ -123,6 +130,7 @@ struct LiveAccount {
     ports.mark = [this](ProductId product) { return std::optional(MarkCaptured{product, Price::whole(100), "test", now, {}}); };
     ports.models = path("models");
     ports.live = ports.has_history = true;
+    ports.settle_timeout = settle_timeout;
     runner = std::make_unique<StrategyRunner>(settings, std::move(ports));
     settle();
   }
@@ -188,6 +196,7 @@ struct LiveAccount {
   std::atomic<Time> now{monday};
   std::mutex mutex;
   std::function<bool(const Message&)> refuses;
+  std::chrono::milliseconds settle_timeout = std::chrono::hours(1);
   std::unique_ptr<StrategyRunner> runner;
 };
 
@@ -493,9 +502,7 @@ TEST_CASE("A model warms up on the broker's history, and keeps its state in a fa
 
 TEST_CASE("A strategy that waits for history does not delay the others") {
   LiveAccount live(levels);
-  std::ofstream(live.path("t.yaml"))
-      << "strategy: t\nuniverse: [main]\ntimeframes: {anchor: 1m}\nrules: {main: {long: close > sma(2)}}\n";
-  live.settings.push_back({live.path("t.yaml"), {{"main", second_product}}, {}});
+  live.add_second("rules: {main: {long: close > sma(2)}}");
   live.add_bar(second_product, 10);
   live.tape->second_is_slow = true;
   live.start();
@@ -505,6 +512,119 @@ TEST_CASE("A strategy that waits for history does not delay the others") {
   CHECK(live.runner->progress().at(1).text == "fetching history");
   live.tape->stop();
   live.settle_until([&] { return live.signals() == "LFL"; });
+}
+
+TEST_CASE("A hung program delays no exit, switch, request or shutdown, and its switch withholds the entry that it is computing") {
+  LiveAccount live(levels);
+  live.add_second("program: {run: [python3, -m, tallystick, t.py], files: [t.py], lookback: 1}");
+  std::ofstream(live.path("t.py")) << "import os, time\nfrom tallystick import long\ndef decide(bars, parameters, state):\n"
+                                      "    open('hangs', 'w')\n    while not os.path.exists('go'): time.sleep(0.01)\n"
+                                      "    return long()\n";
+  live.settle_timeout = std::chrono::seconds(2);
+  live.start();
+  live.play({101});
+  live.add_bar(second_product, 10);
+  live.settle_until([&] { return live.signals() == "L" && std::filesystem::exists(live.path("hangs")); });
+  const auto began = std::chrono::steady_clock::now();
+  live.play({90});
+  live.settle_until([&] { return live.signals() == "LF" && live.runner->judged() == live.tape->end(); });
+  for (int retry = 0; retry < 2; ++retry)
+    CHECK(live.runner->switch_strategy(SignalSourceId("t"), false, IdempotencyKey("off"), OperatorId("ada")));
+  CHECK(live.facts<StrategySwitched>().size() == 1);
+  CHECK_FALSE(live.runner->status().at(1).running);
+  live.edit(long_only);
+  CHECK(live.runner->models().empty());
+  const bool restarts = GENERATE(false, true);
+  if (restarts) live.crash();
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(9));
+  std::ofstream(live.path("go")).close();
+  if (restarts) live.start();
+  live.settle_until([&] { return live.facts<StrategyIntent>().size() == 3; });
+  live.crash();
+  live.start();
+  live.settle_until([&] { return live.runner->progress().at(1).state == State::running; });
+  CHECK_FALSE(live.runner->status().at(1).running);
+  CHECK(live.signals() == "LF");
+  CHECK(live.facts<AlertTriggered>().empty());
+}
+
+TEST_CASE("An exception restarts only its own strategy, which then sends its signal once") {
+  std::atomic<bool> fails{true};
+  LiveAccount live(levels);
+  live.add_second(long_only, first_product);
+  live.refuses = [&](const Message& message) {
+    const auto* signal = std::get_if<SendSignal>(&message);
+    if (fails && signal && signal->source.text() == "t") throw std::runtime_error("on purpose");
+    return false;
+  };
+  live.start();
+  live.play({101, 90});
+  CHECK(live.signals() == "LF");
+  live.settle_until([&] { return worker_statuses().at(1).state == "failing"; });
+  CHECK(worker_statuses().at(1).name == "strategy/t");
+  CHECK(live.runner->progress().at(1).down_since);
+  CHECK(worker_statuses().at(0).restarts == 0);
+  fails = false;
+  live.settle_until([&] { return live.signals() == "LFL" && !live.runner->progress().at(1).down_since; });
+}
+
+TEST_CASE("Strategies that share a model share a worker, and any other learns of the model from the journal") {
+  const std::string damped = long_only + "damper: {model: calm, least: 0.5}";
+  const bool shares = GENERATE(false, true);
+  LiveAccount live(shares ? damped : long_only);
+  live.add_second(damped, shares ? first_product : second_product);
+  const ModelHash hash = test::SmallModel{}.kept_in(live.path("models"));
+  live.play(waves(0, 100));
+  live.start();
+  live.settle_until([&] { return live.runner->progress().at(1).state == State::running; });
+  CHECK(worker_statuses().at(0).name == (shares ? "strategy/s+t" : "strategy/s"));
+  live.runner->change_model(StrategyRunner::ModelChange::adopt,
+                            {"calm", std::string(hash.text()), ModelMode::live, IdempotencyKey("k"), OperatorId("ada"), ""});
+  if (!shares) live.edit(damped);
+  live.play(waves(100, 101));
+  CHECK(live.facts<AdviceGiven>().size() == 1);
+  CHECK(live.runner->models().size() == 1);
+}
+
+TEST_CASE("A position keeps its stop when its role is bound to a list of products, and back") {
+  const bool has_checkpoints = GENERATE(false, true), goes_back = GENERATE(false, true), is_damped = GENERATE(false, true);
+  CAPTURE(has_checkpoints, goes_back, is_damped);
+  LiveAccount live(long_only + "exits: {trail: 0.1}" + (is_damped ? "\ndamper: {model: calm, least: 0.5}" : ""));
+  if (!has_checkpoints) live.refuses = is_checkpoint;
+  const auto restart_with = [&](std::vector<StrategyBinding> bind) {
+    live.crash();
+    live.settings[0].bind = std::move(bind);
+    live.start();
+    live.settle_until([&] { return live.status().roles.size() == live.settings[0].bind.size(); });
+  };
+  const auto play = [&](int close) {
+    live.play({close});
+    live.add_bar(second_product, 50);
+    live.settle();
+  };
+  live.start();
+  live.play({150, 200, 190});
+  restart_with({{"main:ETH-USD", second_product}, {"main:BTC-USD", first_product}});
+  play(185);
+  restart_with(goes_back ? std::vector<StrategyBinding>{{"main", first_product}} : live.settings[0].bind);
+  play(181);
+  CHECK(live.signals() == "L");
+  play(180);
+  CHECK(live.signals() == "LF");
+  restart_with(live.settings[0].bind);
+  play(180);
+  CHECK(live.facts<StrategyIntent>().size() == 2);
+}
+
+TEST_CASE("A strategy that can evaluate no bar is stalled before the next one arrives") {
+  LiveAccount live(levels);
+  live.start();
+  SECTION("its anchor is shorter than the broker's bars") { live.edit(levels, "anchor: 30s"); }
+  SECTION("it was started under a wrong date") {
+    live.now = monday + -30 * ns_per_day;
+    live.settle();
+  }
+  CHECK(live.status().progress.state == State::stalled);
 }
 
 TEST_CASE("A strategy follows a change of the bar length, or is stalled until its anchor fits") {

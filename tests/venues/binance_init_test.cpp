@@ -9,6 +9,7 @@
 #include "tests/binance_spot/server.hpp"
 #include "tests/eventually.hpp"
 #include "tests/recorded_bars/program.hpp"
+#include "tests/simulation/seeds.hpp"
 #include "tests/venues/server.hpp"
 #include "venues/binance_spot/networks.hpp"
 
@@ -109,5 +110,47 @@ TEST_CASE("Init takes lots and holdings from Binance, and tallyd then trades on 
   binance.price = 50'001;
   REQUIRE(binance.prints("subscription list", "0.987012"));  // 494 lots, less the fee
   CHECK(binance.prints("reconcile", "is clean"));
+  node.terminate(30'000);
+}
+
+TEST_CASE("Soak: an account from init stays green without an operator at the built-in Binance adapter") {
+  constexpr int parts = 3, orders_per_cycle = 25;
+  const auto fills = static_cast<int>(simulation::number_from("TALLY_SOAK_FILLS", 10));
+  MockedBinance binance;
+  binance.venue.move_money("BTC", "-2");
+  binance.venue.move_money("USDT", "0.37481926");
+  REQUIRE(binance.init("--money real --investor ann --capital 0").code == 0);
+  ChildProcess node({TALLY_BINARY_DIR "/tallyd", "--data", binance.here.path("data").string()}, binance.here.path("node.log"));
+  REQUIRE(binance.prints("broker approve --by ada --reason test", "Approved"));
+  // The capital is so small that the fees stay below the daily loss limit.
+  REQUIRE(binance.run("group add soak --investor ann --source soak --products BTC-USDT --capital 2000 --slots 1 --window-ms 10")
+              .code == 0);
+  REQUIRE(binance.prints("status", "No problems"));
+  for (int order = 0; order * parts < fills; ++order) {
+    CAPTURE(order);
+    const int turn = order % orders_per_cycle;
+    binance.venue.misbehave([&](test::Misbehaviour& bad) {
+      bad.market_parts = parts;
+      bad.events_twice = bad.events_first = turn % 2 == 0;
+      bad.too_many_orders = turn == 1;
+      bad.fail_but_place = turn == 2;
+      bad.late_orders = turn == 4;
+      bad.fees_in_bnb = turn > 12;
+    });
+    const std::size_t requests = binance.venue.asked("order.place");
+    if (turn == 3) binance.venue.set_status("HALT");
+    const std::string direction = order % 2 == 0 ? "long" : "flat";
+    REQUIRE(binance.run("signal send --source soak --product BTC-USDT --stop 0.1 --direction " + direction).code == 0);
+    REQUIRE(eventually([&] { return binance.venue.asked("order.place") > requests; }));
+    binance.venue.set_status("TRADING");
+    REQUIRE(binance.prints("subscription mismatches", "Every subscription follows"));
+    const Ended status = binance.run("status");
+    INFO(status.out);
+    REQUIRE(status.code == 0);
+    REQUIRE(binance.venue.orders() == static_cast<std::size_t>(order) + 1);
+    if (turn == 0) REQUIRE(binance.run("reconcile").code == 0);
+  }
+  CHECK(binance.run("reconcile").code == 0);
+  CHECK_THAT(binance.run("alert list --all").out, !ContainsSubstring("critical"));
   node.terminate(30'000);
 }

@@ -9,7 +9,6 @@ namespace {
 
 constexpr std::size_t in_flight_max = 8, waiting_max = 10'000;
 constexpr std::int64_t clock_every_ns = 600 * ns_per_s;
-constexpr std::int64_t exit_delay_ns_max = 30 * ns_per_s;
 constexpr unsigned tries_max = 4;
 constexpr std::int64_t again_after_ns = 250 * ns_per_ms;  // doubled each time
 
@@ -62,25 +61,13 @@ void Session::proceed(const PlacementDecided& decided, Time now) {
   tick(now);
 }
 
-// A trade by hand may be this exit, so the account has to know of it when it decides. It then sends the exit again.
-bool Session::delays_exit(const OrderCommanded& order, Time now) {
-  if (order.side != Side::sell) return false;
+// Account events without a gap are as good as a current list of trades. A node of an earlier release fixes no placement, and
+// holds no exit back.
+std::optional<std::string> Session::exit_refusal(const OrderCommanded& order, Time now) {
   const auto known = desk_.find(std::string(order.order.text()));
-  if (!known || known->placements.empty()) return false;  // a node of an earlier release holds no exit back
-  const bool is_outdated = order.commanded_at <= foreign_trade_at_ && foreign_trade_at_ <= now;
-  if (!may_lack_trades_ && !is_outdated) {
-    exits_delayed_since_.reset();
-    return false;
-  }
-  exits_delayed_since_ = std::min(exits_delayed_since_.value_or(now), now);
-  if (now - *exits_delayed_since_ < exit_delay_ns_max) {
-    desk_.request_reconciliation();
-    return true;
-  }
-  desk_.note("EXIT_UNCHECKED", Severity::critical, std::string(order.batch.product.text()),
-             "an exit is sent before the latest trades were booked. If you already made this exit by hand, it is made twice. "
-             "Check the balance at Binance, then run `tally reconcile`");
-  return false;
+  if (order.side != Side::sell || !known || known->placements.empty()) return std::nullopt;
+  manual_trades_.take_list(order.batch.product, may_lack_trades_ ? Time{} : now);
+  return manual_trades_.refusal(order, true, desk_, now);
 }
 
 void Session::place(const OrderCommanded& order, Time now) {
@@ -95,8 +82,8 @@ void Session::place(const OrderCommanded& order, Time now) {
     why = order_obstacle::text(order_obstacle::rate_limited, "new orders are paused by the venue's order rate limit");
   else if (links_.serving() == 0 || !connected_)
     why = "NOT_CONNECTED";
-  else if (delays_exit(order, now))
-    why = order_obstacle::text(order_obstacle::broker_unavailable, "the broker's latest trades have to be booked first");
+  else
+    why = exit_refusal(order, now).value_or("");
   if (!why.empty()) {  // it has not left, and never will
     ExecutionReported refused;
     refused.order = order.order;
@@ -573,7 +560,10 @@ void Session::trade(const TradeSeen& trade, const std::string& name, Time now, T
   const bool is_news = trades_[market].said.insert(trade.id).second;
   if (is_news) ++news_;
   const auto own = orders_.owner(name);
-  if (is_news && !own) foreign_trade_at_ = now;
+  if (is_news && !own) {  // the account learns of it at once
+    manual_trades_.take_trade(markets_[market].product, trade.side);
+    manual_trades_.take_state(now);
+  }
   ClientOrderId order = own ? *own : order_id_of(name, trade.order);
   if (!own)
     if (const auto known = desk_.find(name)) order = known->command.order;

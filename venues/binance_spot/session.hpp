@@ -14,6 +14,8 @@
 #include "venues/binance_spot/orders.hpp"
 #include "venues/binance_spot/weight_limiter.hpp"
 #include "venues/binance_spot/requests.hpp"
+#include "venues/doubtful_fills.hpp"
+#include "venues/manual_trade_guard.hpp"
 
 namespace tally::binance_spot {
 
@@ -116,7 +118,7 @@ class Session : public Speaker {
   void carry_out(Told told, Time now);
   void carry_out(const Step& step, Time now);
   void send_order(const Step& step, Question question, Time now);
-  bool delays_exit(const OrderCommanded& order, Time now);
+  std::optional<std::string> exit_refusal(const OrderCommanded& order, Time now);
   void say(std::vector<Message> reports);
   void tell_connected(const std::string& why);
 
@@ -129,7 +131,6 @@ class Session : public Speaker {
   void take_owner(const Question& question, const OrderSeen& order, Time now);
   void take_absence_check(const Question& question, const Reply& reply, Time now);
   Quantity position_in(const std::vector<Balance>& balances, std::size_t market) const;
-  void omit_doubtful_fills(VenueStateReported& report, const DeskOrder& order) const;
   void answer_survey(bool complete, Time now);
   void read_record(Time now);
 
@@ -154,8 +155,7 @@ class Session : public Speaker {
   std::uint64_t news_ = 0;  // trades that were said and are not in the desk's record
   bool connected_ = false;
   bool may_lack_trades_ = true;  // from a gap in the account events until the next complete survey
-  std::optional<Time> foreign_trade_at_;
-  std::optional<Time> exits_delayed_since_;
+  ManualTradeGuard manual_trades_;
   std::string trouble_;  // the last one that was noted about the key
   std::vector<Action> actions_;
 };

@@ -21,9 +21,6 @@ std::optional<std::int64_t> trade_of(const ExecutionId& execution, const std::st
   return execution_of(symbol, number) == execution ? std::optional(number) : std::nullopt;
 }
 
-// A smaller move may be a reward.
-bool may_be_fill(Quantity moved, Quantity ordered) { return moved.units() > ordered.units() / 200; }
-
 Money balance_in(const std::vector<Balance>& balances, const std::string& asset) {
   const auto found = std::ranges::find(balances, asset, &Balance::asset);
   return found == balances.end() ? Money{} : found->total;
@@ -149,23 +146,10 @@ void Session::take_absence_check(const Question& question, const Reply& reply, T
   const std::optional<OrderCommanded> order = orders_.note_absence(question.name, now);
   if (!order || !trades_[question.market].ownerless.empty()) return;
   const Quantity held = position_in(read_balances(reply.result), question.market);
-  const Quantity moved = held - desk_.expected_position(order->batch.product).value_or(held);
-  if (may_be_fill(order->side == Side::buy ? moved : -moved, order->quantity)) return;
+  if (possible_fill(desk_, *order, order->quantity, held) != Quantity{}) return;
   Told told;
   orders_.not_found(question.name, now, told);
   carry_out(std::move(told), now);
-}
-
-// A move in the direction of an order in doubt may be its fill. If it were reported, it would become the expected position, and
-// the order would end as absent.
-void Session::omit_doubtful_fills(VenueStateReported& report, const DeskOrder& order) const {
-  const auto held = std::ranges::find(report.positions, order.command.batch.product, &VenuePosition::product);
-  if (held == report.positions.end()) return;
-  const auto towards = [&](Quantity quantity) { return order.command.side == Side::buy ? quantity : -quantity; };
-  const Quantity moved = towards(held->quantity - desk_.expected_position(held->product).value_or(held->quantity));
-  if (!may_be_fill(moved, order.leaves())) return;
-  held->quantity -= towards(std::min(moved, order.leaves()));
-  report.cash.reset();
 }
 
 void Session::answer_survey(bool complete, Time now) {
@@ -179,7 +163,6 @@ void Session::answer_survey(bool complete, Time now) {
   if (!complete) return say({report});
   report.complete = true;
   may_lack_trades_ = false;
-  exits_delayed_since_.reset();
   report.executions = desk_.executions(done.question.executions_from);
   report.open_orders = orders_.open(now);
   std::vector<DeskOrder> unlisted;
@@ -207,7 +190,7 @@ void Session::answer_survey(bool complete, Time now) {
     notes.coins.push_back(markets_[i].product);
   }
   report.cash = balance_in(done.balances, settings_.currency);
-  for (const DeskOrder& order : unlisted) omit_doubtful_fills(report, order);
+  for (const DeskOrder& order : unlisted) omit_possible_fill(report, desk_, order);
   say({report});
 }
 

@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "messages/order_obstacle.hpp"
+#include "venues/doubtful_fills.hpp"
 
 namespace tally {
 namespace {
@@ -12,6 +13,7 @@ namespace {
 constexpr const char* not_connected = "NOT_CONNECTED: the FIX session is not logged on, so nothing was sent";
 constexpr auto look_again = std::chrono::milliseconds(20);
 constexpr std::int64_t silent_order_wait_ns = 30 * ns_per_s;
+constexpr std::int64_t unlisted_order_pause_ns = 15 * ns_per_s;
 constexpr std::int64_t closed_orders_listed_ns = 3'600 * ns_per_s;  // a broker may drop them at the end of its session
 
 std::optional<std::string> refusal_unless(bool left) { return left ? std::nullopt : std::optional<std::string>(not_connected); }
@@ -22,6 +24,7 @@ struct FixAdapter::Found {
   std::vector<DeskOrder> missing;   // executions of them
   std::vector<DeskOrder> doubtful;  // nobody can say what became of them
   std::vector<DeskOrder> unproven;  // their absence cannot be established
+  std::vector<DeskOrder> absent;    // the broker does not know them after their grace time
   bool silent = false;              // an order was not spoken of
 };
 
@@ -289,13 +292,18 @@ void FixAdapter::begin_inquiry() {
   hearing_->take_doubt();
   const std::string request = "S" + std::to_string(desk_->now().ns / ns_per_ms) + "N" + std::to_string(++inquiries_);
   FixInquiry inquiry(request, desk_->open_orders(), settings_.answer_ms * ns_per_ms, desk_->now());
+  const bool checks_absence =
+      std::ranges::any_of(inquiry.orders(), [](const auto& one) { return one.order.venue_order.empty(); });
+  inquired_at_ = desk_->now();
+  inquiry_due_.reset();
+  unlisted_.clear();
   heal_until_ = {};
   traded_asked_ = false;
   {
     const std::lock_guard lock(mutex_);
     asked_.swap(questions_);
     inquiry_ = std::move(inquiry);
-    if (asked_.empty() || !settings_.position_reports) return;
+    if ((asked_.empty() && !checks_absence) || !settings_.position_reports) return;
     position_request_.emplace("P" + request, settings_.answer_ms * ns_per_ms, desk_->now());
   }
   orders_->session().send(words_.positions("P" + request, desk_->now()));
@@ -308,7 +316,7 @@ void FixAdapter::drive_inquiry() {
   {
     std::unique_lock lock(mutex_);
     if (!inquiry_) {
-      const bool wanted = phase_ == Phase::recovering || !questions_.empty();
+      const bool wanted = phase_ == Phase::recovering || !questions_.empty() || (inquiry_due_ && *inquiry_due_ <= now);
       lock.unlock();
       if (wanted || hearing_->take_doubt()) begin_inquiry();
       return;
@@ -356,15 +364,10 @@ void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
     const Time commanded_at = order->command.commanded_at;
     const bool may_be_forgotten = commanded_at < desk_->coverage().began && desk_->now() - commanded_at > closed_orders_listed_ns;
     if (order->sent_elsewhere || (order->restored && may_be_forgotten)) return found.unproven.push_back(*order);
-    if (desk_->now() - std::max(commanded_at, order->deadline()) < order_in_flight_ns) {  // the broker may still be at it
-      found.silent = true;
-      return hearing_->doubt();
-    }
-    ExecutionReported never = say_report(report, ExecutionType::rejected, *order);
-    never.venue_order = {};
-    never.text = order_obstacle::text(order_obstacle::not_at_venue,
-                                      "the broker has no record of the order: it never arrived or was rejected");
-    return desk_->say({Message(std::move(never))});
+    const Time deadline = std::max(commanded_at, order->deadline());
+    const Time grace_end = deadline + std::max(settings_.grace_ms * ns_per_ms, order_in_flight_ns);
+    if (inquired_at_ < grace_end) return keep_in_doubt(*order, std::min(grace_end, inquired_at_ + unlisted_order_pause_ns));
+    return found.absent.push_back(*order);
   }
   if (const std::uint32_t number = hearing_->open_change(id, logon_); number != 0 && report.status != 'E')
     hearing_->changed(id, number, report.id == change_name(id, number), "determined by an order status request", report.at);
@@ -375,7 +378,34 @@ void FixAdapter::judge(const FixInquiry::Asked& asked, Found& found) {
     desk_->say({Message(say_report(report, ExecutionType::accepted, *order))});
 }
 
-void FixAdapter::conclude(const Found& found) {
+void FixAdapter::keep_in_doubt(const DeskOrder& order, Time until) {
+  unlisted_.insert(order.command.order);
+  inquiry_due_ = std::min(inquiry_due_.value_or(until), until);
+}
+
+void FixAdapter::end_absent_orders(Found& found, const std::optional<std::vector<VenuePosition>>& positions) {
+  for (const DeskOrder& order : found.absent) {
+    const OrderCommanded& command = order.command;
+    if (positions &&
+        possible_fill(*desk_, command, order.leaves(), listed_position(*positions, command.batch.product)) != Quantity{}) {
+      found.unproven.push_back(order);
+      continue;
+    }
+    const std::optional<DeskOrder> current = desk_->find(std::string(command.order.text()));
+    if (!current || !current->venue_order.empty() || current->filled > Quantity{}) continue;  // a report has just arrived
+    FixReport never;
+    never.at = desk_->now();
+    never.text = order_obstacle::text(order_obstacle::not_at_venue,
+                                      "the broker has no record of the order: it never arrived or was rejected");
+    desk_->say({Message(say_report(never, ExecutionType::rejected, order))});
+  }
+}
+
+void FixAdapter::conclude(Found found) {
+  std::optional<std::vector<VenuePosition>> positions;
+  const bool settled = (asked_.empty() && found.absent.empty()) || settle_positions(positions);
+  for (const DeskOrder& order : found.absent) keep_in_doubt(order, desk_->now() + unlisted_order_pause_ns);
+  if (settled) end_absent_orders(found, positions);
   const auto tell = [&](const std::vector<DeskOrder>& orders, std::string_view rule, const std::string& text) {
     for (const DeskOrder& order : orders)
       if (told_missing_.insert(order.command.order).second)
@@ -390,10 +420,9 @@ void FixAdapter::conclude(const Found& found) {
        "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
        "Check the order at the broker, then run `tally broker resolve`");
   if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) told_missing_.clear();
-  std::optional<std::vector<VenuePosition>> positions;
-  const bool settled = asked_.empty() || settle_positions(positions);
   {
     const std::lock_guard lock(mutex_);
+    position_request_.reset();
     inquiry_.reset();
   }
   if (phase_ == Phase::asking) {
@@ -448,8 +477,9 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete,
     FixReport open;
     open.at = state.at;
     for (const DeskOrder& order : desk_->open_orders()) {
-      if (order.venue_order.empty() && told_missing_.contains(order.command.order)) {
+      if (order.venue_order.empty() && (told_missing_.contains(order.command.order) || unlisted_.contains(order.command.order))) {
         leave_in_doubt(state, order.command);
+        if (positions) omit_possible_fill(state, *desk_, order);
         continue;
       }
       open.cumulative = order.filled;

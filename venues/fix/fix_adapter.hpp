@@ -6,6 +6,8 @@
 // trade capture can bring them. What is missing then is for a person: the venue's state is not complete, and the operator is told
 // which order. An order whose state the broker does not report stays in doubt, and holds back only its own product.
 //
+// An order that the broker does not know is rejected only after the grace time, and only if the position has not moved.
+//
 // Positions come from the broker (AN, AP). If it reports none, the state is marked as unverified.
 #pragma once
 
@@ -73,7 +75,9 @@ class FixAdapter final : public BrokerAdapter {
   void drive_inquiry();
   Found look_through(const FixInquiry& inquiry);
   void judge(const FixInquiry::Asked& asked, Found& found);
-  void conclude(const Found& found);
+  void conclude(Found found);
+  void end_absent_orders(Found& found, const std::optional<std::vector<VenuePosition>>& positions);
+  void keep_in_doubt(const DeskOrder& order, Time until);
   bool awaits_positions(Time now) const;  // under mutex_
   // Returns false if the request must be repeated. `positions` stays empty if the broker cannot report them.
   bool settle_positions(std::optional<std::vector<VenuePosition>>& positions);
@@ -120,6 +124,9 @@ class FixAdapter final : public BrokerAdapter {
   Time heal_until_;
   std::set<ClientOrderId> told_missing_;
   std::string unverified_reason_;  // the last one that was noted
+  Time inquired_at_;
+  std::set<ClientOrderId> unlisted_;  // in the last inquiry, and still in doubt
+  std::optional<Time> inquiry_due_;   // for them
 };
 
 }  // namespace tally

@@ -56,10 +56,11 @@ struct FixSettings {
   std::int64_t answer_ms = 5'000;          // how long an answer to a question may take
   bool position_reports = true;            // request the broker's positions (AN) for each reconciliation
   bool mark_short_sales = true;            // send a short sale of a stock with side 5
+  std::int64_t grace_ms = 60'000;          // after its deadline, an order that the broker does not know may still appear
 };
 BOOST_DESCRIBE_STRUCT(FixSettings, (),
                       (orders, drop_copy, market_data, bar_s, bars_from, account, currency, order_fields, products,
-                       daily_execution_ids, trade_capture, answer_ms, position_reports, mark_short_sales))
+                       daily_execution_ids, trade_capture, answer_ms, position_reports, mark_short_sales, grace_ms))
 
 // What an order's messages name a product by.
 struct FixSymbol {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
@@ -286,10 +287,7 @@ QuoteCaptured Engine::quote_of(ProductId product) const {
 // A signal needs only its own product's price, unless there are exchange rates; bars in between have shown theirs to nobody.
 void Engine::capture(const Message& input, std::vector<Message>& captured) {
   if (hooks_.broker_terms) {
-    if (const auto* entry = std::get_if<SendSignal>(&input); entry && entry->direction.value != 0)
-      captured.emplace_back(quote_of(entry->product));
-    if (const auto* retry = std::get_if<DeadlineReached>(&input); retry && retry->target.kind == EntityKind::signal)
-      captured.emplace_back(quote_of(ProductId(retry->target.key)));
+    if (const auto product = product_to_quote(input)) captured.emplace_back(quote_of(*product));
     if (std::holds_alternative<EnterLate>(input))
       for (const ProductId product : products_) captured.emplace_back(quote_of(product));
   }

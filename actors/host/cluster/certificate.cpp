@@ -14,6 +14,7 @@
 #include <sstream>
 
 #include "actors/host/cluster/openssl_handles.hpp"
+#include "persistence/wall_time.hpp"
 
 namespace tally::cluster {
 namespace {
@@ -102,10 +103,17 @@ std::string objection_to(X509* certificate, X509* authority) {
       X509_STORE_CTX_init(check.get(), store.get(), certificate, nullptr) != 1)
     return "its certificate cannot be checked: out of memory";
   X509_STORE_set_flags(store.get(), X509_V_FLAG_X509_STRICT);
+  if (const Time now = wall_time(); std::abs(now - unchecked_time()) > ns_per_s)  // the system clock is wrong, or in doubt
+    X509_STORE_CTX_set_time(check.get(), 0, now.ns / ns_per_s);
+  // A node whose date is behind must reach its peers to learn the time. A later time never revives an expired certificate.
+  const std::int64_t issued_s = std::max(seconds_of(X509_get0_notBefore(certificate)), seconds_of(X509_get0_notBefore(issuer)));
+  if (issued_s > wall_time().ns / ns_per_s && awaits_clock_check && awaits_clock_check())
+    X509_STORE_CTX_set_time(check.get(), 0, issued_s + 1);
   const int verdict = X509_verify_cert(check.get());
   ERR_clear_error();
-  if (verdict != 1)
-    return std::string("its certificate is not valid: ") + X509_verify_cert_error_string(X509_STORE_CTX_get_error(check.get()));
+  if (const int error = X509_STORE_CTX_get_error(check.get()); verdict != 1)
+    return std::string("its certificate is not valid: ") + X509_verify_cert_error_string(error) +
+           (error == X509_V_ERR_CERT_NOT_YET_VALID || error == X509_V_ERR_CERT_HAS_EXPIRED ? " (check this machine's date)" : "");
   return X509_check_ca(certificate) > 0 ? "its certificate is the CA certificate, not a node certificate" : "";
 }
 

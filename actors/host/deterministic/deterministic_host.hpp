@@ -82,6 +82,7 @@ class DeterministicHost {
   void on_fault(Fault fault) { fault_ = std::move(fault); }
 
   const ShardCore& core() const { return core_; }
+  void turn_back(Time now, Time due) { core_.turn_back(now, due); }  // see ShardCore
 
   AnyCell& cell(const EntityRef& entity) {
     AnyCell* const held = slot(entity).get();

@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "market/boundary/possible.hpp"
 #include "messages/formats.hpp"
 #include "messages/json.hpp"
 #include "messages/stored.hpp"
@@ -81,6 +82,11 @@ void ReplaySession::decide_again(const Entry& input) {
   std::vector<Message> messages;
   for (const Event& event : input.events) messages.push_back(event.body);
   ++inputs_;
+  // A host that found a future time at its start may have set it back without recording the amount. A report could come first.
+  const auto* started = std::get_if<ShardStarted>(&messages.back());
+  const Time last = host_->core().state().now;
+  if (input.offset > 1 && (started ? started->set_back_ns == 0 && input.at < last : boundary::is_future(last, input.at)))
+    host_->turn_back(input.at, boundary::woken_instead(input.at));
   host_->submit(std::move(messages), input.at, input.producer);
 }
 

@@ -20,6 +20,9 @@ Time ClockDiscipline::advance(const ClockReadings& read) {
   if (behind >= step_ns) {
     now = read.realtime_ns;
     ++status_.steps_forward;
+  } else if (read.checked && behind <= -correction_ns) {
+    status_.now.ns = now = read.realtime_ns;
+    ++status_.steps_back;
   } else if (behind <= -step_ns) {
     if (!waiting_) ++status_.steps_back;
     waiting_ = true;

@@ -5,7 +5,7 @@
 //   monotonic  steady, and stands still while it sleeps: boottime - monotonic grows by exactly the sleep
 //
 // Laws
-//  - Never backwards, whatever the readings are.
+//  - Never backwards, unless a checked realtime is behind by `correction_ns` or more.
 //  - Time advances with boottime. A difference to realtime below `step_ns` is slewed away, at most 1/2000 of the time that
 //  passes.
 //  - Realtime ahead by step_ns or more: time follows at once (a step forward; our time was late).
@@ -21,11 +21,13 @@ struct ClockReadings {
   std::int64_t realtime_ns = 0;
   std::int64_t boottime_ns = 0;
   std::int64_t monotonic_ns = 0;
+  bool checked = false;  // realtime comes from a ClockCheck, so a step back is a correction
 };
 
 class ClockDiscipline {
  public:
   static constexpr std::int64_t step_ns = 500 * ns_per_ms;
+  static constexpr std::int64_t correction_ns = 2 * ns_per_s;
   static constexpr std::int64_t slew_share = 2'000;
   static constexpr std::int64_t sleep_ns_min = 100 * ns_per_ms;  // a shorter difference is the time between two readings
 

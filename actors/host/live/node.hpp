@@ -25,6 +25,7 @@ namespace tally {
 
 class Standby;
 struct Deadline;
+struct ClockStatus;
 
 // When and how often what fails is started again.
 struct SupervisionPolicy {
@@ -59,6 +60,7 @@ struct ShardOptions {
   // Updates an input that was completed from the journal, immediately before it is recorded.
   std::function<void(Message& input)> readmit{};
   bool live_clock = false;  // see ShardStarted
+  ClockStatus (*clock_status)() = nullptr;  // of a live clock; null: it is not checked
 };
 
 class Node {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "actors/host/live/shifted_clock.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
@@ -122,12 +121,6 @@ void ShardActor::recover() {
   if (auto rows = standby->take_snapshot(); !rows.empty()) store(std::move(rows), nullptr);
   const EntryPtr open_step = standby->last();
   core_ = standby->take_core();
-  const Time now = services_.time->now();
-  if (boundary::is_future(core_.state().now, wall_clock())) {
-    spdlog::warn("{}: the journal ends with a timestamp in the future. Continuing from the last plausible time",
-                 core_.shard().text());
-    core_.turn_back(now, boundary::woken_instead(now));
-  }
   for (auto& [entity, cell] : standby->take_cells()) {
     if (const auto watch = watch_of(*cell)) watches_.set(entity, std::move(*watch));
     recovered_[entity.kind].push_back(std::move(cell));
@@ -143,7 +136,8 @@ void ShardActor::recover() {
   const std::uint64_t generation =
       unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
   const bool live_clock = options_.live_clock && options_.rules >= 8;
-  inlet_.offer(own_input(ShardStarted{services_.node, services_.build, now, generation, options_.rules, live_clock}, "node"));
+  start_ = {services_.node, services_.build, {}, generation, options_.rules, live_clock};
+  inlet_.offer(own_input(start_, "node"));
   if (open_step) begin_step(open_step);
   pump();
 }
@@ -172,7 +166,8 @@ void ShardActor::pump() {
   while (!step_ && !snapshot_ticket_ && core_.idle() &&
          core_.state().end - services_.journal->committed(core_.shard()) < uncommitted_max) {
     set_watches();
-    if (take_due_deadline() || take_reached_prices()) continue;
+    read_clock();
+    if (take_clock_change() || take_due_deadline() || take_reached_prices()) continue;
     auto input = inlet_.next();
     if (!input) break;
     if (!lacks_room(*input)) sequence(std::move(*input));  // the disk may have filled up while it waited
@@ -188,7 +183,8 @@ void ShardActor::set_watches() {
 
 bool ShardActor::take_due_deadline() {
   for (const Deadline& deadline : core_.state().deadlines) {
-    if (deadline.at > services_.time->now()) break;
+    if (deadline.at > now_) break;
+    if (awaits_clock(deadline)) continue;
     if (options_.postpones && options_.postpones(deadline)) continue;
     sequence(own_input(DeadlineReached{deadline.target, deadline.name, deadline.at}, "timer"));
     return true;
@@ -221,6 +217,11 @@ void ShardActor::sequence(Submit input) {
   input.ticket->sequenced();
   auto entry = std::make_shared<Entry>();
   std::vector<Message> captured;
+  std::optional<Time> started_at;  // it decides whether the journal's time goes back
+  if (auto* started = std::get_if<ShardStarted>(&input.message); started && started->at == Time{}) {
+    date_start(*started);
+    started_at = started->at;
+  }
   if (options_.readmit) options_.readmit(input.message);
   if (options_.capture) options_.capture(input.message, captured);
   if (options_.rules >= rules_of_reached_prices) watches_.complete(input.message, captured);
@@ -228,7 +229,7 @@ void ShardActor::sequence(Submit input) {
   entry->events.push_back({{}, 0, std::move(input.message)});
   for (Message& message : input.more) entry->events.push_back({{}, 0, std::move(message)});
   entry->producer = std::move(input.producer);
-  core_.sequence_input(*entry, services_.time->now());
+  core_.sequence_input(*entry, started_at ? *started_at : services_.time->now());
   answers_[entry->offset] = {0, std::move(input.ticket), {true, {}, entry->offset, {}}};
   stamp(*entry);
   append(entry, false);
@@ -237,7 +238,9 @@ void ShardActor::sequence(Submit input) {
 
 // The two fields in which hosts differ.
 void ShardActor::stamp(Entry& entry) {
-  last_recorded_ = std::max(last_recorded_, wall_clock());
+  const Time now = wall_clock();
+  const bool was_wrong = start_.live_clock && boundary::is_future(last_recorded_, std::max(now, core_.state().now));
+  last_recorded_ = was_wrong ? now : std::max(last_recorded_, now);
   entry.recorded_at = last_recorded_;
   entry.term = term_;
 }
@@ -378,17 +381,6 @@ void ShardActor::committed(Offset offset) {
   }
   snapshot_once_committed();
   pump();
-}
-
-void ShardActor::arm_timer() {
-  if (services_.time->mode() != TimeAuthority::Mode::live || step_) return;
-  const auto deadline = core_.next_deadline();
-  if (!deadline || (timer_at_ != Time{} && timer_at_ <= deadline->at)) return;
-  // A distant deadline is approached in short waits, so that it fires on time after a wake from sleep.
-  const Time now = services_.time->now();
-  const std::int64_t pause = std::clamp<std::int64_t>(deadline->at - now, 0, clock_check_interval().count());
-  timer_at_ = std::min(deadline->at, now + pause);
-  delayed_send(this, std::chrono::nanoseconds(pause), LookAtClock{timer_at_});
 }
 
 TreeRow ShardActor::own_row() const {

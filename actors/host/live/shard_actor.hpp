@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 
+#include "actors/host/live/clock_check.hpp"
 #include "actors/host/live/entity_actor.hpp"
 #include "actors/host/shard/inlet.hpp"
 #include "actors/host/shard/price_watches.hpp"
@@ -79,6 +80,11 @@ class ShardActor : public caf::event_based_actor {
   void cascade_ended();
   void committed(Offset offset);
   void set_watches();
+  void read_clock();
+  bool must_turn_back() const;
+  bool take_clock_change();
+  void date_start(ShardStarted& started);
+  bool awaits_clock(const Deadline& deadline) const;
   bool take_due_deadline();
   bool take_reached_prices();
   void arm_timer();
@@ -104,6 +110,11 @@ class ShardActor : public caf::event_based_actor {
   std::map<EntityKind, std::vector<std::shared_ptr<AnyCell>>> recovered_;  // until their kind's supervisor is spawned
   std::uint64_t term_ = 1;
   Time last_recorded_;
+
+  ShardStarted start_;
+  Time now_;                                    // these two as of read_clock()
+  ClockStatus clock_;
+  std::optional<ClockStatus> recorded_clock_;   // none until this host's first ShardStarted
 
   // The step under way; null when idle.
   std::shared_ptr<Step> step_;

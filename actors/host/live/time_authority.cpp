@@ -1,27 +1,6 @@
 #include "actors/host/live/time_authority.hpp"
 
-#include <ctime>
-
-#include "actors/host/live/shifted_clock.hpp"
-
 namespace tally {
-namespace {
-
-std::int64_t read_ns(clockid_t clock) {
-  timespec spec{};
-  clock_gettime(clock, &spec);
-  return static_cast<std::int64_t>(spec.tv_sec) * ns_per_s + spec.tv_nsec;
-}
-
-}  // namespace
-
-ClockReadings read_clocks() {
-  const std::int64_t now = wall_clock().ns;
-  if (clock_is_shifted()) return {now, now, now};  // a jump is time that has passed, not a correction to slew towards
-  return {now, read_ns(CLOCK_BOOTTIME), read_ns(CLOCK_MONOTONIC)};
-}
-
-Time wall_clock() { return shifted_time({read_ns(CLOCK_REALTIME)}); }
 
 TimeAuthority::TimeAuthority(Mode mode, Clocks clocks)
     : mode_(mode), clocks_(clocks ? clocks : read_clocks), discipline_(clocks_()) {}

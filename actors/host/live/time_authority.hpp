@@ -1,4 +1,4 @@
-// What time it is, for everything a node records. Never backwards, in any mode.
+// What time it is, for everything a node records. It goes back only if a checked clock is corrected.
 //
 //   live      UTC, disciplined: see clock_discipline.hpp
 //   backtest  the time of the data: what was last set
@@ -37,10 +37,10 @@ class TimeAuthority {
   Time set_;   // not live
 };
 
-// The system's three clocks.
+// The system's three clocks, with wall_clock() as the real time.
 ClockReadings read_clocks();
 
-// The system's clock, for recorded_at only: it may jump.
+// The system's clock, unless this process has found it wrong (process_clock.hpp). It may jump.
 Time wall_clock();
 
 }  // namespace tally

@@ -184,6 +184,11 @@ bool PriceWatches::take_marks_if_quiet(Watcher& watcher, const PriceWatch& watch
   return true;
 }
 
+void PriceWatches::forget_after(Time now) {
+  for (Product& product : products_)
+    if (product.mark) product.mark->at = std::min(product.mark->at, now);
+}
+
 // All prices of a moment first: a worth between two of them was never seen by anybody.
 void PriceWatches::see(std::span<const MarkCaptured> marks) {
   ++round_;

@@ -44,6 +44,8 @@ class PriceWatches {
 
   // The newest prices, all of one moment; an older one is left out.
   void see(std::span<const MarkCaptured> marks);
+  // The clock was set back. Prices with a later time no longer keep newer ones out.
+  void forget_after(Time now);
 
   // Whether some entity waits for prices at all.
   bool any() const { return holding_ > 0; }

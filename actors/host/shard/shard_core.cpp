@@ -3,12 +3,26 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "actors/risk_authority/deadlines.hpp"
+
 namespace tally {
 namespace {
 
 [[noreturn]] void broken(const char* law) { throw std::logic_error(std::string("shard core: ") + law); }
 
+std::set<Deadline> corrected_deadlines(const std::set<Deadline>& deadlines, const ShardStarted& started) {
+  std::set<Deadline> moved;
+  for (const Deadline& one : deadlines) moved.insert({follows_calendar(one) ? one.at : started.corrected(one.at), one.target, one.name});
+  return moved;
+}
+
 }  // namespace
+
+bool follows_calendar(const Deadline& deadline) {
+  const EntityKind kind = deadline.target.kind;
+  return kind == EntityKind::treasury || kind == EntityKind::transfers ||
+         (kind == EntityKind::risk_authority && deadline.name == deadlines::day_begin);
+}
 
 void ShardCore::sequence_input(Entry& entry, Time now) {
   if (!idle()) broken("an input was sequenced while a cascade was under way");
@@ -16,6 +30,8 @@ void ShardCore::sequence_input(Entry& entry, Time now) {
   entry.offset = state_.end + 1;
   entry.causation = 0;
   entry.correlation = entry.offset;
+  const auto* started = std::get_if<ShardStarted>(&entry.events.back().body);
+  if (started && started->set_back_ns > 0) state_.now = now;
   entry.at = state_.end == 0 ? now : std::max(now, state_.now);  // a backtest may begin before 1970
   fold(entry);
 }
@@ -88,6 +104,7 @@ void ShardCore::fold(const Entry& entry) {
       if (auto it = state_.stopped.find(aside->entity); it != state_.stopped.end()) std::erase(it->second, aside->input);
     } else if (const auto* started = std::get_if<ShardStarted>(&event.body)) {
       state_.rules = started->rules;
+      if (started->set_back_ns > 0) state_.deadlines = corrected_deadlines(state_.deadlines, *started);
       if (state_.folds_aside_from == 0 && folds_aside(started->rules)) state_.folds_aside_from = entry.offset;
     }
   }

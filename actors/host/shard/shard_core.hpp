@@ -6,7 +6,7 @@
 // Laws
 //  - Inputs are sequenced only while idle(): a cascade runs to its end before the next input.
 //  - A step's outputs become one entry whose causation is the entry taken; no outputs, no entry.
-//  - Time never runs backwards: an input's moment is at least the last one's.
+//  - An input's moment is at least the last one's, unless a ShardStarted sets the time back.
 //  - A stopped entity takes what waited in order; what was set aside meanwhile it folds, and decides nothing of it.
 //  - A cascade longer than `cascade_max` steps throws: the topology then has a cycle without port or deadline.
 #pragma once
@@ -28,6 +28,9 @@ struct Deadline {
   auto operator<=>(const Deadline&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(Deadline, (), (at, target, name))
+
+// Whether the deadline is a date, such as the end of a day, and not a delay. A correction of the clock does not move it.
+bool follows_calendar(const Deadline& deadline);
 
 // An input that an operator set aside for one entity.
 struct SetAside {

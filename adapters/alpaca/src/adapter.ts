@@ -96,6 +96,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       time_in_force: ["gtc", "day", "ioc", "fok"],
       splits_reversals: true,
       late_orders: "unique_id",
+      standby_check: "always",
       grace_ms: client.options.graceMs,
       clock: true,
       quotes: true,

@@ -62,7 +62,9 @@ export class Client {
   /** A query of the trading API. */
   async query<Result>(request: (trading: Alpaca["trading"]) => Promise<Result>): Promise<Result> {
     const pause = this.queriesPausedUntil - Date.now();
-    if (pause > 0) throw new AdapterError("rate_limited", "the rest of Alpaca's rate limit is reserved for orders", pause);
+    // A longer pause was set before the clock went back.
+    if (pause > 0 && pause <= 60_000)
+      throw new AdapterError("rate_limited", "the rest of Alpaca's rate limit is reserved for orders", pause);
     return this.send((sdk) => request(sdk.trading));
   }
 

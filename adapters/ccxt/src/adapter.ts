@@ -59,6 +59,8 @@ export class CcxtAdapter implements Adapter {
       order_types: dialect.orderTypes(),
       time_in_force: dialect.timeInForce(),
       ...dialect.guarantees,
+      // An untested exchange has no guarantees, and may order its nonces too.
+      standby_check: dialect.guarantees.late_orders && !dialect.orderedNonces ? "always" : "own_key",
       clock: !!this.exchange.has.fetchTime,
       quotes: !!(this.exchange.has.fetchTicker || this.exchange.has.fetchOHLCV),
     };

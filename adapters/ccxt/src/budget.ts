@@ -7,6 +7,7 @@ const waitMsMax = 15_000;
 export class RequestBudget {
   private spentUntil = 0;
   private pausedUntil = 0;
+  private spentAt = 0;
 
   constructor(private readonly burstMs: number) {}
 
@@ -17,6 +18,10 @@ export class RequestBudget {
   /** Waits until the request may be sent. Throws `rate_limited` instead of waiting long. */
   async spend(costMs: number): Promise<void> {
     const now = Date.now();
+    const setBackMs = Math.max(this.spentAt - now, 0);
+    this.spentUntil -= setBackMs;
+    this.pausedUntil -= setBackMs;
+    this.spentAt = now;
     if (this.pausedUntil > now)
       throw new AdapterError("rate_limited", "the exchange has reported that its rate limit is exceeded", this.pausedUntil - now);
     const spentUntil = Math.max(this.spentUntil, now - this.burstMs) + costMs;

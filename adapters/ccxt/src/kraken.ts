@@ -1,5 +1,6 @@
 // Kraken spot.
 import type * as ccxt from "ccxt";
+import { machineTime } from "../../kit/broker_clock.js";
 import { divide } from "../../kit/decimal.js";
 import { type Check, type Fill, isoTime, type NewOrder, type OrderType, type TimeInForce } from "../../kit/protocol.js";
 import { Balances } from "./balances.js";
@@ -26,7 +27,7 @@ export class KrakenDialect extends Dialect {
 
   /** A nonce only has to grow, also from one process to the next, so it does not follow the measured offset. */
   override configure(): void {
-    this.exchange.nonce = () => Date.now();
+    this.exchange.nonce = () => Math.max(Date.now(), machineTime());
   }
 
   override orderTypes(): OrderType[] {

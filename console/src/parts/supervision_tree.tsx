@@ -96,7 +96,9 @@ const RowState = ({ of: row }: { of: SupervisionRow }): JSX.Element => (
 );
 
 const count = (row: SupervisionRow, of: string): JSX.Element | null =>
-  ['actor', 'supervisor', 'process'].includes(row.level) ? <span className={of === '0' ? 'faint' : ''}>{of}</span> : null;
+  ['actor', 'supervisor', 'process', 'worker'].includes(row.level) ? (
+    <span className={of === '0' ? 'faint' : ''}>{of}</span>
+  ) : null;
 
 const figures: Column<TreeLine>[] = [
   { head: 'Mailbox', title: 'Messages that wait to be processed', cell: ({ row }) => count(row, row.mailbox), figure: true },

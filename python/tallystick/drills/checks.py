@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections import Counter
 from decimal import Decimal
 
@@ -31,6 +32,14 @@ def check_settings(before: Json, after: Json) -> None:
     for name in before:
         if after[name] != before[name]:
             raise DrillFailure(f"the {name} changed from {before[name]} to {after[name]}")
+
+
+def check_dates(laptop: Laptop, cash: Decimal) -> None:
+    """After a wrong date, the journal replays, and no trade is booked in a later month."""
+    laptop.tally("replay", "--verify")
+    closing = Decimal(laptop.tally("statement", "ann", "--period", time.strftime("%Y-%m", time.gmtime()))["closing"])
+    if closing != cash:
+        raise DrillFailure(f"this month's statement ends at {closing}, but the broker has {cash}")
 
 
 def check_books(node: str, statement: Json, cash: Decimal) -> None:

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import json
+import socket
+import sys
+import threading
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Iterator
 
-from ..rehearsal.adapter import MockAdapter
+from ..rehearsal.adapter import FEATURES, MockAdapter, capabilities
+from ..rehearsal.plan import Json
 from .exchange import STRATEGIES, Exchange
 
 # Both strategies enter when the price rises, and exit only by a stop-loss below the entry. A new leader must know that entry.
@@ -44,17 +48,29 @@ def decide(bars, parameters, state):
     "keys.yaml": "apiKey: key-of-the-mock-broker\n",
 }
 
+PACKAGE = "drill_indicators"  # on the laptops, the Python strategy imports it
+
 INIT_OPTIONS = ["--broker", "mock.yaml", "--keys", "keys.yaml", "--product", ",".join(STRATEGIES), "--investor", "ann",
                 *(f"--strategy={strategy}.yaml={product}" for product, strategy in STRATEGIES.items())]
 
 
 @contextmanager
-def served(exchange: Exchange, directory: Path) -> Iterator[None]:
+def served_over_tcp(exchange: Exchange, directory: Path, host: str) -> Iterator[Json]:
+    with socket.create_server((host, 0)) as listener:
+        listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        threading.Thread(target=MockAdapter().accept, args=[listener, exchange, directory / "adapter.log"], daemon=True).start()
+        yield {"command": [sys.executable, "-ISB", str(Path(__file__).with_name("network_adapter.py")), host,
+                           str(listener.getsockname()[1]), json.dumps(capabilities(exchange.rules, FEATURES))]}
+
+
+@contextmanager
+def served(exchange: Exchange, directory: Path, host: str = "") -> Iterator[None]:
     """Writes the files into `directory`, and serves the broker while the context lasts."""
     for name, text in FILES.items():
         (directory / name).write_text(text)
     (directory / "keys.yaml").chmod(0o600)
-    with MockAdapter(exchange.rules).serve(exchange, directory) as external, exchange.publishing():
+    server = served_over_tcp(exchange, directory, host) if host else MockAdapter(exchange.rules).serve(exchange, directory)
+    with server as external, exchange.publishing():
         (directory / "mock.yaml").write_text(json.dumps({"broker": "external", "venue": "mock", "external": {
             **external, "currency": "USD", "keyFile": "keys.yaml", "bars": "1s"}}))
         yield

@@ -15,9 +15,11 @@ from typing import Callable
 from ..rehearsal.clock import SECOND
 from ..rehearsal.plan import Json
 from ..rehearsal.processes import send_signal
-from .checks import check_books, check_orders, check_settings, settings_at
+from .checks import check_books, check_dates, check_orders, check_settings, settings_at
 from .exchange import ENTRY_PRICE, STOP_PRICE, STRATEGIES, Exchange
 from .laptops import Cluster, DrillFailure, Laptop
+from .partial_failure import Outcome, PartialFailure
+from .phone import Phone
 
 # The fates of the order in flight.
 FATES = {"unsent": "has not left the machine", "lost": "never reaches the broker", "late": "reaches the broker late",
@@ -37,12 +39,11 @@ class Failover:
 class Drill:
     def __init__(self, cluster: Cluster, exchange: Exchange, seed: int, report: Callable[[str], None]) -> None:
         self.cluster, self.exchange, self.report = cluster, exchange, report
-        self.random = random.Random(seed)
+        self.seed, self.random = seed, random.Random(seed)
         self.failovers: list[Failover] = []
         self._checked_orders = 0
 
-    def laptop_lost(self) -> None:
-        self._set_up()
+    def lose_each_laptop(self) -> None:
         originals = self.cluster.running()
         for fate in self.random.sample(["lost", "late", "unanswered"], 3):
             laptop = self._lead_from([one for one in originals if one.service.running])
@@ -54,10 +55,8 @@ class Drill:
             self.cluster.wait_for_voters()
             self.report(f"  {replacement.name} has replaced it by invitation.")
             self._check_failover()
-        self._check_books()
 
-    def laptop_frozen(self) -> None:
-        self._set_up()
+    def freeze_leaders(self) -> None:
         for fate in self.random.sample(["unsent", "late"], 2):
             laptop = self.cluster.leader()
             self._fail_over(laptop, fate, "freezes", lambda: laptop.service.freeze(True))
@@ -67,9 +66,18 @@ class Drill:
             self.cluster.wait("the woken node to stop its broker process", lambda: not self._broker_pid(laptop))
             self._require_flat()
             self._check_failover()
-        self._check_books()
 
-    def _set_up(self) -> None:
+    def fail_partially(self, phone: Phone, outcome: Outcome) -> None:
+        self.cluster.restarts_nodes = True
+        PartialFailure(self.cluster, self.exchange, phone, random.Random(f"scene {self.seed}"), self.report, outcome).play()
+        self._check_failover()
+        leader = self.cluster.leader()
+        if leader.tally("alert", "list"):
+            leader.tally("alert", "ack", "--all")
+        if "wrong-date" in outcome.faults:
+            check_dates(leader, self.exchange.cash)
+
+    def set_up(self) -> None:
         self.cluster.create()
         self.cluster.settle()
         # The first day's limits must not come back with a new leader or a new machine.
@@ -167,11 +175,15 @@ class Drill:
         check_orders(orders)
         check_settings(self._settings, settings_at(self.cluster.running()[-1]))
 
-    def _check_books(self) -> None:
+    def check_books(self) -> None:
         for laptop in self.cluster.running():
             check_books(laptop.name, laptop.tally("statement"), self.exchange.cash)
-        tasks = self.cluster.wait("the status", self.cluster.leader().health)["accounts"][0]["hosted"]["tasks"]
-        if unexpected := [task for task in tasks if task["severity"] != "info"]:
-            raise DrillFailure(f"the status lists {unexpected}")
+
+        def open_tasks() -> list[Json]:
+            tasks = self.cluster.wait("the status", self.cluster.leader().health)["accounts"][0]["hosted"]["tasks"]
+            return [task for task in tasks if task["severity"] != "info"]
+
+        if not self.cluster.watch(10, lambda: not open_tasks(), 0.5):
+            raise DrillFailure(f"the status lists {open_tasks()}")
         self.report(f"No order was doubled, and no setting changed. The books of all nodes match the broker's "
                     f"{self.exchange.cash:,.2f} USD.")

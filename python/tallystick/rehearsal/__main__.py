@@ -32,8 +32,7 @@ def run_seeds(options: argparse.Namespace) -> int:
     backtest = BacktestRecord(options.programs, plan)
     whole_lots = all(product.lot >= 1 for product in plan.products.values())  # a crypto exchange does not round to cents
     rules = BrokerRules(queues_while_closed=options.closed_market == "queue", rounds_to_cents=whole_lots).with_terms_of(plan)
-    adapter = MockAdapter(rules.with_noise() if plan.of_account else rules,
-                          FEATURES if plan.has_quotes else FEATURES - {"quotes"})
+    features = FEATURES if plan.has_quotes else FEATURES - {"quotes"}
     if not options.json:
         print(f"Rehearsing {plan.timeframe} bars from {to_iso(plan.start, 'seconds')} to {to_iso(plan.end, 'seconds')}.",
               flush=True)
@@ -45,6 +44,7 @@ def run_seeds(options: argparse.Namespace) -> int:
                   "`tally backtest` trades it, but this broker would not.", file=sys.stderr)
     code = 0
     for seed in range(options.seed, options.seed + options.seeds):
+        adapter = MockAdapter(rules.with_noise(seed) if plan.of_account else rules, features)
         report = rehearse(options.programs, backtest, adapter, seed, options.faults)
         repeat = repeat_command(options.invocation, seed)
         print(json.dumps(report.json(repeat)) if options.json else report.text(repeat), flush=True)

@@ -54,18 +54,28 @@ class MockAdapter:
             with short_path(directory / "broker.sock") as path:
                 listener.bind(path)
             listener.listen()
-            threading.Thread(target=self._accept, args=[listener, broker, directory / "adapter.log"], daemon=True).start()
+            threading.Thread(target=self.accept, args=[listener, broker, directory / "adapter.log"], daemon=True).start()
             try:
                 yield {"command": [sys.executable, "-ISB", str(Path(__file__).with_name("relay.py")),
                                    str(directory.resolve() / "broker.sock")]}
             finally:
                 listener.shutdown(socket.SHUT_RDWR)
 
-    def _accept(self, listener: socket.socket, broker: MockBroker, log: Path) -> None:
+    def accept(self, listener: socket.socket, broker: MockBroker, log: Path) -> None:
         with suppress(OSError):
             while True:
                 connection = Connection(listener.accept()[0], broker, self.features, log)
                 threading.Thread(target=connection.read_requests, daemon=True).start()
+
+
+def capabilities(rules: BrokerRules, features: frozenset[str]) -> Json:
+    return {"protocol": "1", "name": "rehearsal", "simulated": True, "allows_short": rules.allows_short,
+            "allows_credit": rules.allows_credit,
+            "grace_ms": str(GRACE_TIME // MILLISECOND) if rules.has_grace_time else None,
+            "client_id_max_length": "32", "order_types": ["market"], "time_in_force": ["gtc", "day"],
+            "splits_reversals": rules.refuses_reversals, "late_orders": rules.late_orders or None,
+            "cash_rounding": "0.01" if rules.rounds_to_cents else None,
+            **dict.fromkeys(features - {"market_hours", "events"}, True)}
 
 
 def wire_bar(bar: Bar) -> Json:
@@ -85,7 +95,8 @@ def wire_order(order: Order) -> Json:
 def wire_fill(fill: Fill, broker: MockBroker) -> Json:
     return {**order_terms(fill.order), "id": fill.id, "quantity": plain(abs(fill.quantity)), "price": plain(fill.price),
             "time": to_iso(fill.time + broker.rules.clock_offset),
-            "fees": [{"amount": plain(fill.fee), "currency": broker.plan.currency}]}
+            "fees": [{"amount": plain(fill.coin_fee or fill.fee),
+                      "currency": fill.order.product if fill.coin_fee else broker.plan.currency}]}
 
 
 def wire_fact(posting: Posting) -> Json:
@@ -172,14 +183,7 @@ class Connection:
         return {name: rows[end - ROWS_PER_PAGE:end], "next": str(end) if end < len(rows) else None}
 
     def on_initialize(self, params: Json) -> Json:
-        rules = self.broker.rules
-        return {"protocol": "1", "name": "rehearsal", "simulated": True, "allows_short": rules.allows_short,
-                "allows_credit": rules.allows_credit,
-                "grace_ms": str(GRACE_TIME // MILLISECOND) if rules.has_grace_time else None,
-                "client_id_max_length": "32", "order_types": ["market"], "time_in_force": ["gtc", "day"],
-                "splits_reversals": rules.refuses_reversals, "late_orders": rules.late_orders or None,
-                "cash_rounding": "0.01" if rules.rounds_to_cents else None,
-                **dict.fromkeys(self.features - {"market_hours", "events"}, True)}
+        return capabilities(self.broker.rules, self.features)
 
     def on_connect(self, params: Json) -> Json:
         if self.forward not in self.broker.listeners:
@@ -203,6 +207,8 @@ class Connection:
                "tradable": is_open or self.broker.rules.queues_while_closed,
                "status": "open" if is_open else "the market is closed", "next_change": to_iso(change) if change else None}
         row["fee_rate"] = str(self.broker.plan.backtest["venue"]["taker_fee"])
+        if self.broker.rules.has_coin_fees:
+            row["base"] = product
         sizes = self.broker.rules.sizes.get(product, SizeLimits())
         row.update({key: plain(size) for key, size in sizes._asdict().items() if size})
         if "market_hours" in self.features:

@@ -45,16 +45,17 @@ class BrokerRules:
     clock_offset: int = 0
     has_odd_amounts: bool = False  # in its balance and its fees
     has_flawed_bars: bool = False
+    has_coin_fees: bool = False  # it takes the fee of a purchase from the quantity
 
     def with_terms_of(self, plan: Plan) -> BrokerRules:
         leverage = max([Decimal(1), *(Decimal(command["terms"]["leverage_max"]) for command in plan.commands)])
         return replace(self, allows_short=plan.allows_short, allows_credit=plan.allows_credit, sizes=plan.sizes,
                        buying_power=Decimal(1) if not plan.allows_credit else 2 * leverage if plan.of_account else None)
 
-    def with_noise(self) -> BrokerRules:
+    def with_noise(self, seed: int = 1) -> BrokerRules:
         """None of this may change a trade or need an operator."""
-        return replace(self, has_grace_time=True, fills_in_parts=True, list_lag=SECOND, clock_offset=1500 * MILLISECOND,
-                       has_odd_amounts=True, has_flawed_bars=True)
+        return replace(self, has_grace_time=True, fills_in_parts=True, list_lag=SECOND, has_odd_amounts=True,
+                       has_flawed_bars=True, clock_offset=(1500 if seed % 2 else -1500) * MILLISECOND)
 
 
 @dataclass
@@ -83,6 +84,7 @@ class Fill(NamedTuple):
     time: int
     rounding: Decimal  # the cash that was moved, less the exact amount
     quantity: Decimal
+    coin_fee: Decimal = Decimal(0)  # instead of `fee`
 
 
 class Posting(NamedTuple):
@@ -193,9 +195,7 @@ class MockBroker:
         trade = self.markets[product].last_trade(self.clock.now())
         if not trade or not quantity:
             return Decimal(0)
-        for split in self._past_splits(product):
-            if self.posting_time(split) > trade[1]:
-                quantity /= split_ratio(split)
+        quantity /= self.in_current_shares(product, Decimal(1), trade[1])
         return quantity * trade[0] * self.plan.products[product].multiplier
 
     def equity(self) -> Decimal:
@@ -206,7 +206,19 @@ class MockBroker:
 
     def is_too_small(self, product: str, quantity: Decimal) -> bool:
         sizes = self.rules.sizes.get(product, SizeLimits())
-        return abs(quantity) < sizes.min_quantity or abs(self.value_of(product, quantity)) < sizes.min_notional
+        return (abs(quantity) < max(sizes.min_quantity, self.plan.products[product].lot)
+                or abs(self.value_of(product, quantity)) < sizes.min_notional)
+
+    def time_to_open(self, product: str) -> int:
+        """Until just after the next open, or zero in an open market."""
+        market, now = self.markets[product], self.clock.now()
+        return 0 if market.is_open(now) else (market.next_change(now) or now) - now + SECOND
+
+    def in_current_shares(self, product: str, quantity: Decimal, time: int) -> Decimal:
+        for split in self._past_splits(product):
+            if self.posting_time(split) > time:
+                quantity *= split_ratio(split)
+        return quantity
 
     def can_fill(self, product: str) -> bool:
         return not self.halt and bool(self.markets[product].trading_bar(self.clock.now()))
@@ -322,7 +334,7 @@ class MockBroker:
         after = {**self.positions, product: self.positions[product] + quantity}
         if self.rules.buying_power is None or after[product] * quantity <= 0:
             return True
-        equity = self.equity() - self._fee(quantity, self.value_of(product, quantity))
+        equity = self.equity() - self.fee(quantity, self.value_of(product, quantity))
         return sum(abs(self.value_of(*position)) for position in after.items()) <= self.rules.buying_power * equity
 
     def _track_drawdown(self, equity: Decimal) -> None:
@@ -342,7 +354,7 @@ class MockBroker:
         return [fact for fact in self.plan.facts
                 if (fact["kind"], fact["product"]) == ("split", product) and self.posting_time(fact) <= self.clock.now()]
 
-    def _fee(self, quantity: Decimal, notional: Decimal) -> Decimal:
+    def fee(self, quantity: Decimal, notional: Decimal) -> Decimal:
         costs = self.plan.backtest["venue"]
         fee = max(abs(notional) * Decimal(costs["taker_fee"]) + abs(quantity) * Decimal(costs["per_unit"]),
                   Decimal(costs["per_order_min"]))
@@ -367,15 +379,18 @@ class MockBroker:
             quantity = quantity / 3 // product.lot * product.lot
             order.matches_at = now + SECOND
             self._timers.append((order.matches_at, partial(self._match, order)))
-        charged = self._fee(order.filled, order.filled * unit_value) if order.filled else Decimal(0)
+        charged = self.fee(order.filled, order.filled * unit_value) if order.filled else Decimal(0)
         order.filled += quantity
         odd_fee = ODD_FEE * self.rules.has_odd_amounts
-        fee, notional = self._fee(order.filled, order.filled * unit_value) - charged + odd_fee, quantity * unit_value
+        fee, notional = self.fee(order.filled, order.filled * unit_value) - charged + odd_fee, quantity * unit_value
         paid = to_cents(notional) if self.rules.rounds_to_cents else notional
+        coin_fee = Decimal(0)
+        if self.rules.has_coin_fees and quantity > 0:
+            fee, coin_fee = Decimal(0), round(fee / unit_value, 8)
         self.cash -= paid + fee
-        self.positions[order.product] += quantity
+        self.positions[order.product] += quantity - coin_fee
         order.status = "filled" if order.filled == order.quantity else "open"
-        self.fills.append(Fill(str(len(self.fills) + 1), order, price, fee, now, paid - notional + odd_fee, quantity))
+        self.fills.append(Fill(str(len(self.fills) + 1), order, price, fee, now, paid - notional + odd_fee, quantity, coin_fee))
         self._emit(self.fills[-1])
         self._emit(order)
 

@@ -40,13 +40,18 @@ def signal_text(signal: Signal | None) -> str:
     return DIRECTIONS[signal.direction] + (f" with stop ratio {signal.stop_loss_ratio}" if signal.stop_loss_ratio else "")
 
 
-def trades_text(trades: list[Trade]) -> str:
+def trade_totals(trades: list[Trade]) -> dict[tuple[str, Decimal], Decimal]:
     """Trades on one side at one price are added up, because a broker may take a reversal as two orders."""
     totals: dict[tuple[str, Decimal], Decimal] = {}
     for trade in trades:
         key = "buy" if trade.quantity > 0 else "sell", trade.price
         totals[key] = totals.get(key, Decimal(0)) + abs(trade.quantity)
-    return ", ".join(f"{side} {plain(total)} at {plain(price)}" for (side, price), total in sorted(totals.items())) or "none"
+    return dict(sorted(totals.items()))
+
+
+def trades_text(trades: list[Trade]) -> str:
+    totals = trade_totals(trades)
+    return ", ".join(f"{side} {plain(total)} at {plain(price)}" for (side, price), total in totals.items()) or "none"
 
 
 class Comparison:
@@ -55,6 +60,8 @@ class Comparison:
         self._diverged: set[str] = set()  # investors
         self._rounding = sum((abs(fill.rounding) for fill in broker.fills), Decimal(0)) + sum(
             CENT for posting in broker.postings if posting.amount)
+        # A backtest pays every fee in cash, so its positions are larger by the fee rate, and so are their profits.
+        self._size_tolerance = 2 * Decimal(self.plan.backtest["venue"]["taker_fee"]) * broker.rules.has_coin_fees
         self._sliced = {body["intent"] for _, body in live.events("IntentReleased") if body["rule"] == "ASK_AGAIN"}
         self._unexcused: set[str] = set()  # those of them with a difference that no fault caused
         self._other_capital: set[str] = set()  # investors whose capital a fault has changed
@@ -83,7 +90,7 @@ class Comparison:
             while assigned and assigned[0][0] < time + self.plan.bar_length:
                 self._note_assignment(assigned.pop(0)[1])
             wanted, got = expected.get(key, []), actual.get(key, [])
-            if trades_text(wanted) == trades_text(got):
+            if self._trades_agree(wanted, got):
                 continue
             investor, denial = self.plan.subscriptions[name].investor, self._limit_denial(name, time)
             excuse = "" if denial else self._fault_since_signal(name, time)
@@ -100,6 +107,24 @@ class Comparison:
             yield Difference(time, f"fill of {name}", trades_text(wanted), trades_text(got), cause, bool(excuse))
         for _, drift in assigned:
             self._note_assignment(drift)
+
+    def _sizes_agree(self, wanted: Decimal, got: Decimal) -> bool:
+        return abs(got - wanted) <= abs(wanted) * self._size_tolerance
+
+    def _trades_agree(self, wanted: list[Trade], got: list[Trade]) -> bool:
+        expected, actual = trade_totals(wanted), trade_totals(got)
+        return expected.keys() == actual.keys() and all(self._sizes_agree(expected[key], actual[key]) for key in expected)
+
+    def _profit_tolerance(self, investor: str) -> Decimal:
+        """The size tolerance, applied to each change in the value of the investor's positions in the backtest."""
+        changes = Decimal(0)
+        for name in (name for name, row in self.plan.subscriptions.items() if row.investor == investor):
+            held = price = Decimal(0)
+            last = Trade(self.plan.end, "", Decimal(0), self.plan.bars[self.plan.subscriptions[name].product][-1].close)
+            for trade in [*(trade for trade in self.backtest.trades if trade.subscription == name), last]:
+                changes += abs(held * (trade.price - price)) + abs(trade.quantity * trade.price) * self._size_tolerance
+                held, price = held + trade.quantity, trade.price
+        return changes * self._size_tolerance
 
     def _note_assignment(self, drift: Json) -> None:
         """Only a trade by hand, and its fee, may need one."""
@@ -119,9 +144,9 @@ class Comparison:
         (wanted_exit, wanted_entry), (got_exit, got_entry) = self.backtest.exit_and_entry(wanted), self.live.exit_and_entry(got)
         if wanted and got and {trade.price for trade in wanted} != {trade.price for trade in got}:
             return ""
-        if wanted_exit != got_exit and name not in self._other_position:
+        if not self._sizes_agree(wanted_exit, got_exit) and name not in self._other_position:
             return ""
-        if wanted_entry == got_entry:
+        if self._sizes_agree(wanted_entry, got_entry):
             self._other_position.discard(name)
             return "the position was already different"
         if wanted_entry * got_entry <= 0:
@@ -131,7 +156,10 @@ class Comparison:
         least = most = size  # a fixed cap follows neither the capital nor the price
         capital = Decimal(expected["virtual_capital"])
         change = Decimal(actual["virtual_capital"]) - capital
-        if cause := self._capital_cause(investor, abs(change), got[-1].time):
+        cause = self._capital_cause(investor, abs(change), got[-1].time)
+        if actual["signal"].startswith("late-") and 0 < abs(change) <= self._exit_cost(expected, wanted[-1].price):
+            cause = cause or "the exit before the operator's late entry"
+        if cause:
             least, most = sorted((size, size + size * change / capital))
             causes.append(f"{cause} had changed the capital by {change:+.2f}")
         if any(trade.intent in self._sliced for trade in got):
@@ -139,16 +167,27 @@ class Comparison:
             least *= min(prices) / max(prices)
             causes.append("the order exceeded the broker's maximum size, and its rest was sized again at the open")
         rounding = self.plan.products[product].lot * (2 if investor in self._other_capital else 1) + (most - least) / 10
+        rounding += most * self._size_tolerance
         if not causes or not least - rounding <= abs(got_entry) <= most + rounding:
             return ""
         self._changed_by_fault(name)
         return "; ".join(causes)
+
+    def _exit_cost(self, intent: Json, price: Decimal) -> Decimal:
+        """The most by which the exit of a reversal can change the capital that sized its entry."""
+        quantity, multiplier = abs(Decimal(intent["close"])), self.plan.products[intent["product"]].multiplier
+        gap = quantity * abs(price - Decimal(intent["price"])) * multiplier
+        return gap + self.broker.fee(quantity, quantity * price * multiplier) + self._rounding
 
     def _capital_cause(self, investor: str, change: Decimal, time: int) -> str:
         if investor in self._other_capital:
             return "an earlier difference"
         if 0 < change <= self._rounding:
             return "the broker's rounding"
+        # In a market that never closes, an ex-date begins at the moment of a signal. The backtest sizes the entry first.
+        if any(0 < change <= abs(posting.amount) + self._rounding and abs(time - posting.time) < MINUTE
+               for posting in self.broker.postings):
+            return "the timing of a dividend"
         # Live, a day's fees may accrue before or after the signal of its close.
         accrued = [Decimal(row["accrued"]) for at, body in self.backtest.events("FeesAssessed") if abs(at - time) <= 5 * DAY
                    for row in body["rows"] if row["investor"] == investor]
@@ -182,17 +221,19 @@ class Comparison:
         fee_rounding = 2 * CENT if recipients and rounding else Decimal(0)  # a fraction of a cent can tip a rounded fee
         for investor, expected in self.backtest.equity().items():
             equity = actual.get(investor, Decimal(0))
-            if abs(expected - equity) > rounding + fee_rounding:
-                payers = {investor, *(actual if investor in recipients else [])}
+            payers = {investor, *(actual if investor in recipients else [])}
+            coin_fees = sum(map(self._profit_tolerance, payers)) if self._size_tolerance else 0
+            if abs(expected - equity) > rounding + fee_rounding + coin_fees:
                 cause = "the fills differ" if payers & (self._diverged | self._other_capital) else UNKNOWN_CAUSE
                 excused = bool(payers & self._other_capital) and not payers & self._unexcused
                 yield Difference(self.plan.end, f"equity of {investor}", plain(expected), plain(equity), cause, excused)
 
     def _trades_by_bar(self, record: AccountRecord) -> dict[tuple[int, str], list[Trade]]:
         trades: dict[tuple[int, str], list[Trade]] = {}
+        lag = max(0, -self.broker.rules.clock_offset) * (record is self.live)  # a fill has the broker's time
         for trade in record.trades:
             if trade.quantity:
-                bar_time = self.plan.steps[bisect_right(self.plan.steps, trade.time) - 1]
+                bar_time = self.plan.steps[bisect_right(self.plan.steps, trade.time + lag) - 1]
                 trades.setdefault((bar_time, trade.subscription), []).append(trade)
         return trades
 

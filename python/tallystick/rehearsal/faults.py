@@ -11,6 +11,7 @@ from .broker import MockBroker
 from .clock import MINUTE, SECOND
 from .plan import Json, RehearsalError
 from .stack import Stack
+from .supervision import fail_a_part
 
 Durations = Iterator[int]
 Injection = Callable[[Stack, Random], Durations]
@@ -23,12 +24,6 @@ def short_or_long(stack: Stack, random: Random) -> int:
 
 def settle_held_order(stack: Stack, random: Random) -> None:
     stack.broker.release_order(lost=random.random() < 0.5)
-
-
-def next_open(stack: Stack, product: str) -> int:
-    """The time until just after it, or zero in an open market."""
-    market, now = stack.broker.markets[product], stack.broker.clock.now()
-    return 0 if market.is_open(now) else (market.next_change(now) or now) - now + SECOND
 
 
 def kill_node(stack: Stack, random: Random) -> Durations:
@@ -180,14 +175,15 @@ def halt_the_market(stack: Stack, random: Random) -> Durations:
     """The broker does not announce it."""
     stack.broker.halt = random.choice(["refused", "rest", "rest"])
     stack.broker.release_order(lost=False)
-    yield next_open(stack, stack.broker.held_order.product) + 8 * MINUTE
+    yield stack.broker.time_to_open(stack.broker.held_order.product) + 8 * MINUTE
     stack.broker.halt = ""
     stack.broker.advance_to(stack.broker.clock.now())
 
 
 def exit_by_hand(stack: Stack, random: Random) -> Durations:
     """The machine is off, usually across an exit signal, and somebody closes one subscription's position at the broker."""
-    held = {name: position for name, position in stack.positions().items() if position}
+    held = {name: lots for name, position in stack.positions().items()
+            if (lots := position - position % stack.broker.plan.products[stack.subscriptions[name].product].lot)}
     fills, postings = len(stack.broker.fills), len(stack.broker.postings)
     is_settled = not stack.broker.open_orders() and not stack.request("health")["accounts"][0]["hosted"]["problems"]
     stack.kill()
@@ -195,7 +191,7 @@ def exit_by_hand(stack: Stack, random: Random) -> Durations:
     if held and is_settled:
         name = random.choice(sorted(held))
         product = stack.subscriptions[name].product
-        yield next_open(stack, product)
+        yield stack.broker.time_to_open(product)
         if stack.broker.can_fill(product) and (fills, postings) == (len(stack.broker.fills), len(stack.broker.postings)):
             stack.hand_trades.append(name)
             stack.broker.trade_by_hand(product, -held[name])
@@ -234,7 +230,13 @@ def draw_faults(random: Random, count: int, closes: list[int], signals: list[int
         trigger = random.choice(["request", "response"]) if inject is lose_message or random.random() < 0.4 else ""
         trigger = "request" if inject is leave_order_unknown else trigger
         faults.append(Fault(inject, close + (-1 if trigger else random.choice([-10, -1, -1, 1, 8])) * SECOND, trigger))
-    return sorted(faults, key=lambda fault: fault.time)
+    return with_part_failures(faults, Random(str([fault.time for fault in faults])), exits)
+
+
+def with_part_failures(faults: list[Fault], random: Random, exits: list[int]) -> list[Fault]:
+    """Replaces some faults by the failure of a worker or a child process, just before an exit."""
+    return sorted((Fault(fail_a_part, random.choice(exits) - SECOND, "") if exits and random.random() < 0.2 else fault
+                   for fault in faults), key=lambda fault: fault.time)
 
 
 def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBroker, end: int) -> list[Fault]:

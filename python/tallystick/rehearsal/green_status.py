@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import Iterator
 
 from .clock import DAY, MINUTE
@@ -11,6 +12,8 @@ from .record import BacktestRecord
 from .stack import Stack
 
 TOLERATED_TIME = 6 * MINUTE  # the status has five
+# The smallest size, as a share of the backtest's. A fault may change an entry's price, or delay a deposit that doubles it.
+SIZE_MIN, SIZE_MIN_AFTER_FAULT = Decimal("0.9"), Decimal("0.4")
 # Flat by somebody's choice, or by the design of the strategy or the limits.
 INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT"}
 
@@ -23,18 +26,19 @@ class PositionWatch:
     def next_check(self, now: int) -> int | None:
         return min((since + TOLERATED_TIME for since in self._since.values() if since + TOLERATED_TIME > now), default=None)
 
-    def check(self, seen: Observation) -> Iterator[Violation]:
+    def check(self, seen: Observation, after_fault: bool) -> Iterator[Violation]:
         if seen.alarms:  # a late entry gets the whole time again
             self._since = {}
             return
-        self._since = {key: self._since.get(key, seen.time) for key in self._out_of_position(seen)}
+        size_min = SIZE_MIN_AFTER_FAULT if after_fault else SIZE_MIN
+        self._since = {key: self._since.get(key, seen.time) for key in self._out_of_position(seen, size_min)}
         for (name, _), since in self._since.items():
             if seen.time - since >= TOLERATED_TIME:
                 self.days.add(seen.time // DAY)
                 yield Violation("green status", f"{name} is out of position in an open market",
                                 seen.mismatches.get(name, {}).get("reason", ""))
 
-    def _out_of_position(self, seen: Observation) -> Iterator[tuple[str, int]]:
+    def _out_of_position(self, seen: Observation, size_min: Decimal) -> Iterator[tuple[str, int]]:
         for name, (investor, source, product) in self.stack.subscriptions.items():
             signal = self.backtest.latest_signal(source, product, seen.time)
             if not signal or not self.broker.markets[product].trading_bar(seen.time):
@@ -42,11 +46,22 @@ class PositionWatch:
             position, wanted = seen.positions[name], 0 if investor in self.stack.departed else signal.direction
             rule = seen.mismatches.get(name, {}).get("rule")
             was_halted = rule in HALT_RULES and (self.stack.is_halted or signal.time < self.stack.resumed_at)
-            if position and not self.broker.is_too_small(product, position):
-                if position.compare(0) != wanted:
+            should_enter = wanted and rule not in INTENDED and not was_halted
+            if self.broker.is_too_small(product, position):
+                if should_enter and self._is_due(name, wanted, seen.time):
                     yield name, signal.time
-            elif wanted and rule not in INTENDED and not was_halted and self._is_due(name, wanted, seen.time):
+            elif position.compare(0) != wanted:
                 yield name, signal.time
+            elif should_enter and abs(position) + self.broker.plan.products[product].lot < size_min * self._size(name, seen.time):
+                yield name, signal.time
+
+    def _size(self, name: str, now: int) -> Decimal:
+        """Of the backtest's entry so far."""
+        product = self.stack.subscriptions[name].product
+        trades = [trade for trade in self.backtest.entry_trades(name, now) if trade.time <= now]
+        entry = abs(self.backtest.exit_and_entry(trades)[1])
+        opened = self.broker.markets[product].hours_of(trades[0].time).opens if trades else now
+        return self.broker.in_current_shares(product, entry, opened)
 
     def _is_due(self, name: str, direction: int, now: int) -> bool:
         """The plain backtest counts too, because a limit that denies an entry in the reference must not hide it here."""

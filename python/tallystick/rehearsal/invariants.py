@@ -10,7 +10,7 @@ from typing import Iterator
 from .broker import ODD_BALANCE, MockBroker
 from .plan import Json, Plan, plain, subscriptions_of
 from .record import AccountRecord
-from .stack import Stack
+from .stack import PartFailure, Stack
 
 DIRECTIONS = {1: "long", 0: "flat", -1: "short"}
 DELAYS = ["EXIT_OVERDUE", "ENTRY_DELAYED"]  # they last until the fill
@@ -69,6 +69,9 @@ class Observation:
 def check_running_account(seen: Observation, stack: Stack, backtest: AccountRecord, overdue: bool) -> Iterator[Violation]:
     """The account may lag only while its status says so. `overdue`: it has had enough time to recover from the last fault."""
     broker = stack.broker
+    if stack.failed_part:
+        yield from check_other_parts(seen, stack, backtest, stack.failed_part)
+        return
     if not seen.problems and not stack.reaches_broker:
         yield Violation("green status", "the status is green although no order can reach the broker")
         return
@@ -89,6 +92,19 @@ def check_running_account(seen: Observation, stack: Stack, backtest: AccountReco
                      Decimal(0))
         if booked != held:
             yield Violation("books", f"the subscriptions hold {plain(booked)} {product}, but the broker has {plain(held)}")
+
+
+def check_other_parts(seen: Observation, stack: Stack, backtest: AccountRecord, failure: PartFailure) -> Iterator[Violation]:
+    broker = stack.broker
+    if failure.is_reported and not seen.alarms:
+        yield Violation("green status", f"the status is green during the fault '{failure.name}'")
+    for name, (_, source, product) in stack.subscriptions.items():
+        signal, position = backtest.latest_signal(source, product, seen.time), seen.positions[name]
+        if not signal or source in failure.stopped_strategies or broker.is_too_small(product, position):
+            continue
+        due = signal.time + broker.plan.late_bar_wait * (signal.time in broker.plan.incomplete_closes)
+        if position.compare(0) != signal.direction and seen.time > due and broker.can_fill(product):
+            yield Violation("lost exit", f"the fault '{failure.name}' delays the exit of {name}")
 
 
 def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRecord) -> Iterator[Violation]:
@@ -183,7 +199,8 @@ def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: Mock
         wanted = Decimal(live.intents[intent]["close"]) + Decimal(live.intents[intent]["open"])
         if abs(quantity) > abs(wanted):
             yield Violation("doubled order", f"intent {intent} asked for {plain(wanted)}, but traded {plain(quantity)}")
-    executed = Counter((fill.order.product, fill.quantity, fill.price) for fill in broker.fills if fill.order.client_id)
+    executed = Counter((fill.order.product, fill.quantity - fill.coin_fee, fill.price)
+                       for fill in broker.fills if fill.order.client_id)
     booked = Counter((body["batch"].rpartition("#")[0], Decimal(body["quantity"]), Decimal(body["price"]))
                      for _, body in live.events("FillSplit"))
     for fills, text in ((executed - booked, "belongs to no investor"), (booked - executed, "did not happen at the broker")):

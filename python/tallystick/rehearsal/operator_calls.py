@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 from bisect import bisect_right
 from decimal import Decimal
@@ -33,6 +34,11 @@ class Call(NamedTuple):
 
 def name_of(alarm: Json) -> str:
     return f"{alarm['code']} {alarm.get('subject', '')}".strip()
+
+
+def printed_commands(alarm: Json, start: str) -> list[str]:
+    """The remedy's text also has the commands that need a check or a name first."""
+    return re.findall(f"`({start} [^`]*)`", alarm["remedy"])
 
 
 class Operator:
@@ -77,7 +83,7 @@ class Operator:
         cause = DRAWDOWN if seen.has_drawdown_halt else fault
         if seen.has_drawdown_halt:
             yield from self._check_drawdown()
-        printed = {name_of(alarm): alarm for alarm in alarms_in(json.loads(self.stack.operate("status")))}
+        printed = self._read_status()
         for name in sorted(due, key=lambda name: not name.startswith("TRADING_HALTED")):  # a halt would deny a late entry
             commands = self._commands_for(printed[name], seen) if name in printed else []
             is_shared_miss = name.startswith("ENTRY_MISSED") and not self._backtest_has_entered(name.partition(" ")[2], seen)
@@ -88,6 +94,9 @@ class Operator:
             if commands:
                 self._noticed = dict.fromkeys(names, seen.time)  # one remedy may end several problems
                 return
+
+    def _read_status(self) -> dict[str, Json]:
+        return {name_of(alarm): alarm for alarm in alarms_in(json.loads(self.stack.operate("status")))}
 
     def _note(self, problem: str, cause: str) -> None:
         now = self.broker.clock.now()
@@ -100,14 +109,17 @@ class Operator:
         orders = {alarm["subject"] for alarm in seen.problems if alarm["code"] == "ORDER_IN_DOUBT" and (
             self.broker.unknown_order or seen.time - self._noticed.get(name_of(alarm), seen.time) > DOUBT_TIME)}
         orders -= {order.client_id for order in self.broker.orders}
-        if orders and not self.stack.as_service:
+        printed = self._read_status() if orders else {}
+        problems = sorted(printed.keys() & {f"ORDER_IN_DOUBT {order}" for order in orders})
+        if problems and not self.stack.as_service:
             self.stack.stop_broker_process()
-        for order in sorted(orders):
-            self._note(f"ORDER_IN_DOUBT {order}", fault)
-            self.calls[-1].commands.append(f"tally broker resolve {order}")
-            self.stack.resolve_order(order)
+        for problem in problems:
+            self._note(problem, fault)
+            for command in printed_commands(printed[problem], "tally broker resolve")[:1]:
+                self.calls[-1].commands.append(command)
+                self.stack.resolve_order(shlex.split(command))
         self.broker.unknown_order = None
-        if orders:
+        if problems:
             self.stack.start()
 
     def _run(self, problem: str, alternatives: list[str], cause: str) -> str:
@@ -126,20 +138,20 @@ class Operator:
         if alarm["code"] == "ENTRY_MISSED" and not self._backtest_has_entered(alarm["subject"], seen):
             return [command for command in commands if "enter" not in shlex.split(command)[:3]]
         if alarm["code"] == "DRIFT_OPEN" and not commands and not any(row.get("commands") for row in seen.problems):
-            return self._assignment(alarm["subject"])
+            return self._assignment(alarm)
         return commands
 
     def _backtest_has_entered(self, subject: str, seen: Observation) -> bool:
         return any(self.backtest.entry_time(name, seen.time) is not None for name, row in self.stack.subscriptions.items()
                    if f"{row.source} {row.product}" == subject and (name in seen.mismatches or not seen.mismatches))
 
-    def _assignment(self, product: str) -> list[str]:
+    def _assignment(self, alarm: Json) -> list[str]:
         """The status cannot know for whom a trade was made by hand."""
+        product = alarm["subject"]
         owners = [name for name in self.stack.hand_trades if self.stack.subscriptions[name].product == product]
         prices = [fill.price for fill in self.broker.fills if not fill.order.client_id and fill.order.product == product]
-        return [shlex.join(["tally", "drift", "resolve", str(drift["drift"]), "--assign", owners[-1],
-                            "--price", plain(prices[-1]), "--reason", "traded by hand", "--data", "node"])
-                for drift in json.loads(self.stack.operate("statement"))["drifts"] if prices and drift["product"] == product]
+        return [command.replace(" SUBSCRIPTION ", f" {owners[-1]} ").replace(" PRICE ", f" {plain(prices[-1])} ")
+                for command in printed_commands(alarm, "tally drift resolve") if prices]
 
     def _is_at_a_close(self, seen: Observation) -> bool:
         """The backtest's operator can end a halt only then."""

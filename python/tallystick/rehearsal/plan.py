@@ -65,6 +65,7 @@ class Plan:
         self.directory = directory.resolve()
         self.backtest: Json = json.loads((directory / "backtest/configuration.json").read_bytes())
         self.profile: Json = plan["profile"]
+        self.services: Json = {}  # further keys of the profile's section `service`, for tests
         self.of_account: bool = plan["of_account"]
         self.allows_short: bool = plan["allows_short"]
         self.allows_credit: bool = plan["allows_credit"]

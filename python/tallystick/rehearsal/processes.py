@@ -41,6 +41,17 @@ def reserve_port() -> socket.socket:
     raise OSError("no free port between 20000 and 32000")
 
 
+def ending_with_us(command: list[str]) -> list[str]:
+    return ["setpriv", "--pdeathsig", "KILL", *command] if shutil.which("setpriv") else command
+
+
+def arguments_of(pid: int) -> str:
+    try:
+        return Path(f"/proc/{pid}/cmdline").read_text(errors="replace").replace("\0", " ")
+    except (FileNotFoundError, ProcessLookupError):
+        return ""
+
+
 def thread_ids(pid: int) -> list[str]:
     try:
         return os.listdir(f"/proc/{pid}/task")
@@ -92,9 +103,8 @@ class Program:
         return self.process is not None and not self.frozen
 
     def start(self) -> None:
-        ends_with_us = ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
         with self.log.open("a") as log:
-            self.process = subprocess.Popen(ends_with_us + self.command, cwd=self.log.parent, env=self.environment,
+            self.process = subprocess.Popen(ending_with_us(self.command), cwd=self.log.parent, env=self.environment,
                                             stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
     def require_alive(self) -> None:
@@ -104,6 +114,9 @@ class Program:
 
     def children(self) -> list[int]:
         return self.threads.descendants(self.process.pid) if self.process and self.process.poll() is None else []
+
+    def children_with(self, argument: str) -> list[int]:
+        return [pid for pid in self.children() if argument in arguments_of(pid)]
 
     def pids(self) -> list[int]:
         return [self.process.pid, *self.children()] if self.process and self.process.poll() is None else []

@@ -92,13 +92,16 @@ class BacktestRecord(AccountRecord):
         """The backtest without the account's limits, the broker's terms and the guest."""
         return BacktestRecord(self.programs, self.plan, "plain")
 
-    def entry_time(self, name: str, now: int) -> int | None:
-        """When the subscription enters on the signal that is the latest at `now`."""
+    def entry_trades(self, name: str, now: int) -> list[Trade]:
+        """Those by which the subscription enters on the signal that is the latest at `now`."""
         _, source, product = self.plan.subscriptions[name]
         signal = self.latest_signal(source, product, now)
-        return next((trade.time for trade in self.trades
-                     if trade.subscription == name and trade.quantity and Decimal(self.intents[trade.intent]["open"])
-                     and self.latest_signal(source, product, trade.time) == signal), None)
+        return [trade for trade in self.trades
+                if trade.subscription == name and trade.quantity and Decimal(self.intents[trade.intent]["open"])
+                and self.latest_signal(source, product, trade.time) == signal]
+
+    def entry_time(self, name: str, now: int) -> int | None:
+        return next((trade.time for trade in self.entry_trades(name, now)), None)
 
     def equity(self) -> dict[str, Decimal]:
         """At the last closes. A backtest's journal has only the prices that a decision needed."""

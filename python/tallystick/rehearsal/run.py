@@ -157,6 +157,8 @@ class Run:
     def _continue(self, durations: Durations, until: int = 0) -> None:
         duration = next(durations, None)
         self.report.outages[-1] = self.report.outages[-1]._replace(ended=self.now())
+        if self.stack.failed_part:
+            self.report.outages[-1] = self.report.outages[-1]._replace(fault=self.stack.failed_part.name)
         if duration is None:
             self._recovered_by = self.now() + RECOVERY_TIME
             for delay in (MINUTE, RECOVERY_TIME):  # a jump to the next open would skip the retries that are still backing off
@@ -198,6 +200,8 @@ class Run:
             if not self.stack.node.running:
                 return
             seen = self._seen = Observation(self.stack, self._seen)
+            if seen.alarms:
+                self.stack.last_alarm_at = seen.time
             overdue = self._recovered_by is not None and seen.time > self._recovered_by
             if len(self.broker.fills) > fills:  # an order in many slices may take longer than the reaction time
                 first_seen = {}
@@ -216,7 +220,7 @@ class Run:
 
     def _attend(self, seen: Observation) -> None:
         """Nobody looks after the account while a fault lasts."""
-        violations = list(self._positions.check(seen))
+        violations = list(self._positions.check(seen, bool(self.report.outages)))
         if self._recovered_by is not None:
             violations += self._operator.attend(seen, self._recent_fault(seen))
             if seen.has_caught_up:

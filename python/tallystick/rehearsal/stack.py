@@ -11,7 +11,7 @@ import time
 from contextlib import ExitStack, closing
 from decimal import Decimal
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any, Callable, NamedTuple
 
 from .adapter import Adapter
 from .broker import MockBroker
@@ -55,6 +55,12 @@ def merged_by_name(strategies: list[Json]) -> list[Json]:
     return merged
 
 
+class PartFailure(NamedTuple):
+    name: str  # such as "hang alerts"
+    stopped_strategies: set[str]
+    is_reported: bool  # by now
+
+
 class Stack:
     """With `as_service`, tallyd runs the broker process, as in an account from `tally init`."""
 
@@ -75,6 +81,9 @@ class Stack:
         self.departed: set[str] = set()  # investors
         self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
         self.resumed_at = 0  # after the last halt that was injected
+        self.failed_part: PartFailure | None = None
+        self.last_alarm_at = 0  # when the status was last seen not to be green
+        self.part_failures: list[str] = []  # the names of all so far
         self._broker_restarts = 0
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
                             directory / "node.log", self.environment, self._threads)
@@ -103,7 +112,8 @@ class Stack:
             "products": [{**product, "symbol": self.adapter.symbol(product["product"])} for product in products],
             "external": {"currency": plan.currency, "bars": plan.timeframe, **self._external}}
         if self.as_service:
-            profile["service"] = {"broker": str(self.directory / "broker.yaml")}
+            profile["service"] = {"broker": str(self.directory / "broker.yaml"), **plan.services}
+            profile["console"] = {"listen": address}
             (self.broker_directory.parent / "address").unlink(missing_ok=True)
         else:
             profile["venue"]["address"] = connection["listen"] = address
@@ -112,19 +122,19 @@ class Stack:
 
     def start(self) -> None:
         """Starts the processes that are down, and waits until the node has logged in to the broker process."""
-        logins = self._count_in_history("login")
+        logins = self.logins()
         if self.as_service and self.node.process:
             return
         if not self.as_service and not self.broker_process.process:
             starts = self._count_in_history("started")
             self.broker_process.start()
-            self._wait("the broker process to start", lambda: self._count_in_history("started") > starts)
+            self.wait("the broker process to start", lambda: self._count_in_history("started") > starts)
         if not self.node.process:
             self._disconnect()
             self._broker_restarts = 0
             self.node.start()
-            self._wait("the node to start", self._connect)
-        self._wait("the node to log in to the broker process", lambda: self._count_in_history("login") > logins)
+            self.wait("the node to start", self._connect)
+        self.wait("the node to log in to the broker process", lambda: self.logins() > logins)
 
     def kill(self) -> None:
         self.node.kill()
@@ -140,9 +150,9 @@ class Stack:
             self.stop_broker_process()
             return
         self._broker_restarts += 1
-        logins, pid = self._count_in_history("login"), self._supervised_pid()
+        logins, pid = self.logins(), self._supervised_pid()
         send_signal([pid, *self._threads.descendants(pid)], signal.SIGKILL)
-        self._wait("the service to restart the broker process", lambda: self._count_in_history("login") > logins)
+        self.wait("the service to restart the broker process", lambda: self.logins() > logins)
 
     def kill_adapter_and_strategy_programs(self) -> None:
         spared = self._supervised_pid() if self.as_service else None
@@ -170,15 +180,15 @@ class Stack:
         """Runs an operator's command."""
         return run_tally(self._programs, list(arguments), data or self.node_directory, self.environment)
 
-    def resolve_order(self, order: str) -> None:
-        """A separate broker process must be stopped. A service restarts its own."""
-        arguments = ["broker", "resolve", order, "--by", "rehearsal", "--reason", "the broker never received it"]
+    def resolve_order(self, remedy: list[str]) -> None:
+        """A service restarts its broker process. A separate one must be stopped, and the node does not know its files."""
+        logins = self.logins()
+        if not self.as_service:
+            remedy = [*remedy[:remedy.index("--data")], "--data", "broker", "--config", "broker.yaml"]
+        if (finished := self.run_as_printed(remedy)).returncode:
+            raise RehearsalError(f"`{' '.join(remedy)}` failed: {finished.stderr.strip()}")
         if self.as_service:
-            logins = self._count_in_history("login")
-            self.operate(*arguments)
-            self._wait("the service to restart the broker process", lambda: self._count_in_history("login") > logins)
-        else:
-            self.operate(*arguments, "--config", "broker.yaml", data=self.broker_directory)
+            self.wait("the service to restart the broker process", lambda: self.logins() > logins)
 
     def run_as_printed(self, words: list[str]) -> subprocess.CompletedProcess[str]:
         """Runs a line that starts with `tally`, and adds no option."""
@@ -200,7 +210,7 @@ class Stack:
         while True:
             pids, requests = self._pids(), self.broker.requests
             # Work may pass to a thread that a scan has already visited, so one scan is not enough.
-            self._wait("the processes to become idle", lambda: self._threads.are_idle(pids) and self._threads.are_idle(pids))
+            self.wait("the processes to become idle", lambda: self._threads.are_idle(pids) and self._threads.are_idle(pids))
             if (pids, requests) == (self._pids(), self.broker.requests):
                 return
 
@@ -208,13 +218,13 @@ class Stack:
         def running() -> list[int]:
             return [row["pid"] for row in self.request("health")["processes"]
                     if row["name"] == "broker" and row["pid"] in self.node.children()]
-        self._wait("the service to list its broker process", lambda: bool(running()))
+        self.wait("the service to list its broker process", lambda: bool(running()))
         return running()[0]
 
     def _pids(self) -> list[int]:
         return [*self.broker_process.pids(), *self.node.pids(), os.getpid()]
 
-    def _wait(self, event: str, has_happened: Callable[[], bool]) -> None:
+    def wait(self, event: str, has_happened: Callable[[], bool]) -> None:
         began = time.monotonic()
         while True:
             self.node.require_alive()
@@ -224,7 +234,10 @@ class Stack:
             waited = time.monotonic() - began
             if waited > TIMEOUT_SECONDS:
                 raise RehearsalError(f"waited {TIMEOUT_SECONDS} s in vain for {event}")
-            time.sleep(min(0.002 + waited / 10, 0.05))
+            time.sleep(min(0.002 + waited / 10, 0.1))
+
+    def logins(self) -> int:
+        return self._count_in_history("login")
 
     def _count_in_history(self, what: str) -> int:
         history = self.broker_directory / "history.jsonl"

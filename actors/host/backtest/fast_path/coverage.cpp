@@ -25,6 +25,7 @@ std::span<const std::string_view> covered_rules() {
       "STALE",
       // Ruled out by the state that read() accepts, which only the entities can change.
       "NOT_RECONCILED",
+      "CLOCK_UNCHECKED",
       "TRADING_HALTED",
       "INPUT_QUARANTINED",
       "DRIFT_OPEN",

@@ -113,7 +113,7 @@ void Session::receive_pulse(std::string_view packet) {
   // The other side's numbers: what cannot be is not taken.
   const bool echoes = pulse->echo > 0 && pulse->echo <= now_ && pulse->held >= 0 && pulse->held <= now_ - pulse->echo;
   if (echoes) round_trip_ = std::max<Nanoseconds>(now_ - pulse->echo - pulse->held, 1);
-  if (echoes && pulse->echo > backlog_at_) latency_ = round_trip_;
+  if (echoes && (latency_ == 0 || round_trip_ < latency_ || pulse->echo > backlog_at_)) latency_ = round_trip_;
   if (pulse->heard_ago >= silence_limit()) leave(now_, EndReason::unheard);
 }
 

@@ -5,7 +5,7 @@
 
 #include <map>
 
-#include "messages/orders.hpp"
+#include "venues/broker.hpp"
 
 namespace tally {
 
@@ -13,8 +13,6 @@ class ManualTradeGuard {
  public:
   static constexpr std::int64_t list_age_ns_max = 60 * ns_per_s;
   static constexpr std::int64_t delay_ns_max = 30 * ns_per_s;
-
-  enum class Verdict : std::uint8_t { send, delay, send_unchecked };
 
   void take_list(ProductId product, Time queried_at);  // of the broker's fills
   void suspect(ProductId product, Time now);           // a trade by hand is likely
@@ -24,7 +22,8 @@ class ManualTradeGuard {
 
   // Whether the fills and the position should be read before an order is sent.
   bool wants_list(ProductId product, Time now);
-  Verdict check(const OrderCommanded& order, bool reduces_position, Time now);
+  // The text with which to reject an order that has to wait. Otherwise it may be sent, with an alert if it is unchecked.
+  std::optional<std::string> refusal(const OrderCommanded& order, bool reduces_position, BrokerDesk& desk, Time now);
 
  private:
   struct Listing {

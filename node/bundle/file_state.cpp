@@ -1,4 +1,4 @@
-#include "node/bundle/named_profile.hpp"
+#include "node/bundle/file_state.hpp"
 
 #include <algorithm>
 
@@ -30,6 +30,24 @@ std::vector<ProfileRevision> profile_revisions(const BundleLog& log) {
 
 }  // namespace
 
+FileState file_state(const FileFacts& file) {
+  const auto is_same = [&](const std::string& content, const std::string& other) {
+    try {
+      return content == other || (file.is_profile ? has_same_settings(content, other) : yaml_changes(content, other).empty());
+    } catch (const ProfileError&) {
+      return false;  // a hash, or an invalid file
+    }
+  };
+  if (file.local == file.in_force) return FileState::in_force;
+  const bool is_edit = file.baseline && file.local != *file.baseline && is_same(*file.baseline, file.in_force);
+  if (is_edit && !file.is_profile) return FileState::edited;  // also of comments, which the console's editor shows
+  if (is_same(file.local, file.in_force)) return FileState::in_force;
+  if (file.named == NamedAtStart::superseded) return FileState::outdated;
+  if (is_edit || file.named == NamedAtStart::yes) return FileState::edited;
+  const bool is_unchanged = file.baseline ? is_same(file.local, *file.baseline) : file.was_in_force;
+  return is_unchanged ? FileState::outdated : FileState::conflict;
+}
+
 bool has_same_settings(const std::string& text, const std::string& recorded) {
   return text == recorded || yaml_changes(with_known_products(text, recorded), recorded).empty();
 }
@@ -46,7 +64,7 @@ bool is_superseded(const NamedProfile& named, const BundleLog& log,
     successor_is_by_operator = revision.by_operator;
   }
   if (!named.last_read || is_edited) return false;
-  // The node has taken this content, but no version has it. Either it was merged with other changes, or the log has dropped it.
+  // The node has taken this content, but no version has it. Either an earlier release merged it, or the log has dropped it.
   return log.versions.size() == BundleLog::versions_max || std::ranges::any_of(revisions, &ProfileRevision::by_operator);
 }
 

@@ -1,4 +1,6 @@
-#include "node/external/manual_trade_guard.hpp"
+#include "venues/manual_trade_guard.hpp"
+
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace {
@@ -34,18 +36,26 @@ bool ManualTradeGuard::wants_list(ProductId product, Time now) {
          trades_[{product, Side::buy}].has_moved || trades_[{product, Side::sell}].has_moved;
 }
 
-ManualTradeGuard::Verdict ManualTradeGuard::check(const OrderCommanded& order, bool reduces_position, Time now) {
+std::optional<std::string> ManualTradeGuard::refusal(const OrderCommanded& order, bool reduces_position, BrokerDesk& desk,
+                                                     Time now) {
   Trades& trades = trades_[{order.batch.product, order.side}];
-  const bool is_outdated = order.commanded_at < trades.reported_at && trades.reported_at <= now;
+  const bool is_outdated = order.commanded_at <= trades.reported_at && trades.reported_at <= now;
   const bool lacks_list = now - listings_[order.batch.product].queried_at > list_age_ns_max;
   if (!is_outdated && !trades.is_listed && !trades.has_moved && !(reduces_position && lacks_list)) {
     trades.last_attempt = {};
-    return Verdict::send;
+    return std::nullopt;
   }
   if (!happened_within(exit_attempts_apart_ns_max, trades.last_attempt, now)) trades.first_attempt = now;
   trades.last_attempt = now;
-  if (now - trades.first_attempt < delay_ns_max) return Verdict::delay;
-  return reduces_position ? Verdict::send_unchecked : Verdict::send;
+  if (now - trades.first_attempt < delay_ns_max) {
+    desk.request_reconciliation();
+    return order_obstacle::text(order_obstacle::broker_unavailable, "the broker's latest trades have to be booked first");
+  }
+  if (reduces_position)
+    desk.note("EXIT_UNCHECKED", Severity::critical, std::string(order.batch.product.text()),
+              "an exit is sent although the broker's latest trades could not be read. If you already made this exit by hand, it "
+              "is made twice. Check the position at the broker, then run `tally reconcile`");
+  return std::nullopt;
 }
 
 }  // namespace tally

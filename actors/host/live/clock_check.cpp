@@ -1,0 +1,100 @@
+#include "actors/host/live/clock_check.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+namespace tally {
+
+ClockCheck::ClockCheck(const ClockReadings& first)
+    : boot_ns_(first.boottime_ns),
+      asleep_ns_(first.boottime_ns - first.monotonic_ns),
+      system_(first.realtime_ns - first.boottime_ns),
+      used_(system_) {}
+
+Time ClockCheck::advance(const ClockReadings& read) {
+  boot_ns_ = read.boottime_ns;
+  const std::int64_t system = read.realtime_ns - boot_ns_, asleep = boot_ns_ - read.monotonic_ns;
+  const bool jumps = std::abs(system - system_) >= tolerance_ns;
+  const bool slept = asleep - std::exchange(asleep_ns_, asleep) >= tolerance_ns;  // the hardware clock measured its length
+  if (!jumps && used_ == system_) used_ = system;
+  system_ = system;
+  jumped_ = jumped_ || jumps;
+  if (jumps || slept) begin_check();
+  if (verdict_ != ClockVerdict::checking) return now();
+  if (references_.empty())
+    accept(ClockVerdict::unchecked);
+  else if (boot_ns_ - began_ns_ >= timeout_ns)
+    accept(ClockVerdict::unanswered);
+  return now();
+}
+
+void ClockCheck::begin_check() {
+  verdict_ = ClockVerdict::checking;
+  source_ = ClockSource::none;
+  began_ns_ = boot_ns_;
+  for (auto& [number, reference] : references_) reference.proposed.reset();
+}
+
+// Without a new jump, an earlier correction still holds.
+void ClockCheck::accept(ClockVerdict verdict) {
+  verdict_ = verdict;
+  if (!std::exchange(jumped_, false)) return;
+  if (verdict == ClockVerdict::unanswered) accepted_jump_ns_ += system_ - used_;
+  used_ = system_;
+}
+
+int ClockCheck::add_reference(ClockSource source) {
+  references_[++last_reference_] = {source};
+  if (verdict_ == ClockVerdict::unchecked) begin_check();
+  return last_reference_;
+}
+
+void ClockCheck::remove_reference(int reference) {
+  references_.erase(reference);
+  if (reference == decided_by_) source_ = std::min(source_, ClockSource::peer_broker);
+  if (!references_.empty() || is_verified(verdict_)) return;
+  accept(ClockVerdict::unchecked);
+  accepted_jump_ns_ = 0;
+}
+
+bool ClockCheck::is_overruled(int reference, ClockSource source) const {
+  if (verdict_ == ClockVerdict::checking) {
+    const auto is_broker = [](const auto& one) { return one.second.source == ClockSource::broker; };
+    return source != ClockSource::broker && boot_ns_ - began_ns_ < broker_wait_ns && std::ranges::any_of(references_, is_broker);
+  }
+  if (!references_.contains(decided_by_) || boot_ns_ - decided_ns_ > sample_lifetime_ns) return false;
+  return reference == decided_by_ ? source < source_ : source <= source_;
+}
+
+void ClockCheck::take(int reference, const ClockSample& sample) {
+  const std::int64_t round_trip = boot_ns_ - sample.requested_ns;
+  if (sample.requested_ns < began_ns_ || round_trip > round_trip_ns_max || is_overruled(reference, sample.source)) return;
+  constexpr Time year_2020{1'577'836'800 * ns_per_s}, year_2200{7'258'118'400 * ns_per_s};
+  if (sample.time < year_2020 || sample.time > year_2200) return;
+  const std::int64_t earliest = sample.time.ns - boot_ns_, latest = earliest + round_trip + sample.resolution_ns;
+  const auto fits = [&](std::int64_t offset) { return offset >= earliest - tolerance_ns && offset <= latest + tolerance_ns; };
+  const std::optional<std::int64_t> proposed = std::exchange(references_.at(reference).proposed, std::nullopt);
+  references_.at(reference).sampled_ns = boot_ns_;
+  // A slow response may fit both times, and must not undo a correction.
+  if (fits(system_) && (jumped_ || !fits(used_) || std::abs(system_ - used_) < tolerance_ns)) {
+    used_ = system_;
+  } else if (!fits(used_)) {
+    if (!proposed || !fits(*proposed)) return void(references_.at(reference).proposed = earliest);
+    used_ = std::clamp(*proposed, earliest, latest);
+  }
+  verdict_ = used_ == system_ ? ClockVerdict::confirmed : ClockVerdict::corrected;
+  source_ = sample.source;
+  decided_by_ = reference;
+  decided_ns_ = boot_ns_;
+  jumped_ = false;
+  accepted_jump_ns_ = 0;
+}
+
+std::int64_t ClockCheck::sample_interval_ns(int reference) const {
+  const Reference& asked = references_.at(reference);
+  if (verdict_ == ClockVerdict::checking || (asked.proposed && boot_ns_ - asked.sampled_ns < round_trip_ns_max)) return 0;
+  return (verdict_ == ClockVerdict::confirmed ? 30 : 5) * ns_per_s;
+}
+
+}  // namespace tally

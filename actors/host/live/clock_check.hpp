@@ -1,0 +1,82 @@
+// The check of a machine's clock against a broker or the cluster's other nodes. Pure and internal.
+//
+// - The time in use advances with the boot clock, which nobody can set. It follows a jump of the system clock only once a
+//   reference confirms the jump, nobody has responded in time, or there is nobody to ask.
+// - A sample counts only if it was requested after the check began.
+// - A correction needs two samples that agree, and takes the earliest time that fits, so that it extends no deadline.
+// - While a reference keeps responding, only a more trusted one can overrule it.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "actors/host/live/clock_discipline.hpp"
+#include "messages/supervision.hpp"
+
+namespace tally {
+
+struct ClockStatus {
+  ClockVerdict verdict = ClockVerdict::unchecked;
+  ClockSource source = ClockSource::none;
+  std::int64_t ahead_ms = 0;          // the system clock less the time in use
+  std::int64_t accepted_jump_ms = 0;  // the sum of the jumps that were followed because nobody responded
+};
+
+// Another clock showed `time`, rounded down to `resolution_ns`, at some moment between the request and now.
+struct ClockSample {
+  Time time;
+  std::int64_t requested_ns = 0;  // by the boot clock
+  std::int64_t resolution_ns = 0;
+  ClockSource source = ClockSource::broker;
+};
+
+class ClockCheck {
+ public:
+  static constexpr std::int64_t tolerance_ns = ns_per_s;
+  static constexpr std::int64_t timeout_ns = 30 * ns_per_s;
+  static constexpr std::int64_t broker_wait_ns = 10 * ns_per_s;  // before the peers may decide in place of a broker
+  static constexpr std::int64_t round_trip_ns_max = 5 * ns_per_s;
+  static constexpr std::int64_t sample_lifetime_ns = 180 * ns_per_s;
+
+  explicit ClockCheck(const ClockReadings& first);
+
+  // Returns the time in use. The other methods act as of the last call.
+  Time advance(const ClockReadings& read);
+
+  // Registers somebody to ask, and returns their number.
+  int add_reference(ClockSource source);
+  void remove_reference(int reference);
+  void take(int reference, const ClockSample& sample);
+  // The time since the reference's last request after which it should be asked again.
+  std::int64_t sample_interval_ns(int reference) const;
+
+  ClockStatus status() const { return {verdict_, source_, (system_ - used_) / ns_per_ms, accepted_jump_ns_ / ns_per_ms}; }
+  Time now() const { return {boot_ns_ + used_}; }
+
+ private:
+  struct Reference {
+    ClockSource source = ClockSource::none;
+    std::optional<std::int64_t> proposed{};  // a correction that awaits its second sample
+    std::int64_t sampled_ns = 0;
+  };
+
+  void begin_check();
+  void accept(ClockVerdict verdict);
+  bool is_overruled(int reference, ClockSource source) const;
+
+  std::int64_t boot_ns_;
+  std::int64_t asleep_ns_;
+  std::int64_t system_;  // these two, and `proposed`, are offsets from the boot clock
+  std::int64_t used_;
+  bool jumped_ = false;  // since the last result
+  std::int64_t accepted_jump_ns_ = 0;
+  std::int64_t began_ns_ = 0;
+  ClockVerdict verdict_ = ClockVerdict::unchecked;
+  ClockSource source_ = ClockSource::none;
+  int decided_by_ = 0;
+  std::int64_t decided_ns_ = 0;
+  std::map<int, Reference> references_;
+  int last_reference_ = 0;
+};
+
+}  // namespace tally

@@ -1,0 +1,135 @@
+#include "app/notify/delivery_watch.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/json.hpp>
+#include <set>
+
+#include "actors/subscription/subscription.hpp"
+#include "actors/subscription/wishes.hpp"
+#include "app/notify/settings.hpp"
+#include "node/core/request_fields.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::seconds shutdown_notice_timeout{10};
+
+// Empty if the account has neither a position nor an order.
+std::string shutdown_notice(const Journal& journal, Symbol account, const std::string& node) {
+  constexpr std::size_t listed_bytes_max = 200;
+  std::set<std::string> products;
+  try {
+    ShardReading(journal, account).for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+      if (state.position != Quantity{} || wishes::works(state)) products.emplace(state.product.text());
+    });
+  } catch (const std::exception& error) {
+    return std::string("tallyd is stopping, and cannot read the positions: ") + error.what();
+  }
+  std::string list;
+  for (const std::string& product : products)
+    if (!list.ends_with("...")) list.append(list.empty() ? "" : ", ").append(list.size() < listed_bytes_max ? product : "...");
+  if (list.empty()) return "";
+  return fmt::format("tallyd{} is stopping with open positions or orders in {}. {}", node.empty() ? "" : " on node " + node, list,
+                     node.empty() ? "It sends no exit, not even for a stop-loss, until you start it again."
+                                  : "Exits are sent only while a majority of the nodes is running.");
+}
+
+}  // namespace
+
+void DeliveryWatch::expect(Symbol account, bool is_configured) {
+  const std::lock_guard lock(mutex_);
+  const Key key(account.text(), "");
+  if (is_configured)
+    reports_.try_emplace(key, Report{});
+  else
+    reports_.erase(key);
+}
+
+boost::json::object DeliveryWatch::take_report(const boost::json::object& request) {
+  const Key key(text_at(request, "account"), text_at(request, "cursor"));
+  Report report{Clock::now(), boost::json::value_to<std::map<std::string, std::string>>(request.at("failures")),
+                request.at("tells_operator").as_bool(), request.at("has_announced").as_bool()};
+  const std::lock_guard lock(mutex_);
+  std::erase_if(reports_, [&](const auto& one) { return !one.first.second.empty() && is_silent(one.second); });
+  if (!key.second.empty() || reports_.contains(key)) reports_.insert_or_assign(key, std::move(report));
+  reported_.notify_all();
+  boost::json::object response;
+  if (notices_.contains(key.first)) response["shutdown"] = notices_.at(key.first);
+  return response;
+}
+
+std::vector<DeliveryHealth> DeliveryWatch::deliveries(const std::string& node) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<DeliveryHealth> rows;
+  for (const auto& [key, report] : reports_) {
+    if (!is_silent(report))
+      for (const auto& [destination, failure] : report.failures) rows.push_back({node, key.first, destination, failure});
+    else if (key.second.empty())
+      rows.push_back({node, key.first, "", "the notifier does not respond"});
+  }
+  return rows;
+}
+
+std::vector<HealthProblem> DeliveryWatch::problems(Symbol account) const {
+  std::vector<HealthProblem> problems;
+  for (const DeliveryHealth& row : deliveries("")) {
+    if (row.account != account.text() || row.failure.empty()) continue;
+    const bool is_switch = row.destination == DeadMansSwitch::name;
+    const std::string target = is_switch                 ? "the dead man's switch"
+                               : row.destination.empty() ? "any destination"
+                                                         : "'" + row.destination + "'";
+    problems.push_back({is_switch ? "SWITCH_FAILING" : "ALERTS_UNDELIVERED", "warning",
+                        fmt::format("The notifier of {} cannot reach {}: {}.", row.account, target, row.failure), "", 0,
+                        fmt::format("Check the network and the notifier's log on that machine. `tally notify setup` there tests "
+                                    "{} and asks for a missing secret.",
+                                    target)});
+  }
+  return problems;
+}
+
+void DeliveryWatch::report_to(NodeHealth& health) const {
+  std::ranges::move(deliveries(health.node), std::back_inserter(health.deliveries));
+  const std::lock_guard lock(mutex_);
+  for (AccountHealth& account : health.accounts) {
+    const auto tells = [&](const auto& one) {
+      return one.first.first == account.account && one.second.tells_operator &&
+             (one.first.second.empty() || !is_silent(one.second));
+    };
+    if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, tells))
+      account.hosted.tasks.push_back(
+          {"NO_NOTIFIER", "info",
+           "Nobody is told if trading stops, because the account has neither a notifier nor a dead man's switch.", "", 0,
+           "Run `tally notify setup` in a terminal."});
+  }
+}
+
+void DeliveryWatch::announce_shutdown(const Journal& journal, const std::string& node) {
+  std::map<std::string, std::string> notices;
+  std::unique_lock lock(mutex_);
+  for (const auto& [key, report] : reports_)
+    if (!is_silent(report)) notices.try_emplace(key.first);
+  lock.unlock();
+  for (auto& [account, text] : notices) text = shutdown_notice(journal, Symbol(account), node);
+  std::erase_if(notices, [](const auto& one) { return one.second.empty(); });
+  lock.lock();
+  notices_ = std::move(notices);
+  const auto is_awaited = [&](const auto& one) {
+    return notices_.contains(one.first.first) && !one.second.has_announced && !is_silent(one.second);
+  };
+  if (!reported_.wait_for(lock, shutdown_notice_timeout, [&] { return std::ranges::none_of(reports_, is_awaited); }))
+    spdlog::warn("stopping with open positions, although the notifier has not reported that to every destination");
+}
+
+HealthProblem disk_low_problem(bool leads) {
+  return {"DISK_LOW",
+          leads ? "critical" : "warning",
+          "Its free disk space is below storage.diskReserveMb. As a leader it refuses entries and most commands, and it stops "
+          "when the disk is full.",
+          "",
+          0,
+          "Free some disk space on that machine."};
+}
+
+}  // namespace tally

@@ -1,0 +1,55 @@
+// The node's view of its notifiers, which report to it every second. It is kept in memory, so it works with a full disk.
+// Any thread may call it.
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <map>
+#include <mutex>
+
+#include "messages/symbol.hpp"
+#include "node/core/health.hpp"
+
+namespace tally {
+
+class Journal;
+
+class DeliveryWatch {
+ public:
+  explicit DeliveryWatch(std::chrono::milliseconds silence_limit = std::chrono::seconds(30)) : silence_limit_(silence_limit) {}
+
+  // Whether tallyd runs a notifier for the account, so that its silence is a problem.
+  void expect(Symbol account, bool is_configured);
+  // The control operation notifier_report.
+  boost::json::object take_report(const boost::json::object& request);
+
+  std::vector<HealthProblem> problems(Symbol account) const;
+  // Adds the deliveries, and a task to each real-money account of `health` whose operators would not be told anything.
+  void report_to(NodeHealth& health) const;
+
+  // Has each notifier tell the operators of any open positions, and waits up to 10 s for that. `node` is empty outside a cluster.
+  void announce_shutdown(const Journal& journal, const std::string& node);
+
+ private:
+  using Clock = std::chrono::steady_clock;
+  using Key = std::pair<std::string, std::string>;  // the account, and the cursor's name. That is empty for tallyd's own notifier
+  struct Report {
+    Clock::time_point at = Clock::now();
+    std::map<std::string, std::string> failures{};  // by destination
+    bool tells_operator = true;
+    bool has_announced = false;
+  };
+
+  bool is_silent(const Report& report) const { return Clock::now() - report.at >= silence_limit_; }
+  std::vector<DeliveryHealth> deliveries(const std::string& node) const;
+
+  const std::chrono::milliseconds silence_limit_;
+  mutable std::mutex mutex_;
+  std::condition_variable reported_;
+  std::map<Key, Report> reports_;
+  std::map<std::string, std::string> notices_;  // by account
+};
+
+HealthProblem disk_low_problem(bool leads);
+
+}  // namespace tally

@@ -1,0 +1,44 @@
+#include "app/notify/duties.hpp"
+
+#include <algorithm>
+
+namespace tally {
+namespace {
+
+constexpr std::string_view critical_with_exits[] = {"ALERTS_UNDELIVERED", "DISK_LOW", "MARGIN_LOW", "TRADING_HALTED"};
+constexpr std::string_view warnings_without_exits[] = {"ACCOUNT_CATCHING_UP", "DRY_RUN"};
+
+bool may_prevent_exits(const HealthProblem& problem) {
+  return problem.is_critical() ? std::ranges::count(critical_with_exits, problem.code) == 0
+                               : std::ranges::count(warnings_without_exits, problem.code) > 0;
+}
+
+}  // namespace
+
+std::string exit_obstacle(const NodeHealth& health, const std::string& account) {
+  if (std::string why = why_not_ready(health, account); !why.empty()) return why;
+  const AccountHealth& status = *health.find(account);
+  if (status.leader != health.node) return "NOT_LEADER";
+  if (status.hosted.checked_at == 0) return "STATUS_UNKNOWN";
+  for (const HealthProblem& problem : problems_of(status))
+    if (may_prevent_exits(problem)) return problem.code;
+  for (const HealthProblem& problem : health.problems)
+    if ((health.cluster.empty() || problem.subject == health.node) && may_prevent_exits(problem)) return problem.code;
+  return "";
+}
+
+bool must_stand_in(const NodeHealth& health, const std::string& account, const std::string& destination) {
+  const AccountHealth* status = health.find(account);
+  if (!status || status->leader.empty()) return false;
+  bool leader_fails = false;
+  for (const DeliveryHealth& row : health.deliveries) {
+    if (row.account != account || (row.destination != destination && !row.destination.empty())) continue;
+    if (row.node == status->leader)
+      leader_fails |= !row.failure.empty();
+    else if (row.node < health.node && row.failure.empty())
+      return false;
+  }
+  return leader_fails;
+}
+
+}  // namespace tally

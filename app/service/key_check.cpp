@@ -1,0 +1,72 @@
+#include "app/service/key_check.hpp"
+
+#include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+#include <boost/json.hpp>
+
+#include "actors/key_fingerprints.hpp"
+#include "app/broker/adapters.hpp"
+#include "node/external/external_checks.hpp"
+
+namespace tally {
+namespace {
+
+// Other rows, such as the position mode, are the same on every node and must not prevent a takeover.
+KeyCheck key_check_of(const std::vector<BrokerCheck>& rows) {
+  KeyCheck result;
+  for (const BrokerCheck& row : rows)
+    for (const char* word : {"key", "login", "permission", "rights", "connection"}) {
+      if (!boost::icontains(row.what, word)) continue;
+      if (row.verdict == BrokerCheck::Verdict::missing) return {false, row.what + ": " + row.text};
+      result.reached_broker = true;
+    }
+  return result;
+}
+
+KeyCheck check_adapter_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop) {
+  using Use = adapter_wire::StandbyCheckUse;
+  AdapterLink link(read_external_settings(config));
+  const std::stop_callback interrupt(stop, [&] { link.kill(); });
+  const Use use = link.initialize("check").standby_check;
+  const KeyMarks own = key_marks(config);
+  const bool is_shared = std::ranges::includes(own, leader) || std::ranges::includes(leader, own);
+  if (use == Use::never || (use == Use::own_key && is_shared)) return {};
+  try {
+    if (KeyCheck result = key_check_of(adapter_checks(link)); result.reached_broker || !result.failure.empty()) return result;
+    link.call("connect");
+    link.call("account");
+    return {true};
+  } catch (const AdapterError& error) {
+    if (error.code != AdapterError::Code::rate_limited && error.code != AdapterError::Code::unsupported) throw;
+    return {};
+  }
+}
+
+}  // namespace
+
+KeyMarks key_marks(const BrokerConfig& config) try {
+  KeyMarks marks;
+  if (config.broker != "external") return marks;
+  const ExternalSettings settings = read_external_settings(config);
+  for (const auto& entry : settings.credentials)
+    marks.insert(static_cast<std::uint16_t>(fingerprint_of(entry.value().as_string().c_str())));
+  return marks;
+} catch (const ProfileError&) {
+  return {};
+}
+
+// A FIX broker allows one logon for a session, so it is never contacted. Binance has neither a single session nor ordered nonces.
+KeyCheck check_keys(const BrokerConfig& config, const KeyMarks& leader, const std::stop_token& stop) {
+  try {
+    if (config.broker == "external") return check_adapter_keys(config, leader, stop);
+    if (config.broker != "binance") return {};
+    BrokerConfig brief = config;
+    brief.products.resize(std::min<std::size_t>(brief.products.size(), 1));  // each costs two requests
+    const std::vector<BrokerCheck> rows = make_adapter(brief, brief.data_directory)->check();
+    return rows.at(0).verdict == BrokerCheck::Verdict::missing ? KeyCheck{false, rows[0].text} : key_check_of(rows);
+  } catch (const std::exception& error) {
+    return {false, error.what()};
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,77 @@
+// The worker by which a standby proves that it could trade an account: it starts each strategy program, and tests its keys.
+//
+// A test is repeated when its inputs change, and every ten minutes. A failed one is repeated sooner. A leader proves both by
+// trading, so it only repeats a program's failed test. Any thread may call this class.
+#pragma once
+
+#include <list>
+
+#include "app/service/key_check.hpp"
+#include "node/config/data_directory.hpp"
+#include "node/config/profile.hpp"
+#include "node/control/control_server.hpp"
+#include "node/core/worker.hpp"
+#include "node/strategies/strategy_watch.hpp"
+
+namespace tally {
+
+class StandbyCheck {
+ public:
+  struct Verdict {
+    std::string programs{};  // these two are empty, or the reason for a failure
+    std::string keys{};
+    bool outreaches_leader = false;  // it has reached the broker during the leader's outage
+  };
+
+  StandbyCheck(DataDirectory data, Symbol account) : data_(std::move(data)), account_(account) {}
+
+  // Only the first call counts. Both functions must stay valid until stop().
+  void start(std::function<bool()> leads, ControlServer::Operation broker_status);
+  void stop();
+  // Ends a running test of the keys, because this node's broker process is about to use them.
+  void release_keys();
+  std::shared_ptr<const Verdict> verdict() const { return verdict_.get(); }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  struct Test {
+    std::optional<Clock::time_point> ran_at{};
+    int failures = 0;  // in a row
+    std::string failure{};
+
+    bool is_due(Clock::duration pause_max) const;
+    void record(std::string reason);
+  };
+  struct Program {
+    StrategySetting setting;
+    std::optional<StrategyWatch> watch{};
+    Test test{};
+  };
+  struct Leader {
+    bool connected = false;
+    KeyMarks keys{};
+  };
+
+  bool follow_profile();
+  void test_programs(bool leads);
+  void test_keys(const std::function<bool()>& leads, const ControlServer::Operation& broker_status);
+  std::optional<Leader> query_leader(const ControlServer::Operation& broker_status) const;
+  void publish();
+
+  const DataDirectory data_;
+  const Symbol account_;
+  std::string profile_text_;
+  Profile profile_;
+  std::list<Program> programs_;
+  std::pair<std::string, KeyMarks> key_inputs_;  // this node's, and the leader's
+  Test keys_;
+  bool leader_was_connected_ = false;
+  bool reached_broker_ = false;
+  bool outreaches_leader_ = false;
+  Published<std::stop_source> key_test_;
+  Published<Verdict> verdict_;
+  Worker worker_;
+};
+
+}  // namespace tally

@@ -1,0 +1,38 @@
+// The questions about a phone and the dead man's switch, for `tally init`, `tally cluster join` and `tally notify setup`.
+//
+// A URL is a secret. It is typed unseen or read from a private file, and is stored only in a private file of this node.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/commands/command.hpp"
+
+namespace tally {
+
+inline constexpr const char* default_notifier_file = "notify.yaml";
+
+struct AlertAnswers {
+  std::optional<std::filesystem::path> phone{};
+  std::optional<std::filesystem::path> dead_mans_switch{};
+};
+
+struct AlertSetup {
+  std::string text{};  // of the notifier's file; empty if there is no need for one
+  bool works = true;   // every test succeeded
+};
+
+void add_alert_options(Command& command, AlertAnswers& answers);
+
+// Supplies the secrets that the notifier's file `text` needs in `folder`, offers what it lacks, and tests the switch and each
+// operator's destination. A new secret is kept only if its test succeeds. Throws CommandFailed if that of an option does not.
+AlertSetup set_up_alerts(const std::filesystem::path& folder, const std::string& text, const AlertAnswers& answers, bool may_ask);
+std::string with_notifier(const std::string& profile);
+
+// `notifiers` has the text of each account's notifier file, as far as it is known.
+void offer_alerts_after_join(const std::filesystem::path& folder, std::vector<std::string> notifiers, const AlertAnswers& answers,
+                             bool may_ask);
+
+}  // namespace tally

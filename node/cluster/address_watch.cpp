@@ -1,0 +1,136 @@
+#include "node/cluster/address_watch.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "node/cluster/cluster_address.hpp"
+#include "node/cluster/node_calls.hpp"
+#include "node/cluster/node_defaults.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::seconds address_retry_interval{5};
+constexpr std::string_view debian_own_host = "127.0.1.1";
+
+cluster::Address resolved_address(const cluster::Address& address) {
+  std::string text = cluster::numeric_text(address);
+  std::erase_if(text, [](char c) { return c == '[' || c == ']'; });
+  return address_of(text);
+}
+
+HealthProblem no_network_problem() {
+  return {"NO_NETWORK", "warning", "It has no network, and waits for one.",
+          "",           0,         "Connect that machine. tallyd needs no restart."};
+}
+
+}  // namespace
+
+AddressWatch::AddressWatch(const ClusterSettings& settings, AddressBook& book, cluster::CafTransport& transport,
+                           const NodeCalls& calls)
+    : listen_(address_of(settings.listen)),
+      everywhere_(listens_on_every_interface(settings)),
+      book_(book),
+      transport_(transport),
+      calls_(calls) {}
+
+void AddressWatch::start() {
+  try {
+    const bool on_loopback = !everywhere_ && !cluster::is_name(listen_) && cluster::is_loopback(listen_);
+    if (on_loopback || !book_.certified()) return transport_.listen_on(listen_);
+    hosts_ = network_hosts();
+    listen();
+  } catch (const cluster::SocketError& error) {
+    throw cluster::TransportError(error.what());
+  }
+  worker_.start({.name = "addresses",
+                 .step = [this] { look(); },
+                 .interval = std::chrono::seconds(1),
+                 .restart = [this] { next_look_ = {}; },
+                 .silence_limit = std::chrono::minutes(2),  // name servers can be slow to time out
+                 .consequence = "other nodes may not find this node"});
+}
+
+void AddressWatch::look() {
+  const auto now = std::chrono::steady_clock::now();
+  const auto hosts = std::exchange(hosts_, network_hosts());
+  const auto reachable = std::exchange(reachable_, calls_.reachable());
+  if (hosts == hosts_ && reachable == reachable_ && now < next_look_) return;
+  const std::vector<HealthProblem> found = listen();
+  if (!found.empty() && problems().empty()) spdlog::warn("{} {}", found.front().text, found.front().remedy);
+  problems_.set(found);
+  if (book_.follows_machine())
+    if (const std::string host = host_for_peers(address_of(book_.own().address).host); !host.empty())
+      book_.announce(host + ':' + std::to_string(listen_.port));
+  look_up_lost_members();
+  const bool complete = found.empty() && std::ranges::all_of(book_.members(), [&](const ClusterMember& member) {
+                          return member.gone || member.id == book_.self() || reachable_.contains(member.id);
+                        });
+  next_look_ = complete ? std::chrono::steady_clock::time_point::max() : now + address_retry_interval;
+}
+
+std::vector<HealthProblem> AddressWatch::listen() {
+  std::string cause;
+  try {
+    listen_once(everywhere_ ? cluster::Address{wildcard_host_like(listen_.host), listen_.port} : listen_);
+    // Debian maps a machine's own name to loopback, whereas the other machines resolve it to its address on their network.
+    const bool own_name = !everywhere_ && resolved_address(listen_).host == debian_own_host;
+    if (const std::string host = own_name ? host_for_peers("") : ""; !host.empty()) listen_once({host, listen_.port});
+    if (!(everywhere_ || own_name) || !hosts_.empty() || !reachable_.empty()) return {};
+  } catch (const cluster::UnknownName& error) {
+    cause = error.what();
+  } catch (const cluster::NotLocalAddress&) {
+    cause = "the machine does not have this address";
+  }
+  if (hosts_.empty()) return {no_network_problem()};
+  return {{"ADDRESS_MISSING", "warning", "Other nodes cannot connect to it at " + text_of(listen_) + ": " + cause + '.', "", 0,
+           "Restore that address. Or stop that tallyd, run `tally cluster set-address " + book_.name() +
+               " auto` there to listen on every interface, and start it again."}};
+}
+
+// A listener outlasts its address, and works again if the address returns.
+void AddressWatch::listen_once(const cluster::Address& address) {
+  const std::string host = local_host_of(cluster::listening({address.host, 0}, false));
+  if (listening_.contains(host)) return;
+  transport_.listen_on({host, address.port});
+  listening_.insert(host);
+}
+
+// The route to a connected peer is the best evidence on a machine with several networks. Empty without a network.
+std::string AddressWatch::host_for_peers(const std::string& current) {
+  const bool ipv6 = wildcard_host_like(listen_.host) == "::";
+  for (const bool connected : {true, false}) {
+    if (!connected && hosts_.contains(current)) return current;
+    std::set<std::string> routes;
+    for (const ClusterMember& member : book_.members()) {
+      if (member.gone || member.id == book_.self() || reachable_.contains(member.id) != connected || worker_.stopping()) continue;
+      const std::string host = local_host_towards(address_of(member.address));
+      if (!host.empty() && (ipv6 || wildcard_host_like(host) != "::")) routes.insert(host);
+    }
+    if (!routes.empty()) return routes.contains(current) ? current : *routes.begin();
+  }
+  const std::string host = default_node_host();
+  return hosts_.contains(host) ? host : "";
+}
+
+// The result is only dialed, by turns with the known address, because either may be out of date. The address book changes when
+// the member has proved its identity and announced its address.
+void AddressWatch::look_up_lost_members() {
+  tries_names_ = !tries_names_;
+  for (const ClusterMember& member : book_.members()) {
+    if (member.gone || member.id == book_.self() || member.host_name.empty() || calls_.reaches(member.id)) continue;
+    std::optional<cluster::Address> found;
+    for (const char* domain : {"", ".local"}) {
+      if (found || !tries_names_ || worker_.stopping() || member.host_name == machine_host_name()) break;
+      try {
+        found = resolved_address({member.host_name + domain, address_of(member.address).port});
+      } catch (const cluster::UnknownName& error) {
+        spdlog::debug("cannot look up node {}: {}", member.name, error.what());
+      }
+    }
+    book_.dial(member.id, found);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,92 @@
+#include "node/cluster/failover_watch.hpp"
+
+#include <spdlog/fmt/fmt.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t supported_round_trip_ms = 900;
+constexpr std::int64_t supported_round_trip_ms_without_holds = 250;
+
+void add_link_problems(const NodeAlerts::View& view, const FailoverWatch::Links& links, std::vector<HealthProblem>& problems) {
+  const std::int64_t limit_ms = links.holds_understood ? supported_round_trip_ms : supported_round_trip_ms_without_holds;
+  for (const ClusterMember& member : view.members) {
+    if (member.gone || member.id == view.self) continue;
+    if (!view.reachable.contains(member.id) && links.reached_by_peers.contains(member.id))
+      problems.push_back({"LINK_DOWN", "warning",
+                          fmt::format("It cannot reach node {} at {}, although another node can. A failover may not work.",
+                                      member.name, member.address),
+                          member.name, 0, "Check the address of node " + member.name + ", and the firewalls in between."});
+    if (const auto trip = links.round_trips.find(member.id);
+        trip != links.round_trips.end() && trip->second / ns_per_ms > limit_ms)
+      problems.push_back(
+          {"LINK_SLOW", "warning",
+           fmt::format("The round trip to node {} exceeds {} ms, so orders may not be sent.", member.name, limit_ms), member.name,
+           0, links.holds_understood ? "Use a faster network." : "Upgrade all nodes, or use a faster network."});
+  }
+}
+
+std::optional<HealthProblem> failover_problem(const NodeAlerts::View& view, const replication::ReplicaStatus& replica,
+                                              Offset expected) {
+  std::size_t voters = 0, able = 0;
+  bool has_successor = false;
+  std::string behind;
+  for (const replication::MemberStatus& member : replica.members) {
+    const bool learns = member.duty == consensus::Duty::learner;
+    if (!learns) ++voters;
+    if (member.id == view.self) continue;
+    if (learns || (view.reachable.contains(member.id) && (member.suspect || member.match < expected))) {
+      const auto known = std::ranges::find(view.members, member.id, &ClusterMember::id);
+      behind.append(behind.empty() ? "" : ", ").append(known == view.members.end() ? id_text(member.id) : known->name);
+      continue;
+    }
+    ++able;
+    has_successor = has_successor || member.duty == consensus::Duty::voter;
+  }
+  if (replica.members.size() == 1 || (has_successor && able > voters / 2)) return std::nullopt;
+  if (replica.members.size() == 2)  // the operator's choice, and a lasting warning would hide real problems
+    return HealthProblem{"NO_FAILOVER",
+                         "info",
+                         "The cluster has two nodes, so trading stops if either one is down.",
+                         std::string(replica.shard.text()),
+                         0,
+                         "Add a node with `tally cluster invite`."};
+  HealthProblem problem{"NO_FAILOVER", "warning", fmt::format("If it fails, no node can take over {}. ", replica.shard.text()),
+                        std::string(replica.shard.text())};
+  problem.text += behind.empty() ? "The others are witnesses." : "Not caught up: " + behind + '.';
+  problem.remedy = behind.empty() ? "Add a node with `tally cluster invite`."
+                                  : "Wait. If the lag does not shrink, check that node's log, disk and network.";
+  return problem;
+}
+
+}  // namespace
+
+std::vector<HealthProblem> FailoverWatch::look(Clock::time_point now, const NodeAlerts::View& view, const Links& links) {
+  std::vector<HealthProblem> problems;
+  add_link_problems(view, links, problems);
+  for (const replication::ReplicaStatus& replica : view.accounts) {
+    const std::string account(replica.shard.text());
+    CommitMarks& marks = marks_[replica.shard];
+    if (now >= marks.next_at) marks = {marks.next, replica.committed, now + lag_max};
+    if (replica.role == consensus::Role::stopped)
+      problems.push_back({"NO_FAILOVER", "warning", "It has stopped replicating " + account + ", so it cannot take over.",
+                          account, 0, "Read the cause in that node's log, and replace the node."});
+    if (replica.role != consensus::Role::leader) continue;
+    if (!replica.lease)
+      problems.push_back({"NO_LEASE", "critical",
+                          "It leads " + account + " but sends no order, because the others respond too late.", account, 0,
+                          "Check the network, and the load of the other nodes. Upgrade any older node."});
+    if (auto problem = failover_problem(view, replica, marks.expected)) problems.push_back(*std::move(problem));
+  }
+  auto before = std::exchange(sightings_, {});
+  std::erase_if(problems, [&](const HealthProblem& problem) {
+    const std::string key = problem.code + ' ' + problem.subject;
+    return (sightings_[key] = std::min(before[key] + 1, settling_looks)) < settling_looks;
+  });
+  return problems;
+}
+
+}  // namespace tally

@@ -1,0 +1,46 @@
+// The worker that keeps a journal's caches near its end, on the leader and on standbys alike. A start, a takeover or a booking
+// then reads only the newest entries. No result depends on it.
+#pragma once
+
+#include <map>
+
+#include "node/config/data_directory.hpp"
+#include "node/core/worker.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+// Updates the caches that a start, a takeover or a booking reads.
+void update_caches(const Journal& journal, Symbol shard);
+
+class CacheKeeper {
+ public:
+  using Update = std::function<void(const Journal&, Symbol shard)>;
+
+  // For a node. It calls update_caches() and `also`, and updates the caches of the console's reports.
+  CacheKeeper(std::shared_ptr<const Journal> journal, const DataDirectory& data, Update also = {});
+  // For a broker process. It calls only `update`.
+  CacheKeeper(std::shared_ptr<const Journal> journal, Update update);
+
+ private:
+  struct Progress {
+    Offset checked = 0;
+    Offset folded = 0;
+    Offset reported = 0;  // entries and bars
+  };
+
+  void start(std::chrono::seconds interval);
+  void note_read();
+  void step();
+  void extend_checked_part(const Journal& journal, Symbol shard, Progress& progress) const;
+  void update_reports(const Journal& journal, Symbol account, Progress& progress);
+
+  const std::shared_ptr<const Journal> journal_;
+  const std::optional<DataDirectory> data_;
+  const Update update_;
+  std::map<Symbol, Progress> progress_;
+  std::uint64_t idle_steps_ = 0;
+  Worker worker_;
+};
+
+}  // namespace tally

@@ -1,0 +1,408 @@
+// The step of StrategyWorker, and its way through the tape. The files runner_*.cpp have its other jobs.
+#include "node/strategies/strategy_worker.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "actors/host/live/process_clock.hpp"
+#include "node/core/worker_supervision.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/tape_place.hpp"
+#include "node/strategies/strategy_file_source.hpp"
+#include "node/strategies/strategy_slot.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::milliseconds look_every{1'000};
+constexpr std::chrono::milliseconds offer_again{50};   // an entry that the account has refused
+constexpr std::chrono::seconds late_splits_every{30};  // the account's journal does not wake a strategy
+constexpr std::size_t waiting_advice_max = 10'000;
+
+std::int64_t steady_ms() {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+}  // namespace
+
+StrategyWorker::Slot::Slot(const StrategySetting& setting, StrategyWorker& runner)
+    : member(setting, runner.models_.book(), runner.ports_.live,
+             evaluator_factory(setting, {runner.worker_.stop_token(), [&runner] { runner.worker_.beat(); }})),
+      entry_expiry_bars(setting.entry_expiry_bars),
+      learn([this, &runner](const StrategyVersionAdopted& version) {
+        WarmUpBars bars = runner.warm_up_bars(*this, warm_up_request(version, std::nullopt));
+        needs_full_checkpoint = true;
+        return bars;
+      }),
+      record([this, &runner](const Message& fact) {
+        throw_if_not_recorded(runner.recorded({fact}, strategy_producer(member.name())));
+      }),
+      history(runner.ports_.has_history ? runner.ports_.bars : nullptr, setting.history) {}
+
+StrategyWorker::StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_alone)
+    : ports_(ports), is_alone_(is_alone), polls_(!ports.has_history), models_(ports.models, ports.bundled_models) {
+  for (const StrategySetting& setting : settings) {
+    slots_.push_back(std::make_unique<Slot>(setting, *this));
+    name_.append(name_.empty() ? "strategy/" : "+").append(slots_.back()->member.name().text());
+    polls_ = polls_ || !setting.source;
+  }
+  if (!ports_.live) name_ = "strategies";
+  if (doubts_clock()) unchecked_start_ = Clock::now();
+  started_at_ = ports_.now();
+  open_desk(settings);
+  publish();
+}
+
+StrategyWorker::~StrategyWorker() {
+  worker_.stop();
+  try {
+    keep_place();
+  } catch (const std::exception& error) {
+    spdlog::warn("{}: cannot cache its state: {}", name_, error.what());
+  }
+}
+
+void StrategyWorker::start() {
+  worker_.start({.name = name_,
+                 .account = std::string(ports_.account.text()),
+                 .step = [this] { run(); },
+                 .interval = polls_ ? look_every : late_splits_every,
+                 .restart = [this] { restart(); },
+                 .consequence = "its stop-losses do not fire",
+                 .critical = true});
+}
+
+void StrategyWorker::wake() {
+  Clock::time_point up_to_date{};
+  behind_since_.compare_exchange_strong(up_to_date, Clock::now());
+  worker_.wake();
+}
+
+std::chrono::milliseconds StrategyWorker::wait_left() const {
+  const auto timeout = ports_.settle_timeout / (!is_alone_ && report()->runs_program ? 8 : 1);
+  const Clock::time_point since = behind_since_;
+  return since == Clock::time_point{} ? timeout : std::chrono::ceil<std::chrono::milliseconds>(since + timeout - Clock::now());
+}
+
+bool StrategyWorker::is_silent() const {
+  return std::ranges::any_of(worker_statuses(), [this](const WorkerHealth& worker) {
+    return worker.state == "silent" && worker.name == name_ && worker.account == ports_.account.text();
+  });
+}
+
+StrategyWorker::Slot* StrategyWorker::slot_of(SignalSourceId strategy) {
+  const auto found = std::ranges::find(slots_, strategy, [](const auto& slot) { return slot->member.name(); });
+  return found == slots_.end() ? nullptr : found->get();
+}
+
+void StrategyWorker::start_over(const std::string& why) {
+  begun_ = false;
+  settled_log_.reset();
+  say_trouble(why);
+}
+
+void StrategyWorker::say_trouble(const std::string& why) {
+  if (why == trouble_) return;
+  if (!why.empty())
+    spdlog::warn("{}: bar evaluation is paused: {}", name_, why);
+  else
+    spdlog::info("{}: evaluating bars", name_);
+  trouble_ = why;
+}
+
+void StrategyWorker::run() {
+  do {
+    Clock::time_point up_to_date{};
+    behind_since_.compare_exchange_strong(up_to_date, Clock::now());
+    try {
+      const std::lock_guard lock(mutex_);
+      const bool reloads = begun_ && reload_requested_.exchange(false);
+      if (reloads || (begun_ && Clock::now() - polled_at_ >= look_every / 2)) poll_files(reloads);
+    } catch (const std::exception& error) {  // the strategies keep their versions
+      spdlog::warn("{}: cannot check the strategy files for changes: {}", name_, error.what());
+    }
+  } while (!worker_.stopping() && step());
+  const std::lock_guard lock(mutex_);
+  if (std::exchange(has_failed_, false)) publish();
+  if (is_settled()) behind_since_ = Clock::time_point{};
+  set_timer();
+}
+
+void StrategyWorker::restart() {
+  const std::lock_guard lock(mutex_);
+  has_failed_ = true;
+  start_over(trouble_.empty() ? "its worker has failed, and is restarted" : trouble_);
+  publish();
+}
+
+// Whether the strategy needs another step even if no bar arrives.
+bool StrategyWorker::is_waiting(Slot& slot) const {
+  const strategy::ProgramRun* const program = slot.member.strategy().program_run();
+  return (program && !program->is_running()) || !slot.member.supervisor().alerts().empty() || slot.warm_up_due ||
+         slot.member.period_end().value_or(Time{INT64_MAX}) <= ports_.now();
+}
+
+void StrategyWorker::set_timer() {
+  if (begun_ ? !refusal_.empty() || reload_requested_ : settled_log_.has_value()) return worker_.wake_after(offer_again);
+  if (!is_settled() || !trouble_.empty() || ports_.bars->progress().phase != BarPhase::live || awaits_backlog_ ||
+      doubts_clock() || (desk_ && (desk_->waits() || !desk_trouble_.empty())) ||
+      std::ranges::any_of(slots_, [this](const auto& slot) { return is_waiting(*slot); }))
+    return worker_.wake_after(look_every);
+  const auto wake_at = [this, now = ports_.now()](std::optional<Time> at) {
+    if (ports_.live && at > now) worker_.wake_after(std::chrono::nanoseconds(*at - now));
+  };
+  if (desk_) wake_at(desk_->next_look());
+  for (const auto& slot : slots_) wake_at(slot->member.period_end());
+}
+
+bool StrategyWorker::doubts_clock() const { return ports_.live && clock_status().verdict == ClockVerdict::checking; }
+
+void StrategyWorker::correct_start() {
+  if (!ports_.live || doubts_clock()) return;
+  if (const auto start = std::exchange(unchecked_start_, std::nullopt))
+    started_at_ = ports_.now() + (*start - Clock::now()).count();
+  started_at_ = std::min(started_at_, ports_.now());
+}
+
+bool StrategyWorker::is_settled() const {
+  return begun_ && std::ranges::all_of(slots_, [](const auto& slot) {
+           return slot->stage == Slot::Stage::current && slot->intents.empty() && slot->gap.empty();
+         });
+}
+
+// On a clock of bars the caller evaluates, which saves two thread switches for each bar.
+void StrategyWorker::settle() {
+  if (ports_.live) {
+    worker_.flush(wait_left());
+    return;
+  }
+  try {
+    while (!worker_.stopping() && step()) {
+    }
+  } catch (const std::exception&) {
+    worker_.wake();  // which recovers, or reports the failure
+  }
+}
+
+// Takes the next piece of the tape. Returns false if there is nothing more to do now.
+bool StrategyWorker::step() {
+  std::unique_lock lock(mutex_);
+  worker_.beat();
+  bool has_more = false;
+  try {
+    const bool had_begun = begun_;
+    const std::optional<Offset> from = prepare();
+    if (from && *from <= tape_end_) {
+      const std::uint64_t generation = generation_;
+      lock.unlock();
+      const BarTape::Piece piece = ports_.bars->read(*from);
+      lock.lock();
+      has_more = !begun_ || generation != ports_.bars->generation() || !follow_journal() || take_piece(piece, *from);
+    } else {
+      has_more = from ? finish_backlog() : had_begun && !begun_;
+    }
+    if (begun_) say_trouble(refusal_);
+  } catch (const TapeUnavailable& error) {  // nothing has changed, or take() has requested a recovery
+    if (!lock) lock.lock();
+    say_trouble(error.what());
+  } catch (const std::exception& error) {
+    if (!lock) lock.lock();
+    start_over(worker_.stopping() ? trouble_ : error.what());
+    if (!worker_.stopping() && !dynamic_cast<const Failure*>(&error)) {  // a refusal or a lost leadership is no defect
+      publish();
+      throw;
+    }
+  }
+  publish();
+  return has_more;
+}
+
+// Returns the first offset that a strategy is ready to read, if any is.
+std::optional<Offset> StrategyWorker::prepare() {
+  correct_start();
+  if (switch_in_doubt_.exchange(false)) start_over("a strategy switch may or may not have been recorded");
+  if (begun_ && generation_ != ports_.bars->generation()) {
+    keep_place();
+    start_over("the venue's journal was replaced, so the strategies resume by bar time");
+  }
+  if (!begun_ && !begin()) return std::nullopt;
+  const bool must_record = !ports_.live || models_.told().size() >= waiting_advice_max;
+  if (!ports_.live && !record_intents()) return std::nullopt;
+  if (must_record && !record_advice()) return std::nullopt;
+  const auto end = ports_.bars->end();
+  // Until the phase is live, the splits of an outage may be missing from the account's journal.
+  if (!end || ports_.bars->progress().phase != BarPhase::live || !follow_journal()) return std::nullopt;
+  tape_end_ = *end;
+  std::optional<Offset> from;
+  for (const auto& slot : slots_) {
+    slot->is_reading = false;
+    if (!load_history(*slot) || (slot->intents.size() >= Slot::intents_max && !record_intents(*slot))) continue;
+    slot->is_reading = true;
+    if (slot->stage == Slot::Stage::replaying && slot->next > (ports_.live ? tape_end_ : known_end_) && slot->gap.empty()) {
+      lock_switches(*slot).unlock();
+      slot->member.caught_up(ports_.files_at_start, slot->learn, slot->record);
+      slot->stage = Slot::Stage::current;
+    }
+    from = std::min(from.value_or(slot->next), slot->next);
+  }
+  if (!ports_.live) trade_contracts();
+  return begun_ ? from : std::nullopt;
+}
+
+// Another thread may have taken a part of the piece meanwhile. Returns false if the account refused an intent.
+bool StrategyWorker::take_piece(const BarTape::Piece& piece, Offset from) {
+  if (ports_.bars->progress().phase != BarPhase::live) return false;
+  const auto reads = [&](const Slot& slot, Offset offset) { return slot.is_reading && from <= slot.next && slot.next <= offset; };
+  tape_end_ = std::max(tape_end_, piece.through);
+  for (const EntryPtr& entry : piece.entries) {
+    const std::optional place = place_of(*entry);
+    for (const auto& slot : slots_) {
+      if (!reads(*slot, entry->offset)) continue;
+      for (const Event& event : entry->events)
+        if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
+          take_gap(*slot, bar->closed_at);
+          take(*slot, *bar, place);
+        }
+      slot->last = entry;
+      slot->next = entry->offset + 1;
+    }
+    if (!ports_.live && !record_intents()) return false;
+  }
+  for (const auto& slot : slots_)
+    if (reads(*slot, piece.through)) slot->next = piece.through + 1;
+  if (piece.through >= kept_at_ + StrategyRunner::keep_every) keep_place();
+  return piece.through >= from;
+}
+
+std::optional<BarObserved> StrategyWorker::as_read_by(const Slot& slot, BarObserved bar) const {
+  const auto product = desk_ ? desk_->read_as(slot.member.name(), bar) : bar.product;
+  if (!product) return std::nullopt;
+  bar.product = *product;
+  return bar;
+}
+
+void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place) {
+  models_.see(bar.closed_at);
+  const auto read = slot.member.has_passed(bar) ? std::nullopt : as_read_by(slot, bar);
+  if (!read) return;
+  {
+    const auto lock = lock_switches(slot);
+    slot.switches.after = std::max(slot.switches.after, bar.closed_at);
+  }
+  try {
+    advise(slot, *read);
+    for (StrategyIntent& intent : slot.member.take(*read, slot.learn, slot.record)) {
+      intent.tape = place;
+      slot.intents.push_back({intent, slot.member.completed_at(intent)});
+    }
+  } catch (...) {
+    begun_ = false;  // half taken is of no use
+    throw;
+  }
+}
+
+// Called at the end of the tape. Returns true if there is more to do at once.
+bool StrategyWorker::finish_backlog() {
+  const bool is_complete = !ports_.live || ports_.bars->is_caught_up(tape_end_);
+  if (!is_complete && ports_.bars->end() > tape_end_) return true;
+  awaits_backlog_ = !is_complete;
+  if (awaits_backlog_) return false;
+  bool has_more = false;
+  std::vector<Slot*> current;
+  for (const auto& slot : slots_) {
+    if (!slot->is_reading) continue;
+    has_more = has_more || !slot->gap.empty();
+    take_gap(*slot, Time{INT64_MAX});
+    if (slot->stage == Slot::Stage::current) current.push_back(slot.get());
+  }
+  refusal_.clear();
+  for (Slot* slot : current) {
+    lock_switches(*slot).unlock();
+    close_steps(*slot);
+    for (const StrategyIntent& intent : slot->member.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
+      slot->intents.push_back({intent, intent.anchor_closed_at});
+    record_intents(*slot);
+    if (ports_.live) send_missing_exits(*slot);
+  }
+  const bool has_all_advice = record_advice();
+  for (Slot* slot : current) {  // after the signals of all strategies, which are more urgent
+    if (slot->intents.empty() && has_all_advice) {
+      if (update_version(*slot))
+        has_more = true;
+      else if (ports_.live)
+        record_checkpoint(*slot);
+    }
+    record_alerts(*slot);
+  }
+  trade_contracts();
+  return has_more;
+}
+
+// Evaluates a time step without the bars for which the venue has stopped waiting.
+void StrategyWorker::close_steps(Slot& slot) {
+  Time closed{INT64_MAX};
+  for (const auto& one : slot.member.products())
+    closed = std::min(closed, ports_.bars->closed_through(one.product, slot.next - 1));
+  if (const auto end = slot.member.period_end(); end && closed < *end && has_all_bars(slot, *end)) closed = *end;
+  for (StrategyIntent& intent : slot.member.close_steps(closed)) {
+    if (slot.last) intent.tape = place_of(*slot.last);
+    slot.intents.push_back({intent, intent.anchor_closed_at});
+  }
+}
+
+// A week or month that ends in a closed market does not wait for the next bar, which would delay its orders by a day.
+bool StrategyWorker::has_all_bars(const Slot& slot, Time period_end) const {
+  constexpr std::int64_t quiet_ns = ns_per_day / 24;  // a closed market may still trade after hours
+  if (!ports_.live) return period_end <= periods_closed_;
+  const Time now = ports_.now();
+  if (now < period_end || doubts_clock() || !ports_.closures || !ports_.last_bar) return false;
+  return std::ranges::all_of(slot.member.products(), [&](const StrategyProgress::Product& one) {
+    const LastBar last = ports_.last_bar(one.product);
+    return last.length_ns > 0 && last.closed_at <= slot.member.last_bar() && now - last.closed_at >= quiet_ns &&
+           !is_bar_due(last, period_end + last.length_ns / 2, ports_.closures(one.product));
+  });
+}
+
+std::optional<Time> StrategyWorker::next_period_end() const {
+  std::lock_guard lock(mutex_);
+  std::optional<Time> next;
+  for (const auto& slot : slots_)
+    if (const auto end = slot->member.period_end(); end && *end > periods_closed_) next = std::min(next.value_or(*end), *end);
+  return next;
+}
+
+void StrategyWorker::close_periods(Time end) {
+  const std::lock_guard lock(mutex_);
+  periods_closed_ = end;
+}
+
+TapePlace StrategyWorker::place_of(const Entry& entry) const {
+  return tape_place_of(entry.producer).value_or(TapePlace{std::string(ports_.bars->shard().text()), entry.offset});
+}
+
+// Called after bars were read and before they are taken. False if an action concerns bars that were already taken.
+bool StrategyWorker::follow_journal() {
+  std::vector<ActionLog::Change> changes;
+  if (const Offset end = ports_.journal->committed(ports_.account); end > actions_.read)
+    for_each_entry(*ports_.journal, ports_.account, actions_.read + 1, end, [&](const Entry& entry) {
+      actions_.take(entry, changes);
+      if (is_alone_ || !entry.is_input()) return;
+      for (const Event& event : entry.events) {  // another worker may have changed a model
+        const auto* adopted = std::get_if<ModelAdopted>(&event.body);
+        const auto* switched = std::get_if<ModelSwitched>(&event.body);
+        if ((adopted || switched) && !models_.was_done(adopted ? adopted->key : switched->key)) models_.take_fact(event.body);
+      }
+    });
+  bool in_time = true;
+  for (const auto& [action, withdrawn] : changes)
+    for (const auto& slot : slots_) {
+      if (!slot->member.schedule(action, withdrawn)) in_time = false;
+      if (slot->member.was_adjusted_for(action)) in_time = false;
+    }
+  if (!in_time) start_over("a split or dividend was recorded after its bars, so the bars are evaluated again");
+  return in_time;
+}
+
+}  // namespace tally

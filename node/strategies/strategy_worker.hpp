@@ -1,0 +1,175 @@
+// A supervised worker that evaluates some of an account's strategies, usually one. Only StrategyRunner uses it.
+//
+// It has its own position in the tape and its own view of the models, and recovers from the journal by itself. It holds `mutex_`
+// while a program runs, so the status is published and the kill switch has its own lock. Lock `mutex_` first.
+#pragma once
+
+#include <boost/json/array.hpp>
+
+#include "node/core/worker.hpp"
+#include "node/strategies/strategy_index.hpp"
+#include "node/strategies/strategy_runner.hpp"
+
+namespace tally {
+
+class StrategyWorker {
+ public:
+  using Ports = StrategyRunner::Ports;
+  using ModelChange = StrategyRunner::ModelChange;
+  using Clock = std::chrono::steady_clock;
+
+  struct Report {
+    std::vector<StrategyStatus> strategies{};
+    boost::json::array models{};
+    std::set<std::string> used_models{};
+    std::string trouble{};
+    Offset judged = 0;
+    bool runs_program = false;
+    bool is_updating = false;  // a new version or a warm-up waits for history
+  };
+
+  // `ports` outlives it. `is_alone`: the account has no other worker.
+  StrategyWorker(const std::vector<StrategySetting>& settings, const Ports& ports, bool is_alone);
+  ~StrategyWorker();
+  StrategyWorker(const StrategyWorker&) = delete;
+  StrategyWorker& operator=(const StrategyWorker&) = delete;
+
+  void start();
+  void request_stop() { worker_.request_stop(); }
+  void wake();
+  void request_reload();
+  void await_reload(Clock::time_point deadline);
+
+  std::shared_ptr<const Report> report() const { return report_.get(); }
+  bool is_silent() const;
+  // It has been behind for so long that nobody waits for it any more. That happens only on a live clock.
+  bool is_overdue() const { return ports_.live && wait_left().count() <= 0; }
+
+  // See StrategyRunner.
+  void settle();
+  std::optional<Time> next_period_end() const;
+  void close_periods(Time end);
+  bool switch_strategy(SignalSourceId strategy, bool running, const IdempotencyKey& key, OperatorId by);
+  void change_model(ModelChange change, const ModelRequest& wish);
+
+ private:
+  struct Slot;  // strategy_slot.hpp
+
+  void run();
+  void restart();
+  void set_timer();
+  bool doubts_clock() const;
+  void correct_start();
+  bool is_waiting(Slot& slot) const;
+  std::chrono::milliseconds wait_left() const;
+  bool step();
+  std::optional<Offset> prepare();
+  bool take_piece(const BarTape::Piece& piece, Offset from);
+  void take(Slot& slot, const BarObserved& bar, const std::optional<TapePlace>& place);
+  bool finish_backlog();
+  void close_steps(Slot& slot);
+  bool has_all_bars(const Slot& slot, Time period_end) const;
+  std::optional<BarObserved> as_read_by(const Slot& slot, BarObserved bar) const;
+  TapePlace place_of(const Entry& entry) const;
+  bool follow_journal();
+  bool is_settled() const;
+  void start_over(const std::string& why);
+  void say_trouble(const std::string& why);
+  Slot* slot_of(SignalSourceId strategy);
+
+  // runner_recovery.cpp
+  bool begin();
+  std::optional<StrategyCheckpoint> cached_checkpoint() const;
+  bool recover(const StrategyCheckpoint* cached, FactLookback lookback);
+  bool recover(Slot& slot, const RecoveryFacts& facts, const StrategyCheckpoint* cached);
+  void reset(Slot& slot);
+  bool restore(Slot& slot, const StrategyCheckpoint& checkpoint);
+  void replay_facts(Slot& slot, const StrategyFacts& recorded, std::size_t from, const RecordedCheckpoints::One* positions);
+  void seek(Slot& slot, const StrategyCheckpoint& checkpoint);
+  void adopt_first();
+  void keep_place();
+  std::string packed_state(Slot& slot);
+  void record_checkpoint(Slot& slot);
+
+  // runner_history.cpp
+  bool load_history(Slot& slot);
+  bool fetch_gap(Slot& slot);
+  void request_gap(Slot& slot);
+  bool tape_reaches_back(const Slot& slot);
+  void take_gap(Slot& slot, Time before);
+  bool warm_up_model(Slot& slot);
+  bool update_version(Slot& slot);
+  void retry_warm_up(Slot& slot);
+  WarmUpBars past_bars(Slot& slot, const WarmUpRequest& request);
+  WarmUpBars warm_up_bars(Slot& slot, const WarmUpRequest& request);
+  void advise(const Slot& slot, const BarObserved& bar);
+
+  // runner_recording.cpp
+  bool record_intents();
+  bool record_intents(Slot& slot);
+  bool record_next_intent(Slot& slot, bool is_net);
+  void send_missing_exits(Slot& slot);
+  bool record_advice();
+  void raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text);
+  void record_alerts(Slot& slot);
+  bool try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject);
+  Outcome recorded(std::vector<Message> messages, const std::string& producer);
+  Outcome submit(std::vector<Message> messages, const std::string& producer) const;
+  Time expiry_of(const Slot& slot, ProductId product, Time bar_end) const;
+
+  // runner_contracts.cpp
+  void open_desk(const std::vector<StrategySetting>& settings);
+  void restore_desk();
+  void trade_contracts();
+  std::vector<strategy::Subscriber> subscribers(SignalSourceId strategy);
+
+  // runner_requests.cpp
+  void poll_files(bool as_filed);
+  StrategyProgress progress_of(const Slot& slot) const;
+  StrategyStatus status_of(Slot& slot) const;
+  void publish();
+  void apply_switches(Slot& slot);
+  std::unique_lock<std::mutex> lock_switches(Slot& slot);
+
+  const Ports& ports_;
+  const bool is_alone_;
+  std::string name_;
+  bool polls_;  // nobody announces a change of its files, or the commit of a bar in the node's own venue
+
+  Published<Report> report_;
+  std::atomic<Clock::time_point> behind_since_{};  // zero if it is up to date
+  std::atomic<bool> reload_requested_{false};
+  std::atomic<bool> switch_in_doubt_{false};
+
+  // Guards each slot's `switches`, and changes of the report. It is held while a switch or a checkpoint is recorded,
+  // so that a checkpoint reflects every switch that precedes it in the journal.
+  std::mutex switch_mutex_;
+  std::condition_variable reported_;
+
+  mutable std::timed_mutex mutex_;  // of all that follows
+  ModelRegistry models_;
+  std::vector<std::unique_ptr<Slot>> slots_;
+  bool begun_ = false;                 // it has recovered from the journal
+  std::optional<Offset> settled_log_;  // the recovery waits until the journal is committed up to here
+  Offset facts_ = 0;                   // its state reflects the journal up to here
+  std::uint64_t generation_ = 0;       // of the tape, to which all its offsets here belong
+  Offset known_end_ = 0;               // of the tape, at the start
+  Offset tape_end_ = 0;
+  bool awaits_backlog_ = false;  // the venue has announced bars that are not on the tape yet
+  Offset kept_at_ = 0;
+  Time periods_closed_{INT64_MIN};
+  ActionLog actions_;
+  std::optional<ContractRoller> desk_;     // if a role trades contracts
+  std::unique_ptr<ShardReading> account_;  // for the desk
+  Offset account_read_ = 0;
+  std::string desk_trouble_;
+  std::string refusal_;  // why the account refused the last intent or advice
+  std::string trouble_;
+  std::chrono::steady_clock::time_point polled_at_;
+  Time started_at_{};
+  std::optional<Clock::time_point> unchecked_start_;  // until the node has checked the clock that gave started_at_
+  bool has_failed_ = false;                           // its last step threw
+  Worker worker_;
+};
+
+}  // namespace tally

@@ -1,0 +1,66 @@
+#include "node/views/clock_history.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/host/live/clock_discipline.hpp"
+#include "market/boundary/possible.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::ptrdiff_t newest_jumps_kept = 8;  // and as many of the longest
+constexpr std::int64_t usual_pause_ns_max = 7 * ns_per_day;
+
+void note_clock_jump(ClockHistory& history, Time to) {
+  auto& jumps = history.jumps;
+  jumps.emplace_back(history.latest, to);
+  if (std::ssize(jumps) <= 2 * newest_jumps_kept) return;
+  jumps.erase(std::ranges::min_element(jumps.begin(), jumps.end() - newest_jumps_kept, {},
+                                       [](const auto& jump) { return jump.second - jump.first; }));
+}
+
+// The time returns into a jump, and by no more than it had jumped.
+bool undoes_clock_jump(const ClockHistory& history, Time now) {
+  std::int64_t jumped = 0;
+  for (const auto& [from, to] : history.jumps)
+    if (jumped == 0 ? !boundary::is_future(from, now) && now < to : to - from > usual_pause_ns_max) jumped += to - from;
+  return jumped > 0 && history.latest - now <= jumped + boundary::skew_ns;
+}
+
+}  // namespace
+
+Time corrected_time(const std::vector<ClockCorrection>& corrections, const Entry& entry) {
+  Time at = entry.at;
+  for (const ClockCorrection& one : corrections)
+    if (one.first <= entry.offset && entry.offset <= one.last && at > one.to) at = at + -one.ahead_ns;
+  return at;
+}
+
+bool ClockHistory::fold(const Entry& entry) {
+  bool verified = false;
+  for (const Event& event : entry.events) {
+    if (const auto* started = std::get_if<ShardStarted>(&event.body)) rules = started->rules;
+    if (const auto* checked = std::get_if<ClockChecked>(&event.body)) verified = is_verified(checked->verdict);
+    if (const auto* closed = std::get_if<PeriodClosed>(&event.body)) {
+      sealed = closed->seal.last_entry;
+      if (rules < 8)  // it was sealed without corrections
+        for (ClockCorrection& correction : corrections) correction.first = sealed + 1;
+    }
+  }
+  if (entry.at <= Time{} || boundary::is_future(entry.at, entry.recorded_at)) return false;
+  const bool steps_back = entry.at < std::exchange(previous, entry.at);
+  const bool corrects =
+      latest - entry.at >= ClockDiscipline::correction_ns && (verified || (steps_back && undoes_clock_jump(*this, entry.at)));
+  if (corrects) {
+    corrections.push_back({sealed + 1, entry.offset - 1, entry.at, latest - entry.at});
+    std::erase_if(jumps, [&](const auto& jump) { return jump.second > entry.at; });
+    latest = entry.at;
+  }
+  if (boundary::is_future(entry.at, latest)) note_clock_jump(*this, entry.at);
+  latest = std::max(latest, entry.at);
+  if (verified) jumps.clear();
+  return corrects;
+}
+
+}  // namespace tally

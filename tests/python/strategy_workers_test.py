@@ -1,0 +1,114 @@
+"""The deadline of a strategy program, and the tests by which a standby proves that it could take over."""
+
+import sys
+import time
+
+from external_rig import KEY
+from service_rig import ServiceTest
+from support import ProgramTest, contents, main
+
+HEAD = "strategy: s\nuniverse: [main]\ntimeframes: {anchor: %s}\n"
+
+# It counts its steps. A request that includes the eighth among others never ends, as if each took ten seconds.
+SLOW_PROGRAM = """
+import json, sys, time
+count = int(json.loads(input())["state"] or 0)
+print('{"op": "ready", "runtime": "test"}', flush=True)
+for line in sys.stdin:
+    steps, signals = json.loads(line)["steps"], []
+    for step in steps:
+        count += 1
+        if count == 8 and len(steps) > 1:
+            open("hung", "w").close()
+            time.sleep(50)
+        if count in (2, 9, 25):
+            signals.append({"at": step["at"], "role": "main", "direction": int(count != 9), "stop_loss_ratio": "0.1"})
+    print(json.dumps({"op": "result", "through": steps and steps[-1]["at"], "signals": signals, "state": str(count)}), flush=True)
+"""
+
+FRAGILE_PROGRAM = """
+import os
+from pathlib import Path
+folder = Path({folder!r})
+node = Path(os.getcwd()).relative_to(folder).parts[0]
+if (folder / node / "incomplete").exists():
+    import absent_package
+
+def decide(bars, parameters, state):
+    assert not (folder / "broken").exists()
+"""
+
+
+class Deadline(ProgramTest):
+    def test_a_batch_that_misses_the_deadline_is_evaluated_step_by_step_with_the_same_signals(self):
+        self.write("s.yaml", HEAD % "1d" + f"program: {{run: [{sys.executable}, s.py], files: [s.py], lookback: 1}}\n")
+        self.write("bars.csv", "time,open,high,low,close\n" + "".join(f"2024-01-{day:02},9,9,9,9\n" for day in range(1, 31)))
+        self.write("s.py", SLOW_PROGRAM)
+        printed = self.tally("strategy", "run", "s.yaml", "--bars", "main=bars.csv")
+        self.assertTrue((self.folder / "hung").exists())
+        self.assertRegex(printed, r"(?s)2024-01-03.*2024-01-10.*2024-01-26")
+
+
+class Standby(ServiceTest):
+    def leader(self):
+        time.sleep(0.3)
+        return self.ask("health")["accounts"][0]["leader"]
+
+    def unready(self):
+        time.sleep(0.3)
+        return self.problems("NODE_NOT_READY")
+
+    def test_a_node_without_a_package_is_passed_over_and_a_program_that_fails_everywhere_moves_the_account_once(self):
+        self.write("s.yaml", HEAD % "1s" + "program: {run: [python3, -m, tallystick, s.py], files: [s.py], lookback: 1}\n")
+        self.write("s.py", FRAGILE_PROGRAM.format(folder=str(self.folder.resolve())))
+        self.configure("{broker: simulated, syntheticBars: 1s}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
+        boot = self.boot
+
+        def boot_with_own_files(name):
+            self.install(name, "s.yaml", "s.py")
+            if name == "b":
+                self.write("b/incomplete", "")
+            boot(name)
+        self.boot = boot_with_own_files
+        self.start_cluster()
+        self.assertIn("absent_package", self.eventually(self.unready)["b"])
+        first = self.await_broker()
+        self.assertIn("NODE_NOT_READY", self.attempt("cluster transfer --to b").stderr)
+        self.write("broken", "")
+        second, = set("ac") - {first}
+        self.eventually(lambda: self.leader() == second)
+        (self.folder / "b/incomplete").unlink()
+        self.eventually(lambda: b"has just moved for that cause" in contents(self.folder / "background.log"))
+        self.eventually(lambda: not self.unready())
+        self.assertEqual(self.leader(), second)
+
+    def test_a_leader_without_keys_yields_even_to_a_node_that_cannot_start_a_program(self):
+        self.write("s.yaml", HEAD % "1s" + "program: {run: [sh, s.sh], files: [s.sh], lookback: 1}\n")
+        self.write("s.sh", f'''test -e {self.folder}/broken && exit 1\necho '{{"op": "ready", "runtime": "sh"}}'; cat >&2''')
+        self.configure("{broker: broker.yaml}", "strategies: [{file: s.yaml, bind: {main: SPY}}]")
+        self.start_cluster(ready="a")
+        self.assertEqual(self.await_broker(), "a")
+        self.write("broken", "")
+        self.lose("b")
+        self.boot("b")
+        self.install("b")
+        self.eventually(lambda: "does not start" in self.unready().get("b", ""))
+        (self.folder / "a/keys.yaml").unlink()
+        self.eventually(lambda: self.leader() == "b")
+
+    def test_a_standby_tests_its_own_key_but_not_the_leaders(self):
+        checked = self.folder / "checked"
+        record = f"import os; open({str(checked)!r}, 'a').write(os.path.basename(os.getcwd()))"
+        self.edit("adapter.py", "offset = abs(", record + "; offset = abs(")
+        self.configure("{broker: broker.yaml}")
+        self.start_cluster(ready="ab")
+        self.await_broker()
+        self.write("c/keys.yaml", "key: mistyped\n").chmod(0o600)
+        self.eventually(lambda: "the key *** is invalid" in self.unready().get("c", ""))
+        self.write("c/keys.yaml", f"key: '{KEY}'  # the leader's\n")
+        self.eventually(lambda: not self.unready())
+        self.assertEqual(set(checked.read_text()), {"c"})
+
+
+if __name__ == "__main__":
+    main()
