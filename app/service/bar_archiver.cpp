@@ -86,10 +86,12 @@ bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {
     next_ = piece.through + 1;
   }
   if (!should_renew_record()) return false;
-  const auto is_flat = [](const auto& position) { return position.second == Quantity{}; };
+  AccountBooks books = account_books(journal, account_, {});
+  const auto is_flat = [&](const auto& held) {
+    return held.second == Quantity{} || abs(held.second) < books.products[held.first].lot;
+  };
   // The restart must not delay an exit with real money.
-  return profile_in_force(data_, account_).service.simulated_broker ||
-         std::ranges::all_of(account_books(journal, account_, {}).positions, is_flat);
+  return profile_in_force(data_, account_).service.simulated_broker || std::ranges::all_of(books.positions, is_flat);
 }
 
 void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader, const Journal& journal) {
