@@ -313,6 +313,7 @@ export interface ConfigListing {
   at: Instant;
   profile: string;
   files: BundleFile[];
+  overrides: BundleChange[];
 }
 
 export interface ConfigOffered {
@@ -331,6 +332,7 @@ export interface ConfigResult {
   needs_approval: boolean;
   transfer: Whole;
   notes: string[];
+  effective: BundleChange[];
 }
 
 export interface ConfigVersion {
