@@ -1,5 +1,6 @@
 """The deadline of a strategy program, and the tests by which a standby proves that it could take over."""
 
+import json
 import sys
 import time
 
@@ -42,11 +43,16 @@ def decide(bars, parameters, state):
 class Deadline(ProgramTest):
     def test_a_batch_that_misses_the_deadline_is_evaluated_step_by_step_with_the_same_signals(self):
         self.write("s.yaml", HEAD % "1d" + f"program: {{run: [{sys.executable}, s.py], files: [s.py], lookback: 1}}\n")
-        self.write("bars.csv", "time,open,high,low,close\n" + "".join(f"2024-01-{day:02},9,9,9,9\n" for day in range(1, 31)))
-        self.write("s.py", SLOW_PROGRAM)
-        printed = self.tally("strategy", "run", "s.yaml", "--bars", "main=bars.csv")
+        rows = (f"2024-01-{day:02}" + f",{100 + day}" * 4 + ",1000000\n" for day in range(1, 31))
+        self.write("bars.csv", "time,open,high,low,close,volume\n" + "".join(rows))
+        results = []
+        for program in (SLOW_PROGRAM.replace("count == 8", "False"), SLOW_PROGRAM):
+            self.write("s.py", program)
+            result = json.loads(self.tally("backtest", "--strategy", "s.yaml", "--bars", "SPY=bars.csv", "--json"))
+            results.append((result["happened"]["fills"], result["final_equity"]))
         self.assertTrue((self.folder / "hung").exists())
-        self.assertRegex(printed, r"(?s)2024-01-03.*2024-01-10.*2024-01-26")
+        self.assertEqual(results[0], results[1])
+        self.assertEqual(results[0][0], 3)
 
 
 class Standby(ServiceTest):
