@@ -17,7 +17,7 @@ from tallystick.rehearsal.plan import Plan
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import FAULT_FREE_STEPS, rehearse
 
-FAILURES_MAX = 64
+FAILURES_MAX = 72
 FILES = {
     "rules.yaml": "{strategy: rules, universe: [main], timeframes: {anchor: 1h}, "
                   "rules: {main: {long: close > 100, exit: close < 101, stop_loss_ratio: 0.1}}}",

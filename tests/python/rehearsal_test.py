@@ -23,7 +23,7 @@ from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
 
 TURN = int(os.environ.get("TALLY_TURN", 0))
-SEEDS, SEEDS_PER_TURN, PART_SHARES = 36, 4, 16
+SEEDS, SEEDS_PER_TURN, PART_SHARES = 36, 4, 24
 
 
 class SeedsTest(ProgramTest):

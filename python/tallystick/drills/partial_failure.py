@@ -107,4 +107,6 @@ class PartialFailure:
             self.report(f"  A stop-loss has not fired. The operator is told by {', '.join(self.outcome.told_by) or 'nothing'}.")
 
     def _is_flat(self) -> bool:
-        return all(held <= 0 for held in self.exchange.positions.values())
+        if short := [product for product, held in self.exchange.positions.items() if held < 0]:
+            raise DrillFailure(f"the position in {short[0]} was sold twice")
+        return not any(self.exchange.positions.values())

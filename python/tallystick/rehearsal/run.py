@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import heapq
 import itertools
+import time
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
@@ -209,6 +210,8 @@ class Run:
                 first_seen = {violation: first_seen.get(violation, seen.time)
                               for violation in check_running_account(seen, self.stack, self.backtest, overdue)
                               if violation not in self.report.violations}
+            if first_seen and self.stack.failed_part:
+                time.sleep(0.5)  # the timeouts that protect an exit from a hung worker count real time
             for violation, since in first_seen.items():
                 if seen.time - since >= REACTION_TIME:
                     self.report.add(since, violation)
