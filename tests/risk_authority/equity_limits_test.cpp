@@ -249,6 +249,19 @@ TEST_CASE("An entry after a gap is neither a loss nor a peak at the last close")
   CHECK(account.state().peak == money("100000"));
 }
 
+TEST_CASE("A close that is recorded after a later entry fill is no loss") {
+  GrowingAccount account;
+  account.judge("BTC", {{0, 500, "sub-1", "alpha"}});
+  const BatchId batch = account.last.batch;
+  account.command(batch, Quantity::whole(500));
+  const Time close = account.midnight();
+  account.next_day();
+  account.pass(14 * hour_ms);
+  account.fill(batch, Quantity::whole(500), 130, {}, {}, "alpha");
+  account.price_at(100, close);
+  CHECK(equity(account.state()) == money("100000"));
+}
+
 TEST_CASE("A true jump counts for the peak once a later price agrees and a split is ruled out") {
   GrowingAccount account(1'000);
   const Time before = account.now;
