@@ -59,8 +59,8 @@ class Soak:
         return broker.get("live") and broker.get("connected") and self.status().returncode == 0
 
     def assert_green(self):
-        status = self.status()
-        self.test.assertEqual(status.returncode, 0, status.stdout)
+        """The status is that of the last health check, which may be from before the fill."""
+        self.wait(lambda: self.status().returncode == 0, pause=0.5)
 
     def critical_alerts(self):
         return [alert for alert in json.loads(self.do("alert list --all --json")) if alert["severity"] == "critical"]

@@ -144,9 +144,7 @@ TEST_CASE("Soak: an account from init stays green without an operator at the bui
     REQUIRE(eventually([&] { return binance.venue.asked("order.place") > requests; }));
     binance.venue.set_status("TRADING");
     REQUIRE(binance.prints("subscription mismatches", "Every subscription follows"));
-    const Ended status = binance.run("status");
-    INFO(status.out);
-    REQUIRE(status.code == 0);
+    REQUIRE(binance.prints("status", "No problems"));
     REQUIRE(binance.venue.orders() == static_cast<std::size_t>(order) + 1);
     if (turn == 0) REQUIRE(binance.run("reconcile").code == 0);
   }
