@@ -97,7 +97,8 @@ void mark_at_entry_fill(RiskState& state, const OrderFilled& fill) {
   const ProductRisk& product = state.products[id];
   const bool enters = sign(product.position + fill.change()) == sign(fill.change());
   if (!enters || product.is_pair() || product.mark_at == Time{} || fill.at <= product.mark_at || fill.last_price == Price{}) return;
-  const Time at = product.mark_at + 1;
+  const Time midnight{utc_day_number(std::min(fill.at, state.seen_at)) * ns_per_day};  // the order may have rested over a close
+  const Time at = std::max(product.mark_at, midnight) + 1;
   check_new_mark(state, id, fill.last_price, at);
   change_product(state, id, [&](ProductRisk& entered) { mark(entered, fill.last_price, at, state.rules); });
 }
