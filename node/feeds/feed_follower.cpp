@@ -123,7 +123,7 @@ void FeedFollower::follow() {
     }
     set_state(FeedState::live);
     idle();
-    const bool is_quiet = is_watched_ && !clock_is_shifted() && records == 0 &&
+    const bool is_quiet = is_watched_ && !clock_is_shifted() && !backlog_ && records == 0 &&
                           (setting_.products.size() == 1 || wall_clock() - active_at_ > bars::StepAssembler::grace_ns);
     // A built bar closes on the clock, so one of the waits must end exactly then.
     const std::int64_t phase_ms = (wall_clock().ns / ns_per_ms - setting_.lateness_ms) % quiet_look_ms;
