@@ -1,6 +1,7 @@
 #include "node/operations/journal_operations.hpp"
 
 #include <algorithm>
+#include <map>
 #include <boost/json.hpp>
 
 #include "messages/hex.hpp"
@@ -122,12 +123,22 @@ class KeptHistory {
   Worker keeper_;
 };
 
+// A node and each of its accounts offer the operation, but one worker serves them all.
+std::shared_ptr<KeptHistory> kept_history_of(const Journal& journal) {
+  static std::mutex mutex;
+  static std::map<const Journal*, std::weak_ptr<KeptHistory>> by_journal;
+  const std::lock_guard lock(mutex);
+  std::shared_ptr<KeptHistory> kept = by_journal[&journal].lock();
+  if (!kept) by_journal[&journal] = kept = std::make_shared<KeptHistory>(journal);
+  return kept;
+}
+
 }  // namespace
 
 void add_journal_operations(ControlServer::Operations& operations, const Journal& journal) {
   operations["shards"] = [&journal](const json::object&) { return shards_of(journal); };
   operations["entries"] = [&journal](const json::object& request) { return entries_of(journal, request); };
-  operations["history"] = [kept = std::make_shared<KeptHistory>(journal)](const json::object& request) {
+  operations["history"] = [kept = kept_history_of(journal)](const json::object& request) {
     return kept->newest(request);
   };
   operations["snapshots"] = [&journal](const json::object& request) { return snapshots_of(journal, request); };
