@@ -51,7 +51,7 @@ class Service::Workers {
                       .consequence = "the child processes do not follow changes of the configuration or the leader"});
     alerts_.start({.name = "alerts",
                    .step = [this] { service_.raise_alerts(host_, alerts_); },
-                   .interval = service_configure_every,
+                   .interval = (in_cluster ? 1 : 2) * service_configure_every,
                    .consequence = "the node's alerts may be late"});
     brokers_.start({.name = "broker-watch",
                     .step = [this] { service_.watch_brokers(host_, brokers_); },
@@ -288,6 +288,7 @@ void Service::raise_alerts(const Host& host, Worker& caller) {
         }
         caller.beat();
       }
+  if (!present.empty()) caller.wake_after(service_configure_every);
   std::erase_if(problems_, [&](const auto& known) { return !present.contains(known.first); });
 }
 

@@ -53,7 +53,7 @@ PastMirrors::PastMirrors(const Journal& journal, DataDirectory data) : journal_(
   };
   indexer_.start({.name = "history-index",
                   .step = step,
-                  .interval = indexing_retry_interval,
+                  .interval = 5 * indexing_retry_interval,
                   .silence_limit = std::chrono::minutes(15),
                   .consequence = "the past loads slowly"});
 }

@@ -18,7 +18,7 @@ namespace json = boost::json;
 constexpr std::chrono::milliseconds between_looks{10};
 constexpr std::chrono::milliseconds between_tries{500};  // while no node answers
 constexpr std::chrono::milliseconds between_statuses{100};
-constexpr std::chrono::milliseconds rest_after{1'000}, between_resting_looks{5'000}, waking_timeout{500};
+constexpr std::chrono::milliseconds rest_after{1'000}, between_resting_looks{10'000}, waking_timeout{500};
 constexpr std::chrono::minutes console_read_limit{15};  // a read of the past may rebuild an index
 constexpr std::chrono::seconds between_pings{5};
 constexpr std::chrono::seconds kept{60};  // a read that nobody watches: who was cut off comes back
@@ -282,6 +282,7 @@ std::shared_ptr<Watches::Watch> Watches::watch_of(Target target) {
 }
 
 void Watches::follow() {
+  const auto began = Clock::now();
   std::vector<Symbol> moved;
   try {
     moved = mirrors_.follow();
@@ -293,9 +294,8 @@ void Watches::follow() {
   const bool is_loading =
       !std::ranges::all_of(mirrors_.accounts(), [this](Symbol account) { return mirrors_.caught_up(account); });
   // While the account is busy, no backlog may build up that a webhook would have to wait for.
-  follower_.wake_after(is_in_use() || is_loading ? between_looks
-                       : mirrors_.had_entries()  ? between_tries
-                                                 : between_resting_looks);
+  const bool is_busy = mirrors_.had_entries() && Clock::now() - began > 5 * between_looks;
+  follower_.wake_after(is_in_use() || is_loading ? between_looks : is_busy ? between_tries : between_resting_looks);
   std::lock_guard lock(mutex_);
   moved_.insert(moved.begin(), moved.end());
   if (!moved.empty() && !watches_.empty()) present_reader_.wake();

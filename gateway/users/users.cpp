@@ -13,7 +13,7 @@
 namespace tally {
 namespace {
 
-constexpr auto users_maintenance_interval = std::chrono::seconds(1);
+constexpr auto users_maintenance_interval = std::chrono::seconds(2);
 
 UsersSettings with_clock(UsersSettings settings) {
   if (!settings.now) settings.now = wall_time;

@@ -126,9 +126,9 @@ std::vector<BarObserved> SimulatedBroker::synthetic_step(Time opened_at, std::in
 // Orders are matched every second, however long the account's bars are.
 void SimulatedBroker::generate() {
   const Time second = start_of_period(desk_->now(), ns_per_s);
-  if (std::exchange(matched_, second) != second) {
+  if (const Time previous = std::exchange(matched_, second); previous != second) {
     match(synthetic_step(second + -ns_per_s, ns_per_s));
-    shown_ = show_bars_after(shown_);
+    if (previous == Time{} || second - shown_ >= bars::bar_length_of(interval_)) shown_ = show_bars_after(shown_);
   }
   ticker_.wake_after(std::chrono::nanoseconds(std::clamp(second + ns_per_s - desk_->now(), ns_per_ms, ns_per_s)));
 }

@@ -73,9 +73,13 @@ struct Worker::Body {
   bool step_is_due() const { return woken && !backs_off; }
   std::string title() const { return options.account.empty() ? options.name : options.name + " of " + options.account; }
 
+  // If it returns true, the caller must send the actor a turn.
+  bool claims_turn() {
+    return actor && !stop.stop_requested() && (step_is_due() || !tasks.empty()) && !std::exchange(scheduled, true);
+  }
+
   void schedule() {
-    if (!actor || stop.stop_requested() || (!step_is_due() && tasks.empty()) || std::exchange(scheduled, true)) return;
-    caf::anon_send(actor, worker_runtime::Turn::value);
+    if (claims_turn()) caf::anon_send(actor, worker_runtime::Turn::value);
   }
 
   void wake() {
@@ -86,7 +90,10 @@ struct Worker::Body {
   void set_timer(Clock::time_point steady, Time wall) {
     due = std::min(due, steady);
     wall_due = std::min(wall_due, wall);
-    if (due < worker_runtime::registry().next_round) worker_runtime::registry().timers_changed.notify_all();
+    worker_runtime::Registry& all = worker_runtime::registry();
+    if (due >= all.next_round) return;
+    all.next_round = due;
+    all.timers_changed.notify_all();
   }
 
   void clear_timer() {
@@ -192,7 +199,7 @@ struct Worker::Body {
     if (now < due && wall < wall_due) return;
     clear_timer();
     backs_off = false;
-    wake();
+    woken = true;
   }
 
   void take_faults(const std::string& faults) {
@@ -294,13 +301,17 @@ class Supervisor {
       // A longer gap means that the process was suspended, and its workers with it.
       const Clock::duration elapsed = std::min<Clock::duration>(now - std::exchange(previous, now), 2 * round_interval_);
       const Time wall = wall_clock();
-      Clock::time_point next = next_multiple(now, round_interval_);
+      all.next_round = next_multiple(now, round_interval_);
+      std::vector<caf::actor> ready;
       for (Worker::Body* body : all.started) {
         body->supervise(now, wall, elapsed);
-        next = std::min(next, body->due);
+        if (body->claims_turn()) ready.push_back(body->actor);
+        all.next_round = std::min(all.next_round, body->due);
       }
-      all.next_round = next;
-      all.timers_changed.wait_until(lock, next);
+      lock.unlock();  // or else each of them would wake twice
+      for (const caf::actor& actor : std::exchange(ready, {})) caf::anon_send(actor, Turn::value);
+      lock.lock();
+      if (const Clock::time_point next = all.next_round; !ending_) all.timers_changed.wait_until(lock, next);
     }
   }
 
