@@ -76,7 +76,7 @@ class Workers(ProgramTest):
             with self.assertRaises(TimeoutError):
                 for _ in range(60):
                     systemd.recv(64)
-        self.write("next.yaml", (self.folder / "profile.yaml").read_text().replace("maxOpenPositions: 3", "maxOpenPositions: 4"))
+        self.write("next.yaml", (self.folder / "profile.yaml").read_text().replace("tick: 0.01", "tick: 0.05"))
         with mock.patch.dict(os.environ, TALLY_CLOCK_FILE=str(self.folder / "clock")):
             self.run_tally("config", "apply", "next.yaml", "--yes", "--data", "data")
         self.eventually(lambda: contents(self.folder / "background.log").count(b"account demo runs in") == 2)
