@@ -253,7 +253,7 @@ class Cluster(ServiceTest):
     def test_a_new_leader_finds_a_missed_stop_on_its_tape(self):
         self.write("s.yaml", STRATEGY.replace("sma(close, 300) / 2", "100").replace("0.1}", "0.1, exits: {stop: 0.05}}"))
         self.configure("{broker: simulated}", """
-strategies: [{file: s.yaml, bind: {main: SPY}}]
+strategies: [{file: s.yaml, bind: {main: SPY}, entryExpiryBars: 30}]
 feeds: [{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{product: SPY, seenAs: SPY, bars: 1s, from: venue}]}]
 """)
 
