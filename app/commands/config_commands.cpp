@@ -202,6 +202,8 @@ void apply_config_files(const CommandLine& line, const std::map<std::string, std
   change_config(line, {.reason = reason, .yes = true}, {{"files", json::value_from(files)}, {"base", version}});
 }
 
+void record_first_version(const Where& where) { request_config_change(where, {{"op", "config_apply"}, {"by", "init"}}); }
+
 void add_config_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "config", "Show and change the account's profile and strategy files, without a restart");
   group.example("tally config apply").example("tally config history");

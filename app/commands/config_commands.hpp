@@ -15,4 +15,7 @@ std::string config_file_text(const Where& where, const std::string& name, std::u
 void apply_config_files(const CommandLine& line, const std::map<std::string, std::string>& files, std::uint64_t version,
                         const std::string& reason);
 
+// Checks and records the files of a new account.
+void record_first_version(const Where& where);
+
 }  // namespace tally

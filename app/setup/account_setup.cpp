@@ -9,6 +9,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
+#include "app/commands/config_commands.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/setup/account_draft.hpp"
@@ -91,6 +92,7 @@ class AccountSetup {
     ask_for_alerts();
     ask_for_investor();
     spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
+    record_with_notifier();
     if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
       deposit();
     else
@@ -273,6 +275,11 @@ class AccountSetup {
     draft_.write(default_notifier_file, notifier);
     const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
     write_file_atomically(profile, with_notifier(read_file(profile)));
+  }
+
+  // Other commands leave a configuration with a notifier for tallyd to record, because they cannot check that file for secrets.
+  void record_with_notifier() const {
+    if (std::filesystem::exists(draft_.path() / default_notifier_file)) record_first_version(line_.where);
   }
 
   void ask_for_investor() {

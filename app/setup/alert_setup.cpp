@@ -32,7 +32,8 @@ std::string with_phone(const std::string& text, const NotifyDestination& phone) 
                            '}';
   if (text.empty()) return "destinations:\n  - " + item + '\n';
   const std::string others = yaml_values(text)[{"destinations"}];  // in flow style
-  return with_yaml_value(text, {"destinations"}, '[' + item + (others.size() > 2 ? ", " + others.substr(1) : "]"));
+  const std::string list = '[' + item + (others.size() > 2 ? ", " + others.substr(1) : "]");
+  return with_yaml_changes(text, {YamlChange{{"destinations"}, std::nullopt, list}});
 }
 
 struct SecretQuestion {
