@@ -13,9 +13,9 @@ STRATEGY = """
 strategy: s
 universe: [main]
 timeframes: {anchor: 1s}
-rules: {main: {long: close > 99, stop_loss_ratio: 0.1, exits: {stop: 0.05}}}
+rules: {main: {long: "close > 99", stop_loss_ratio: 0.1, exits: {stop: 0.05}}}
 """
-STRATEGIES = "strategies: [{file: s.yaml, bind: {main: SPY}}]"
+STRATEGIES = "strategies: [{file: s.yaml, bind: {main: SPY}, entryExpiryBars: 100}]"
 
 
 class AccountAge(ServiceTest):
@@ -23,6 +23,10 @@ class AccountAge(ServiceTest):
         super().setUp()
         self.clock = ShiftedClock(self.folder / "clock", time.time_ns(), slowdown=1)
         self.enterContext(mock.patch.dict(os.environ, TALLY_CLOCK_FILE=str(self.clock.file)))
+
+    def start_single(self):
+        self.nodes["a"] = self.start_node("a", "--profile", "profile.yaml")  # a shifted clock needs a new directory
+        self.install("a")
 
     def publish(self, price):
         """Adds the bars up to now."""
