@@ -1,8 +1,11 @@
 #include "node/cluster/address_watch.hpp"
 
+#include <netdb.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <array>
+#include <thread>
 
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_calls.hpp"
@@ -14,10 +17,28 @@ namespace {
 constexpr std::chrono::seconds address_retry_interval{5};
 constexpr std::string_view debian_own_host = "127.0.1.1";
 
-cluster::Address resolved_address(const cluster::Address& address) {
-  std::string text = cluster::numeric_text(address);
-  std::erase_if(text, [](char c) { return c == '[' || c == ']'; });
-  return address_of(text);
+// A name server that does not respond blocks a lookup for half a minute. The lookup therefore continues in the background, and
+// a later call collects its result.
+std::optional<std::string> looked_up_host(const std::string& name) {
+  static std::mutex mutex;
+  static auto* const lookups = new std::map<std::string, gaicb>;  // never destroyed, because a running lookup cannot be cancelled
+  const std::lock_guard lock(mutex);
+  const auto [entry, is_new] = lookups->try_emplace(name);
+  gaicb* lookup = &entry->second;
+  if (is_new) {
+    lookup->ar_name = entry->first.c_str();
+    if (getaddrinfo_a(GAI_NOWAIT, &lookup, 1, nullptr) == 0) std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  if (gai_error(lookup) == EAI_INPROGRESS) return std::nullopt;
+  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> results(lookup->ar_result, freeaddrinfo);
+  lookups->erase(entry);
+  std::array<char, NI_MAXHOST> host{};
+  for (const int family : {AF_INET, AF_INET6})
+    for (const addrinfo* at = results.get(); at; at = at->ai_next)
+      if (at->ai_family == family &&
+          getnameinfo(at->ai_addr, at->ai_addrlen, host.data(), host.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+        return host.data();
+  return std::nullopt;
 }
 
 HealthProblem no_network_problem() {
@@ -75,7 +96,7 @@ std::vector<HealthProblem> AddressWatch::listen() {
   try {
     listen_once(everywhere_ ? cluster::Address{wildcard_host_like(listen_.host), listen_.port} : listen_);
     // Debian maps a machine's own name to loopback, whereas the other machines resolve it to its address on their network.
-    const bool own_name = !everywhere_ && resolved_address(listen_).host == debian_own_host;
+    const bool own_name = !everywhere_ && address_of(cluster::numeric_text(listen_)).host == debian_own_host;
     if (const std::string host = own_name ? host_for_peers("") : ""; !host.empty()) listen_once({host, listen_.port});
     if (!(everywhere_ || own_name) || !hosts_.empty() || !reachable_.empty()) return {};
   } catch (const cluster::UnknownName& error) {
@@ -123,11 +144,7 @@ void AddressWatch::look_up_lost_members() {
     std::optional<cluster::Address> found;
     for (const char* domain : {"", ".local"}) {
       if (found || !tries_names_ || worker_.stopping() || member.host_name == machine_host_name()) break;
-      try {
-        found = resolved_address({member.host_name + domain, address_of(member.address).port});
-      } catch (const cluster::UnknownName& error) {
-        spdlog::debug("cannot look up node {}: {}", member.name, error.what());
-      }
+      if (const auto host = looked_up_host(member.host_name + domain)) found = {*host, address_of(member.address).port};
     }
     book_.dial(member.id, found);
   }

@@ -4,14 +4,18 @@ import json
 import os
 import subprocess
 import sys
+import time
 from contextlib import ExitStack
 
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.drills.network import Link, Network, isolated
 
+NAMES = ("ash", "elm", "oak")
+
 
 class Addresses(ProgramTest):
     def at(self, link, *arguments):
+        time.sleep(0.3)  # most calls poll
         ended = subprocess.run([*link.enter, TALLY, *arguments, "--json", "--data", self.folder / link.name / "data"],
                                capture_output=True, text=True)
         return json.loads(ended.stdout) if ended.returncode == 0 else {}
@@ -37,11 +41,11 @@ class Addresses(ProgramTest):
 
     def test_one_resolvable_name_reunites_nodes_that_boot_without_a_network_and_then_get_new_addresses(self):
         network, cleanup = Network(), self.enterContext(ExitStack())
-        for name in "abc":
+        for name in NAMES:
             (self.folder / name).mkdir()
-        links = named, default, fixed = [Link(network, self.folder / name, cleanup) for name in "abc"]
+        links = named, default, fixed = [Link(network, self.folder / name, cleanup) for name in NAMES]
         profile = (ROOT / "cfg/default.yaml").read_text().replace("  venue: paper", "  address: 127.0.0.1:7470\n  venue: paper")
-        self.at(named, "cluster", "init", "--name", "a", "--listen", "a:7471", "--profile", self.write("profile.yaml", profile))
+        self.at(named, "cluster", "init", "--name", "ash", "--listen", "ash:7471", "--profile", self.write("p.yaml", profile))
         nodes, old = [self.boot(named)], f"{fixed.address}:7471"
         for link, options in ((default, []), (fixed, ["--listen", old])):
             self.resolve(link, named)
@@ -64,12 +68,12 @@ class Addresses(ProgramTest):
         for link in (named, fixed):
             self.resolve(link, default)
         self.resolve(default, named)
-        self.eventually(lambda: self.reached(default) == {"a:7471", f"{default.address}:7471", old})
-        self.eventually(lambda: {("ADDRESS_MISSING", "c"), ("LINK_DOWN", "c")} <= self.problems(default))
+        self.eventually(lambda: self.reached(default) == {"ash:7471", f"{default.address}:7471", old})
+        self.eventually(lambda: {("ADDRESS_MISSING", "oak"), ("LINK_DOWN", "oak")} <= self.problems(default))
         self.assertEqual(self.listeners(fixed), set())
         self.resolve(fixed, named)
-        self.eventually(lambda: self.problems(named) == {("ADDRESS_MISSING", "c")})
-        self.eventually(lambda: "ADDRESS_MISSING" in json.dumps(self.at(named, "alert", "list")))
+        self.eventually(lambda: self.problems(named) == {("ADDRESS_MISSING", "oak")})
+        self.eventually(lambda: "ADDRESS_MISSING" in json.dumps(self.at(named, "alert", "list", "--all")))
 
 
 if __name__ == "__main__":

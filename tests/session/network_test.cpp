@@ -287,3 +287,14 @@ TEST_CASE("Latency alone neither shrinks the window nor ends a session that wait
   world.run_for(1'000 * ms);
   CHECK(world.status(1, 2).changes == 1);
 }
+
+TEST_CASE("After two dials have crossed, the node with the lower id tries again alone") {
+  World world(1, {1, 2}, {}, {0, 0, 900 * ms, 900 * ms});
+  world.know_each_other();
+  world.run_for(600 * ms);
+  world.cut(1, 2);
+  const std::size_t lower = world.node(1).bytes_out, higher = world.node(2).bytes_out;
+  world.run_for(800 * ms);
+  CHECK(world.node(1).bytes_out > lower);
+  CHECK(world.node(2).bytes_out == higher);
+}

@@ -29,12 +29,14 @@ void World::draw_latency(std::size_t a, std::size_t b) {
   latency_[a][b] = latency_[b][a] = dice_.chance(400) ? 0 : dice_.between(plan_.latency_max / 2, plan_.latency_max);
 }
 
-// Until the faults end, a measurement may be arbitrarily wrong.
+// Until the faults end, a measurement may be arbitrarily wrong. In half of the worlds only a leader has any, so that
+// nothing but their holds keeps the followers from electing another.
 void World::measure_links(Machine& machine) {
   if (plan_.latency_max == 0 || machine.old_release) return;
   consensus::Links links{{}, true};
+  const bool measures = healed_ || seed_ % 2 == 0 || machine.core->role() == consensus::Role::leader;
   for (const Machine& other : machines_)
-    if (&other != &machine)
+    if (measures && &other != &machine)
       links.round_trips[other.id] =
           !healed_ && dice_.chance(50) ? dice_.between(0, 1'000) * ms : 2 * latency_[index_of(machine)][index_of(other)];
   machine.core->set_links(links);

@@ -109,7 +109,7 @@ inline Plan plan_of(std::uint64_t seed) {
     plan.latency_max = dice.between(60, 200) * ms;   // 120 corresponds to a real round trip of 600 ms
     plan.mixed_releases = dice.chance(300);
     plan.stays_slow = !plan.mixed_releases && !tiny && plan.payload_max == 60;
-    plan.jumps = plan.partitions = true;
+    plan.jumps = plan.crashes = plan.partitions = true;
     plan.fault_every = dice.between(100, 600) * ms;
   }
   return plan;

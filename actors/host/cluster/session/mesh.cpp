@@ -178,7 +178,10 @@ void Mesh::closed(Nanoseconds now, ChannelId id) {
   for (auto& [number, target] : targets_) {
     if (target.channel != id) continue;
     target.channel = 0;
-    if (called) failed(now, target, "its connection was closed");
+    if (!called) continue;
+    failed(now, target, "its connection was closed");
+    // If two dials cross, each node closes the other's connection. On a slow link, equal pauses would make them cross again.
+    if (target.id != 0 && settings_.self.id > target.id) target.due += settings_.hello_patience;
   }
   channels_.erase(id);
   touched_.erase(id);
