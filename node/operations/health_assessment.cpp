@@ -161,7 +161,9 @@ void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
     if (stale) health.stale_products.emplace_back(product.text());
   }
   std::ranges::sort(health.stale_products);
-  std::ranges::sort(health.prices, {}, [](const PriceHealth& row) { return std::pair(row.state != "stale", row.product); });
+  // Closed markets come last, so that the shortened list still shows whether any is open.
+  std::ranges::sort(health.prices, {},
+                    [](const PriceHealth& row) { return std::tuple(row.state != "stale", row.state == "closed", row.product); });
   health.prices.resize(std::min(health.prices.size(), prices_listed_max));
 }
 

@@ -50,6 +50,17 @@ TEST_CASE("The dead man's switch is requested only by a leader whose exits would
   CHECK(exit_obstacle({}, "demo") == "NO_ACCOUNT");
 }
 
+TEST_CASE("A disconnected broker stops the switch unless every market is closed") {
+  NodeHealth health = status_at("b");
+  HostedHealth& hosted = health.accounts[0].hosted;
+  hosted.broker = "disconnected";
+  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+  hosted.prices = {{"SPY", "100", 0, "closed"}};
+  CHECK(exit_obstacle(health, "demo").empty());
+  hosted.prices.push_back({"BTC", "100", 0, "current"});
+  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+}
+
 TEST_CASE("The first standby that can deliver stands in for a leader that cannot") {
   const auto standing_in = [](const std::vector<DeliveryHealth>& rows) {
     std::string names;
