@@ -16,7 +16,7 @@ from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import MockAdapter
 from tallystick.rehearsal.broker import BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import DAY, SECOND, ShiftedClock
-from tallystick.rehearsal.faults import Fault, exit_by_hand, halt_the_market, kill_node, stay_off
+from tallystick.rehearsal.faults import Fault, exit_by_hand, halt_the_market, kill_node, process_order_late, stay_off
 from tallystick.rehearsal.plan import Plan, SizeLimits
 from tallystick.rehearsal.record import BacktestRecord
 from tallystick.rehearsal.run import rehearse
@@ -114,6 +114,23 @@ class DrillTest(ProgramTest):
         report = self.run_with_fault_at_the_exit(exit_by_hand, "")
         self.assertEqual((report.passed, report.fills, [call.cause for call in report.calls]),
                          (True, 1, ["fault: exit by hand"]), report.text(""))
+
+    def test_an_exit_is_not_repeated_out_of_the_shares_of_another_strategy(self):
+        self.write("s.yaml", "{strategy: stays, universe: [a], timeframes: {anchor: 1d}, "
+                             "rules: {a: {long: close > 104, exit: close < 1, stop_loss_ratio: 0.02}}}")
+        self.write("e.yaml", "{strategy: exits, universe: [a], timeframes: {anchor: 1d}, "
+                             "rules: {a: {long: close > 103, exit: close < 99, stop_loss_ratio: 0.1}}}")
+        adapter, programs = MockAdapter(BrokerRules(has_grace_time=True)), TALLY.resolve().parent
+        init_account(self.folder, self.prepare(), adapter, "--strategy=e.yaml=ABC", "--strategy=s.yaml=ABC")
+        self.tally(*"drill rehearse --data data --bars ABC=prices.csv --from 2024-01-09 --prepare-only --out both".split())
+        backtest = BacktestRecord(programs, Plan(self.folder / "both"))
+        for seed, (inject, trigger) in enumerate([(exit_by_hand, ""), (process_order_late, "request")]):
+            fault = Fault(inject, backtest.plan.steps[3] - SECOND, trigger)
+            with self.subTest(str(fault)), mock.patch("random.Random.choice", lambda _, choices: choices[0]), \
+                    mock.patch.multiple("tallystick.rehearsal.run", FAULT_FREE_STEPS=1, draw_faults=lambda *_: [fault]):
+                report = rehearse(programs, backtest, adapter, seed, 1)
+                self.assertTrue(report.passed, report.text(""))
+                self.assertEqual(report.fills, 2 if inject is exit_by_hand else 3)
 
     def test_a_call_for_the_operator_without_a_cause_fails_an_accounts_run(self):
         plan, place, refused = self.prepare(), MockBroker.place, []

@@ -8,6 +8,7 @@ from decimal import Decimal
 from typing import Iterator
 
 from .broker import ODD_BALANCE, MockBroker
+from .clock import SECOND
 from .plan import Json, Plan, plain, subscriptions_of
 from .record import AccountRecord
 from .stack import PartFailure, Stack
@@ -167,10 +168,15 @@ def check_halts(live: AccountRecord) -> Iterator[Violation]:
 def check_assignments(live: AccountRecord, stack: Stack) -> Iterator[Violation]:
     """Followers of one source exit together, so any of them may get a trade that was made by hand for one."""
     traded = {stack.subscriptions[name][1:] for name in stack.hand_trades}
-    for _, drift in live.events("DriftResolved"):
+    for at, drift in live.events("DriftResolved"):
         name = drift.get("subscription", "")
         if drift["kind"] == "position" and name in stack.subscriptions and stack.subscriptions[name][1:] not in traded:
             yield Violation("remedy", f"{name} was assigned {drift['quantity']} {drift['product']}, which nobody traded for it")
+        if drift["kind"] == "position" and any(
+                0 <= created - at < 10 * SECOND and intent["intent"].rpartition("#")[0] == name
+                and Decimal(intent["close"]) * Decimal(drift["quantity"]) < 0
+                for created, intent in live.events("IntentCreated")):
+            yield Violation("doubled order", f"{name} had to trade back an exit that was made twice")
 
 
 def check_entry_costs(live: AccountRecord, plan: Plan, outages: list[tuple[int, int]]) -> Iterator[Violation]:

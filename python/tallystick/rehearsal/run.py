@@ -150,6 +150,7 @@ class Run:
         self.broker.hold_next_order = ""
 
     def _inject(self, fault: Fault) -> None:
+        self.stack.was_recovering = self.now() < (self._recovered_by or 0)
         self._armed = self._recovered_by = None
         self._operator.forget()
         self.report.outages.append(Outage(str(fault), self.now(), self.now()))

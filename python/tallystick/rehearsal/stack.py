@@ -82,6 +82,7 @@ class Stack:
         self.hand_trades: list[str] = []  # the subscriptions for which somebody traded by hand
         self.resumed_at = 0  # after the last halt that was injected
         self.failed_part: PartFailure | None = None
+        self.was_recovering = False  # from the previous fault, when the current one struck
         self.last_alarm_at = 0  # when the status was last seen not to be green
         self.part_failures: list[str] = []  # the names of all so far
         self._broker_restarts = 0

@@ -72,7 +72,7 @@ def switch_freeze(pid: int, on: bool) -> None:
 def stopped_strategies(stack: Stack, part: str) -> set[str]:
     """Those whose exits may wait. That is all of them if the account is still recovering from another fault."""
     documents = {row["definition"]["strategy"]: row["document"] for row in stack.broker.plan.strategies}
-    if part in NEEDED_BY_EVERY_EXIT or problem_codes(stack) - {"ENTRY_MISSED", "TRADING_HALTED"}:
+    if part in NEEDED_BY_EVERY_EXIT or stack.was_recovering or problem_codes(stack) - {"ENTRY_MISSED", "TRADING_HALTED"}:
         return set(documents)
     if part == "program":
         return {name for name, document in documents.items() if "program" in document}
