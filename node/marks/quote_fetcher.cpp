@@ -294,7 +294,10 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     const Time at = quote_time(quote.at, now, closure, ports_.market.last_bar(product), mark_age_ns_max_);
     const MarkCaptured mark{product, quote.price, "venue:quote", at, {}};
     const Price half_spread = Price::from_units(products_.at(product)->tick.units() * ports_.profile.venue.half_spread_ticks);
-    if (at > known_at) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
+    // A bar that arrived during the request must size its own signals.
+    const bool is_superseded =
+        (request.need == PriceNeed::watch || request.need == PriceNeed::entry) && !is_stale(product, request.need);
+    if (at > known_at && !is_superseded) ports_.see(mark, top_of_quote(mark, quote, half_spread), !is_read_only(request.need));
   } else if (quote.status != QueryStatus::ok && std::exchange(logged_, quote.error) != quote.error) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
