@@ -19,7 +19,7 @@ class WrongClockTest(ServiceTest):
         library = self.folder / "clock.so"
         subprocess.run(["cc", "-shared", "-fPIC", ROOT / "python/tallystick/drills/clock_error.c", "-o", library], check=True)
         self.variables = {"LD_PRELOAD": str(library), "DRILL_CLOCK_ERROR": str(self.write("error", "\0" * 8))}
-        self.configure("{broker: broker.yaml}")
+        self.configure("{broker: broker.yaml}", "signals: {entryExpiryMs: 120000}")
 
     def boot(self, name):
         with mock.patch.dict(os.environ, self.variables if name == "a" else {}):
@@ -71,7 +71,7 @@ class WrongClockTest(ServiceTest):
         self.await_fills()
         self.signal("long")
         self.eventually(lambda: "CLOCK_UNCHECKED" in self.do("subscription mismatches --json"))
-        self.assertIn("checking its clock", self.attempt(f"period close {time.strftime('%Y-%m', time.gmtime())} --yes").stderr)
+        self.assertIn("checking its clock", self.attempt(f"period close {time.strftime('%Y-%m', time.gmtime())} --allow-stale").stderr)
         self.assertEqual(self.working(), [])
         mute.unlink()
         self.assertEqual(self.fill()["side"], "buy")
