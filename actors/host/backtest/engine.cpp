@@ -4,6 +4,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/host/backtest/time_step.hpp"
+#include "actors/netting_book/netting_book.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
 
@@ -14,6 +15,14 @@ namespace {
 Time boundary_from(Time at, std::int64_t every) {
   const std::int64_t rest = ((at.ns % every) + every) % every;
   return rest == 0 ? at : at + (every - rest);
+}
+
+// At a broker, such intents follow within seconds of the open, and not a bar later.
+bool has_intents_behind_order(AccountPair& pair, std::span<const ProductId> products) {
+  return std::ranges::any_of(products, [&](ProductId product) {
+    return pair.needs_bars(product) && pair.fills_at_open(product) &&
+           !pair.account().state<NettingBook>(product.text()).shared.waiting.empty();
+  });
 }
 
 constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none beyond the page that it reads
@@ -106,7 +115,9 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
     if (reached) stop = *reached;
     if (stop < timed.at) timed = {Timed::Kind::none, stop};
     const Time at = timed.at;
-    if ((pair_.wants_opening() || (pair_.has_entries_for_open() && opens_for_entries(chunk, timed))) && open_bars(chunk, at)) continue;
+    const bool awaits_open =
+        pair_.has_entries_for_open() || (hooks_.broker_terms && !opened_ && has_intents_behind_order(pair_, products_));
+    if ((pair_.wants_opening() || (awaits_open && opens_for_entries(chunk, timed))) && open_bars(chunk, at)) continue;
     const std::size_t before = at_;
     pass(chunk, at);
     if (at_ > before && now_ == at) {
