@@ -78,7 +78,7 @@ std::string first_profile_text(const AccountPlan& plan) {
       << "clock: live\n";
   write_plan_service(plan, out);
   write_plan_products(plan, out);
-  out << "\ntradepicker: {maxOpenPositions: " << plan.products.size() << "}\n"
+  out << "\ntradepicker: {maxOpenPositions: 10000}  # so large that products can be added\n"
       << "limits:  # fractions of the account's equity, so they follow deposits and profits\n"
       << "  grossNotionalFractionMax: 2\n"
       << "  orderNotionalFractionMax: 4  # a reversal closes one position and opens the next in one order\n"

@@ -79,6 +79,9 @@ void prepare_broker_access(const BrokerConfig& config, const std::optional<std::
   const std::string adapter = setting_or_empty(config.settings, "adapter");
   if (std::ranges::count(bundled_adapters, adapter) > 0) provide_adapter(adapter);
   const std::set<std::string> names = key_file_names(config.settings);
+  if (keys && names.empty())
+    std::cerr << "tally: warning: --keys is not used, because the broker's file names no key file. If the adapter needs keys, "
+                 "add `keyFile: broker.key` to its `external` section.\n";
   if (keys && names.size() > 1)
     throw CommandFailed(exit_usage, "--keys: the broker has several password files. Copy them to " + config.folder.string() +
                                         ", and omit --keys");

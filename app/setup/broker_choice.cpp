@@ -80,7 +80,7 @@ BrokerChoice::BrokerChoice(const std::string& name) : venue_(name) {
   external["currency"] = "USD";
   external["keyFile"] = own_key_file;
   external["pollMs"] = name == "kraken" ? "5000" : name == "alpaca" ? "2000" : "1000";  // within their rate limits
-  if (preset_ == "ccxt") external["orderWindowMs"] = "15000";  // a clock that is slow by more than this loses every order
+  if (preset_ == "ccxt") external["orderWindowMs"] = "15000";
   if (preset_ == "ccxt") external["settings"]["exchange"] = name;
 }
 
