@@ -62,8 +62,12 @@ CatchUpHealth catch_up_of(const HealthObservations& seen) {
 
 // Empty if the strategy's bars are on time.
 std::string missing_bars_text(const HealthObservations& seen, const StrategyProgress& strategy) {
+  constexpr std::int64_t bar_ahead_ns_max = 15 * ns_per_s;
   for (const StrategyProgress::Product& role : strategy.products) {
     const LastBar last = expected_bars(seen, role.product, role.bar_ns);
+    if (!seen.bars.interval.empty() && last.closed_at - seen.now > bar_ahead_ns_max)  // the broker process accepted it earlier
+      return "the last bar of " + std::string(role.product.text()) + " is dated " + iso_time(last.closed_at) +
+             ", in the future, so newer bars are ignored until then. Check the clocks of the broker and this machine";
     if (!seen.account.ended.contains(role.product) && is_bar_overdue(seen, role.product, last, stalled_after_ns))
       return "no bar of " + std::string(role.product.text()) + " has arrived since " + iso_time(last.closed_at) +
              ". If its market has been open, check the price feed" +

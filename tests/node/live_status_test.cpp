@@ -46,6 +46,16 @@ struct WatchedAccount {
 
 }  // namespace
 
+TEST_CASE("A strategy is stalled while the broker's last bar is in the future") {
+  WatchedAccount a;
+  a.seen.bars.interval = "1d";
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  a.seen.now = moment(0, 23, 58);
+  CHECK(a.codes() == "STRATEGY_STALLED");
+  a.seen.now = moment(1);
+  CHECK(a.codes().empty());
+}
+
 TEST_CASE("Bars are overdue only after the market has been open") {
   struct Case {
     const char* name;
