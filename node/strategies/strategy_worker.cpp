@@ -8,6 +8,7 @@
 
 #include "actors/host/live/process_clock.hpp"
 #include "node/core/worker_supervision.hpp"
+#include "files/time_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/tape_place.hpp"
 #include "node/strategies/strategy_file_source.hpp"
@@ -23,6 +24,17 @@ constexpr std::size_t waiting_advice_max = 10'000;
 
 std::int64_t steady_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+// A broker may keep fewer bars than an outage has lasted. In a market that closes, that cannot be told from a closure.
+bool follows_lost_history(const StrategyMember& member, const BarObserved& bar, const StrategyRunner::Ports& ports) {
+  constexpr std::int64_t lost_bars_min = 100;
+  if (!ports.has_history || member.signalled().empty()) return false;
+  const std::int64_t length = bar.closed_at - bar.opened_at;
+  if (member.last_bar() + std::max(lost_bars_min * length, ns_per_day / 24) >= bar.opened_at) return false;
+  const bool is_catching_up = ports.now() - bar.closed_at > 2 * length;
+  return is_catching_up && std::ranges::count(member.version().bindings, bar.product, &StrategyBinding::product) > 0 &&
+         (!ports.closures || ports.closures(bar.product).empty());
 }
 
 }  // namespace
@@ -292,6 +304,11 @@ void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optiona
     slot.switches.after = std::max(slot.switches.after, bar.closed_at);
   }
   try {
+    if (follows_lost_history(slot.member, *read, ports_) &&
+        std::ranges::count(slot.member.supervisor().alerts(), RuleId("BARS_MISSED"), &AlertTriggered::rule) == 0)
+      raise(slot, "BARS_MISSED", Severity::warning,
+            "the broker has no bars from " + iso_time(slot.member.last_bar()) + " to " + iso_time(bar.opened_at) +
+                ". The strategy continues without them. Check whether it missed an exit");
     advise(slot, *read);
     for (StrategyIntent& intent : slot.member.take(*read, slot.learn, slot.record)) {
       intent.tape = place;

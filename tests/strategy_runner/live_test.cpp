@@ -272,6 +272,19 @@ TEST_CASE("A crash in the middle of a catch-up neither loses nor adds an exit") 
   CHECK(std::ranges::count(live.signals(), 'L') == 1);
 }
 
+TEST_CASE("An outage that the broker's history no longer covers raises an alert if a position is open") {
+  const auto [price, lost_bars, alerts] =
+      GENERATE(std::tuple(101, 200, true), std::tuple(101, 50, false), std::tuple(98, 200, false));
+  LiveAccount live(levels);
+  live.start();
+  live.play({price});
+  live.crash();
+  live.now = live.now.load() + lost_bars * minute;
+  live.play(std::vector(10, price));
+  live.start();
+  CHECK(live.has_alert("BARS_MISSED") == alerts);
+}
+
 TEST_CASE("A reversal exits while the account refuses its entry") {
   LiveAccount live("rules: {main: {long: close > 100, short: close < 95}}");
   live.refuses = [](const Message& message) {
