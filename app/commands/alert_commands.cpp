@@ -152,7 +152,11 @@ void set_up_notifier(const CommandLine& line, const AlertAnswers& answers) {
     apply_config_files(line, {{bundled_profile, named.empty() ? with_notifier(profile) : profile}, {name, setup.text}}, version,
                        "set up alerts");
   }
-  if (!setup.works) throw CommandFailed(exit_failed, "not every destination received the test notification");
+  if (!setup.works)
+    throw CommandFailed(
+        exit_failed,
+        "a destination failed its test, or this node lacks its URL. Pass --phone FILE or --dead-mans-switch FILE, "
+        "or run this command in a terminal");
 }
 
 void add_destination_options(Command& command, AlertArguments& arguments) {

@@ -71,7 +71,9 @@ bool store_if_it_works(NotifyDestination destination, const std::string& secret)
 std::optional<NotifyDestination> provide_secret(const SecretQuestion& question, bool interactive) {
   if (question.given) {
     if (NotifyDestination given = question.destination(*question.given); store_if_it_works(given, *question.given)) return given;
-    throw CommandFailed(exit_failed, question.option + ": the test failed. Check the URL and the network, and try again");
+    throw CommandFailed(exit_failed, question.option +
+                                         ": the test failed, so no new destination is active. Check the URL, "
+                                         "its scheme and the network, and repeat the whole command");
   }
   if (const auto secret = read_if_there(secret_file_of(question.destination(""))))
     if (NotifyDestination stored = question.destination(*secret); passes_delivery_test(stored)) return stored;
