@@ -42,6 +42,9 @@ tally_test(signal PURE LIBRARIES tally_actors)
 tally_test(simulated_exchange PURE LIBRARIES tally_actors)
 tally_test(subscription PURE LIBRARIES test_fixture_routes)
 tally_test(live_host LIBRARIES tally_live SEPARATE caf_annotations.cpp)
+if(TALLY_SANITIZE STREQUAL "thread")  # so that the programs can run a rehearsal under TSan
+  target_sources(tally_program INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/live_host/caf_annotations.cpp)
+endif()
 # Compiles the backtest fast path again, with its deliberate defects.
 tally_test(fast_path OPTIMIZED LIBRARIES tally_app SOURCES ../actors/host/backtest/fast_path/*.cpp DEFINITIONS TALLY_FAST_PATH_MUTATIONS)
 
