@@ -26,6 +26,7 @@ std::span<const std::string_view> covered_rules() {
       // Ruled out by the state that read() accepts, which only the entities can change.
       "NOT_RECONCILED",
       "CLOCK_UNCHECKED",
+      "CLOCK_SET_BACK",
       "TRADING_HALTED",
       "INPUT_QUARANTINED",
       "DRIFT_OPEN",
