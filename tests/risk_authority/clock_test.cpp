@@ -14,6 +14,9 @@ struct LosingAccount : Account {
   LosingAccount() : Account(Account::ready()) {
     now = Time{25'000 * ns_per_day + ns_per_day / 2};
     set_back(0);
+    CapitalAllotted allotted;
+    allotted.amount = money("1000000");
+    give(allotted);
     mark("BTC", 100);
     hold("BTC", 100, 100);
     mark("BTC", 90);
