@@ -226,7 +226,8 @@ TEST_CASE("Only half of a full entry rests in a trading halt, and the rest is ca
     CHECK(account.rig.last<OrderCommanded>().quantity == Quantity::whole(50));
     account.unfilled.clear();
     account.quote(QuoteStatus::current, "130", "0", product);
-    account.price(product, "130");
+    account.rig.market[ProductId(product)].mark = Price::whole(130);
+    account.settle();
     account.wait_seconds(1);
     CHECK(account.position(name) == "76");
     CHECK_FALSE(is_partial_entry(account.of(name)));
@@ -274,6 +275,7 @@ TEST_CASE("A quote in new shares does not shrink an entry while its reverse spli
   split.old_shares = 4;
   account.rig.submit(BookFact{account.key(), account.ada, split});
   account.price("A", "400");
+  account.quote(QuoteStatus::current, "400");
   account.wait_seconds(2);
   CHECK(account.position("A") == "24");
 }

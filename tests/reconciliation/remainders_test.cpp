@@ -142,7 +142,7 @@ TEST_CASE("A drift gets the price of a trade that the broker lists after its pos
   CoinAccount ours;
   ours.breaks("13880", "60");
   CHECK_FALSE(ours.state().drifts.begin()->second.origin->cash);
-  ReportMismatched trade{{}, ExecutionId("by hand"), RuleId("UNKNOWN_ORDER"), "", ProductId("COIN")};
+  ReportMismatched trade{{}, ExecutionId("by-hand"), RuleId("UNKNOWN_ORDER"), "", ProductId("COIN")};
   trade.quantity = Quantity::whole(-40);
   trade.price = Price::whole(97);
   ours.give(trade);
