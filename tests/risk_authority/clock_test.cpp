@@ -1,4 +1,6 @@
 // How the risk authority follows a check and a correction of the clock.
+#include "actors/host/shard/shard_core.hpp"
+#include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "messages/formats.hpp"
 #include "tests/catch.hpp"
@@ -40,6 +42,7 @@ struct LosingAccount : Account {
 TEST_CASE("During a check of the clock, exits pass and the day does not end") {
   LosingAccount account;
   account.jump(365, ClockVerdict::checking);
+  CHECK(follows_calendar({account.now, {RiskAuthority::kind, {}}, deadlines::day_begin}));
   CHECK(denied_by(account.judge("BTC", {{0, 1}})) == "CLOCK_UNCHECKED");
   CHECK(denied_by(account.judge("BTC", {{-100, 0}})).empty());
   CHECK(daily_loss(account.state()) == money("1000"));

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "actors/risk_authority/deadlines.hpp"
-
 namespace tally {
 namespace {
 
@@ -21,7 +19,7 @@ std::set<Deadline> corrected_deadlines(const std::set<Deadline>& deadlines, cons
 bool follows_calendar(const Deadline& deadline) {
   const EntityKind kind = deadline.target.kind;
   return kind == EntityKind::treasury || kind == EntityKind::transfers ||
-         (kind == EntityKind::risk_authority && deadline.name == deadlines::day_begin);
+         (kind == EntityKind::risk_authority && deadline.name == "day");
 }
 
 void ShardCore::sequence_input(Entry& entry, Time now) {
