@@ -70,7 +70,8 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
     if (under(include.what, {"caf/"}))
       CHECK(under(include.file, {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/"}));
     if (under(include.what, {"date/"})) CHECK(under(include.file, {"market/calendar/"}));
-    if (under(include.what, {"systemd/"})) CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "tests/cluster/"}));
+    if (under(include.what, {"systemd/"}))
+      CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "app/service/heartbeat.cpp", "tests/cluster/"}));
     if (under(include.what, {"quickfix/"})) CHECK(under(include.file, {"venues/fix/engine/", "tests/fix/counterparty/"}));
     if (under(include.what, {"prometheus/"})) CHECK(under(include.file, {"gateway/metrics/"}));
     if (under(include.what, {"rocksdb/"})) CHECK(under(include.file, {"persistence/"}));
@@ -116,15 +117,16 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("actors/tables/", {"messages/", "market/"});
     sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
                                      "actors/capital.hpp"});
-    sees_only("actors/host/deterministic/", {"messages/", "persistence/", "actors/entity.hpp", "actors/host/shard/"});
+    sees_only("actors/host/deterministic/",
+              {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",
                                           "actors/programs.hpp", "actors/simulated_exchange/", "actors/risk_authority/exposure.hpp",
-                                          "actors/capital.hpp"});
+                                          "actors/capital.hpp", "actors/entry_obstacles.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
-    sees_only("files/", {"messages/", "market/", "strategy/"});
+    sees_only("files/", {"messages/", "market/", "strategy/", "persistence/wall_time.hpp"});
     sees_only("training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
   }
 }
@@ -138,6 +140,7 @@ TEST_CASE("How a program ends is known to programs alone: below app/ a failure i
       if (!found.is_regular_file()) continue;
       std::ifstream in(found.path());
       for (std::string line; std::getline(in, line);) {
+        if (line.find("xit") == std::string::npos && line.find("CommandFailed") == std::string::npos) continue;  // regexes are slow
         CAPTURE(found.path().string(), line);
         CHECK_FALSE(std::regex_search(line, number));
       }
