@@ -74,7 +74,7 @@ class Link:
         if not shell.stdout or not shell.stdout.readline():
             raise RehearsalError(f"cannot create the namespaces of {self.name}")
         self.enter = ["nsenter", f"--target={shell.pid}", "--net", "--mount", "--uts"]
-        run_tool("ip", *f"link add {self.name} up master home type veth peer name wifi netns {shell.pid}".split())
+        run_tool("ip", *f"link add name {self.name} up master home type veth peer name wifi netns {shell.pid}".split())
         self.address = next(network.leases)
         self.connect()
 
@@ -110,10 +110,10 @@ class Link:
             return
         self._is_relayed, uplink = True, f"{self.name}-up"
         run_tool("ip", "-batch", "-",
-                 script=f"link add {self.name}-br up master home type veth peer name {uplink}\nlink set {uplink} up\n")
+                 script=f"link add name {self.name}-br up master home type veth peer name {uplink}\nlink set dev {uplink} up\n")
         ends = [socket.socket(socket.AF_PACKET, socket.SOCK_RAW | socket.SOCK_NONBLOCK) for _ in range(2)]
         # Off the bridge, these devices would answer for the router's addresses themselves.
-        run_tool("ip", "-batch", "-", script=f"link set {self.name} nomaster arp off\nlink set {uplink} arp off\n")
+        run_tool("ip", "-batch", "-", script=f"link set dev {self.name} nomaster arp off\nlink set dev {uplink} arp off\n")
         for end, device in zip(ends, (self.name, uplink)):
             end.setsockopt(SOL_PACKET, PACKET_VNET_HDR, 1)  # keeps offloaded checksums and segments valid
             end.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 << 20)
