@@ -50,7 +50,7 @@ TEST_CASE("An order is reduce-only if it closes no more than the other open orde
   };
   CHECK(flags(order_of("more", "1")) == "0");
   CHECK(flags(sale("all", "10")) == "reduce 10");
-  CHECK(flags(sale("cut balance", "10.000000007")) == "reduce 10.000000007");
+  CHECK(flags(sale("cut", "10.000000007")) == "reduce 10.000000007");
   CHECK(flags(sale("reversal", "11")) == "short 10");
   REQUIRE(desk->ask(sale("part", "6")).accepted);
   CHECK(flags(sale("part", "6")) == "reduce 6");
