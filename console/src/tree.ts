@@ -9,7 +9,7 @@ export type TreeLine = {
 };
 
 const expanded_children_max = 12;
-const failures = ['stopped', 'restarting', 'failing', 'silent', 'unreachable', 'degraded', 'no leader'];
+const failures = ['stopped', 'restarting', 'failing', 'silent', 'paused', 'unreachable', 'degraded', 'no leader'];
 export const troubled = ({ state }: { state: string }): boolean => failures.includes(state);
 
 /**

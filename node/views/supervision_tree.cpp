@@ -25,14 +25,23 @@ void add_to_ancestors(std::vector<SupervisionRow>& tree, std::string parent, con
 
 std::string child_id(const std::string& parent, const std::string& name) { return parent.empty() ? name : parent + '/' + name; }
 
+// A strategy's worker keeps running while its program is down, but its row must not look healthy.
+std::string shown_worker_state(const NodeHealth& health, const WorkerHealth& worker) {
+  const AccountHealth* const account = worker.state == "running" ? health.find(worker.account) : nullptr;
+  const auto is_paused = [&](const StrategyHealth& one) {
+    return one.state == "paused" && worker.name == "strategy/" + one.strategy;
+  };
+  return account && std::ranges::any_of(account->hosted.strategies, is_paused) ? "paused" : worker.state;
+}
+
 // `process` is empty for tallyd itself.
 std::vector<SupervisionRow> worker_rows(const NodeHealth& health, const std::string& node, const std::string& process,
                                         const std::string& account, const std::string& parent) {
   std::vector<SupervisionRow> rows;
   for (const WorkerHealth& worker : health.workers)
     if (worker.node == node && worker.process == process && (worker.account.empty() || worker.account == account))
-      rows.push_back(
-          {child_id(parent, worker.name), parent, "worker", worker.name, worker.state, "", worker.restarts, worker.mailbox});
+      rows.push_back({child_id(parent, worker.name), parent, "worker", worker.name, shown_worker_state(health, worker), "",
+                      worker.restarts, worker.mailbox});
   std::ranges::sort(rows, {}, &SupervisionRow::name);
   return rows;
 }

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "node/core/worker_supervision.hpp"
+#include "node/views/supervision_tree.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;
@@ -110,4 +111,14 @@ TEST_CASE("The last worker can stop on another thread than the one that started 
     std::thread([&] { worker.stop(); }).join();
     CHECK(tested_worker().name.empty());
   }
+}
+
+TEST_CASE("The tree shows the worker of a paused strategy as paused") {
+  NodeHealth health{"a", "", {{"a", true, true}}, {{"main", "a"}}};
+  health.accounts[0].hosted.strategies = {{"py", "paused"}, {"py2", "running"}};
+  health.workers = {{"a", "", "main", "strategy/py", "running"}, {"a", "", "main", "strategy/py2", "running"}};
+  const std::vector<SupervisionRow> tree = supervision_tree(health, "main", {});
+  REQUIRE(tree.size() == 5);
+  CHECK(tree[3].state == "paused");
+  CHECK(tree[4].state == "running");
 }
