@@ -9,7 +9,8 @@
 namespace tally {
 
 std::unique_ptr<ClockPoller> poll_broker_clock(const BrokerConfig& config) {
-  if (config.broker != "binance") return nullptr;
+  // A program that constructs the adapter itself may leave the section empty.
+  if (YamlSection section = config.settings; config.broker != "binance" || !section.has("hosts")) return nullptr;
   auto hosts = read_binance_settings(config.settings).hosts;
   if (!hosts.ca_file.empty()) hosts.ca_file = (config.folder / hosts.ca_file).string();
   const auto paused_until_ns = std::make_shared<std::atomic<std::int64_t>>(0);
