@@ -48,6 +48,8 @@ void note_deferred_size(State& state, const EntryDeferred& deferred) {
       code == order_obstacle::market_closed && state.quote && state.intent && state.intent->open == Quantity{};
   if (awaits_open && state.quote->status == QuoteStatus::queueing) signal.awaited_open = deferred.retry_at;
   if (awaits_open || code == quote_missing_code) signal.uncapped_size = abs(deferred.target);
+  // The book has returned it from behind a stalled order. It may have no cash cap, so only a new size keeps its leverage.
+  if (code == quote_missing_code && state.intent && state.intent->open != Quantity{}) signal.uncapped_size = {};
   if (code == order_obstacle::insufficient_funds) signal.funded_size = abs(deferred.target);
   if (code == daily_loss_pause_code || temporary_obstacle(deferred.obstacle)->awaits == EntryObstacle::Awaits::price)
     signal.uncapped_size = {};

@@ -213,6 +213,22 @@ TEST_CASE("An entry that has waited behind a stalled order is capped at a new qu
   CHECK(account.position("A") == "90");
 }
 
+TEST_CASE("A leveraged entry that has waited behind a stalled order is sized at the new price") {
+  QuotedAccount account;
+  account.set_leverage("2");
+  account.add_bob("other");
+  account.unfilled = {"A"};
+  account.submit(SendSignal{account.key(), SignalSourceId("other"), ProductId("A"), {1}, {}});
+  account.signal("A", 1);
+  const OrderCommanded ahead = account.rig.last<OrderCommanded>();
+  account.submit(OrderStalled{ahead.order, ahead.batch, false});
+  account.price("A", "125");
+  account.unfilled.clear();
+  account.settle();
+  account.wait_seconds(1);
+  CHECK(account.position("A") == "160");
+}
+
 TEST_CASE("Only half of a full entry rests in a trading halt, and the rest is capped at the price after it") {
   for (const auto& [name, product] : {std::pair("A", "A"), std::pair("g.B", "B")}) {
     QuotedAccount account;
