@@ -111,7 +111,7 @@ std::map<std::string, std::size_t> reads_at_age(int age) {
   AgedAccount aged(age);
   const Symbol shard = aged.rig.shard();
   const Journal& journal = aged.journal;
-  aged.rig.restart();
+  aged.down_for_days(0);  // takes snapshots
   update_caches(journal, shard);
   update_metrics_cache(journal, shard);
   aged.returns();
@@ -166,7 +166,7 @@ TEST_CASE("A cost period from a summary equals one from the whole journal") {
     dividend.pay_at = aged.rig.now + 15 * ns_per_day;
     REQUIRE(aged.book(round == 1 ? aged.split(2, 1) : dividend).empty());
     aged.live(12);
-    aged.rig.restart();
+    aged.down_for_days(0);  // takes snapshots
     for (const FactKind kind : {FactKind::interest, FactKind::borrow_fee, FactKind::account_charge})
       for (const int days : {1, 9, 30}) {
         const BookFact whole = aged.completed(aged.cost(kind, days), UnsummarizedJournal(aged.rig.journal()));
