@@ -142,6 +142,6 @@ TEST_CASE("The entry of a reversal that a resume has cancelled is missed before 
   account.rig.market[ProductId("A")].quote = BrokerQuote{QuoteStatus::current, Price::whole(100)};
   account.set_open("A", true);
   account.wait_seconds(3'600);
-  CHECK(account.position("A") == (enters ? "99" : "0"));
+  CHECK(account.position("A") == (enters ? "98" : "0"));  // the cap leaves room for both fees
   CHECK(missed().empty());
 }
