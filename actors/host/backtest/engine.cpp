@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/entry_obstacles.hpp"
+#include "actors/host/backtest/fast_path/waiting_intents.hpp"
 #include "actors/host/backtest/time_step.hpp"
-#include "actors/netting_book/netting_book.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
 
@@ -21,7 +21,7 @@ Time boundary_from(Time at, std::int64_t every) {
 bool has_intents_behind_order(AccountPair& pair, std::span<const ProductId> products) {
   return std::ranges::any_of(products, [&](ProductId product) {
     return pair.needs_bars(product) && pair.fills_at_open(product) &&
-           !pair.account().state<NettingBook>(product.text()).shared.waiting.empty();
+           has_waiting_intents(pair.account(), product);
   });
 }
 
