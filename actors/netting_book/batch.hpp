@@ -83,7 +83,7 @@ struct Batch {
   bool stalled = false;                 // these two as in OrderStalled
   bool in_doubt = false;
   bool bypasses = false;                // it holds exits that waited behind a stalled order
-  bool exit_refused = false;            // the broker has rejected an opposite exit since it stalled
+  bool blocked_exit = false;            // the broker has rejected an opposite exit since it stalled
 
   bool is_withdrawal() const { return id.kind == BatchKind::withdrawal && !bypasses; }
   std::int64_t given() const { return crossed + filled; }
@@ -93,7 +93,7 @@ BOOST_DESCRIBE_STRUCT(Batch, (),
                       (id, phase, lot, multiplier, minimum_unit, sources, members, formed_at, mid_wait_ends, judged, over,
                        some_stopped, rules, side, shares, kept, weight, ordered, crossed, filled, cancel_requested, patient,
                        patience_over, costs, cost, paid_in_asset, voided, cash_rounding, stalled, in_doubt, bypasses,
-                       exit_refused))
+                       blocked_exit))
 
 // The lots that stand on each side.
 struct SideLots {

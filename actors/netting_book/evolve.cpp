@@ -257,7 +257,7 @@ void NettingBook::evolve(State& state, const OrderRejected& rejected) {
   if (rejected.cause == OrderCause::order_too_large) netting::halve_order_cap(state, *batch);
   if (rejected.cause != OrderCause::other || batch->id.kind == BatchKind::shared) return;
   for (Batch& other : state.open)
-    if (other.stalled && other.side != batch->side) other.exit_refused = true;
+    if (other.stalled && other.side != batch->side) other.blocked_exit = true;
 }
 
 void NettingBook::evolve(State& state, const OrderStalled& stalled) {

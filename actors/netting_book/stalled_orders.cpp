@@ -48,7 +48,7 @@ bool is_cash_bound(const Batch& batch) {
 // An order in doubt is safest under its own id, so it stays until a rejected exit suggests that the broker has it.
 bool must_replace_stalled(const NettingBook::State& state, const Batch& ordered, Time now) {
   if (!ordered.stalled) return false;
-  if (ordered.exit_refused && only_enters(ordered)) return true;
+  if (ordered.blocked_exit && only_enters(ordered)) return true;
   if (ordered.in_doubt) return false;
   if (ordered.side == Side::buy && !ordered.patient && !state.may_be_halted && is_cash_bound(ordered)) return true;
   return bypassed_from(state, ordered) <= now && only_enters(ordered) && has_opposite_exit(state, ordered);
