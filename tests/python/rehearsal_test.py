@@ -117,7 +117,7 @@ class DrillTest(ProgramTest):
 
     def test_an_exit_is_not_repeated_out_of_the_shares_of_another_strategy(self):
         self.write("s.yaml", "{strategy: stays, universe: [a], timeframes: {anchor: 1d}, "
-                             "rules: {a: {long: close > 104, exit: close < 1, stop_loss_ratio: 0.02}}}")
+                             "rules: {a: {long: close > 103, exit: close < 1, stop_loss_ratio: 0.02}}}")
         self.write("e.yaml", "{strategy: exits, universe: [a], timeframes: {anchor: 1d}, "
                              "rules: {a: {long: close > 103, exit: close < 99, stop_loss_ratio: 0.1}}}")
         adapter, programs = MockAdapter(BrokerRules(has_grace_time=True)), TALLY.resolve().parent
