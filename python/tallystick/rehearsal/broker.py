@@ -138,6 +138,7 @@ class MockBroker:
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
+        self.unstreamed_closes: set[int] = set()  # an outage has swallowed the event of a bar
 
         # Set by faults.
         self.failure = ""  # the kind of error that every request gets
@@ -286,6 +287,8 @@ class MockBroker:
             until = self.clock.now() - self.plan.bar_length + 1
             for bar in self.markets[product].bars_between(self.published_until[product], until)[-1:]:
                 self.published_until[product] = bar.time + self.plan.bar_length
+                if self.failure == "outage":
+                    self.unstreamed_closes.add(self.published_until[product])
                 self._emit(PublishedBar(product, bar))
 
     def release_order(self, lost: bool, delay: int = 0, lag: int = 0) -> None:

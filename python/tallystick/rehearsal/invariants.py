@@ -114,7 +114,8 @@ def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRec
         due = min(broker.published_until[role["product"]] for role in strategy["roles"])
         if name in broker.plan.period_ends:
             due = max((end for end in broker.plan.period_ends[name] if end <= seen.time), default=0)
-        awaits_product = due in broker.plan.incomplete_closes and seen.time < due + broker.plan.late_bar_wait
+        is_incomplete = due in broker.plan.incomplete_closes or due in broker.unstreamed_closes
+        awaits_product = is_incomplete and seen.time < due + broker.plan.late_bar_wait
         if not awaits_product and due > max(broker.plan.start, strategy.get("moment", 0)):
             yield Violation("recovery" if seen.problems else "green status",
                             f"{name} has not evaluated its newest bar, so no stop-loss would fire")
