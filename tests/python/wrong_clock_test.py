@@ -59,7 +59,8 @@ class WrongClockTest(ServiceTest):
         self.do("replay --verify")
 
     def test_exits_go_on_and_entries_wait_while_the_broker_does_not_report_its_time(self):
-        self.edit("adapter.py", '        return {"time": self', f'        while __import__("os").path.exists("{self.folder}/mute"):\n'
+        self.edit("adapter.py", '        return {"time": self',
+                  f'        while __import__("os").path.exists("{self.folder}/mute"):\n'
                   '            time.sleep(0.05)\n        return {"time": self')
         self.start_single()
         self.subscribe()
@@ -71,7 +72,8 @@ class WrongClockTest(ServiceTest):
         self.await_fills()
         self.signal("long")
         self.eventually(lambda: "CLOCK_UNCHECKED" in self.do("subscription mismatches --json"))
-        self.assertIn("checking its clock", self.attempt(f"period close {time.strftime('%Y-%m', time.gmtime())} --allow-stale").stderr)
+        month = time.strftime("%Y-%m", time.gmtime())
+        self.assertIn("checking its clock", self.attempt(f"period close {month} --allow-stale").stderr)
         self.assertEqual(self.working(), [])
         mute.unlink()
         self.assertEqual(self.fill()["side"], "buy")
