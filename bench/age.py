@@ -154,8 +154,9 @@ def traded_costs(build: Path, days: int) -> dict[str, float]:
         machine.start()
         machine.await_idle()
         interest = f"fact interest 50 --from {to_iso(time.time_ns() - 30 * DAY)} --yes"
-        return {"a month's interest": machine.measure(lambda: machine.tally(interest)), **machine.measure_restart(),
-                "takeover": measure_takeover(machine, Machine(build, stack))}
+        costs = {"a month's interest": machine.measure(lambda: machine.tally(interest)), **machine.measure_restart(),
+                 "takeover": measure_takeover(machine, Machine(build, stack))}
+    return costs
 
 
 def paper_costs(build: Path, days: int) -> dict[str, float]:
@@ -172,8 +173,9 @@ def paper_costs(build: Path, days: int) -> dict[str, float]:
             clock.jump_to(clock.now() + DAY)
             wait_for(lambda: int(machine.request("strategies")["strategies"][0]["moment"]) > clock.now() - 2 * MINUTE)
         machine.await_idle()
-        return {"returns --period all": machine.measure(lambda: machine.tally("returns --period all")),
-                **machine.measure_restart()}
+        costs = {"returns --period all": machine.measure(lambda: machine.tally("returns --period all")),
+                 **machine.measure_restart()}
+    return costs
 
 
 def main() -> int:
