@@ -4,6 +4,7 @@ TALLY_BROKER_KILLS sets the number of random kills.
 """
 
 import datetime
+import itertools
 import json
 import os
 import re
@@ -147,7 +148,9 @@ class SoakTest(ProgramTest):
     def test_alpaca(self):
         soak = Soak(self, "alpaca", "SPY", "USD")
         soak.mock("accrue_fees")
-        soak.run(capital=99000, end_day=lambda: soak.mock("accrue_fees"))
+        # Alpaca posts this fee once a day. Each posting is shared by all orders of its date, and the whole run has one date.
+        posts = itertools.cycle([True] + [False] * 14)
+        soak.run(capital=99000, end_day=lambda: next(posts) and soak.mock("accrue_fees"))
 
     def test_an_adapter_of_another_release_is_a_problem_until_it_is_updated(self):
         soak = Soak(self, "alpaca", "SPY", "USD")
