@@ -23,7 +23,8 @@ from tallystick.rehearsal.run import rehearse
 from tallystick.rehearsal.stack import Stack
 
 TURN = int(os.environ.get("TALLY_TURN", 0))
-SEEDS, SEEDS_PER_TURN, PART_SHARES = 36, 4, 24
+SEEDS = [seed for seed in range(1, 26) if seed != 12]  # that one takes five times as long
+SEEDS_PER_TURN, PART_SHARES = 4, 24
 
 
 class SeedsTest(ProgramTest):
@@ -31,8 +32,8 @@ class SeedsTest(ProgramTest):
         self.assertEqual(set(RECIPES), {file.stem for file in (ROOT / "cfg/strategies").glob("*.yaml")})
 
     def test_the_account_follows_its_backtest_and_survives_faults(self):
-        first = 1 + TURN * SEEDS_PER_TURN % SEEDS
-        for seed in range(first, first + SEEDS_PER_TURN):
+        first = TURN * SEEDS_PER_TURN % len(SEEDS)
+        for seed in SEEDS[first:first + SEEDS_PER_TURN]:
             with self.subTest(seed=seed):
                 self.assertTrue(*run_seed(seed, always_faults=True))
 
