@@ -81,7 +81,8 @@ test('Without a quorum no role sees a healthy account, and an operator can still
   assert.doesNotMatch(await operator.locator('body').innerText(), /\blive\b|Up to date|Trading is enabled|actors are running/i);
   await visit(operator, 'actors');
   await header_shows(operator, /Node \w Leader none/);
-  assert.doesNotMatch(await operator.locator('.tree').innerText(), /running/);
+  const running = operator.locator('.tree tr', { hasText: 'running' });
+  for (const row of await running.allInnerTexts()) assert.match(row, /supervisor workers/); // those of the surviving node
   await pages[0].setViewportSize({ width: 375, height: 740 });
   await eventually(async () => (await layout_problems(pages[0])).join(), 'the banner on a phone');
   assert.deepEqual(await accessibility_problems(pages[0]), []);
