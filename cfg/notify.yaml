@@ -1,4 +1,4 @@
-# An example for `tally notify run --config FILE`. See docs/reference/notifications.md.
+# An example for `tally notify run --config FILE`. See docs/reference/status.md.
 # To let tallyd run it, name your copy under service.notifier in the profile.
 destinations:
   - name: log

@@ -143,7 +143,7 @@ std::string message_reference() {
     for (const CatalogRow& row : catalog())
       if (row.about.layer == layer.layer) page += section(row.name, row.about, message_table(row, parts));
   }
-  page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](topics.md).\n\n| Topic | Messages |\n|---|---|\n";
+  page += "\n## Topics\n\nRead these with `tally topic`. See [Topics](api-clients.md#topics).\n\n| Topic | Messages |\n|---|---|\n";
   for (const TopicRow& row : topics()) {
     page += "| `" + std::string(row.topic) + "` |";
     for (const std::string_view name : row.messages)

@@ -1,5 +1,5 @@
 // The topics that events are published under, derived from every message's About: no type is without one. They lie in namespaces
-// ("order.fill" in "order"); how they are read stands in docs/reference/topics.md.
+// ("order.fill" in "order"); how they are read stands in docs/reference/api-clients.md.
 #pragma once
 
 #include <span>

@@ -175,7 +175,7 @@ struct UnrealizedPnlLatest {
 };
 BOOST_DESCRIBE_STRUCT(UnrealizedPnlLatest, (), (accountId, strategyId, symbol, unrealizedPnl, currentPrice, avgPrice, netQty, ts))
 
-// ---- of what is computed, not of the account's facts: figures of returns and indicators, rounded as docs/reference/tables.md says ----
+// ---- of what is computed, not of the account's facts: figures of returns and indicators, rounded as docs/reference/api-clients.md says ----
 struct IndicatorHistory {
   static constexpr About about{"indicator_history", 0, "values of the profile's indicators on final bars"};
   ProductId symbol;

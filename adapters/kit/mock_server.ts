@@ -1,4 +1,4 @@
-// A mock broker's HTTP server on loopback, and the control methods of docs/reference/adapter-conformance.md.
+// A mock broker's HTTP server on loopback, and the control methods of docs/reference/adapter-protocol.md.
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";

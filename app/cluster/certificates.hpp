@@ -5,7 +5,7 @@
 //   <data>/certificates/   ca.pem, node.pem
 //
 // Nodes of one machine find it beside their own directories; for another machine a certificate is made by hand
-// (docs/reference/certificates.md). All throw CommandFailed.
+// (docs/reference/clusters.md). All throw CommandFailed.
 #pragma once
 
 #include <filesystem>

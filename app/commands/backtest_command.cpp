@@ -34,7 +34,7 @@ void add_default_settings(Command command, backtest::DefaultSettings& settings) 
 void add_market_settings(Command command, backtest::DefaultSettings& settings) {
   command.add_option(
       "--facts", settings.facts,
-      "[PRODUCT=]FILE of dividends, splits, funding and other facts. See docs/reference/facts-file.md. Repeatable.");
+      "[PRODUCT=]FILE of dividends, splits, funding and other facts. See docs/reference/accounting-rules.md. Repeatable.");
   command
       .add_option("--adjusted", settings.adjusted,
                   "The corporate actions that the prices are already adjusted for. These are not booked again (default: "
@@ -110,7 +110,7 @@ void add_backtest_command(Command app, CommandLine& line) {
   command.add_option("--model", asked->models,
                      "Filter entry signals with a trained model and compare the result with the unfiltered run. Pass the "
                      "model's name in the strategy file and its hash, e.g. calm=a1b2c3. The bars must be later than the model's "
-                     "training data. See docs/reference/advice.md.");
+                     "training data. See docs/reference/models.md.");
   command.add_option("--jobs", asked->jobs, "Number of threads for a sweep (default: one per core)");
   command.add_option("--batch", asked->batch, "Run one batch of a sweep, such as 2/5, and print its result for --merge");
   command.add_option("--merge", asked->merge, "Take a sweep's runs from this file of --batch results");

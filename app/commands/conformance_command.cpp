@@ -59,7 +59,7 @@ void add_conformance_command(Command group, CommandLine& line) {
                   line);
   command.example("tally broker conformance --config broker.yaml --mock 'python3 mock_broker.py' --kills 100");
   command.add_option("--config", arguments->config, "Broker configuration file (YAML). Its key file is not read.").required();
-  command.add_option("--mock", arguments->mock, "Shell command that starts the mock; see docs/reference/adapter-conformance.md")
+  command.add_option("--mock", arguments->mock, "Shell command that starts the mock; see docs/reference/adapter-protocol.md")
       .required();
   command.add_option("--only", arguments->only, "Run only this scenario").one_of(conformance_scenarios());
   command.add_option("--kills", arguments->kills, "Number of random kills (default: 10)").within(0, 100'000);

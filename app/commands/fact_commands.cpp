@@ -81,7 +81,7 @@ void add_fact_import(Command group, CommandLine& line) {
       "Preview the facts in a CSV file, and record them with --book. If one line is denied, nothing is recorded. Importing a "
       "file "
       "again changes nothing. The columns are date, product, kind, new, old, amount, pay_date, to and others: see "
-      "docs/reference/facts-file.md.",
+      "docs/reference/accounting-rules.md.",
       line);
   command.example("tally fact import facts.csv").example("tally fact import facts.csv --book");
   struct ImportOptions {

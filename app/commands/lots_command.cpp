@@ -92,7 +92,7 @@ void add_lots_command(Command app, CommandLine& line) {
       app.add_subcommand("lots", "Match fills into FIFO lots and write the matches, open lots and totals as CSV files");
   const auto asked = std::make_shared<LotsAsked>();
   command.add_option("--fills", asked->fills,
-                     "CSV file of fills, or a statement of Interactive Brokers, Coinbase or Binance. See docs/reference/lots.md")
+                     "CSV file of fills, or a statement of Interactive Brokers, Coinbase or Binance. See docs/reference/broker-statements.md")
       .required();
   command.add_option("--out", asked->out, "Output directory for matches.csv, after_each_trade.csv, open_lots.csv and rollup.csv")
       .required();

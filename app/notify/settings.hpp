@@ -1,4 +1,4 @@
-// The notifier's settings: where alerts go, and how often. docs/reference/notifications.md describes the file.
+// The notifier's settings: where alerts go, and how often. docs/reference/status.md describes the file.
 #pragma once
 
 #include <filesystem>

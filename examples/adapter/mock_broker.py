@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An imaginary stock broker on a loopback port, controlled as docs/reference/adapter-conformance.md describes."""
+"""An imaginary stock broker on a loopback port, controlled as docs/reference/adapter-protocol.md describes."""
 
 import json
 import sys

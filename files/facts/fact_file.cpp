@@ -69,7 +69,7 @@ void require_standard_columns(const FactRows& rows) {
   if (rows.has("ex_date") && rows.has("date")) unknown.push_back(table.written()[table.required_column("ex_date")]);
   if (!unknown.empty())
     table.fail(InputProblem::missing_column,
-               "column '" + unknown.front() + "' is not known. Rename or remove it. See docs/reference/facts-file.md");
+               "column '" + unknown.front() + "' is not known. Rename or remove it. See docs/reference/accounting-rules.md");
 }
 
 FactRow standard_fact(const FactRows& rows) {
@@ -78,7 +78,7 @@ FactRow standard_fact(const FactRows& rows) {
     rows.table().fail(InputProblem::no_value,
                       "kind: '" + rows.text("kind").substr(0, 48) +
                           "' is not known. Expected a kind such as dividend, split, funding or interest. See "
-                          "docs/reference/facts-file.md");
+                          "docs/reference/accounting-rules.md");
   FactRow row = rows.start_fact(*kind);
   AccountFact& fact = row.fact;
   if (const auto ratio = rows.ratio()) {

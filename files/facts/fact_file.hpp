@@ -1,5 +1,5 @@
 // The reader of a facts file: dividends, splits, funding, charges, settlements and the other kinds of AccountFact, one per row.
-// docs/reference/facts-file.md describes the columns. Any form that the common table reader understands is accepted.
+// docs/reference/accounting-rules.md describes the columns. Any form that the common table reader understands is accepted.
 //
 //   date,product,kind,new,old,amount,pay_date,to
 //   2014-05-08,AAPL,dividend,,,3.29,2014-05-15,

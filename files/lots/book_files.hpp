@@ -1,4 +1,4 @@
-// The books of a list of fills as four CSV files. docs/reference/lots.md tells every column.
+// The books of a list of fills as four CSV files. docs/reference/broker-statements.md tells every column.
 //
 //   matches.csv            each segment of a lot that a trade closed, in the order of closing
 //   after_each_trade.csv   the book of its symbol after each trade

@@ -1,4 +1,4 @@
-// The profile's `fluss` section, whose one key bounds the delay of the price table (docs/reference/tables.md).
+// The profile's `fluss` section, whose one key bounds the delay of the price table (docs/reference/api-clients.md).
 #pragma once
 
 #include <vector>

@@ -97,7 +97,7 @@ TEST_CASE("The documented paper settings are those without the section, and each
 }
 
 TEST_CASE("The documented indicators are read, and a wrong one is refused with its place") {
-  const std::string text = example_of("reference/tables.md", "indicators:");
+  const std::string text = example_of("reference/api-clients.md", "indicators:");
   const Profile profile = with(text);
   REQUIRE(profile.indicators.size() == 1);
   CHECK(profile.indicators[0].specs == std::vector<std::string>{"ema(30)", "macd(12,26,9)"});

@@ -87,7 +87,7 @@ class Plan:
             self.bars.setdefault(product, []).append(Bar(time, *map(Decimal, numbers)))
         counts = Counter(bar.time for bars in self.bars.values() for bar in bars if bar.time >= self.start)
         self.steps = sorted(counts)
-        # A time step that lacks a product is evaluated after this wait: docs/reference/time-steps.md.
+        # A time step that lacks a product is evaluated after this wait: docs/reference/live-strategies.md.
         self.incomplete_closes = {time + self.bar_length for time, count in counts.items() if count < len(self.bars)}
         self.late_bar_wait = min(self.bar_length // 12, MINUTE) + 2 * SECOND
         self.end = self.steps[-1] + self.bar_length
