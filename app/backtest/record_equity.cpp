@@ -1,0 +1,129 @@
+// The recorder's part that values the account and samples its equity.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "app/backtest/record.hpp"
+#include "app/backtest/trading_day.hpp"
+#include "files/time_text.hpp"
+#include "strategy/statistics/ratio.hpp"
+
+namespace tally::backtest {
+
+Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
+  Conduct conduct;
+  if (initial_ > Money{}) conduct.earned = statistics::ratio_of(equity(mark) - initial_, initial_);
+  conduct.buy_and_hold = benchmark_.total_return(first_, mark);
+  if (now > began) conduct.time_in_market = static_cast<double>(trips_.held_ns(now)) / static_cast<double>(now - began);
+  conduct.mean_exposure = exposure_.mean();
+  conduct.largest_exposure = exposure_.largest();
+  conduct.fees = number_of(fees_);
+  conduct.spread = costs_known_ ? number_of(spread_) : Conduct::none;
+  conduct.slippage = costs_known_ ? number_of(slippage_) : Conduct::none;
+  if (!no_statistics_.empty()) conduct.ruin = drawdown_report();
+  return conduct;
+}
+
+void Recorder::price(std::size_t series, Time at, Price close) { prices_[series].add(at.ns, number_of(close)); }
+
+Money Recorder::in_account(Money amount, const std::string& currency) const {
+  return currency.empty() ? amount : in_account_currency(amount, rate_of_(currency));
+}
+
+double Recorder::rate_of(const std::string& currency) const { return currency.empty() ? 1 : number_of(rate_of_(currency)); }
+
+// `positions`: market values by currency. Each currency is added up first and converted once.
+Money Recorder::value_of(Money cash, const OtherBalances& other, std::map<std::string, Money> positions) const {
+  for (const auto* balances : {&other.cash, &other.owed})
+    for (const auto& [currency, amount] : *balances) positions[currency] += amount;
+  for (const auto& [currency, amount] : positions) cash += in_account(amount, currency);
+  return cash;
+}
+
+Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
+  std::map<std::string, Money> positions;
+  for (const auto& [id, quantity] : investor.position)
+    positions[product(id).currency] += notional(mark(id), quantity, multiplier_of(product(id)));
+  return value_of(investor.cash, investor.other, std::move(positions));
+}
+
+Money Recorder::equity(const Mark& mark) const {
+  if (!other_.cash.empty() || !other_.owed.empty()) return equity_in_currencies(mark);
+  Money equity = cash_;
+  for (const auto& [id, held] : held_) {
+    if (held.position == Quantity{}) continue;
+    if (!held.product->currency.empty()) return equity_in_currencies(mark);
+    equity += notional(mark(id), held.position, multiplier_of(*held.product));
+  }
+  return equity;
+}
+
+Money Recorder::equity_in_currencies(const Mark& mark) const {
+  Money equity = cash_;
+  std::map<std::string, Money> foreign;
+  for (const auto& [id, held] : held_) {
+    if (held.position == Quantity{}) continue;
+    const ProductDefined& product = *held.product;
+    (product.currency.empty() ? equity : foreign[product.currency]) += notional(mark(id), held.position, multiplier_of(product));
+  }
+  return value_of(equity, other_, std::move(foreign));
+}
+
+// Samples that are a day or more apart are taken at UTC boundaries, which may lie on a later day than the bars that they follow.
+void Recorder::advance_sample_day() {
+  if (config_.equity_every_ns < ns_per_day || !bar_of_) return;
+  const BarSource* previous = nullptr;
+  Time previous_close;
+  for (const BarSource& source : config_.bars) {
+    const BarObserved* bar = source.of == BarsOf::contract ? nullptr : bar_of_(source.product);
+    if (!bar || (previous && bar->closed_at == previous_close && have_same_trading_days(source, *previous))) continue;
+    sample_day_ = std::max(sample_day_.value_or(INT64_MIN), trading_day_of(config_, source, bar->closed_at));
+    previous = &source;
+    previous_close = bar->closed_at;
+  }
+}
+
+Money Recorder::gross_exposure(const Mark& mark) const {
+  Money gross;
+  for (const auto& [id, held] : held_)
+    if (held.position != Quantity{})
+      gross += in_account(abs(notional(mark(id), held.position, multiplier_of(*held.product))), held.product->currency);
+  return gross;
+}
+
+void Recorder::add_to_curves(Time at, Money equity) {
+  const double number = number_of(equity);
+  curve_.add(at.ns, number);
+  peak_equity_ = std::max({peak_equity_, number_of(initial_), number});
+  if (peak_equity_ > 0) drawdowns_.add(at.ns, number / peak_equity_ - 1);
+}
+
+void Recorder::sample(Time at, const Mark& mark) {
+  advance_sample_day();
+  const Money now = equity(mark);
+  if (listeners_.detail >= Detail::statistics) exposure_.add(gross_exposure(mark), now);
+  if (listeners_.detail == Detail::report) add_to_curves(at, now);
+  if (listeners_.equity)
+    listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);
+  if (!equity_) {
+    EquityTerms terms = config_.statistics;
+    terms.midnight_ends_day = true;
+    terms.daily_drawdowns = listeners_.detail == Detail::report;
+    equity_.emplace(terms, initial_);
+    no_statistics_.clear();
+  }
+  if (now <= Money{} && no_statistics_.empty())
+    no_statistics_ = "equity was zero or negative at " + exact_iso_time(at) + ", so returns are undefined";
+  equity_->add(at, {now, 0}, sample_day_);
+}
+
+std::optional<EquityReport> Recorder::drawdown_report() const {
+  if (!equity_ || initial_ <= Money{}) return std::nullopt;
+  return equity_->report();
+}
+
+std::optional<EquityReport> Recorder::equity_report() const {
+  if (!no_statistics_.empty()) return std::nullopt;
+  return equity_->report();
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,97 @@
+// The recorder's part that books the venue's liquidations.
+#include <algorithm>
+
+#include "app/backtest/record.hpp"
+#include "messages/money_text.hpp"
+
+namespace tally::backtest {
+namespace {
+
+// Divides a fee by quantity. The last part gets the rounding remainder.
+class FeeParts {
+ public:
+  FeeParts(Money fee, const std::vector<Quantity>& parts) : left_(fee) {
+    for (const Quantity part : parts) whole_ += abs(part);
+  }
+  Money next(Quantity part) {
+    if (whole_ == Quantity{}) return {};
+    const Money share = part == Quantity{} ? Money{} : Money::from_units(left_.units() / whole_.units() * abs(part).units());
+    const Money taken = abs(part) == whole_ ? left_ : share;
+    left_ -= taken;
+    whole_ -= abs(part);
+    return taken;
+  }
+
+ private:
+  Money left_;
+  Quantity whole_;
+};
+
+}  // namespace
+
+// The account leaves a liquidation unassigned. The backtest closes every holder's position at its price, to show their losses.
+void Recorder::take(const VenueFactReported& closed) {
+  if (closed.quantity == Quantity{}) return;
+  ++happened_.liquidations;
+  const ProductDefined& defined = product(closed.product);
+  if (!defined.base_currency.empty()) return;  // foreign cash stays, and is valued at its rate
+  const Multiplier multiplier = multiplier_of(defined);
+  const Money fee = -closed.amount;
+  if (liquidations_.empty() || liquidations_.back().at != closed.at) liquidations_.push_back({closed.at, {}, {}});
+  std::string& what = liquidations_.back().what;
+  what += (what.empty() ? "" : ", ") + std::string(closed.quantity > Quantity{} ? "bought " : "sold ") +
+          abs(closed.quantity).text() + ' ' + std::string(closed.product.text()) + " at " + closed.price.text();
+  const Money paid = notional(closed.price, closed.quantity, multiplier);
+  (defined.currency.empty() ? cash_ : other_.cash[defined.currency]) -= paid + fee;
+  fees_ += in_account(fee, defined.currency);
+  turnover_ += in_account(abs(paid), defined.currency);
+  held(closed.product).position += closed.quantity;
+  last_fill_ = closed.at;
+  liquidations_.back().left = value_of(cash_, other_, {});  // the last of them leaves nothing but cash
+
+  std::vector<Quantity> parts;
+  for (const auto& [name, investor] : investors_)
+    if (const auto held = investor.position.find(closed.product); held != investor.position.end()) parts.push_back(held->second);
+  FeeParts of_investors(fee, parts);
+  for (auto& [name, investor] : investors_) {
+    const auto held = investor.position.find(closed.product);
+    if (held == investor.position.end()) continue;
+    const Money part = of_investors.next(held->second);
+    (defined.currency.empty() ? investor.cash : investor.other.cash[defined.currency]) +=
+        notional(closed.price, held->second, multiplier) - part;
+    investor.fees += in_account(part, defined.currency);
+    held->second = {};
+  }
+
+  std::map<std::string, Book*> open;  // by strategy
+  for (auto& [names, book] : books_)
+    if (book.trade.key.symbol == closed.product.text() && book.lots.total().position.value != Quantity{})
+      open.emplace(book.trade.key.strategy, &book);
+  parts.clear();
+  for (const auto& [strategy, its] : open) parts.push_back(its->lots.total().position.value);
+  FeeParts of_strategies(fee, parts);
+  for (const auto& [strategy, its] : open) {
+    const Quantity position = its->lots.total().position.value;
+    traded(SignalSourceId(strategy), closed.product, {-position, closed.price, multiplier, closed.execution, closed.at});
+    its->trade.fee.value = of_strategies.next(position);
+    book(*its);
+  }
+}
+
+std::vector<TradingStop> Recorder::stops() const {
+  std::vector<TradingStop> stops = denials_.stops();
+  if (!liquidations_.empty())  // the account's books still value the liquidated positions, so later loss halts mean nothing
+    std::erase_if(stops, [&](const TradingStop& stop) { return stop.at > liquidations_.front().at && stop.by.empty(); });
+  for (const Liquidation& one : liquidations_)
+    stops.push_back({one.at,
+                     RuleId("LIQUIDATED"),
+                     "Equity fell below the liquidation threshold, so the venue " + one.what +
+                         ". Remaining equity: " + money_text(one.left, config_.profile.account.minimum_unit) + '.',
+                     {},
+                     {},
+                     {}});
+  std::ranges::stable_sort(stops, {}, &TradingStop::at);
+  return stops;
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,125 @@
+// The recorder's part that keeps each strategy's lots, round trips and chart markers.
+#include <algorithm>
+
+#include "app/backtest/record.hpp"
+
+namespace tally::backtest {
+namespace {
+
+constexpr std::size_t heaviest_max = 20;
+
+}  // namespace
+
+void Markers::add(const Marker& marker) {
+  if (marker.trip % stride == 0) kept.push_back(marker);
+  while (kept.size() > kept_max) {
+    stride *= 2;
+    std::erase_if(kept, [this](const Marker& old) { return old.trip % stride != 0; });
+  }
+}
+
+Recorder::Book& Recorder::book_of(SignalSourceId source, ProductId product, Multiplier multiplier) {
+  const auto [found, first] = books_.try_emplace(pair_of(source, product));
+  Book& book = found->second;
+  Trade& trade = book.trade;
+  if (first) {
+    book.names = found->first;
+    trade.key = {std::string(account_.text()), std::string(source.text()), std::string(product.text())};
+    book.product = &this->product(product);
+    trade.currency = book.product->currency.empty() ? config_.profile.account.currency : book.product->currency;
+    if (const auto series = series_of_.find(product); series != series_of_.end()) {
+      book.series = series->second;
+      book.trips = &trips_.of(trade.key, multiplier, book.series, book.product->currency);
+      books_with_trips_.push_back(&book);
+    }
+  }
+  return book;
+}
+
+Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order) {
+  Book& book = book_of(source, product, part.multiplier);
+  Trade& trade = book.trade;
+  trade.id = part.execution;
+  trade.order = order;
+  trade.fill = part.execution.text();
+  trade.at = part.at;
+  trade.side = part.quantity > Quantity{} ? Side::buy : Side::sell;
+  trade.quantity.value = abs(part.quantity);
+  trade.price.value = part.price;
+  trade.fee.value = {};
+  trade.multiplier = part.multiplier;
+  return book;
+}
+
+void Recorder::book(Book& book) {
+  const Trade& trade = book.trade;
+  if (listeners_.trade) listeners_.trade(trade);
+  const Quantity before = book.position;
+  book.position += trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value;
+  const Booked& booked = book.lots.book(trade, ++booked_);
+  if (listeners_.segment)
+    for (const Segment& segment : booked.segments) listeners_.segment(trade, segment);
+  if (!book.trips) return;
+  const auto stop = stop_ratios_.find(book.names);
+  trips_.add(*book.trips, trade, stop == stop_ratios_.end() ? 0 : stop->second, rate_of(book.product->currency));
+  if (listeners_.detail == Detail::report) mark_trade(book, before);
+}
+
+void Recorder::mark_trade(Book& book, Quantity before) {
+  const Quantity flat;
+  const bool is_long = book.position > flat, is_short = book.position < flat;
+  if (is_long == (before > flat) && is_short == (before < flat)) return;
+  Markers& markers = markers_[book.series];
+  const std::int64_t at = book.trade.at.ns;
+  const double price = number_of(book.trade.price.value);
+  if (before != flat) markers.add({at, price, Marker::Kind::exit, book.trip});
+  if (book.position == flat) return;
+  book.trip = markers.trips++;
+  markers.add({at, price, is_long ? Marker::Kind::long_entry : Marker::Kind::short_entry, book.trip});
+}
+
+StopBreaches Recorder::stop_breaches() const {
+  StopBreaches all = stop_breaches_;
+  for (const OpenTrip& open : open_trips()) all.add(open.trip, true);
+  return all;
+}
+
+std::map<std::pair<std::string, std::string>, BookResult> Recorder::books() const {
+  std::map<std::pair<std::string, std::string>, BookResult> all;
+  for (const auto& [names, book] : books_)
+    all.try_emplace({book.trade.key.strategy, book.trade.key.symbol}, BookResult{book.lots.total(), book.meter});
+  return all;
+}
+
+std::vector<OpenLot> Recorder::open_lots() const {
+  std::map<std::uint64_t, OpenLot> by_number;
+  for (const auto& [names, book] : books_) book.lots.list_open(book.trade.key, by_number);
+  std::vector<OpenLot> all;
+  for (auto& [number, lot] : by_number) all.push_back(std::move(lot));
+  return all;
+}
+
+void Recorder::pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
+  for (std::uint32_t series = 0; series < first_.size(); ++series)
+    if (const strategy::Closes::Series* its = first_[series] ? nullptr : closes.of(series); its && its->closed_at[0] <= until.ns)
+      first_[series] = chunk.bars[its->place(0)].open;
+  trips_.pass(chunk.bars, closes, until, [this](const RoundTrip& trip) {
+    books_with_trips_[trip.book]->meter.add(trip);
+    trades_.add(trip);
+    stop_breaches_.add(trip, false);
+    if (listeners_.detail == Detail::report) weigh(trip);
+    if (listeners_.trip) listeners_.trip(trip);
+  });
+}
+
+void Recorder::weigh(const RoundTrip& trip) {
+  const auto heavier = [](const RoundTrip& a, const RoundTrip& b) {
+    if (a.rate == b.rate) return abs(a.net()) > abs(b.net());
+    return number_of(abs(a.net())) * a.rate > number_of(abs(b.net())) * b.rate;
+  };
+  if (heaviest_.size() == heaviest_max && !heavier(trip, heaviest_.back())) return;
+  heaviest_.insert(std::ranges::upper_bound(heaviest_, trip, heavier), trip);
+  if (heaviest_.size() > heaviest_max) heaviest_.pop_back();
+}
+
+}  // namespace tally::backtest
