@@ -28,6 +28,7 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
       {"MARK_STALE", price, 3'600, "the price is stale"},
       {"MID_UNAVAILABLE", price, 3'600, "no mid price is available for an internal cross"},
       {"PRICE_UNCONFIRMED", price, 60, "a price jump is not confirmed yet"},
+      {"STOP_LEVEL_CROSSED", price, 60, "the price is beyond the level of the protective stop"},
       {"RATE_MISSING", price, 900, "no exchange rate is available"},
       {"RATE_STALE", price, 900, "the exchange rate is stale"},
       {order_obstacle::market_closed, nothing, 900, "the market is closed"},

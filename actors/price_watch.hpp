@@ -62,6 +62,7 @@ struct PriceWatch {
   std::vector<RecentSplit> splits{};                   // only the risk authority lists them
   std::optional<Time> newest_at{};                     // any later price of the first product is beyond the bounds
   std::optional<LeverageBound> gross_fraction_most{};  // like `leverage_most`, but with other cash
+  std::optional<Ratio> move_most{};                    // of each price and rate, as a fraction of the one in `held`; below 1
   bool operator==(const PriceWatch&) const = default;
 };
 

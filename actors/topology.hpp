@@ -130,6 +130,9 @@ inline void to_executing_investor(const CommandApproved& approved, Keys& out) {
 inline void to_reversing_investor(const BookingReversed& reversed, Keys& out) {
   if (!reversed.investor.empty()) out(reversed.investor);
 }
+inline void to_amending_investor(const BooksAmended& amended, Keys& out) {
+  if (amended.amount != Money{}) out(amended.investor);
+}
 inline void if_fee_terms(const CommandApproved& approved, Keys& out) {
   if (approved.command.fees) out(out.shard());
 }
@@ -138,6 +141,14 @@ inline void if_drift(const CommandApproved& approved, Keys& out) {
 }
 inline void if_fee(const CashAttributed& cash, Keys& out) {
   if (is_fee(cash.kind)) out(out.shard());
+}
+
+template <class E>
+void of_stop_order(const E& event, Keys& out) {
+  if (event.batch.kind == BatchKind::stop) out(event.batch.product);
+}
+inline void to_instructed_products(const InstructionsApplied& applied, Keys& out) {
+  for (const ProductId product : applied.products) out(product);
 }
 
 }  // namespace tally::keys
@@ -218,6 +229,8 @@ using AccountTopology = Topology<
         decides<LateEntryGranted, Subscription, keys::of_subscription>,
         // risk
         decides<ChangeLimits, RiskAuthority, keys::of_account>,
+        folds<InstructionsApplied, RiskAuthority, keys::of_account>,
+        folds<PriceConfirmed, RiskAuthority, keys::of_account>,
         decides<ChangeBudgets, RiskAuthority, keys::of_account>,
         decides<HaltTrading, RiskAuthority, keys::of_account>,
         decides<HaltTrading, BrokerSession, keys::of_account>,
@@ -306,6 +319,10 @@ using AccountTopology = Topology<
         folds<ShortfallUpdated, Subscription, keys::to_listed_subscriptions>,
         decides<VenuePermissionsReported, Treasury, keys::of_account>,
         folds<VenuePermissionsApplied, Subscription, keys::to_listed_subscriptions>,
+        // standing instructions
+        decides<SetInstructions, Treasury, keys::of_account>,
+        decides<MarginUpdated, Investor, keys::of_investor>,
+        decides<MarginUpdated, Subscription, keys::to_listed_subscriptions>,
         // the treasury's books
         decides<AccountConfigured, Treasury, keys::of_account>,
         decides<ProductDefined, Treasury, keys::of_account>,
@@ -367,7 +384,11 @@ using AccountTopology = Topology<
         decides<InvestorClosingStarted, Subscription, keys::to_listed_subscriptions>,
         folds<InvestorClosingStarted, Transfers, keys::of_account>,
         decides<SubscriptionExited, Investor, keys::of_investor>,
+        folds<InvestorClosingStarted, Treasury, keys::of_account>,
         decides<InvestorClosed, Treasury, keys::of_account>,
+        decides<WriteOffShortfall, Treasury, keys::of_account>,
+        decides<ReleaseReserve, Treasury, keys::of_account>,
+        folds<VenueConnected, Treasury, keys::of_account>,
         // fees and periods
         decides<SetFeeTerms, Treasury, keys::of_account>,
         decides<ChargeFees, Treasury, keys::of_account>,
@@ -394,6 +415,8 @@ using AccountTopology = Topology<
         folds<TransferPolicyApplied, Reconciliation, keys::of_account>,
         folds<TransferUpdated, Reconciliation, keys::of_account>,
         // reversals
+        decides<AmendBooks, Treasury, keys::of_account>,
+        decides<BooksAmended, Investor, keys::to_amending_investor>,
         decides<ReverseBooking, Treasury, keys::of_account>,
         decides<BookingReversed, Investor, keys::to_reversing_investor>,
         decides<BookingReversed, Reconciliation, keys::of_account>,
@@ -401,6 +424,18 @@ using AccountTopology = Topology<
         decides<BookingHeld, Transfers, keys::of_account>,
         decides<BookingReleased, Transfers, keys::of_account>,
         decides<TransferUpdated, Treasury, keys::of_account>,
+        // protective stops
+        decides<InstructionsApplied, Signal, keys::to_instructed_products>,
+        decides<StopLevelSet, Subscription, keys::to_listed_subscriptions>,
+        folds<PositionProtected, NettingBook, keys::of_product>,
+        folds<QuoteCaptured, NettingBook, keys::of_product>,
+        folds<OrderAccepted, NettingBook, keys::of_stop_order>,
+        folds<OrderInDoubt, NettingBook, keys::of_stop_order>,
+        folds<PriceReached, NettingBook, keys::of_target<EntityKind::netting_book>>,
+        decides<StopLevelCrossed, RiskAuthority, keys::of_account>,
+        decides<StopCrossingConfirmed, NettingBook, keys::of_product>,
+        decides<StopTriggered, Subscription, keys::to_listed_subscriptions>,
+        folds<StopTriggered, Signal, keys::of_product>,
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,

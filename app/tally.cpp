@@ -14,6 +14,7 @@
 #include "app/commands/certs_commands.hpp"
 #include "app/commands/cluster_commands.hpp"
 #include "app/commands/console_command.hpp"
+#include "app/commands/proxy_command.hpp"
 #include "app/commands/command_line.hpp"
 #include "app/commands/data_command.hpp"
 #include "app/commands/drill_commands.hpp"
@@ -105,6 +106,7 @@ int main(int argc, char** argv) {
   add_investor_commands(app, line);
   add_group_commands(app, line);
   add_transfer_commands(app, line);
+  add_protection_commands(app, line);
   add_fact_commands(app, line);
   add_fee_commands(app, line);
   add_undo_command(app, line);
@@ -146,13 +148,14 @@ int main(int argc, char** argv) {
   add_certs_commands(app, line);
   add_user_commands(app, line);
   add_console_command(app, line);
+  add_proxy_command(app, line);
   add_drill_commands(app, line);
   app.list_under("Getting started", {"demo", "backtest", "init", "status", "investor", "subscription", "statement", "halt",
                                      "flatten", "backup"});
-  app.list_under("Web console", {"console", "user"});
+  app.list_under("Web console", {"console", "proxy", "user"});
   app.list_under("Signals and allocation", {"group", "signal", "allocate", "scoreboard"});
   app.list_under("Accounting", {"fact", "fee", "transfer", "undo", "period", "returns", "gains"});
-  app.list_under("Risk and operations", {"config", "risk", "reconcile", "drift", "price", "order", "trace", "tree",
+  app.list_under("Risk and operations", {"config", "risk", "protection", "reconcile", "drift", "price", "order", "trace", "tree",
                                          "entity", "alert", "notify", "time", "broker", "restore"});
   app.list_under("Strategies and market data",
                  {"data", "strategy", "features", "model", "play", "feed", "tape", "bars", "book", "resample", "indicators",

@@ -2,6 +2,7 @@
 """Times whole `tally backtest` processes in turns with vectorbt, and prints the ratios of the medians.
 
 crossover  SMA(15/60) on a year of minute bars in a 32 MB file, with full output (elapsed time)
+investors  the same for 100 investors, against 100 portfolios (elapsed time)
 rotation   each month into the best 20 of 500 stocks, on ten years of daily bars in 500 files (CPU time)
 sweep      900 pairs of moving averages on 23 years of daily bars (CPU time)
 
@@ -114,6 +115,10 @@ def crossover(tally: Path, folder: Path) -> dict[str, Measure]:
             "S3 100 investors": partial(run, ["--config", write_config(tally, folder, 100)])}
 
 
+def many_investors(tally: Path, folder: Path) -> dict[str, Measure]:
+    return {"S3 against 100 portfolios": crossover(tally, folder)["S3 100 investors"]}
+
+
 def rotation(tally: Path, folder: Path, products: int = 500) -> dict[str, Measure]:
     names, days = [f"s{number:04}" for number in range(products)], weekdays(10)
     arguments = ["--strategy", "rotation.yaml", "--param", "slots=20", "--slots", "20", "--same-open"]
@@ -131,7 +136,8 @@ def sweep(tally: Path, folder: Path) -> dict[str, Measure]:
     return {"S6 sweep": partial(run_tally, tally, folder, arguments, children_cpu_time)}
 
 
-WORKLOADS: dict[str, Callable[[Path, Path], dict[str, Measure]]] = {"crossover": crossover, "rotation": rotation, "sweep": sweep}
+WORKLOADS: dict[str, Callable[[Path, Path], dict[str, Measure]]] = {
+    "crossover": crossover, "investors": many_investors, "rotation": rotation, "sweep": sweep}
 
 
 def main() -> None:

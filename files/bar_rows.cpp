@@ -8,6 +8,7 @@
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "messages/fixed_divisor.hpp"
+#include "files/tables/problem_list.hpp"
 
 namespace tally {
 namespace {
@@ -126,7 +127,7 @@ void BarRows::find_calendar() {
   const std::size_t close = sides_.front().back();
   const bool days_allowed = rows_->dated() || rows_->written()[*rows_->time_column()] != "ts_utc";
   calendar_ = BarCalendar(rows_->first_local_times(close), days_allowed);
-  if (calendar_.median_step_ns() < ns_per_day / 2) return;
+  if (calendar_.median_step_ns() < ns_per_day / 2 && !calendar_.has_cut_bars()) return;
   calendar_ = BarCalendar(rows_->first_local_times(close, bytes_max), days_allowed);
   if (traded_ && calendar_.longer_than_months())
     throw TextFileError(name_ + ": the bars are longer than a month. Use monthly or shorter bars");
@@ -214,8 +215,7 @@ bool BarRows::next(BarRow& row) {
         if (read_row(row)) return true;
       } catch (const InputError& error) {
         if (!is_bad_bar(error)) throw;
-        if (bad_bars_.empty())
-          rows_->fail(error.problem, error.cause + ". To continue past such rows, pass --bad-bars skip or --bad-bars repair");
+        if (bad_bars_.empty()) refuse_invalid_rows(error);
         ++rows_invalid_;
         rows_->leave_out("with invalid data");
       }
@@ -235,6 +235,7 @@ bool BarRows::next(BarRow& row) {
   if (!omits_keys_ || keys_.size() > 1) read_key(row);
   if (traded_) align_late_stamp(row);
   row.period.reset();
+  if (traded_ && calendar_.has_cut_bars()) cut_at_next_session(row);
   row.quoted = false;
   row.priced = tries_plain_ && !boundary::is_future(row.at, machine_) && read_plain(row.plain.emplace());
   if (!row.priced) {
@@ -274,6 +275,30 @@ bool BarRows::next(BarRow& row) {
   if (previous_period_ != period.start || previous_contract_ != row.contract) return true;
   rows_->leave_out("within the period of the previous bar");
   return false;
+}
+
+void BarRows::cut_at_next_session(BarRow& row) {
+  const std::int64_t length = calendar_.cut_length_ns(rows_->local_time_ns());
+  if (length == 0) return;
+  row.period = bars::Bucket{row.at.ns, row.at.ns + length};
+  rows_->count_row("cut short by the next session");
+}
+
+// For a backtest, it reads on and lists the other invalid rows too.
+void BarRows::refuse_invalid_rows(const InputError& first) {
+  ProblemList problems;
+  problems.add(where() + ": " + first.cause);
+  BarRow row;
+  for (bool more = traded_; more;) {
+    try {
+      more = rows_->next();
+      if (more) read_row(row);
+    } catch (const InputError& error) {
+      problems.add(where() + ": " + error.cause);
+      more = is_bad_bar(error);
+    }
+  }
+  throw TextFileError(problems.text() + ". To continue past such rows, pass --bad-bars skip or --bad-bars repair");
 }
 
 std::string BarRows::stamp_of_row() const {
@@ -350,9 +375,14 @@ void BarRows::validate(BarRow& row) {
     rows_->fail(InputProblem::out_of_range, "volume " + row.volume.text() + " is negative or too large");
   const auto& [open, high, low, close] = row.prices;
   if (has_valid_range(row.prices) && !(low.value == Money{} && zero_is_missing_ && high.value != Money{})) return;
-  if (bad_bars_ != "repair" || !repair(row)) rows_->fail(InputProblem::out_of_range, flaw_text(row.prices));
+  // An auction's price may lie just outside the range of the day's continuous trading.
+  const bool may_widen = traded_ && bad_bars_.empty() && !calendar_.timeframe().empty() && Money{} < low.value && low.value <= high.value &&
+                         Money{} < std::min(open.value, close.value);
+  const Int128 outside = may_widen ? std::max(std::max(open.value, close.value) - high.value, low.value - std::min(open.value, close.value)).units() : 0;
+  const char* const size = !may_widen || outside > low.value.units() / 20 ? nullptr : outside > low.value.units() / 100 ? "5" : "1";
+  if ((bad_bars_ != "repair" && !size) || !repair(row)) rows_->fail(InputProblem::out_of_range, flaw_text(row.prices));
   ++rows_invalid_;
-  rows_->count_row("repaired");
+  rows_->count_row(size ? std::string("widened by up to ") + size + " % to include the open and the close" : "repaired");
 }
 
 bool BarRows::repair(BarRow& row) const {

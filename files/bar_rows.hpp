@@ -22,6 +22,8 @@
 
 namespace tally {
 
+struct InputError;
+
 class TableFile;
 
 enum class QuoteSide { bid, ask, middle };
@@ -40,7 +42,7 @@ struct BarRow {
   bool priced = false;   // what follows is there
   std::array<WrittenDecimal, 4> prices;  // open, high, low, close
   WrittenDecimal volume;
-  std::optional<bars::Bucket> period = {};  // the day, week or month that it covers, if BarRows::calendar_timeframe() is known
+  std::optional<bars::Bucket> period = {};  // its day, week or month, or the span of a bar that the next session cuts short
   BarPrices bid = {}, ask = {};             // if `quoted`, whichever side or trade columns `prices` came from
   bool quoted = false;
   std::optional<PlainBar> plain = {};  // if set, it replaces `prices` and `volume`: see BarRows::prefer_plain()
@@ -50,6 +52,7 @@ struct BarRow {
 inline bars::Bucket span_of(Time at, const std::optional<bars::Bucket>& period, bool at_end, std::int64_t length) {
   if (period) {
     const std::int64_t days = (period->end - period->start) / ns_per_day;
+    if (days == 0 && !at_end && period->end - period->start < length) return *period;
     const bool fits = std::min<std::int64_t>(days, 28) * ns_per_day == length;
     if (fits && !(at_end && (days == 1 || at.ns == period->start))) return *period;
   }
@@ -113,6 +116,8 @@ class BarRows {
   bool read_side(const PriceCells& cells, BarPrices& prices);
   void count_missing_prices();
   void align_late_stamp(BarRow& row);
+  void cut_at_next_session(BarRow& row);
+  [[noreturn]] void refuse_invalid_rows(const InputError& first);
   bool accept_period(BarRow& row);
   void validate(BarRow& row);
   bool repair(BarRow& row) const;

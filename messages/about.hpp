@@ -37,7 +37,7 @@ struct About {
   std::size_t required = all_fields;  // this many leading fields have no default; what comes after may be absent
   Speaker speaker = Speaker::shard;
   std::uint16_t since = 1;       // the format that today's version came with
-  std::array<EarlierVersion, 4> earlier{};  // version 1 first; whoever raises `version` adds the one before
+  std::array<EarlierVersion, 5> earlier{};  // version 1 first; whoever raises `version` adds the one before
 };
 
 }  // namespace tally

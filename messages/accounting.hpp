@@ -37,11 +37,19 @@ enum class FactKind : std::uint8_t {
   expiry,
   cash_offer,
   delisting,
-  opening_balance  // only in PositionsConverted, with `lots`. It is no fact that can be booked
+  opening_balance,  // only in PositionsConverted, with `lots`. It is no fact that can be booked
+  // CashAttributed, from format 8
+  lending_income,  // for lent shares, shared by the longs of its period. Without a product, by those of all products
+  coupon,          // of a bond. With `trade`, the accrued interest that was paid or received in that fill
+  write_off        // of a shortfall, between investors. It is no fact that can be booked
 };
 BOOST_DESCRIBE_ENUM(FactKind, dividend, withholding_tax, return_of_capital, funding, borrow_fee, interest, account_charge,
                     broker_fee, cash_in_lieu, conversion, management_fee, performance_fee, provider_share, split, ticker_change,
-                    share_exchange, spin_off, exercise, assignment, expiry, cash_offer, delisting, opening_balance)
+                    share_exchange, spin_off, exercise, assignment, expiry, cash_offer, delisting, opening_balance,
+                    lending_income, coupon, write_off)
+
+constexpr bool is_position_fact(FactKind kind) { return kind >= FactKind::split && kind <= FactKind::opening_balance; }
+constexpr bool is_holding_income(FactKind kind) { return kind == FactKind::lending_income || kind == FactKind::coupon; }
 
 // A fact is identified by its product, kind, currency and effective time. A second report of it can add the broker's amounts.
 struct AccountFact {
@@ -59,14 +67,14 @@ struct AccountFact {
   std::int64_t new_shares = 0;        // with `old_shares`, the ratio of a split, share exchange or spin-off
   std::int64_t old_shares = 0;
   ProductId into{};                           // the product that is delivered
-  std::string symbol{};                       // the new ticker
+  std::string symbol{};                       // the new ticker. For interest, "credit" or "debit" overrides the sign
   std::optional<Quantity> quantity{};         // contracts that are assigned or exercised early
   std::optional<InvestorId> investor{};       // bears a charge alone
   std::optional<Money> broker_amount{};       // signed change of the broker's cash before tax and fee; for a split, cash in lieu
   std::optional<Money> broker_tax{};          // > 0 was withheld
   std::optional<Money> broker_fee{};          // > 0 is a cost
   std::optional<Quantity> broker_position{};  // the account's position after a split; none: its fraction is paid in cash
-  ExecutionId trade{};                        // the fill that a broker_fee belongs to
+  ExecutionId trade{};                        // the fill that a broker_fee or a coupon belongs to
   std::string reference{};                    // the broker's id
   bool operator==(const AccountFact&) const = default;
 };
@@ -74,6 +82,10 @@ BOOST_DESCRIBE_STRUCT(AccountFact, (),
                       (kind, effective_at, product, currency, pay_at, period_from, per_unit, per_old_share, rate, price,
                        new_shares, old_shares, into, symbol, quantity, investor, broker_amount, broker_tax, broker_fee,
                        broker_position, trade, reference))
+
+inline bool belongs_to_fill(const AccountFact& fact) {
+  return (fact.kind == FactKind::broker_fee || fact.kind == FactKind::coupon) && !fact.trade.empty();
+}
 
 // A subscription's position at a fact's effective time, or its part of a fill, or an investor's weight in a charge.
 struct FactHolder {
@@ -214,7 +226,7 @@ BOOST_DESCRIBE_STRUCT(OpeningLot, (), (quantity, cost, opened_at))
 // Positions change without a trade. In a split, every remembered price of the product becomes price x old / new, and the event
 // has a row for each of the product's subscriptions, flat ones included.
 struct PositionsConverted {
-  static constexpr About about{235, 2, Layer::ledger, "pnl.fact", "sequence", 16, Speaker::shard, 7, {{{6, 16}}}};
+  static constexpr About about{235, 3, Layer::ledger, "pnl.fact", "sequence", 16, Speaker::shard, 8, {{{6, 16}, {7, 18}}}};
   std::uint64_t sequence = 0;
   std::uint64_t fact = 0;
   FactKind kind = FactKind::split;
@@ -235,10 +247,12 @@ struct PositionsConverted {
   // inverse ratio, no row has a receiver, and a product that had ended can be traded again.
   bool reversal = false;
   std::vector<OpeningLot> lots{};  // of an opening balance. Its one row pays their market value, and `fact` is 0
+  // An imported lot whose cost is corrected. The row changes nothing, and `lots` has the negated old lot and the new one.
+  Boxed<ExecutionId> corrected_lot{};
 };
 BOOST_DESCRIBE_STRUCT(PositionsConverted, (),
                       (sequence, fact, kind, product, into, currency, new_shares, old_shares, cost_share, price, ended,
-                       effective_at, broker_cash, rows, at, mark, reversal, lots))
+                       effective_at, broker_cash, rows, at, mark, reversal, lots, corrected_lot))
 
 struct SettledRow {
   InvestorId investor;

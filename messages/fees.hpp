@@ -44,13 +44,14 @@ BOOST_DESCRIBE_STRUCT(ChargeFees, (), (key, by, investor))
 
 // ---- events ----
 struct FeeTermsSet {
-  static constexpr About about{242, 1, Layer::ledger, "pnl.fee", "key", all_fields, Speaker::shard, 6};
+  static constexpr About about{242, 2, Layer::ledger, "pnl.fee", "key", 4, Speaker::shard, 8, {{{6, 4}}}};
   IdempotencyKey key;
   OperatorId by;
   std::vector<FeeTerms> terms;
   Time at;
+  std::optional<Time> value_at{};  // the start of the past day from which they apply
 };
-BOOST_DESCRIBE_STRUCT(FeeTermsSet, (), (key, by, terms, at))
+BOOST_DESCRIBE_STRUCT(FeeTermsSet, (), (key, by, terms, at, value_at))
 
 // One fee of one investor, after an assessment. The investor's payable is `due` plus `accrued`, rounded down to the minimum unit.
 struct FeeBalance {
@@ -87,8 +88,9 @@ struct FeesAssessed {
 BOOST_DESCRIBE_STRUCT(FeesAssessed, (), (sequence, occasion, key, named, effective_at, deferred, rows, at))
 
 // New terms start from the present equity. `first` sets the high-water mark to it, and `changed` never lowers the mark.
-enum class FeeTermsChange : std::uint8_t { none, first, changed };
-BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed)
+// With `leaves`, the terms are unchanged, and the outflow does not shrink a loss that is carried forward.
+enum class FeeTermsChange : std::uint8_t { none, first, changed, leaves };
+BOOST_DESCRIBE_ENUM(FeeTermsChange, none, first, changed, leaves)
 
 // Everything from which one assessment computes one fee.
 struct FeeBasis {
@@ -109,7 +111,7 @@ BOOST_DESCRIBE_STRUCT(FeeBasis, (), (investor, kind, source, recipient, rate, eq
 // The inputs of an assessment, which the treasury keeps so that it can compute the fees again after late news or a reversal. A
 // further event with the same number replaces marks and rows, and lists each row before and after. It moves no money.
 struct FeeBasisRecorded {
-  static constexpr About about{475, 1, Layer::system, "system.allocation", "assessment at", all_fields, Speaker::shard, 7};
+  static constexpr About about{475, 2, Layer::system, "system.allocation", "assessment at", 8, Speaker::shard, 8, {{{7, 8}}}};
   std::uint64_t assessment = 0;  // the n-th of the account
   FeeOccasion occasion = FeeOccasion::day_end;
   Time effective_at{};
@@ -118,7 +120,9 @@ struct FeeBasisRecorded {
   std::vector<FeeBasis> rows{};     // ascending by investor, then in the order in which the fees apply
   std::vector<PeriodMark> marks{};  // at which the equity was measured
   Time at{};
+  bool backdated = false;  // a value date has added this day, so its number does not give its place in time
 };
-BOOST_DESCRIBE_STRUCT(FeeBasisRecorded, (), (assessment, occasion, effective_at, bookings, only_accrues, rows, marks, at))
+BOOST_DESCRIBE_STRUCT(FeeBasisRecorded, (),
+                      (assessment, occasion, effective_at, bookings, only_accrues, rows, marks, at, backdated))
 
 }  // namespace tally

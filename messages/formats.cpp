@@ -21,6 +21,9 @@ std::uint16_t format_of(std::uint16_t number, std::uint16_t version) {
 }
 
 std::uint16_t format_of(const Message& message) {
+  // An older program cannot read a newer enumerator.
+  if (const auto* booked = std::get_if<BookFact>(&message); booked && is_holding_income(booked->fact->kind))
+    return std::max<std::uint16_t>(8, format_of(BookFact::about, oldest_version(*booked).version));
   return visit_message(
       []<class M>(const M& body) -> std::uint16_t {
         if constexpr (std::same_as<M, Opaque>) return std::numeric_limits<std::uint16_t>::max();

@@ -30,6 +30,7 @@ std::string text_of(const BatchId& batch) {
   char* end = std::ranges::copy(batch.product.text(), text.data()).out;
   *end++ = '#';
   if (batch.kind == BatchKind::withdrawal) *end++ = 'w';
+  if (batch.kind == BatchKind::stop) *end++ = 's';
   return {text.data(), std::to_chars(end, text.end(), batch.number).ptr};
 }
 
@@ -45,9 +46,9 @@ BatchId batch_of(std::string_view text) {
   const auto hash = text.find('#');
   if (hash == std::string_view::npos) refuse(text, what);
   std::string_view rest = text.substr(hash + 1);
-  const bool withdrawal = rest.starts_with('w');
-  if (withdrawal) rest.remove_prefix(1);
-  return {ProductId(text.substr(0, hash)), withdrawal ? BatchKind::withdrawal : BatchKind::shared, number_of(rest, text, what)};
+  const BatchKind kind = rest.starts_with('w') ? BatchKind::withdrawal : rest.starts_with('s') ? BatchKind::stop : BatchKind::shared;
+  if (kind != BatchKind::shared) rest.remove_prefix(1);
+  return {ProductId(text.substr(0, hash)), kind, number_of(rest, text, what)};
 }
 
 }  // namespace tally

@@ -115,10 +115,11 @@ struct IntentId {
 BOOST_DESCRIBE_STRUCT(IntentId, (), (subscription, number))
 
 // What a netting batch is for. A withdrawal's reduction is never shared (design section 4), so it counts apart.
-enum class BatchKind : std::uint8_t { shared, withdrawal };
-BOOST_DESCRIBE_ENUM(BatchKind, shared, withdrawal)
+// A `stop` batch holds the owners of one protective stop order (messages/stops.hpp).
+enum class BatchKind : std::uint8_t { shared, withdrawal, stop };
+BOOST_DESCRIBE_ENUM(BatchKind, shared, withdrawal, stop)
 
-// The n-th batch of its kind on a product; text "BTC-USD#12" or "BTC-USD#w3".
+// The n-th batch of its kind on a product; text "BTC-USD#12", "BTC-USD#w3" or "BTC-USD#s5".
 struct BatchId {
   ProductId product;
   BatchKind kind = BatchKind::shared;

@@ -165,7 +165,7 @@ BOOST_DESCRIBE_ENUM(LedgerReason, deposit, withdrawal, fill, cross, drift)
 // Cash moved into (+) or out of (-) an investor's hands. Recorded for deposits and withdrawals; for fills and crosses
 // it is a row of FillSplit or InternalNettingSettled, expanded on reading.
 struct InvestorLedgerUpdated {
-  static constexpr About about{51, 2, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 7, {{{1, 6}}}};
+  static constexpr About about{51, 3, Layer::ledger, "pnl.ledger", "investor key", 6, Speaker::shard, 8, {{{1, 6}, {7, 7}}}};
   IdempotencyKey key;
   InvestorId investor;
   std::optional<SubscriptionId> subscription;
@@ -173,8 +173,10 @@ struct InvestorLedgerUpdated {
   Money amount;
   Time at{};
   std::optional<Time> reverses{};  // `at` of a mistaken deposit or withdrawal. This one has its reason and the opposite amount
+  std::optional<Time> value_at{};  // from when it counts for interest and fees, if that is before it was booked
+  bool rebooked = false;           // one of the two halves of a move to another investor or date. No money moves at the broker
 };
-BOOST_DESCRIBE_STRUCT(InvestorLedgerUpdated, (), (key, investor, subscription, reason, amount, at, reverses))
+BOOST_DESCRIBE_STRUCT(InvestorLedgerUpdated, (), (key, investor, subscription, reason, amount, at, reverses, value_at, rebooked))
 
 // Expanded on reading: the position row of a fill or cross.
 struct PositionUpdated {

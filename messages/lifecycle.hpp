@@ -90,6 +90,7 @@ struct InvestorOpened {
 };
 BOOST_DESCRIBE_STRUCT(InvestorOpened, (), (key, investor, balance))
 
+// It is repeated without an operator if the leavers' fractions were pooled, so that the new lot is sold.
 struct InvestorClosingStarted {
   static constexpr About about{454, 1, Layer::system, "pnl.ledger", "investor key", all_fields, Speaker::shard, 7};
   IdempotencyKey key;

@@ -9,6 +9,7 @@
 #include <variant>
 #include <vector>
 
+#include "messages/accruals.hpp"
 #include "messages/accounting.hpp"
 #include "messages/advice.hpp"
 #include "messages/alerts.hpp"
@@ -19,6 +20,7 @@
 #include "messages/fees.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
+#include "messages/instructions.hpp"
 #include "messages/instruments.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/pending_entries.hpp"
@@ -27,6 +29,7 @@
 #include "messages/queued_inputs.hpp"
 #include "messages/reversals.hpp"
 #include "messages/solvency.hpp"
+#include "messages/stops.hpp"
 #include "messages/supervision.hpp"
 #include "messages/transfers.hpp"
 #include "messages/venue.hpp"
@@ -97,14 +100,19 @@ using AnyMessage = std::variant<
     // late facts and reversals
     PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, ReverseBooking, BookingReversed, BookingHeld, BookingReleased,
     // opening balances and closed investors
+    AmendBooks, BooksAmended, AccrualsRecorded,
     ImportBalances, CloseInvestor, BalancesImported, InvestorOpened, InvestorClosingStarted, SubscriptionExited, InvestorClosed,
     // capped entries and stalled orders
     QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled,
+    // standing instructions
+    SetInstructions, InstructionsApplied, MarginUpdated,
+    StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered,
     // the clock
     ClockChecked,
     // configuration
     BundleContentStored, BundleRecorded,
     // venues
+    WriteOffShortfall, ReleaseReserve, ShortfallWrittenOff, ReserveReleased,
     VenueConnected, BarQuoted, BarOpened, LiveModeSet, BrokerConnectionAssigned>;
 
 // The number of alternatives if M is none of them. The builtin avoids one template instance for each pair of types.

@@ -15,10 +15,11 @@ enum class OrderCause : std::uint8_t {
   not_at_venue,
   insufficient_funds,
   order_too_large,
-  unassigned_trade,  // the netting book holds back an exit that may have been made by hand
-  patience_over,     // the book has cancelled a limit or stop entry, which is to be sent again as a market order
+  unassigned_trade,   // the netting book holds back an exit that may have been made by hand
+  patience_over,      // the book has cancelled a limit or stop entry, which is to be sent again as a market order
+  stops_unsupported,  // the venue takes no protective stop, so nothing was sent
 };
 BOOST_DESCRIBE_ENUM(OrderCause, unstated, other, broker_unavailable, rate_limited, market_closed, not_at_venue,
-                    insufficient_funds, order_too_large, unassigned_trade, patience_over)
+                    insufficient_funds, order_too_large, unassigned_trade, patience_over, stops_unsupported)
 
 }  // namespace tally

@@ -20,6 +20,7 @@ inline constexpr std::string_view market_closed = "MARKET_CLOSED";
 inline constexpr std::string_view not_at_venue = "NOT_AT_VENUE";
 inline constexpr std::string_view insufficient_funds = "INSUFFICIENT_FUNDS";
 inline constexpr std::string_view order_too_large = "ORDER_TOO_LARGE";
+inline constexpr std::string_view stops_unsupported = "STOPS_UNSUPPORTED";
 
 // A cause is written as its first code.
 inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_view>>({
@@ -31,6 +32,7 @@ inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_vi
     {OrderCause::not_at_venue, not_at_venue},
     {OrderCause::insufficient_funds, insufficient_funds},
     {OrderCause::order_too_large, order_too_large},
+    {OrderCause::stops_unsupported, stops_unsupported},
 });
 
 // Empty if the cause is no obstacle.
@@ -47,8 +49,9 @@ constexpr OrderCause cause_in(std::string_view report) {
   return OrderCause::other;
 }
 
-// Decodes the text of an OrderSendReported. Only a dry run refuses an order for good.
+// Decodes the text of an OrderSendReported. Only a dry run, or a venue without protective stops, refuses an order for good.
 constexpr OrderCause cause_of_unsent(std::string_view report) {
+  if (report.find(stops_unsupported) != std::string_view::npos) return OrderCause::stops_unsupported;
   return report.find("DRY_RUN") == std::string_view::npos ? OrderCause::broker_unavailable : OrderCause::other;
 }
 

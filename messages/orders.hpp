@@ -160,7 +160,7 @@ BOOST_DESCRIBE_STRUCT(OrderChangeReported, (), (order, number, changed, text, at
 
 // What a venue says of a product: at the start, daily, and when it changes. What an order must keep to, zero being no bound.
 struct InstrumentReported {
-  static constexpr About about{138, 2, Layer::command, "system.product", "product at", 10, Speaker::venue, 8, {{{4, 10}}}};
+  static constexpr About about{138, 3, Layer::command, "system.product", "product at", 10, Speaker::venue, 8, {{{4, 10}, {8, 11}}}};
   ProductId product;
   AccountId account;
   Quantity lot;
@@ -172,9 +172,12 @@ struct InstrumentReported {
   std::string status;          // the venue's word, e.g. "BREAK", "closed until 14:30"
   Time at;
   Money notional_max{};        // of a market order
+  Quantity stop_lot{};         // the unit of a stop order's quantity; 0: the product's lot
+  bool stop_blocks_opposite = false;  // the broker rejects an order against a resting stop, and a stop against an open order
 };
 BOOST_DESCRIBE_STRUCT(InstrumentReported, (),
-                      (product, account, lot, tick, quantity_min, quantity_max, notional_min, trades, status, at, notional_max))
+                      (product, account, lot, tick, quantity_min, quantity_max, notional_min, trades, status, at, notional_max,
+                       stop_lot, stop_blocks_opposite))
 
 // What happened at the provider without being an execution of an order: a liquidation, a fee in another currency, a transfer. It
 // is never refused: what nobody here asked for is the account's drift until somebody owns it.
@@ -553,15 +556,17 @@ BOOST_DESCRIBE_STRUCT(Remainder, (), (product, quantity, amount, fills_from, unh
 
 // A comparison is finished. The first clean one after a start arms openings.
 struct ReconciliationCompleted {
-  static constexpr About about{137, 3, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 8,
-                               {{{1, 3}, {6, 5}}}};
+  static constexpr About about{137, 4, Layer::execution, "system.reconciliation", "request", 3, Speaker::shard, 8,
+                               {{{1, 3}, {6, 5}, {8, 6}}}};
   std::uint64_t request = 0;
   bool clean = false;
   std::uint64_t differences = 0;
   std::optional<CashCheck> cash{};  // none: the balance was not compared, and the last result stands
   bool unverified = false;          // the broker did not report positions, so `clean` only means that no break is known
   std::vector<Remainder> remainders{};
+  bool cash_skipped = false;  // the broker reported its balance, but cash moved while the report was on its way
+  Money unproven{};           // the most by which the books may overstate the cash, given the transfers in transit
 };
-BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified, remainders))
+BOOST_DESCRIBE_STRUCT(ReconciliationCompleted, (), (request, clean, differences, cash, unverified, remainders, cash_skipped, unproven))
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 // so each node of a cluster produces the same bytes at any later time.
 #pragma once
 
+#include "messages/boxed.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
@@ -30,24 +31,34 @@ struct PeriodSeal {
   Offset last_entry = 0;     // the last one before `to`
   std::string entry_hash;    // SHA-256 of that entry
   std::uint16_t layout = 1;  // the version of the statement files
-  std::string note;          // printed on every statement
+  std::string note;          // printed on every statement. It ends with any open breaks
   std::string root;          // of the Merkle tree over all statement files; 64 hexadecimal digits
   bool operator==(const PeriodSeal&) const = default;
 };
 BOOST_DESCRIBE_STRUCT(PeriodSeal, (), (period, time_zone, from, to, last_entry, entry_hash, layout, note, root))
 
+// The comparison with the broker that preceded a seal.
+struct SealCheck {
+  std::uint64_t requested_after = 0;  // the newest reconciliation that began before the operator's request
+  bool unreachable = false;           // the broker did not respond to a later one
+  std::string reason{};               // for closing over an open break
+  bool operator==(const SealCheck&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(SealCheck, (), (requested_after, unreachable, reason))
+
 // ---- commands ----
 // Made by prepare_close (node/statements/closing.hpp). Investors must never see this message, because it holds `secret`.
 struct ClosePeriod {
-  static constexpr About about{300, 1, Layer::command, "system.period", "key", all_fields, Speaker::person, 6};
+  static constexpr About about{300, 2, Layer::command, "system.period", "key", 6, Speaker::person, 8, {{{6, 6}}}};
   IdempotencyKey key;
   OperatorId by;
   PeriodSeal seal;
   Offset read_through = 0;             // the end of the journal when the statements were computed
   std::string secret;                  // 64 hexadecimal digits, from which every salt is derived
   std::vector<ValuationPrice> prices;  // ascending by used_at
+  Boxed<SealCheck> check{};
 };
-BOOST_DESCRIBE_STRUCT(ClosePeriod, (), (key, by, seal, read_through, secret, prices))
+BOOST_DESCRIBE_STRUCT(ClosePeriod, (), (key, by, seal, read_through, secret, prices, check))
 
 struct NameInvestor {
   static constexpr About about{301, 1, Layer::command, "system.investor", "investor key", all_fields, Speaker::person, 6};

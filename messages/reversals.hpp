@@ -2,6 +2,8 @@
 #pragma once
 
 #include "messages/accounting.hpp"
+#include "messages/fees.hpp"
+#include "messages/instructions.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/orders.hpp"
 
@@ -29,7 +31,52 @@ struct ReverseBooking {
 };
 BOOST_DESCRIBE_STRUCT(ReverseBooking, (), (key, by, kind, number, reason))
 
+// A booking with a value date, or the correction of one. Interest and fees are computed again, and past trades stay as they are.
+//
+//   deposit, withdrawal   books `amount`, which reached or left the broker on `date`
+//   with a `number`       moves that deposit or withdrawal to `investor`, and to `date` if it is given
+//   fee                   applies `terms` from `date` on
+//   opening               corrects the imported `high_water_mark` of `investor`, or the `cost` of a lot of `product`
+struct AmendBooks {
+  static constexpr About about{545, 1, Layer::command, "pnl.ledger", "key", 3, Speaker::person, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  BookingKind kind = BookingKind::deposit;
+  InvestorId investor{};
+  Money amount{};
+  std::string date{};  // such as 2026-03-01, in the account's time zone
+  std::uint64_t number = 0;
+  std::string reason{};  // a correction needs one
+  std::vector<FeeTerms> terms{};
+  Boxed<Money> high_water_mark{};
+  ProductId product{};
+  std::optional<Price> cost{};  // per unit, as in the imported table
+  std::uint32_t lot = 0;        // the n-th imported lot of the product; 0: the only one
+  Boxed<CostPeriod> period{};   // written by the command queue for fee terms: the ledger since the day before `date`
+};
+BOOST_DESCRIBE_STRUCT(AmendBooks, (),
+                      (key, by, kind, investor, amount, date, number, reason, terms, high_water_mark, product, cost, lot, period))
+
 // ---- events ----
+// The treasury has accepted an amendment. This event moves no money. The investor books a deposit or a withdrawal.
+struct BooksAmended {
+  static constexpr About about{546, 1, Layer::system, "pnl.ledger", "key", all_fields, Speaker::shard, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  BookingKind kind = BookingKind::deposit;
+  InvestorId investor{};
+  std::string title{};
+  std::string reason{};
+  std::uint64_t digest = 0;  // of the command, to recognize its retry
+  Time at{};
+  Money amount{};                  // the change of the investor's cash
+  std::optional<Time> value_at{};  // none: now
+  bool rebooked = false;
+  std::optional<Money> high_water_mark{};  // of the opening balance, if it is corrected
+};
+BOOST_DESCRIBE_STRUCT(BooksAmended, (),
+                      (key, by, kind, investor, title, reason, digest, at, amount, value_at, rebooked, high_water_mark))
+
 struct AssignedShare {
   InvestorId investor;
   SubscriptionId subscription;  // empty: the investor's unallotted cash
@@ -56,7 +103,7 @@ BOOST_DESCRIBE_STRUCT(DriftAssignment, (),
 
 // The treasury has accepted a reversal. This event moves no money. The entity that made the booking emits its opposite.
 struct BookingReversed {
-  static constexpr About about{441, 1, Layer::system, "pnl.ledger", "key", all_fields, Speaker::shard, 7};
+  static constexpr About about{441, 2, Layer::system, "pnl.ledger", "key", 11, Speaker::shard, 8, {{{7, 11}}}};
   IdempotencyKey key;
   OperatorId by;
   BookingId booking;
@@ -68,12 +115,15 @@ struct BookingReversed {
   Money amount{};              // the change of that investor's cash
   std::uint64_t transfer = 0;  // that tracked it; 0: none
   Boxed<DriftAssignment> drift{};
+  std::optional<Time> value_at{};  // of the booking
+  InvestorId rebooked_to{};        // gets the deposit or the withdrawal instead
 };
-BOOST_DESCRIBE_STRUCT(BookingReversed, (), (key, by, booking, title, reason, booked_at, at, investor, amount, transfer, drift))
+BOOST_DESCRIBE_STRUCT(BookingReversed, (),
+                      (key, by, booking, title, reason, booked_at, at, investor, amount, transfer, drift, value_at, rebooked_to))
 
-// A reversal, a charge or an import that the treasury keeps until a second operator has approved it.
+// A command that the treasury keeps until a second operator has approved it.
 struct BookingHeld {
-  static constexpr About about{442, 1, Layer::system, "pnl.transfer", "key at", all_fields, Speaker::shard, 7};
+  static constexpr About about{442, 2, Layer::system, "pnl.transfer", "key at", 12, Speaker::shard, 8, {{{7, 12}}}};
   IdempotencyKey key;
   OperatorId by;
   std::string title;
@@ -85,9 +135,14 @@ struct BookingHeld {
   std::optional<std::vector<FactHolder>> holders{};  // these three as in BookFact
   Boxed<CostPeriod> period{};
   bool undated = false;
-  Boxed<ImportBalances> opening{};  // stored without its version
+  Boxed<ImportBalances> opening{};        // stored without its version
+  Boxed<SetInstructions> instructions{};  // likewise
+  Boxed<AmendBooks> amendment{};
+  Boxed<WriteOffShortfall> write_off{};
 };
-BOOST_DESCRIBE_STRUCT(BookingHeld, (), (key, by, title, amount, at, reverses, reason, charge, holders, period, undated, opening))
+BOOST_DESCRIBE_STRUCT(BookingHeld, (),
+                      (key, by, title, amount, at, reverses, reason, charge, holders, period, undated, opening, instructions,
+                       amendment, write_off))
 
 // The treasury no longer keeps a held booking: it was executed, denied, cancelled or has expired.
 struct BookingReleased {

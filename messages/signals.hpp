@@ -29,7 +29,7 @@ struct SendSignal {
   SignalSourceId source;
   ProductId product;
   Direction direction;
-  std::optional<Ratio> stop_loss_ratio;  // only sizes the position, and places no stop order; 0 < ratio <= 1
+  std::optional<Ratio> stop_loss_ratio;  // sizes the position; a stop needs an operator's instruction; 0 < ratio <= 1
   bool roll = false;  // part of a futures or options roll: it moves open positions to the next contract and opens no others
   std::optional<EntryWindow> window{};  // written by the node; none: a denial is final, except in a group
 };
@@ -68,15 +68,15 @@ struct SignalForcedFlatHandled {
 };
 BOOST_DESCRIBE_STRUCT(SignalForcedFlatHandled, (), (subscription, signal, position, closing))
 
-enum class IntentReason : std::uint8_t { signal, forced_flat, late_fill, withdrawal, operator_command, conversion };
-BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command, conversion)
+enum class IntentReason : std::uint8_t { signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop };
+BOOST_DESCRIBE_ENUM(IntentReason, signal, forced_flat, late_fill, withdrawal, operator_command, conversion, protective_stop)
 
 // A subscription's wish to trade. `close` reduces its position towards zero, `open` adds beyond; both are signed
 // and point the same way, so their sum is what it wants to buy (+) or sell (-).
 // A conversion is an intent in a currency pair. Its whole quantity is in `close`, because it opens no position.
 struct IntentCreated {
-  static constexpr About about{23, 5, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 8,
-                               {{{1, 14}, {4, 15}, {6, 16}, {7, 17}}}};
+  static constexpr About about{23, 6, Layer::intent, "strategy.intent", "intent", 14, Speaker::shard, 8,
+                               {{{1, 14}, {4, 15}, {6, 16}, {7, 17}, {8, 18}}}};
   IntentId intent;
   InvestorId investor;
   SignalSourceId source;
@@ -95,10 +95,11 @@ struct IntentCreated {
   bool report_end = false;               // the book sends IntentsReturned when it is over, even if it was filled completely
   Time expires_at{};                     // the book returns its entry if that is in no batch by then; ns 0: never
   bool cash_bound = false;               // it buys with nearly all the cash, so its size holds only at the current quote
+  OperatorId by{};  // whose standing instruction caused this exit
 };
 BOOST_DESCRIBE_STRUCT(IntentCreated, (),
                       (intent, investor, source, product, reason, close, open, target, price, price_source, price_at,
-                       virtual_capital, stop_loss_ratio, signal, entry, report_end, expires_at, cash_bound))
+                       virtual_capital, stop_loss_ratio, signal, entry, report_end, expires_at, cash_bound, by))
 
 // What an intent held and did not trade is given back. The compensating event of every rejection.
 struct IntentReleased {

@@ -35,6 +35,27 @@ struct ConfirmPrice {
 };
 BOOST_DESCRIBE_STRUCT(ConfirmPrice, (), (key, by, product))
 
+// Charges an investor's negative equity to the guarantor, and the rest to the other investors. BookingHeld stores this command
+// without its version.
+struct WriteOffShortfall {
+  static constexpr About about{540, 1, Layer::command, "pnl.shortfall", "key", 4, Speaker::person, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  std::string reason;
+  bool undo = false;  // reverses the investor's last write-off instead
+};
+BOOST_DESCRIBE_STRUCT(WriteOffShortfall, (), (key, by, investor, reason, undo))
+
+// An operator states that the broker will post no more borrow fees or interest for the investor's past days.
+struct ReleaseReserve {
+  static constexpr About about{541, 1, Layer::command, "pnl.payout", "key", all_fields, Speaker::person, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+};
+BOOST_DESCRIBE_STRUCT(ReleaseReserve, (), (key, by, investor))
+
 // Whether the account can be short or borrow cash at its venue. A venue that never reports this allows both.
 struct VenuePermissionsReported {
   static constexpr About about{173, 1, Layer::command, "system.venue", "account", 1, Speaker::venue, 6};
@@ -88,15 +109,16 @@ BOOST_DESCRIBE_STRUCT(VenuePermissionsApplied, (), (number, allows_short, allows
 
 // An investor requests the treasury's clearance: before a withdrawal sells anything, and again before it is paid.
 struct PayoutRequested {
-  static constexpr About about{178, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
+  static constexpr About about{178, 2, Layer::ledger, "pnl.payout", "investor key", 6, Speaker::shard, 8, {{{6, 6}}}};
   IdempotencyKey key;  // of the withdrawal
   InvestorId investor;
   Money amount;
   Money minimum_unit = one_cent;
   bool immediate = false;
   bool deniable = false;  // the command has had no effect so far
+  bool raised = false;    // nothing more has to be sold, so only the payment remains
 };
-BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable))
+BOOST_DESCRIBE_STRUCT(PayoutRequested, (), (key, investor, amount, minimum_unit, immediate, deniable, raised))
 
 struct ProductMark {
   ProductId product;
@@ -107,13 +129,14 @@ BOOST_DESCRIBE_STRUCT(ProductMark, (), (product, price, rate))
 
 // Valid only within its own cascade.
 struct PayoutCleared {
-  static constexpr About about{179, 1, Layer::ledger, "pnl.payout", "investor key", all_fields, Speaker::shard, 6};
+  static constexpr About about{179, 2, Layer::ledger, "pnl.payout", "investor key", 4, Speaker::shard, 8, {{{6, 4}}}};
   IdempotencyKey key;
   InvestorId investor;
   Money held_back;                 // the part of the investor's equity that must stay in the account
   std::vector<ProductMark> marks;  // of the products that the investor holds
+  bool sales_only = false;         // the payment still needs a comparison with the broker's cash
 };
-BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks))
+BOOST_DESCRIBE_STRUCT(PayoutCleared, (), (key, investor, held_back, marks, sales_only))
 
 enum class PayoutHoldAction : std::uint8_t { deny, wait, query_broker };
 BOOST_DESCRIBE_ENUM(PayoutHoldAction, deny, wait, query_broker)
@@ -138,6 +161,28 @@ struct ShortfallUpdated {
   Time at;
 };
 BOOST_DESCRIBE_STRUCT(ShortfallUpdated, (), (investor, amount, subscriptions, at))
+
+// The CashAttributed that follows moves the money.
+struct ShortfallWrittenOff {
+  static constexpr About about{542, 1, Layer::system, "pnl.shortfall", "key", all_fields, Speaker::shard, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  Money amount;  // < 0: the last write-off is reversed
+  std::string reason;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ShortfallWrittenOff, (), (key, by, investor, amount, reason, at))
+
+struct ReserveReleased {
+  static constexpr About about{543, 1, Layer::system, "pnl.payout", "key", all_fields, Speaker::shard, 8};
+  IdempotencyKey key;
+  OperatorId by;
+  InvestorId investor;
+  Money amount;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(ReserveReleased, (), (key, by, investor, amount, at))
 
 // A subscription's equity fell below its loss limit. It is inactive from here on, and closes its position.
 struct LossLimitReached {

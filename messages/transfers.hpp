@@ -111,9 +111,12 @@ enum class TransferKind : std::uint8_t {
   policy,
   reversal,
   charge,
-  opening
+  opening,
+  instruction,
+  amendment
 };
-BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge, opening)
+BOOST_DESCRIBE_ENUM(TransferKind, deposit, withdrawal, leverage, fee_terms, drift_assignment, policy, reversal, charge, opening,
+                    instruction, amendment)
 
 enum class TransferStatus : std::uint8_t {
   announced,  // a deposit

@@ -1,5 +1,4 @@
-// Values of cache rows that say whether they are what was written: behind a format and a CRC-32C of the row's key and of all that
-// follows. What is read from a cache is believed after this, and not before.
+// Cache values with a format number and a CRC-32C of the key and the body. Use no cached value without this check.
 #pragma once
 
 #include <optional>
@@ -9,7 +8,7 @@
 namespace tally {
 
 std::string checked_value(std::string_view key, std::string_view body);
-// The body within `value`; nothing where it is damaged, filed under another key, or of a format that this build does not know.
+// None if the value is damaged, belongs to another key, or has an unknown format.
 std::optional<std::string_view> checked_body(std::string_view key, std::string_view value);
 
 }  // namespace tally

@@ -1,5 +1,5 @@
-// What one batch does to the stored entries of one shard, in the end: entries that it both adds and drops are never written, and
-// where a row holds more than is dropped, the rest of it stays.
+// The net effect of one batch on a shard's stored entries. An entry that is both added and dropped is never written, and a
+// partly dropped row keeps its other entries.
 #pragma once
 
 #include "persistence/entry_row.hpp"
@@ -15,11 +15,11 @@ class EntryChanges {
 
   log_format::ShardNumber shard() const { return shard_; }
 
-  // Entries [from, to], as far as there are any. Throws RowsUnreadable.
+  // Drops the entries in [from, to] that exist. Throws RowsUnreadable.
   void drop(Offset from, Offset to, RowBatch& batch);
-  // Entries behind all that is left. Their bytes stay where they are until put().
+  // Appends entries. Their bytes must stay valid until put().
   void add(const ValueBlock& block);
-  // Writes what was added: many in a row where `packs`. Answers whether one holds many.
+  // Writes the added entries, several to a row if `packs` is set. Returns whether any row has several.
   bool put(RowBatch& batch, bool packs) const;
 
  private:
@@ -29,7 +29,7 @@ class EntryChanges {
   const log_format::ShardNumber shard_;
   Offset first_ = 0;  // of `values_`
   std::vector<std::string_view> values_;
-  std::string kept_;  // a row's entries before what was dropped of it
+  std::string kept_;  // the remaining entries of a partly dropped row
 };
 
 }  // namespace tally

@@ -1,8 +1,7 @@
-// What tells the entry at a place of a log from any other that could stand there.
+// A fingerprint that distinguishes an entry from any other at the same offset.
 //
-// Logs only grow, so two that have the same entry somewhere are the same up to it, as far as anybody can tell: each names when it
-// was recorded. Whatever is kept beside a log names one by its mark, and is of no use where another one stands: a backup was
-// restored, or a directory was put together from two.
+// Logs only grow, and each entry has its recording time, so two logs with an equal entry are taken to be equal up to it. Derived
+// data stores such a mark, and is invalid if the log has another, for example after a restored backup.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +10,7 @@
 
 namespace tally {
 
-// A program that stores a message in other bytes gives another mark; what was kept is then made anew, once.
+// A version that encodes a message differently gives another mark, so derived data is rebuilt once.
 std::uint64_t place_mark(const Entry& entry);
 
 }  // namespace tally

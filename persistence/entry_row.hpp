@@ -1,5 +1,5 @@
-// A row of a log's entries: the value of one, or the values of many that were written together, under the offset of the last.
-// A value is the same bytes either way, so neither its sum nor a link of the hash chain depends on what it was packed with.
+// A database row with one entry, or with several that were written together, keyed by the last offset. Packing changes no
+// entry's bytes, so it affects neither checksums nor the hash chain.
 #pragma once
 
 #include "persistence/log_format.hpp"
@@ -15,16 +15,16 @@ class RowValues {
   // `last`: the offset in the row's key.
   RowValues(Offset last, std::string_view row);
 
-  bool fits() const { return next_ != 0; }  // its head says what may be
-  Offset next() const { return next_; }     // whose value take() answers
+  bool fits() const { return next_ != 0; }  // the row's header is valid
+  Offset next() const { return next_; }     // the offset that take() returns next
   bool at_end() const { return next_ > last_; }
-  // What is damaged or cut short is answered as bytes that no entry has.
+  // A damaged or truncated value is returned as bytes that are no valid entry.
   std::string_view take();
 
  private:
   const Offset last_;
   Offset next_;
-  std::string_view sizes_, values_;  // no sizes where the row is one value
+  std::string_view sizes_, values_;  // no sizes if the row has one value
 };
 
 // Puts the values of consecutive entries, the first at `first`, in one row.

@@ -1,4 +1,4 @@
-// A journal that is there once it is whole, or not at all: for what is brought in from elsewhere.
+// Atomic creation of a journal, for imports and restores.
 #pragma once
 
 #include <filesystem>
@@ -8,9 +8,9 @@
 
 namespace tally {
 
-// Makes the journal in `directory` by `fill`, beside it, and puts it there when all of it is durable. One that names no shard may
-// be there already, and this disk stays who it is among others. Throws JournalError where there is more, DirectoryTaken where
-// other files are, or another process is doing the same, and what `fill` throws; then everything is as it was.
+// Calls `fill` on a new journal beside `directory`, and moves it there once it is durable. An existing journal without shards is
+// replaced, and keeps its disk identity. Throws JournalError if it has shards, DirectoryTaken if there are other files or
+// another process is doing the same, and whatever `fill` throws. Nothing has changed then.
 void make_journal(const std::filesystem::path& directory, const std::function<void(Journal&)>& fill);
 
 }  // namespace tally

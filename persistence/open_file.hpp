@@ -1,5 +1,5 @@
-// An open file or directory, closed at the end of its scope and in every program that this one starts. Whatever fails throws
-// std::system_error, which names the file.
+// An open file or directory. It is closed on destruction, and child processes do not inherit it. Every failure throws
+// std::system_error with the file's name.
 #pragma once
 
 #include <cstddef>
@@ -17,11 +17,11 @@ class OpenFile {
   OpenFile(OpenFile&& other) noexcept;
   OpenFile& operator=(OpenFile&& other) noexcept;
 
-  // As many bytes as there are, none at the end.
+  // Returns the number of bytes read, which is 0 at the end.
   std::size_t read(std::span<char> to) const;
   void write(std::string_view bytes) const;  // all of them
   void sync() const;
-  // False where another process has it.
+  // False if another process holds the lock.
   bool try_lock() const;
 
   int number() const { return number_; }

@@ -1,16 +1,16 @@
-// Directories that tell what people have: their owner may read them, and nobody else.
+// Directories with investors' data, which only their owner may read.
 #pragma once
 
 #include <filesystem>
 
 namespace tally {
 
-// Makes it where it is missing, and closes it (0700) where it is this user's. What is another's keeps its rights: root may look
-// without locking anybody out. Throws std::filesystem::filesystem_error.
+// Creates it if necessary, and sets mode 0700 if this user owns it. Another user's directory is unchanged, so that root locks
+// nobody out. Throws std::filesystem::filesystem_error.
 void make_private_directory(const std::filesystem::path& directory);
 
-// While it lives, what this thread and threads that it starts write belongs to the owner of `directory`. It makes a difference
-// for root alone, whose files nobody else could replace.
+// During its lifetime, files that this thread and its new threads create belong to the owner of `directory`. It affects only
+// root, whose files the owner could not replace.
 class AsOwnerOf {
  public:
   explicit AsOwnerOf(const std::filesystem::path& directory);

@@ -1,5 +1,4 @@
-// Held while a journal is only read: RocksDB, which locks the same file to write, cannot open it meanwhile. Any number of readers
-// hold it at once.
+// A shared lock for reading a journal. RocksDB locks the same file, so it cannot open the journal for writing meanwhile.
 #pragma once
 
 #include <filesystem>
@@ -8,8 +7,7 @@ namespace tally {
 
 class ReadersLock {
  public:
-  // Throws JournalLocked where a process writes there. Nothing is held where this user may not enter the file, or there is none:
-  // a copy, or a place where nobody writes.
+  // Throws JournalLocked if a process is writing. No lock is taken if the file is missing or inaccessible, as in a copy.
   explicit ReadersLock(const std::filesystem::path& journal_directory);
   ~ReadersLock();
   ReadersLock(const ReadersLock&) = delete;

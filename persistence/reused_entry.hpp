@@ -1,4 +1,4 @@
-// Memory for entries that are read one after the other: that of the last but one serves again, where nobody kept it.
+// Buffers for reading entries in sequence. The second last entry's memory is reused unless a reader has kept it.
 #pragma once
 
 #include <utility>

@@ -1,5 +1,5 @@
-// The cache of a journal that is only read: its rows, and what its reader leaves for the next one, written when it goes. Where it
-// may not write, or another one is writing, nothing is left, and nothing else is different.
+// The cache of a read-only journal. Changes are written on destruction, for the next reader. They are dropped if this user
+// cannot write, or another process is writing.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,7 @@ namespace tally {
 
 class VisitedCache final : public Cache {
  public:
-  // Nobody opens the journal to write it while this lives.
+  // The journal must not be opened for writing during its lifetime.
   explicit VisitedCache(const std::filesystem::path& journal_directory);
   ~VisitedCache() override;
 
@@ -26,7 +26,7 @@ class VisitedCache final : public Cache {
   const std::filesystem::path journal_;
   std::unique_ptr<RocksDbCache> found_;
   mutable std::mutex mutex_;
-  std::map<std::string, std::optional<std::string>, std::less<>> left_;  // nothing: the row is to go
+  std::map<std::string, std::optional<std::string>, std::less<>> left_;  // none: remove the row
 };
 
 }  // namespace tally

@@ -1,4 +1,4 @@
-// Where the records of a write-ahead log end that was written over zeros (wal_files.hpp) and never closed.
+// Finds the end of the records in a preallocated write-ahead log (wal_files.hpp) that was not closed.
 #pragma once
 
 #include <cstdint>
@@ -7,9 +7,9 @@
 
 namespace tally {
 
-// Behind it are zeros, or what a power cut left of the last write, which nobody was told of: a write is told of when it is
-// synced, and the next one begins after that. So what is damaged before a later write, or damaged without a hole of zeros in it,
-// is no such rest: then the answer is the file's size, and RocksDB says what it thinks of it.
+// Only zeros may follow, or the remains of the last write before a power cut. That write was never acknowledged, because each
+// write is synced before its acknowledgement and before the next write. Damage before a later write, or without a run of zeros,
+// has another cause. The file's size is then returned, so that RocksDB judges the damage.
 std::uint64_t end_of_wal(const std::filesystem::path& file);
 
 // Gives an unknown type to each record that claims to belong to a recycled log (see guarded_files.hpp). `bytes` were read at

@@ -1,8 +1,8 @@
-// The files of RocksDB's write-ahead log, for syncs that take less. Internal to persistence.
+// Preallocated files for RocksDB's write-ahead log, which make syncs faster. Internal to persistence.
 //
-// Where an append makes a file longer, its sync writes the new length and the places of new blocks, too. So zeros are written
-// ahead, a good many appends at once, and records over them. What that costs: a log that was not closed has zeros at its end, and
-// a power cut leaves other rests of a write than a short file (wal_end.hpp). While a database is opened neither is shown.
+// Syncing an append also writes the file's length and block map. Zeros are therefore written ahead for many appends, and records
+// overwrite them. A log that was not closed then ends in zeros, and a power cut can leave parts of a write (wal_end.hpp). Both
+// are hidden while the database is being opened.
 #pragma once
 
 #include <rocksdb/file_system.h>
@@ -24,7 +24,7 @@ class WalFiles final : public rocksdb::FileSystemWrapper {
 
   // From now on zeros are written ahead.
   void write_ahead() { ahead_ = true; }
-  // The database has read its logs. What is read of them from now on is copied, as far as it is written.
+  // Call it once the database has read its logs. Later reads are for copies, and end at the written length.
   void opened();
 
   rocksdb::IOStatus NewWritableFile(const std::string& name, const rocksdb::FileOptions& options,

@@ -60,6 +60,7 @@ packages_of_ci=(
   "chromium|opens the console's page"
   "lintian|checks the Debian package"
   "prometheus|promtool checks the alert rules"
+  "caddy|serves the public address in a test of a failover"
   "apprise|forwards a test notification"
 )
 command -v node >/dev/null || packages_of_ci+=("nodejs|runs the page's tests")  # others than Debian's bring npm with them

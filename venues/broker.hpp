@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "messages/message.hpp"
+#include "messages/stop_order_id.hpp"
 #include "venues/market_queries.hpp"
 #include "venues/venue_traits.hpp"
 
@@ -45,10 +46,10 @@ BOOST_DESCRIBE_STRUCT(DeskOrder, (), (command, venue_order, names, changes, fill
 
 // The order id with which `name` starts; empty if it has another form. The account may know an order that the record lacks.
 inline ClientOrderId own_order_id_in(std::string_view name) {
-  constexpr std::size_t length = 25;
-  const std::string_view id = name.substr(0, length);
-  const bool is_own = id.size() == length && id.front() == 'T' &&
-                      std::ranges::all_of(id, [](char c) { return (c >= 'A' && c <= 'Z') || (c >= '2' && c <= '7'); });
+  const std::string_view id = name.substr(0, order_id_length);
+  const bool is_own = id.size() == order_id_length && id.front() == 'T' &&
+                      std::ranges::all_of(id.substr(is_stop_id(id) ? stop_id_prefix.size() : 0),
+                                          [](char c) { return (c >= 'A' && c <= 'Z') || (c >= '2' && c <= '7'); });
   return is_own ? ClientOrderId(id) : ClientOrderId();
 }
 
@@ -192,6 +193,8 @@ class BrokerAdapter {
   virtual void proceed(const PlacementDecided&) {}
   // For how long all queries have failed, or 0. Any thread may call it after start(), and it does not wait.
   virtual std::int64_t failing_ms() const { return 0; }
+  // Whether protective stops can rest at the broker. Constant after start().
+  virtual bool takes_stops() const { return false; }
 };
 
 }  // namespace tally

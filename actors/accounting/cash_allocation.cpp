@@ -51,6 +51,9 @@ Entitlements entitlements_of(const AccountFact& fact, std::span<const FactHolder
     case FactKind::borrow_fee:
       result.bearers = has_weight(weights_of(holders)) ? side_of(weights_of(holders), 1) : side_of(positions, -1);
       break;
+    case FactKind::lending_income:
+      result.bearers = side_of(has_weight(weights_of(holders)) ? weights_of(holders) : positions, 1);
+      break;
     case FactKind::broker_fee:
       result.bearers = net_side_of(positions);
       break;

@@ -3,6 +3,7 @@
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
 #include "actors/broker_session/legacy_wording.hpp"
+#include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "messages/assert.hpp"
 #include "messages/order_obstacle.hpp"
@@ -43,7 +44,7 @@ void repeat_change(const ClientOrderId& id, const Order& order, const Moment& mo
 
 void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
   if (order.stalls_at != Time{} && order.stalls_at <= moment.now) {
-    out(OrderStalled{id, order.batch, !order.answered || order.lacks_fills()});
+    out(OrderStalled{id, order.batch, !order.answered || order.standing.status == OrderStatus::unknown});
     if (const Time due = next_follow_up(order); due == Time{} || due > moment.now) return;
   }
   if (order.answered && order.cancels == 0) return repeat_change(id, order, moment, out);
@@ -64,23 +65,13 @@ Placement new_placement(const BrokerSessionState& state, std::string_view client
   return {std::string(client_id), now + window_ns, state.sender};
 }
 
-}  // namespace
-
-const Order* BrokerSessionState::find(const ClientOrderId& order) const {
-  if (const auto it = open.find(order); it != open.end()) return &it->second;
-  if (const auto it = closed.find(order); it != closed.end()) return &it->second;
-  return nullptr;
-}
-
-void BrokerSession::decide(const State& state, const NetOrderRequested& ask, const Moment& moment, Out<Events>& out) {
-  const ClientOrderId id = client_order_id(moment.self, ask.batch, ask.attempt, state.generation);
+// Returns false if it has denied the request.
+bool admit_approved(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& ask, const Moment& moment,
+                    Out<BrokerSession::Events>& out) {
   const auto deny = [&](std::string reason) {
     out(OrderRejected{id, ask.batch, ask.quantity, rule::not_approved, std::move(reason), stated_cause(OrderCause::other, state.rules)});
+    return false;
   };
-  if (const Order* known = state.find(id)) {
-    TALLY_ASSERT(known->batch == ask.batch);  // two batches under one id
-    return;                                   // a retry changes nothing
-  }
   const auto approval = state.approvals.find(ask.batch);
   if (approval == state.approvals.end())
     return deny(worded(state.rules, legacy::approval_missing, "the batch has no unused risk approval"));
@@ -91,6 +82,25 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
   if (ask.quantity <= Quantity{}) return deny("the quantity is not positive");
   if (ask.quantity > (ask.side == Side::buy ? buy : sell))
     return deny(worded(state.rules, legacy::above_approval, "the quantity exceeds the risk approval"));
+  return true;
+}
+
+}  // namespace
+
+const Order* BrokerSessionState::find(const ClientOrderId& order) const {
+  if (const auto it = open.find(order); it != open.end()) return &it->second;
+  if (const auto it = closed.find(order); it != closed.end()) return &it->second;
+  return nullptr;
+}
+
+void BrokerSession::decide(const State& state, const NetOrderRequested& ask, const Moment& moment, Out<Events>& out) {
+  const ClientOrderId id = client_order_id(moment.self, ask.batch, ask.attempt, state.generation);
+  if (const Order* known = state.find(id)) {
+    TALLY_ASSERT(known->batch == ask.batch);  // two batches under one id
+    return;                                   // a retry changes nothing
+  }
+  const bool is_stop = ask.batch.kind == BatchKind::stop;
+  if (!(is_stop ? resting_stops::admit(state, id, ask, moment, out) : admit_approved(state, id, ask, moment, out))) return;
 
   OrderCommanded command;
   command.order = id;
@@ -197,6 +207,7 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
 void BrokerSession::decide(const State& state, const ExecutionReported& report, const Moment& moment, Out<Events>& out) {
   Draft draft(state, moment, out, Draft::Copies::none);
   if (const Order* order = state.find(report.order)) return judge(*order, report, draft);
+  if (state.rules >= 8 && report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;  // an orphan
   judge_stranger(report, draft);
 }
 
@@ -210,10 +221,12 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
   };
   for (const ExecutionReported& execution : report.executions) take(execution);
   for (const ExecutionReported& open : report.open_orders) {
+    if (resting_stops::cancel_if_orphan(state, open, report.request, moment, out)) continue;
     at_venue.insert(open.order);
     take(open);
     judge_presence(state.find(open.order), open, report.request, draft);
     judge_cancel(state.find(open.order), open, report.request, draft);
+    resting_stops::renew_if_old(open.order, report, draft);
   }
   for (const auto& [id, before] : state.open) {
     const Order& order = *draft.find(id);

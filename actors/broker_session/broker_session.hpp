@@ -24,6 +24,7 @@
 //  - Other terms of an order (OrderChangeRequested) are said to the venue once it knows the order, and again until it answers.
 //    Where it does not, or refuses, the order works on as it was and OrderChanged says so.
 //  - What a venue keeps of a trade as its fee is of the fill: it has so much less to give, and a fee of the same worth.
+//  - A protective stop needs no approval, and no halt cancels it. See resting_stops.hpp.
 //  - OrderSubmitted stands before everything else that the venue says of an order, once.
 //  - VenueStateFolded comes last: then every execution of that report stands in the journal.
 //
@@ -98,17 +99,20 @@ struct BrokerSessionState {
   std::string sender{};              // these two as in the newest BrokerTermsReported
   std::int64_t order_window_ms = 0;
   boost::container::flat_map<ProductId, Time> last_splits{};  // as in Placement
+  boost::container::flat_map<ClientOrderId, ProductId> orphan_stops{};  // that are being cancelled
+  bool may_have_orphans = false;  // from the start of a restored journal until the broker's first complete state
 
   // nullptr where it is unknown, or forgotten.
   const Order* find(const ClientOrderId& order) const;
 };
 BOOST_DESCRIBE_STRUCT(BrokerSessionState, (),
                       (venue, approvals, open, closed, closed_in_order, forgotten_to, disputes, disputes_in_order, last_question,
-                       generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms, last_splits))
+                       generation, rules, lots, looks, watch_at, closed_kept_ns, sender, order_window_ms, last_splits,
+                       orphan_stops, may_have_orphans))
 
 struct BrokerSession {
   static constexpr EntityKind kind = EntityKind::broker_session;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
 
   static constexpr std::int64_t dedupe_window_ns = tally::dedupe_window_ns;
   static constexpr std::size_t closed_orders_max = 16'384;

@@ -5,6 +5,7 @@
 //
 // 'T' and 24 characters of A-Z 2-7: the first 120 bits of XXH3-128 over "account\nbatch\nattempt", and "\ngeneration" where
 // that is not 0, most significant first. Letters and digits only, because venues differ in what else they accept.
+// A protective stop's id starts with "T9" and four characters of a hash of the account's name instead.
 #pragma once
 
 #include "messages/ids.hpp"
@@ -12,5 +13,8 @@
 namespace tally {
 
 ClientOrderId client_order_id(Symbol account, const BatchId& batch, std::uint32_t attempt, std::uint64_t generation = 0);
+
+// Whether the id is that of a protective stop of this account, in any generation.
+bool is_stop_of(Symbol account, const ClientOrderId& id);
 
 }  // namespace tally

@@ -1,4 +1,5 @@
 // How the broker session records: its inputs, then its own events.
+#include <algorithm>
 #include <ranges>
 #include <utility>
 
@@ -140,6 +141,7 @@ void BrokerSession::evolve(State& state, const OrderChangeRequested& request) {
 void BrokerSession::evolve(State& state, const ExecutionReported& report) {
   note_trade(state, report);
   if (report.type != ExecutionType::canceled && report.type != ExecutionType::expired) return;
+  state.orphan_stops.erase(report.order);
   if (const auto order = state.open.find(report.order); order != state.open.end())
     order->second.ended_with = report.cumulative_quantity;
 }
@@ -148,6 +150,11 @@ void BrokerSession::evolve(State& state, const TradeReported& report) { note_tra
 
 void BrokerSession::evolve(State& state, const VenueStateReported& report) {
   if (!report.complete) return;
+  state.may_have_orphans = false;
+  for (auto orphan = state.orphan_stops.begin(); orphan != state.orphan_stops.end();) {
+    const bool is_listed = std::ranges::count(report.open_orders, orphan->first, &ExecutionReported::order) > 0;
+    orphan = is_listed ? orphan + 1 : state.orphan_stops.erase(orphan);
+  }
   for (const ExecutionReported& execution : report.executions | std::views::reverse)  // of two with one id the first is judged
     note_trade(state, execution);
   for (const ExecutionReported& listed : report.open_orders)
@@ -156,7 +163,11 @@ void BrokerSession::evolve(State& state, const VenueStateReported& report) {
 
 void BrokerSession::evolve(State& state, const BookFact& split) {
   Time& last = state.last_splits[split.fact->product];
-  last = std::max(last, split.fact->effective_at);
+  if (split.fact->effective_at <= last) return;
+  last = split.fact->effective_at;
+  for (auto& [id, order] : state.open)
+    if (order.is_protective() && order.batch.product == split.fact->product)
+      order.quantity = stop_quantity_after(*split.fact, order.commanded_at, order.quantity, order.cumulative);
 }
 
 void BrokerSession::evolve(State& state, const BrokerTermsReported& terms) {
@@ -173,6 +184,7 @@ void BrokerSession::evolve(State& state, const FillCorrected& corrected) {
 void BrokerSession::evolve(State& state, const VenueStateRequested& request) { state.last_question = request.request; }
 
 void BrokerSession::evolve(State& state, const ShardStarted& started) {
+  if (started.generation != 0 && started.generation != state.generation) state.may_have_orphans = true;
   if (started.generation != 0) state.generation = started.generation;
   state.rules = started.rules;
   if (started.live_clock) state.watch_at = started.corrected(state.watch_at);
@@ -220,6 +232,7 @@ void BrokerSession::evolve(State& state, const OrderCancelRejected& event) { not
 void BrokerSession::evolve(State& state, const OrderChanged& event) { note(state, event); }
 
 void BrokerSession::evolve(State& state, const OrderCancelCommanded& event) {
+  if (!state.open.contains(event.order)) return void(state.orphan_stops.emplace(event.order, event.product));
   note(state, event);
   expect_end_after(state, event.order, event.commanded_at);
 }

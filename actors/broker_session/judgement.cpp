@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/broker_session/legacy_wording.hpp"
+#include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
 #include "actors/rule_changes.hpp"
 #include "messages/order_obstacle.hpp"
@@ -31,7 +32,7 @@ void note_submission(const Order& order, const ExecutionReported& report, Draft&
 // The venue knows it.
 void note_answer(const Order& order, const ExecutionReported& report, Draft& draft) {
   note_submission(order, report, draft);
-  if (!order.answered) draft(OrderAccepted{report.order, order.batch, report.venue_order});
+  if (!order.answered || order.is_missing()) draft(OrderAccepted{report.order, order.batch, report.venue_order});
 }
 
 // ---- one report about one order of ours ----
@@ -41,7 +42,8 @@ void judge_known(const Order& order, const ExecutionReported& report, Draft& dra
   if (status == OrderStatus::denied || status == OrderStatus::rejected) return illegal(report, order, Severity::critical, draft);
   if (order.closed()) return;  // told late
   note_answer(order, report, draft);
-  if (order.cancel_wanted && !order.cancel_sent && (!order.answered || order.allows(OrderChange::ask_cancel)))
+  if (order.cancel_wanted && !order.cancel_sent &&
+      (!order.answered || order.is_missing() || order.allows(OrderChange::ask_cancel)))
     draft(cancel_command(report.order, order, draft.moment()));
   const bool newly_known = !order.answered && order.change && !order.cancel_wanted;
   if (newly_known || change_is_due(order)) draft(change_command(report.order, order, draft.moment()));
@@ -274,8 +276,8 @@ void judge_cancel_rejection(const Order& order, const ExecutionReported& report,
 }  // namespace
 
 bool withdraws_doubtful(const Order& order, std::uint16_t rules) {
-  return rules >= 8 && order.cancel_wanted && !order.answered && order.standing.status == OrderStatus::unknown &&
-         !order.placements.empty();
+  return rules >= 8 && order.cancel_wanted && (!order.answered || order.is_missing()) &&
+         order.standing.status == OrderStatus::unknown && !order.placements.empty();
 }
 
 bool change_is_due(const Order& order) { return order.change_can_be_told() && order.change->tries == 0; }
@@ -382,6 +384,9 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
     const OrderCause cause = order.answered ? OrderCause::other : OrderCause::not_at_venue;
     draft(OrderRejected{id, order.batch, order.leaves(), rule::not_at_venue, std::move(reason), stated_cause(cause, draft.rules())});
   };
+  // A simulated venue has no placements. Its state lists every fill, so it proves that a stop has ended.
+  const bool has_rested = order.is_protective() && order.answered;
+  if (has_rested && !order.placements.empty()) return resting_stops::put_in_doubt(id, order, draft);
   if (doubts_unlisted_orders(draft.rules()) && std::max(order.commanded_at, order.listed_at) < report.since) {
     if (withdraws_doubtful(order, draft.rules())) draft(cancel_command(id, order, draft.moment()));
     if (lookup_is_pending(order, draft.moment().now)) return;
@@ -394,7 +399,7 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
   }
   const OrderStatus status = order.standing.status;
   const bool ended = (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && draft.rules() >= 5);
-  if (order.cumulative > Quantity{} || ended)
+  if (order.cumulative > Quantity{} || ended || has_rested)
     return draft(OrderCanceled{id, order.batch, order.cumulative, order.leaves(), false, "no longer open at the venue"});
   if (order.answered)
     return reject(worded(draft.rules(), legacy::accepted_order_missing, order_obstacle::accepted_order_missing));

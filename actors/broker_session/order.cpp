@@ -44,6 +44,15 @@ Time next_follow_up(const Order& order) {
   return order.commanded_at + (in_doubt ? tell_after_ns : answer_wait_ns);
 }
 
+Quantity stop_quantity_after(const AccountFact& split, Time commanded_at, Quantity quantity, Quantity filled) {
+  const bool is_forward = split.kind == FactKind::split && split.old_shares > 0 && split.new_shares > split.old_shares;
+  Int128 scaled = 0;
+  if (!is_forward || commanded_at >= split.effective_at ||
+      __builtin_mul_overflow((quantity - filled).units(), Int128{split.new_shares}, &scaled))
+    return quantity;
+  return filled + Quantity::from_units(scaled / split.old_shares);
+}
+
 Order commanded(const OrderCommanded& command) {
   Order order;
   order.batch = command.batch;

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "actors/broker_session/order_status.hpp"
+#include "messages/accounting.hpp"
 #include "messages/netting.hpp"
 #include "messages/placements.hpp"
 
@@ -82,8 +83,11 @@ struct Order {
     const auto told = executions.find(execution);
     return told != executions.end() && told->second.judged ? &told->second : nullptr;
   }
+  bool is_protective() const { return batch.kind == BatchKind::stop; }
+  // An accepted protective stop that the broker no longer lists, and whose end it has not reported.
+  bool is_missing() const { return is_protective() && answered && standing.status == OrderStatus::unknown && !ended_with; }
   // The venue has ended it, and has not told of all its fills.
-  bool lacks_fills() const { return answered && standing.status == OrderStatus::unknown; }
+  bool lacks_fills() const { return answered && standing.status == OrderStatus::unknown && !is_missing(); }
   // Whether the venue may be told, perhaps again, of the terms that the order shall have.
   bool change_can_be_told() const {
     return change && answered && !cancel_wanted &&
@@ -111,6 +115,9 @@ bool stops_all(const HaltTrading& halt);
 // When somebody has to see to an order that nothing is heard of; ns 0 where nobody has.
 Time next_look(const Order& order);
 Time next_follow_up(const Order& order);  // the same without Order::stalls_at
+
+// The most that a protective stop can fill in all after a split. A broker may convert its unfilled part to new shares.
+Quantity stop_quantity_after(const AccountFact& split, Time commanded_at, Quantity quantity, Quantity filled);
 
 Order commanded(const OrderCommanded& command);
 Order denied(const OrderRejected& denial);

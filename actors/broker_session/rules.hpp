@@ -12,6 +12,7 @@ inline const RuleId venue_rejected("VENUE_REJECTED");
 inline const RuleId not_at_venue("NOT_AT_VENUE");
 inline const RuleId unknown_order("UNKNOWN_ORDER");
 inline const RuleId orphan("ORPHAN");
+inline const RuleId orphan_stop("ORPHAN_STOP");
 inline const RuleId overfill("OVERFILL");
 inline const RuleId not_whole_lots("NOT_WHOLE_LOTS");
 inline const RuleId illegal_transition("ILLEGAL_TRANSITION");

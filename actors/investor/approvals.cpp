@@ -43,7 +43,21 @@ void Investor::decide(const State& state, const BookingReversed& reversed, const
     if (reversed.booking.kind == BookingKind::opening && holding.stake.cash > Money{})
       out(CapitalAllotted{reversed.key, reversed.investor, subscription, -holding.stake.cash, moment.now});
   const LedgerReason reason = reversed.booking.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
-  out(InvestorLedgerUpdated{reversed.key, reversed.investor, {}, reason, reversed.amount, moment.now, reversed.booked_at});
+  out(InvestorLedgerUpdated{reversed.key,
+                            reversed.investor,
+                            {},
+                            reason,
+                            reversed.amount,
+                            moment.now,
+                            reversed.booked_at,
+                            reversed.value_at,
+                            !reversed.rebooked_to.empty()});
+}
+
+void Investor::decide(const State&, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
+  const LedgerReason reason = amended.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
+  out(InvestorLedgerUpdated{
+      amended.key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at, amended.rebooked});
 }
 
 void Investor::decide(const State& state, const CommandApproved& approved, const Moment& moment, Out<Events>& out) {

@@ -3,6 +3,8 @@
 //   CloseInvestor --> InvestorClosingStarted --every SubscriptionExited--> immediate withdrawal of everything --> InvestorClosed
 //
 // The investor's books remain, so later income is still theirs. Closing them again pays it out.
+#include "actors/investor/closing.hpp"
+
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
@@ -39,6 +41,13 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
 }
 
 }  // namespace
+
+void exit_pooled_fractions(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+  if (!state.closing || !state.withdrawal || state.withdrawal->key != state.closing->key || !state.withdrawal->clearing) return;
+  InvestorClosingStarted again{state.closing->key, {}, InvestorId(moment.self), {}, state.closing->minimum_unit, moment.now};
+  for (const auto& [subscription, holding] : state.holdings) again.subscriptions.push_back(subscription);
+  out(std::move(again));
+}
 
 void Investor::decide(const State& state, const CloseInvestor& command, const Moment& moment, Out<Events>& out) {
   const auto refuse = [&](const char* rule, std::string reason) {
@@ -77,6 +86,7 @@ void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& 
 
 void Investor::evolve(State& state, const InvestorClosingStarted& started) {
   state.closing = Closing{started.key, started.minimum_unit, {started.subscriptions.begin(), started.subscriptions.end()}};
+  if (state.withdrawal) return state.withdrawal.reset();  // it has restarted
   state.answered.remember({{}, started.key}, started.at, closing_content());
 }
 

@@ -3,6 +3,7 @@
 // pool.
 #include <algorithm>
 
+#include "actors/investor/closing.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/rule_changes.hpp"
 
@@ -32,6 +33,7 @@ void Investor::decide(const State& state, const BalancesImported& imported, Row 
 }
 
 void Investor::decide(const State& state, const PositionsConverted& event, Row row, const Moment& moment, Out<Events>& out) {
+  if (event.kind == FactKind::cash_in_lieu) return exit_pooled_fractions(state, moment, out);
   const ConvertedRow& mine = event.rows.at(row.index);
   if (mine.receiver.empty() || state.holdings.at(mine.receiver).version != 0) return;
   const IdempotencyKey key("delivery-" + std::to_string(event.sequence));

@@ -192,7 +192,8 @@ void Investor::evolve(State& state, const PayoutRequested& request) {
 
 void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   state.unallotted += updated.amount;
-  TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses);  // reversals may overdraw
+  TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses || updated.value_at ||
+               updated.rebooked);  // corrections may overdraw
   fit_pools(state);
   if (updated.reason != LedgerReason::deposit || updated.reverses) return;
   Content content;

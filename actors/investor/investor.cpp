@@ -259,6 +259,21 @@ void Investor::decide(const State& state, const LossLimitReached& reached, const
   out(updated);
 }
 
+// A group is deactivated as a whole, because its other members would enter again with the freed slots.
+void Investor::decide(const State& state, const MarginUpdated& margin, const Moment& moment, Out<Events>& out) {
+  boost::container::flat_set<GroupId> groups;
+  for (const SubscriptionId subscription : margin.subscriptions)
+    if (const auto& group = state.holdings.at(subscription).group) groups.insert(*group);
+  for (const auto& [subscription, held] : state.holdings) {
+    const bool is_member = held.group && groups.contains(*held.group) && held.is_member_of(*held.group);
+    const bool closes = std::ranges::binary_search(margin.subscriptions, subscription);
+    if (!closes && !(is_member && held.terms.active)) continue;
+    SubscriptionTerms terms = held.terms;
+    terms.active = false;
+    out(next_version(margin.key, subscription, held, terms, held.ceiling, moment));
+  }
+}
+
 void Investor::decide(const State& state, const CancelWithdrawal& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (!state.withdrawal) return deny(ask.key, {"NO_WITHDRAWAL", "the investor has no open withdrawal"}, out);

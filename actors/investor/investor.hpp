@@ -31,6 +31,7 @@
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
+#include "messages/instructions.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/transfers.hpp"
 
@@ -39,11 +40,11 @@ namespace tally {
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
   static constexpr int reducer_version = 8;
-  using Inputs = inputs<DepositFunds, BookingReversed, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
+  using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
-                        BalancesImported, CloseInvestor, SubscriptionExited,
+                        BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated,
                         ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
@@ -171,6 +172,7 @@ struct Investor {
   static void decide(const State&, const PayoutCleared&, const Moment&, Out<Events>&);
   static void decide(const State&, const PayoutHeld&, const Moment&, Out<Events>&);
   static void decide(const State&, const LossLimitReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const MarginUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const LossLimitClosed&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const LotsTransferred&, const Moment&, Out<Events>&);
@@ -181,6 +183,7 @@ struct Investor {
   static void decide(const State&, const ChangeGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
+  static void decide(const State&, const BooksAmended&, const Moment&, Out<Events>&);
   static void decide(const State&, const BookingReversed&, const Moment&, Out<Events>&);
   static void decide(const State&, const CommandApproved&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);

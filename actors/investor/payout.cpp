@@ -66,8 +66,8 @@ std::vector<Price> rates_by_row(const Investor::State& state, const std::vector<
   return rates;
 }
 
-PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& moment) {
-  return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false};
+PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& moment, bool raised = false) {
+  return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false, raised};
 }
 
 void start_queued(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
@@ -118,6 +118,7 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   if (due.immediate)
     rows = payout::rows_to_raise(state, due, payable, equity - receivables(state), !first || cleared.held_back > Money{});
   if (due.immediate && rows.empty() && covered < std::min(due.asked, payable)) rows = payout::rows_to_repay(state, due);
+  if (rows.empty() && cleared.sales_only) return out(payout::clearance_for(due, moment, true));
   if (rows.empty()) return payout::settle(state, due, std::min(due.asked, covered), moment, out);
   WithdrawalRequested request{due.key, cleared.investor, due.asked, std::move(rows), due.minimum_unit, moment.now};
   request.rates = payout::rates_by_row(state, request.rows);

@@ -6,6 +6,8 @@
 //                          ^     |              '--> WithdrawalRequested --> CapitalReleased --.
 //                          |     '--> PayoutHeld: denied, or waits for PayoutCleared           |
 //                          '-------------------------------------------------------------------'
+//
+// If the broker's cash has not been checked yet, the clearance covers only sales. The investor then requests the payment again.
 #pragma once
 
 #include "actors/investor/investor.hpp"

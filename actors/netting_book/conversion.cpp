@@ -4,6 +4,7 @@
 
 #include "actors/epoch.hpp"
 #include "actors/given_back.hpp"
+#include "actors/netting_book/stop_folds.hpp"
 
 namespace tally {
 namespace netting {
@@ -14,7 +15,7 @@ constexpr const char* voided_reason = "a split, a delivery or a settlement chang
 // A fee in this product takes a little of it and leaves its orders valid.
 bool voids_intents(const PositionsConverted& converted, Row row) {
   return row.index != NettingBook::row_of_delivery && converted.kind != FactKind::broker_fee &&
-         converted.kind != FactKind::opening_balance;
+         converted.kind != FactKind::opening_balance && converted.kind != FactKind::cash_in_lieu;
 }
 
 void void_batches(NettingBook::State& state) {
@@ -22,6 +23,9 @@ void void_batches(NettingBook::State& state) {
   for (Batch& batch : state.ended) batch.voided = true;
   state.returned_exits.clear();
   state.order_cap = {};
+  if (!state.protection) return;
+  for (auto* orders : {&state.protection->orders, &state.protection->ended})
+    for (StopOrder& order : *orders) order.batch.voided = true;
 }
 
 // A batch that risk is checking is returned with its approval, and one with an order when the order has ended.
@@ -66,13 +70,21 @@ void NettingBook::decide(const State& state, const PositionsSettled&, const Mome
 }
 
 void NettingBook::evolve(State& state, const PositionsConverted& converted, Row row) {
-  for (const ConvertedRow& holder : converted.rows)
-    state.position += row.index == row_of_delivery ? holder.delivered : holder.after - holder.before;
+  const bool delivers = row.index == row_of_delivery;
+  for (const ConvertedRow& holder : converted.rows) {
+    const Quantity change = delivers ? holder.delivered : holder.after - holder.before;
+    state.position += change;
+    if (state.protection) netting::move_holder(state, delivers ? holder.receiver : holder.subscription, change);
+  }
+  if (state.protection) netting::refresh_stops(state);
   if (!netting::voids_intents(converted, row)) return;
   netting::void_batches(state);
   state.product_ended = (state.product_ended && !converted.reversal) || converted.ended;
   if (converted.kind != FactKind::assignment) state.converted_at = newest_of(state.converted_at, converted.effective_at);
   if (converted.kind == FactKind::split) netting::convert_prices(state, converted);
+  if (!state.protection) return;
+  netting::convert_stops(state, converted);
+  netting::record_stop_crossings(state);
 }
 
 void NettingBook::evolve(State& state, const PositionsSettled& settled) {
@@ -80,6 +92,9 @@ void NettingBook::evolve(State& state, const PositionsSettled& settled) {
   netting::void_batches(state);
   state.product_ended = true;
   state.converted_at = newest_of(state.converted_at, settled.effective_at);
+  if (!state.protection) return;
+  for (const SettledRow& holder : settled.rows) netting::move_holder(state, holder.subscription, holder.quantity);
+  netting::refresh_stops(state);
 }
 
 }  // namespace tally

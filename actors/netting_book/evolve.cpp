@@ -7,6 +7,8 @@
 #include "actors/netting_book/entry.hpp"
 #include "actors/netting_book/held_exits.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "actors/netting_book/stop_folds.hpp"
+#include "actors/netting_book/stop_orders.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
@@ -22,7 +24,9 @@ constexpr std::int64_t batch_forming_ns_max = 5 * ns_per_s;
 
 Lane& lane_of(State& state, BatchKind kind) { return kind == BatchKind::shared ? state.shared : state.withdrawals; }
 
-Batch* find_open(State& state, const BatchId& id) { return const_cast<Batch*>(open_batch(state, id)); }
+Batch* find_open(State& state, const BatchId& id) {
+  return id.kind == BatchKind::stop ? netting::stop_batch(state, id) : const_cast<Batch*>(open_batch(state, id));
+}
 
 Batch* find_ended(State& state, const BatchId& id) {
   const auto it = std::find_if(state.ended.begin(), state.ended.end(), [&](const Batch& batch) { return batch.id == id; });
@@ -84,7 +88,7 @@ void take_back_waiting(State& state, Lane& lane, const IntentsReturned& returned
     if (row == returned.rows.end()) return false;
     if (held) netting::record_returned_exit(state, member, row->unfilled, std::nullopt);
     if (row->unfilled == member.wanted()) return true;
-    if (held) {
+    if (held || returned.rule == netting::stop_cancel_pending) {
       member.wish.close = member.wanted() - row->unfilled;
       member.report_end = true;  // so that the held part is retried
     }
@@ -189,6 +193,7 @@ void NettingBook::evolve(State& state, const ProductDefined& product) {
 void NettingBook::evolve(State& state, const MarkCaptured& captured) {
   state.mark = captured.price;
   state.mark_at = captured.at;
+  if (state.protection) netting::record_stop_crossings(state);
 }
 
 void NettingBook::evolve(State& state, const MidPriceCaptured& captured) { state.mid = captured; }
@@ -223,6 +228,7 @@ void NettingBook::evolve(State& state, const IntentCancelRequested& asked) {
 }
 
 void NettingBook::evolve(State& state, const DeadlineReached& reached) {
+  if (state.protection) netting::record_stop_check(state, reached);
   if (state.window && reached.name == window_deadline(state.window->number)) state.window->over = true;
   for (Batch& batch : state.open)
     if (batch.patient && reached.name == patience_deadline(batch.id)) batch.patience_over = true;
@@ -248,9 +254,13 @@ void NettingBook::evolve(State& state, const RiskRejected& rejected) {
   drop_finished(state, *batch);
 }
 
-void NettingBook::evolve(State& state, const OrderFilled& fill) { state.undivided.push_back(fill); }
+void NettingBook::evolve(State& state, const OrderFilled& fill) {
+  state.undivided.push_back(fill);
+  if (fill.batch.kind == BatchKind::stop && fill.leaves_quantity == Quantity{}) netting::end_stop_order(state, fill.batch);
+}
 
 void NettingBook::evolve(State& state, const OrderRejected& rejected) {
+  if (rejected.batch.kind == BatchKind::stop) return netting::end_stop_order(state, rejected.batch, rejected.cause);
   Batch* batch = find_open(state, rejected.batch);
   if (!batch) return;
   batch->over = true;
@@ -264,12 +274,13 @@ void NettingBook::evolve(State& state, const OrderStalled& stalled) {
   Batch* batch = find_open(state, stalled.batch);
   if (!batch) return;
   batch->stalled = true;
-  if (batch->id.kind == BatchKind::shared)
+  if (batch->id.kind != BatchKind::withdrawal)
     for (Member& member : state.shared.waiting) member.outdated = true;
   batch->in_doubt = stalled.in_doubt;
 }
 
 void NettingBook::evolve(State& state, const OrderCanceled& canceled) {
+  if (canceled.batch.kind == BatchKind::stop) return netting::end_stop_order(state, canceled.batch);
   if (Batch* batch = find_open(state, canceled.batch); batch && canceled.unfilled != Quantity{}) batch->over = true;
 }
 
@@ -296,12 +307,19 @@ void NettingBook::evolve(State& state, const DriftResolved& resolved) {
   if (resolved.kind != DriftKind::position) return;
   state.drift = {};
   if (resolved.resolution == DriftResolution::assigned) state.position += resolved.quantity;
+  if (state.protection && resolved.resolution == DriftResolution::assigned && resolved.subscription) {
+    netting::move_holder(state, *resolved.subscription, resolved.quantity);
+    netting::refresh_stops(state);
+  }
   if (resolved.resolution == DriftResolution::superseded) return;
   if (resolved.subscription) state.returned_exits.erase(*resolved.subscription);
   for (auto& [subscription, exit] : state.returned_exits) exit.held = false;
 }
 
-void NettingBook::evolve(State& state, const InstrumentReported& bounds) { state.bounds = bounds; }
+void NettingBook::evolve(State& state, const InstrumentReported& bounds) {
+  state.bounds = bounds;
+  if (state.protection) state.protection->unsupported = false;
+}
 
 // It reaches the books of both contracts, and the row tells them apart.
 void NettingBook::evolve(State& state, const SubscriptionUpdated& moved, Row row) {
@@ -322,6 +340,7 @@ void NettingBook::evolve(State& state, const OrderChanged& answer) {
 void NettingBook::evolve(State& state, const NettingBatchFormed& formed) {
   Lane& lane = lane_of(state, formed.batch.kind);
   lane.formed = formed.batch.number;
+  if (state.protection && formed.batch.kind == BatchKind::shared) state.protection->quote = {};
   if (state.may_be_halted && (state.ended.empty() || formed.formed_at - state.ended.back().formed_at > ns_per_day))
     state.may_be_halted = false;
   Batch& batch = state.open.emplace_back();
@@ -350,11 +369,13 @@ void NettingBook::evolve(State& state, const InternalNettingSettled& settled) {
   batch.crossed = whole_lots(settled.crossed, batch.lot);
   record_rows(batch, settled.rows);
   if (batch.leaves() == 0) drop_open(state, settled.batch);
+  if (state.protection) netting::record_stop_rows(state, settled.batch, settled.rows);
 }
 
 void NettingBook::evolve(State& state, const NetOrderRequested& requested) {
   Batch& batch = *find_open(state, requested.batch);
   batch.ordered = whole_lots(requested.quantity, batch.lot);
+  if (requested.batch.kind == BatchKind::stop) return;
   if (requested.type != OrderType::market)
     for (const Member& member : batch.members)  // who trades wishes the same as the others
       if (on_side(member, requested.side)) batch.patient = netting::entry_at(state, member.entry);
@@ -383,6 +404,7 @@ void NettingBook::evolve(State& state, const FillSplit& split) {
   batch.filled += lots;
   state.may_be_halted = false;
   state.position += split.quantity;
+  if (state.protection) netting::record_stop_rows(state, split.batch, split.rows);
   if (batch.leaves() > 0) return netting::record_costs(batch, split);
   if (open) drop_open(state, split.batch);
   else std::erase_if(state.ended, [&](const Batch& other) { return other.id == split.batch; });
@@ -393,12 +415,17 @@ void NettingBook::evolve(State& state, const FillCorrected& corrected) {
   if (corrected.rows.empty()) return void(decided(state, corrected.order, corrected.execution));  // it was never divided
   state.position += corrected.change_of(corrected.quantity);
   state.corrections[{corrected.order, corrected.execution}].push_back({corrected.key, corrected.price});
+  if (!state.protection) return;
+  for (const CorrectedRow& row : corrected.rows)
+    netting::move_holder(state, row.intent.subscription, corrected.change_of(row.quantity));
+  netting::refresh_stops(state);
 }
 
 void NettingBook::evolve(State& state, const IntentsReturned& returned) {
   Lane& lane = lane_of(state, returned.batch.kind);
   lane.returns = returned.number;
   if (returned.rule == given_back::signals_stopped) return;
+  if (state.protection) netting::record_stop_returns(state, returned);
   if (returned.batch.number == 0) {
     take_back_waiting(state, lane, returned);
     if (returned.batch.kind == BatchKind::shared && lane.waiting.empty()) state.window.reset();
@@ -417,9 +444,13 @@ void NettingBook::evolve(State& state, const IntentsReturned& returned) {
 
 void NettingBook::evolve(State& state, const AlertTriggered& alert) {
   if (alert.rule == netting::exit_held) state.alerted_drift = state.drift_number;
+  if (alert.rule != netting::stop_refused) return;
+  for (SourceStop& stop : state.protection->stops)
+    if (alert.subject == netting::stop_subject(*state.protection, stop.source)) stop.refused = true;
 }
 
 void NettingBook::evolve(State& state, const DeadlineSet& set) {
+  if (state.protection) netting::record_stop_deadline(state, set);
   netting::record_hold_time(state, set);
   if (set.name == netting::stall_deadline) state.stall_check_at = set.at;
   if (set.name == entry_expiry_deadline) state.expiry_check_at = set.at;

@@ -14,6 +14,7 @@
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "actors/netting_book/stop_orders.hpp"
 #include "actors/resolved_order.hpp"
 #include "messages/assert.hpp"
 
@@ -166,10 +167,12 @@ std::vector<Member> take_waiting(const State& state, BatchKind kind, const Momen
 }
 
 // Returns the number of the last such batch.
-std::uint64_t form_withdrawals(const State& state, const Moment& moment, Returns& back, Output& out) {
+std::uint64_t form_withdrawals(const State& state, StopGate* gate, const Moment& moment, Returns& back, Output& out) {
   std::uint64_t number = state.withdrawals.formed;
   if (state.withdrawals.waiting.empty()) return number;
-  for (const Member& member : take_waiting(state, BatchKind::withdrawal, moment, back))
+  std::vector<Member> members = take_waiting(state, BatchKind::withdrawal, moment, back);
+  if (gate) gate->admit(BatchKind::withdrawal, members);
+  for (const Member& member : members)
     form(state, {ProductId(moment.self), BatchKind::withdrawal, ++number}, {member}, moment, out);
   return number;
 }
@@ -185,19 +188,21 @@ void give_back_outdated(const State& state, bool only_reversals, const Moment& m
 }
 
 // The oldest exit decides the side.
-void form_bypass(const State& state, std::uint64_t number, const Moment& moment, Returns& back, Output& out) {
+void form_bypass(const State& state, StopGate* gate, std::uint64_t number, const Moment& moment, Returns& back, Output& out) {
   give_back_outdated(state, true, moment, back);
   std::vector<Member> exits = take_waiting(state, BatchKind::shared, moment, back);
   std::erase_if(exits, [](const Member& member) { return member.wish.close == Quantity{}; });
+  if (gate) gate->admit(BatchKind::shared, exits);
   if (exits.empty()) return;
   const auto side = sign(std::ranges::min(exits, {}, &Member::age).wish.close);
   std::erase_if(exits, [&](const Member& member) { return sign(member.wish.close) != side; });
   form(state, {ProductId(moment.self), BatchKind::withdrawal, number}, std::move(exits), moment, out);
 }
 
-void form_shared(const State& state, const Moment& moment, Returns& back, Output& out) {
+void form_shared(const State& state, StopGate* gate, const Moment& moment, Returns& back, Output& out) {
   give_back_outdated(state, false, moment, back);
   std::vector<Member> members = take_waiting(state, BatchKind::shared, moment, back);
+  if (gate) gate->admit(BatchKind::shared, members);
   const BatchId id{ProductId(moment.self), BatchKind::shared, state.shared.formed + 1};
   if (!members.empty()) form(state, id, std::move(members), moment, out);
 }
@@ -271,6 +276,17 @@ bool leave_as_drift(const State& state, const Batch& batch, const OrderFilled& f
     finish_short(state, batch.id, rule::contract_left, "a subscription in the order has moved to another contract", out);
   else finish_short(state, batch.id, rule::product_converted, "the order was filled before the product was converted", out);
   return true;
+}
+
+void allocate_stop_fill(const State& state, const OrderFilled& fill, const Moment& moment, Output& out) {
+  const StopOrder* order = state.protection ? find_stop_order(*state.protection, fill.batch) : nullptr;
+  if (!order || !fits(order->batch, fill)) {
+    out(unallocated(state, fill, state.correction_count + 1, moment));
+  } else if (FillSplit split = with_currencies(state, split_fill(order->batch, fill));
+             !leave_as_drift(state, order->batch, fill, split, moment, out)) {
+    out(std::move(split));
+  }
+  if (order) trigger_by_fill(state, *order, fill, moment, out);
 }
 
 // The venue's bust is a fact, so it cannot be denied. The mismatch starts a reconciliation, which finds the position as drift.
@@ -364,6 +380,7 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
 }
 
 void NettingBook::decide(const State& state, const OrderFilled& fill, const Moment& moment, Out<Events>& out) {
+  if (fill.batch.kind == BatchKind::stop) return allocate_stop_fill(state, fill, moment, out);
   if (const Batch* batch = open_batch(state, fill.batch); batch && fits(*batch, fill)) {
     FillSplit split = with_currencies(state, split_fill(*batch, fill));
     if (leave_as_drift(state, *batch, fill, split, moment, out)) return;
@@ -394,7 +411,8 @@ void NettingBook::decide(const State& state, const OrderFilled& fill, const Mome
                       std::move(got));
 }
 
-void NettingBook::decide(const State& state, const OrderRejected& rejected, const Moment&, Out<Events>& out) {
+void NettingBook::decide(const State& state, const OrderRejected& rejected, const Moment& moment, Out<Events>& out) {
+  if (rejected.batch.kind == BatchKind::stop) return retry_stop(state, rejected, moment, out);
   const std::string reason = std::string(rejected.rule.text()) + (rejected.reason.empty() ? "" : ": " + rejected.reason);
   const Batch* batch = open_batch(state, rejected.batch);
   if (rejected.cause == OrderCause::order_too_large && state.order_cap != Quantity{} && batch && !holds_stopped_opening(*batch))
@@ -405,6 +423,7 @@ void NettingBook::decide(const State& state, const OrderRejected& rejected, cons
 
 void NettingBook::decide(const State& state, const OrderCanceled& canceled, const Moment& moment, Out<Events>& out) {
   if (canceled.unfilled == Quantity{}) return;  // it was executed whole, and ended with its last fill
+  if (canceled.batch.kind == BatchKind::stop) return renew_stop(state, canceled, moment, out);
   const Batch* batch = open_batch(state, canceled.batch);
   if (batch && holds_stopped_opening(*batch)) {
     Returns back(state, moment, out);
@@ -483,7 +502,8 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
 
 namespace {
 
-void advance_batches(const State& state, const Moment& moment, Output& out) {
+// `gate` is null in a product without protective stops.
+void advance_batches(const State& state, StopGate* gate, const Moment& moment, Returns& back, Output& out) {
   for (const Batch& ordered : state.open) {
     if (ordered.phase != BatchPhase::ordered || ordered.cancel_requested) continue;
     if (ordered.voided || all_want_it_cancelled(ordered) || opens_for_stopped(ordered) ||
@@ -493,11 +513,10 @@ void advance_batches(const State& state, const Moment& moment, Output& out) {
     else if (patience_ends(state, ordered)) end_patience(ordered, out);
   }
   const Batch* batch = shared_batch(state);
-  Returns back(state, moment, out);
   end_what_was_set_aside(state, moment, back, out);
   bool free = batch == nullptr;
   if (batch && can_go_on(state, *batch, moment.now)) free = cross_and_order(state, *batch, moment, back, out);
-  const std::uint64_t unshared = form_withdrawals(state, moment, back, out);
+  const std::uint64_t unshared = form_withdrawals(state, gate, moment, back, out);
   watch_stalled_orders(state, moment, out);
   if (state.shared.waiting.empty()) return;
   if (waited(moment) || (batch && unjudged(*batch, moment))) give_back_stale(state, moment, back);
@@ -505,17 +524,27 @@ void advance_batches(const State& state, const Moment& moment, Output& out) {
   free = free && !std::ranges::all_of(state.shared.waiting, [&](const Member& member) { return opposes_bypass(state, member); });
   if (!free) await_expiry(state, moment, out);
   const bool gathered = waited(moment) || forms_at_once(state) || (state.window && state.window->over);
-  if (gathered && free) return form_shared(state, moment, back, out);
-  if (gathered && exits_may_bypass(state, moment.now)) return form_bypass(state, unshared + 1, moment, back, out);
+  if (gathered && free) return form_shared(state, gate, moment, back, out);
+  if (gathered && exits_may_bypass(state, moment.now)) return form_bypass(state, gate, unshared + 1, moment, back, out);
   if (!gathered && !state.window) open_window(state, moment, out);
+}
+
+void advance_book(const State& state, const Moment& moment, Output& out) {
+  Returns back(state, moment, out);
+  if (!state.protection) return advance_batches(state, nullptr, moment, back, out);
+  StopGate gate(state, moment, back, out);
+  cancel_unsafe_stops(state, gate);
+  advance_batches(state, &gate, moment, back, out);
+  const Batch* batch = shared_batch(state);
+  maintain_stops(state, back.any() || (batch && can_go_on(state, *batch, moment.now)), gate, moment, out);
 }
 
 }  // namespace
 
 void NettingBook::conclude(const State& state, const Moment& moment, Out<Events>& out) {
   if (state.drift != Quantity{})
-    if (const std::optional<State> rest = hold_back_exits(state, moment, out)) return advance_batches(*rest, moment, out);
-  advance_batches(state, moment, out);
+    if (const std::optional<State> rest = hold_back_exits(state, moment, out)) return advance_book(*rest, moment, out);
+  advance_book(state, moment, out);
 }
 
 }  // namespace tally

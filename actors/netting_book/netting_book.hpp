@@ -32,6 +32,7 @@
 //   no more than is there   where the provider holds less than the books, as much of a closing order stays back as nobody else
 //                   could bear: it is given back as DRIFT_OPEN until the drift has an owner. No flat opens the other side
 //   sold once       an exit that may have been made by hand is held back before it is netted (held_exits.hpp)
+//   protected       protective stops rest beside the batches (protection.hpp), and end before a conflicting one forms (stop_gate.hpp)
 //   nobody's        a fill that fits no batch, or whose batch is forgotten, cannot be divided: it becomes the account's drift
 //   set aside       what an operator kept from being decided ends here, too: the batch that waits for it gives everything back, a
 //                   fill becomes drift. So does a batch that risk has not judged for judging_ns_max
@@ -55,22 +56,26 @@
 #include "actors/entity.hpp"
 #include "actors/netting_book/batch.hpp"
 #include "actors/netting_book/correction.hpp"
+#include "actors/netting_book/stop_state.hpp"
+#include "actors/price_watch.hpp"
 #include "messages/accounting.hpp"
 
 namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
   using Inputs = inputs<ProductDefined, MarkCaptured, MidPriceCaptured, IntentCreated, IntentCancelRequested, DeadlineReached,
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
-                        PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled>;
+                        PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled,
+ PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
-                        IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched>;
+                        IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched,
+ StopOrderPlanned, StopLevelCrossed, StopTriggered>;
 
   // Batches whose order was cancelled or has expired are kept for a fill that the venue reports late: the newest of each kind.
   static constexpr std::size_t ended_max = 16;
@@ -144,7 +149,10 @@ struct NettingBook {
     Quantity order_cap{};                      // half of an order that the broker rejected as too large; 0: none
     Time order_cap_until{};
     bool may_be_halted = false;                // nothing was filled since a stalled entry was cancelled
+    Boxed<StopBook> protection{};
   };
+
+  static void watches(const State&, PriceWatch& out);  // stop_orders.cpp
 
   static void decide(const State&, const IntentCancelRequested&, const Moment&, Out<Events>&);
   static void decide(const State&, const RiskApproved&, const Moment&, Out<Events>&);
@@ -157,6 +165,7 @@ struct NettingBook {
   static void decide(const State&, const SubscriptionUpdated&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsConverted&, Row, const Moment&, Out<Events>&);  // conversion.cpp
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const StopCrossingConfirmed&, const Moment&, Out<Events>&);  // stop_orders.cpp
   static void conclude(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const ProductDefined&);
@@ -194,6 +203,16 @@ struct NettingBook {
   static void evolve(State&, const AlertTriggered&);
   static void evolve(State&, const OrderChangeRequested&);
   static void evolve(State&, const ReportMismatched&);
+
+  // stop_folds.cpp
+  static void evolve(State&, const PositionProtected&);
+  static void evolve(State&, const QuoteCaptured&);
+  static void evolve(State&, const PriceReached&);
+  static void evolve(State&, const OrderAccepted&);
+  static void evolve(State&, const OrderInDoubt&);
+  static void evolve(State&, const StopOrderPlanned&);
+  static void evolve(State&, const StopLevelCrossed&);
+  static void evolve(State&, const StopTriggered&);
 };
 BOOST_DESCRIBE_STRUCT(NettingBook::Window, (), (number, over))
 BOOST_DESCRIBE_STRUCT(NettingBook::Lane, (), (waiting, formed, returns))
@@ -204,7 +223,7 @@ BOOST_DESCRIBE_STRUCT(NettingBook::State, (),
                        shared, withdrawals, window, windows, open, ended, undivided, position, drift, corrections,
                        correction_count, tick, bounds, entries, departed, busts_as_drift, currency, base_currency, converted_at,
                        product_ended, cash_rounding, expiry_check_at, stall_check_at, exits, returned_exits, drift_number,
-                       drift_cash, alerted_drift, order_cap, order_cap_until, may_be_halted))
+                       drift_cash, alerted_drift, order_cap, order_cap_until, may_be_halted, protection))
 
 // The batch of that id that is judged, waits or executes; nullptr where there is none.
 const Batch* open_batch(const NettingBook::State& state, const BatchId& id);

@@ -19,6 +19,7 @@ class Returns {
   Returns(const NettingBook::State& state, const Moment& moment, Output& out) : Returns(state, out) { rules_ = moment.rules; }
 
   std::uint16_t rules() const { return rules_; }
+  bool any() const { return shared_ != state_.shared.returns || withdrawals_ != state_.withdrawals.returns; }
 
   void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows);
   void operator()(const BatchId& batch, const RuleId& why, std::string reason, std::vector<ReturnedRow> rows, OrderCause cause);

@@ -26,6 +26,7 @@ Money cancel_in_transit(CashTransit& transit, const InvestorLedgerUpdated& rever
 }  // namespace
 
 void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, std::int64_t transit_ms) {
+  if (transfer.rebooked && transfer.reason == LedgerReason::withdrawal) return;
   const Money amount = transfer.reverses ? cancel_in_transit(transit, transfer) : transfer.amount;
   if (amount < Money{}) {
     if (!is_in_transit(transit.withdrawn_at, transit_ms, transfer.at)) transit.withdrawals = {};

@@ -129,6 +129,19 @@ void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered
             now));
 }
 
+// A balance that matches the books, apart from whole withdrawals, proves them. Otherwise any transfer that may be at the broker
+// can hide a deficit of its size. The balance must be comparable.
+Money unproven_cash(const ReconciliationState& state) {
+  const Money excess =
+      *state.balance - *expected_balance(state, {}, state.cash + state.remainder.total()) + cash_difference(state)->before;
+  const TransfersInTransit unsent{{}, state.open_transfers.withdrawals};
+  if (abs(excess - unsent.explained(excess)) < cash_tolerance(state)) return {};
+  Money unproven = state.transit.withdrawals - excess;
+  for (const auto& [number, amount] : state.open_transfers.deposits) unproven += amount;
+  for (const auto& [number, amount] : unsent.withdrawals) unproven += amount;
+  return unproven < cash_tolerance(state) ? Money{} : unproven;
+}
+
 // Whether the positions agree.
 bool compare(const ReconciliationState& state, bool unverified, const Moment& moment, Output& out) {
   std::uint64_t differences = 0;
@@ -156,7 +169,10 @@ bool compare(const ReconciliationState& state, bool unverified, const Moment& mo
   if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
   std::vector<Remainder> due;
   if (state.rules >= 8) due = due_remainders(state, cash && differences == 0);
-  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified, std::move(due)});
+  const bool skipped = state.rules >= 8 && state.balance && has_moved(state);
+  const Money unproven = state.rules >= 8 && cash ? unproven_cash(state) : Money{};
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified, std::move(due),
+                              skipped, unproven});
   return positions_agree;
 }
 

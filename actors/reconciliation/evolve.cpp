@@ -24,7 +24,7 @@ void close(ReconciliationState& state, const ClientOrderId& id, Quantity unfille
   if (order == state.orders.end()) return;
   order->second.in_doubt = false;
   order->second.residual = signed_by(order->second.side, unfilled);
-  if (unfilled == Quantity{}) state.orders.erase(order);
+  if (unfilled == Quantity{} || order->second.is_stop) state.orders.erase(order);
 }
 
 // A fill of an order that is already closed takes from its residual.
@@ -171,7 +171,7 @@ void Reconciliation::evolve(State& state, const OrderCommanded& order) {
       const bool restated = tracked->second.product == order.batch.product && tracked->second.residual != Quantity{};
       tracked = restated ? state.orders.erase(tracked) : tracked + 1;
     }
-  state.orders[order.order] = TrackedOrder{order.batch.product, order.side, false, false, false, {}};
+  state.orders[order.order] = TrackedOrder{order.batch.product, order.side, false, false, false, {}, order.batch.kind == BatchKind::stop};
 }
 
 void Reconciliation::evolve(State& state, const OrderInDoubt& doubt) {

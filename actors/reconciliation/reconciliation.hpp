@@ -137,8 +137,9 @@ struct TrackedOrder {
   bool cancelled_by_us = false;   // its shortness was wanted
   bool in_doubt = false;          // nobody knows whether the venue has it
   Quantity residual;              // signed: wanted and not confirmed when it ended
+  bool is_stop = false;           // a protective stop, which leaves no residual
 };
-BOOST_DESCRIBE_STRUCT(TrackedOrder, (), (product, side, filled, cancelled_by_us, in_doubt, residual))
+BOOST_DESCRIBE_STRUCT(TrackedOrder, (), (product, side, filled, cancelled_by_us, in_doubt, residual, is_stop))
 
 // A subscription, which may take a drift of its product.
 struct DriftTaker {
@@ -190,7 +191,7 @@ BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 11;
+  static constexpr int reducer_version = 12;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

@@ -173,7 +173,9 @@ Remainder coin_remainder(const ReconciliationState& state, ProductId product, co
   const bool has_holders = (due - result.unheld).units() <= position.ours.units() / 10;  // and not only the dust of exits
   if (due > Quantity{} && !has_holders) result.unheld = due;
   const bool has_buyers = result.unheld == Quantity{} || result.unheld.units() <= position.ours.units() / holding_per_purchase;
-  const auto is_open = [&](const auto& order) { return order.second.product == product && order.second.residual == Quantity{}; };
+  const auto is_open = [&](const auto& order) {
+    return order.second.product == product && order.second.residual == Quantity{} && !order.second.is_stop;
+  };
   if (agrees && has_buyers && std::ranges::none_of(state.orders, is_open)) result.quantity = due;
   return result;
 }

@@ -160,6 +160,7 @@ void attribute(RiskState& state, const BatchId& batch, const std::vector<SourceQ
       change(reservation);
     });
   });
+  if (state.prices.has_stops) drop_jump_if_flat(state, batch.product);
 }
 
 void release(RiskState& state, const BatchId& batch) {
@@ -319,6 +320,7 @@ void RiskAuthority::evolve(State& state, const CapitalReleased& released) { stat
 
 void RiskAuthority::evolve(State& state, const OrderCommanded& order) {
   see(state, order.commanded_at);
+  if (order.batch.kind == BatchKind::stop) return;  // it only reduces, and may rest for months
   const bool buys = order.side == Side::buy;
   const Quantity buy = buys ? order.quantity : Quantity{};
   const Quantity sell = buys ? Quantity{} : order.quantity;
@@ -346,6 +348,7 @@ void RiskAuthority::evolve(State& state, const OrderFilled& fill) {
 
 void RiskAuthority::evolve(State& state, const OrderRejected& rejected) {
   release(state, rejected.batch);
+  if (rejected.batch.kind == BatchKind::stop) return;  // it has its own alert
   if (!is_retried(state, rejected.batch.product, rejected.rule, rejected.reason, rejected.cause)) count_rejection(state);
 }
 

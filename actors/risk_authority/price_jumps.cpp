@@ -19,6 +19,11 @@ bool doubts_jumps_of(const RiskState& state, const ProductRisk& product) {
   return state.prices.live && !is_option && !product.is_pair();
 }
 
+bool is_exposed_to_jumps(const RiskState& state, const ProductRisk& product) {
+  const auto holds = [&](const auto& source) { return product.is_position(source.second); };
+  return product.is_position(product.position) || (state.prices.has_stops && std::ranges::any_of(product.sources, holds));
+}
+
 Money gain_of_jump(const ProductRisk& product, const UnconfirmedJump& jump) {
   const Money gain = notional(product.mark - jump.from, product.position, product.multiplier);
   return product.currency.empty() ? gain : in_account_currency(gain, product.rate);
@@ -46,12 +51,13 @@ void check_new_mark(RiskState& state, ProductId product, Price price, Time at) {
   if (at < held.mark_at) return;
   const auto known = state.jumps.find(product);
   UnconfirmedJump jump = known == state.jumps.end() ? UnconfirmedJump{held.mark, held.mark_at, price, at} : known->second;
-  if (!doubts_jumps_of(state, held) || !held.is_position(held.position) ||
+  if (!doubts_jumps_of(state, held) || !is_exposed_to_jumps(state, held) ||
       !is_price_jump(jump.from, price, state.prices.jump_factor)) {
     state.jumps.erase(product);
     return;
   }
   if (is_price_jump(jump.to, price, state.prices.jump_factor)) jump = {jump.from, jump.from_at, price, at};
+  if (at == jump.at) jump.broker_is_flat = held.position == Quantity{} && !held.contract;
   jump.price_agrees = jump.price_agrees || at > jump.at;
   state.jumps[product] = jump;
   if (jump.price_agrees && (jump.split_ruled_out || held.contract)) confirm_jump(state, product);
@@ -66,7 +72,7 @@ void check_mark_against_fill(RiskState& state, ProductId product, Price price) {
 
 void drop_jump_if_flat(RiskState& state, ProductId product) {
   if (!state.jumps.contains(product)) return;
-  if (const ProductRisk& held = state.products.at(product); !held.is_position(held.position)) state.jumps.erase(product);
+  if (!is_exposed_to_jumps(state, state.products.at(product))) state.jumps.erase(product);
 }
 
 void convert_price_jump(RiskState& state, const PositionsConverted& split) {
@@ -82,6 +88,19 @@ void RiskAuthority::evolve(State& state, const VenueStateRequested&) {
   for (auto& [product, jump] : state.jumps) jump.broker_queried = true;
 }
 
+void RiskAuthority::evolve(State& state, const InstructionsApplied& applied) {
+  state.prices.has_stops = !applied.instructions.stops.empty();
+}
+
+void RiskAuthority::evolve(State& state, const PriceConfirmed& confirmed) {
+  if (const auto jump = state.jumps.find(confirmed.product); jump != state.jumps.end() && jump->second.broker_is_flat)
+    confirm_jump(state, confirmed.product);
+}
+
+void RiskAuthority::decide(const State& state, const StopLevelCrossed& crossed, const Moment&, Out<Events>& out) {
+  if (!state.jumps.contains(crossed.product)) out(StopCrossingConfirmed{crossed.product, crossed.price, crossed.at});
+}
+
 // A difference in another product does not matter once it is a drift. Any other difference may be in this product.
 void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed) {
   if (state.jumps.empty()) return;
@@ -89,7 +108,7 @@ void rule_out_splits(RiskState& state, const ReconciliationCompleted& completed)
   for (const auto& [id, product] : state.products) explained += product.drift != Quantity{} ? 1 : 0;
   std::vector<ProductId> confirmed;
   for (auto& [product, jump] : state.jumps) {
-    if (!jump.broker_queried) continue;
+    if (!jump.broker_queried || jump.broker_is_flat) continue;
     jump.split_ruled_out = completed.differences <= explained && state.products.at(product).drift == Quantity{};
     if (jump.split_ruled_out && jump.price_agrees) confirmed.push_back(product);
   }
@@ -138,7 +157,10 @@ ProductId product_of_price_check(std::string_view deadline) {
 
 std::string price_jump_text(ProductId product, const UnconfirmedJump& jump) {
   return "The price of " + std::string(product.text()) + " jumped from " + jump.from.text() + " to " + jump.to.text() +
-         ". It is in doubt until a quote or the next bar agrees and a reconciliation rules out a split.";
+         (jump.broker_is_flat ? ". The positions cancel out at the broker, so their stops wait until you book a split or run "
+                                "`tally price confirm " +
+                                    std::string(product.text()) + "`."
+                              : ". It is in doubt until a quote or the next bar agrees and a reconciliation rules out a split.");
 }
 
 }  // namespace tally

@@ -35,6 +35,8 @@
 #include "actors/price_watch.hpp"
 #include "actors/risk_authority/state.hpp"
 #include "messages/accounting.hpp"
+#include "messages/instructions.hpp"
+#include "messages/stops.hpp"
 #include "messages/strategies.hpp"
 #include "messages/supervision.hpp"
 
@@ -42,19 +44,19 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,
                         NettingBatchFormed, FillSplit, InternalNettingSettled, InvestorLedgerUpdated, OrderCommanded, OrderFilled,
                         OrderRejected, OrderCanceled, IntentsReturned, DriftDetected, DriftResolved, FillCorrected, ShardStarted,
-                        VenueStateRequested,
+                        VenueStateRequested, InstructionsApplied, PriceConfirmed, StopLevelCrossed,
                         ReconciliationCompleted, EntityStopped, InputQuarantined, DeadlineReached, PriceReached, CapitalAllotted,
                         CapitalReleased, SubscriptionUpdated, StrategySwitched, FlattenPositions, InstrumentReported,
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded, ClockChecked>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
-                        EntriesUnblocked, EntriesCancelled>;
+                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
@@ -79,6 +81,7 @@ struct RiskAuthority {
   static void decide(const State&, const SubscriptionUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const StrategySwitched&, const Moment&, Out<Events>&);
   static void decide(const State&, const FlattenPositions&, const Moment&, Out<Events>&);
+  static void decide(const State&, const StopLevelCrossed&, const Moment&, Out<Events>&);  // price_jumps.cpp
   static void decide(const State&, const PositionsConverted&, const Moment&, Out<Events>&);
 
   // Inputs. Positions, cash and reservations follow the venue's fills; per-source positions follow the split.
@@ -99,7 +102,9 @@ struct RiskAuthority {
   static void evolve(State&, const DriftDetected&);
   static void evolve(State&, const DriftResolved&);
   static void evolve(State&, const FillCorrected&);
-  static void evolve(State&, const VenueStateRequested&);  // price_jumps.cpp
+  static void evolve(State&, const VenueStateRequested&);  // these three: price_jumps.cpp
+  static void evolve(State&, const InstructionsApplied&);
+  static void evolve(State&, const PriceConfirmed&);
   static void evolve(State&, const ShardStarted&);
   static void evolve(State&, const ClockChecked&);
   static void evolve(State&, const ReconciliationCompleted&);
@@ -116,6 +121,7 @@ struct RiskAuthority {
   static void evolve(State&, const PositionsSettled&);
 
   // Its own events.
+  static void evolve(State&, const StopCrossingConfirmed&) {}
   static void evolve(State&, const RiskApproved&);
   static void evolve(State&, const RiskRejected&);
   static void evolve(State&, const ReservationReleased&);

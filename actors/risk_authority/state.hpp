@@ -155,8 +155,9 @@ struct UnconfirmedJump {
   std::optional<Time> reported_at{};
   Time check_at{};  // when the newest price is recorded next
   bool broker_queried = false;  // a reconciliation has begun since the jump
+  bool broker_is_flat = false;  // longs and shorts cancel out, so only an operator can rule out a split
 };
-BOOST_DESCRIBE_STRUCT(UnconfirmedJump, (), (from, from_at, to, at, price_agrees, split_ruled_out, reported_at, check_at, broker_queried))
+BOOST_DESCRIBE_STRUCT(UnconfirmedJump, (), (from, from_at, to, at, price_agrees, split_ruled_out, reported_at, check_at, broker_queried, broker_is_flat))
 
 // What is needed to follow a check or a correction of the live clock (trading_day.hpp).
 struct RiskClock {
@@ -171,8 +172,9 @@ struct PriceSettings {
   bool live = false;  // the account runs on the live clock
   Ratio jump_factor = default_price_jump_factor;
   RiskClock clock{};
+  bool has_stops = false;  // then a jump also matters if only the sources have positions
 };
-BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor, clock))
+BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor, clock, has_stops))
 
 // Boost.Describe takes at most 52 members, so further ones must be grouped.
 struct RiskState {

@@ -91,6 +91,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())
     received.subscriptions.assign(it->second.begin(), it->second.end());
   if (ask.direction.value != 0) apply_quote(state, received.subscriptions, moment, out);
+  apply_stop_level(state, received, std::nullopt, out);
   out(std::move(received));
 }
 
@@ -111,7 +112,9 @@ void Signal::decide(const State& state, const LateEntryRequested& request, const
   const EntryWindow window{moment.now, request.expires_at + (opens_at - moment.now)};
   const SendSignal repeated{request.key, request.source, request.product, direction, stop_loss_ratio, false, window};
   apply_quote(state, {request.subscription}, moment, out);
-  out(LateEntryGranted{request.key, request.subscription, priced_signal(state, repeated, moment)});
+  SignalReceived signal = priced_signal(state, repeated, moment);
+  apply_stop_level(state, signal, request.subscription, out);
+  out(LateEntryGranted{request.key, request.subscription, std::move(signal)});
 }
 
 // Whether and when an investor asks for a value must change nothing later.
@@ -124,6 +127,7 @@ void Signal::evolve(State& state, const MarkCaptured& mark) {
 }
 
 void Signal::evolve(State& state, const PositionsConverted& converted) {
+  convert_openings(state, converted);
   if (converted.kind == FactKind::split && state.mark_at <= converted.effective_at)
     state.mark = price_after_split(state.mark, converted.new_shares, converted.old_shares);
 }
@@ -155,6 +159,7 @@ void Signal::evolve(State& state, const SignalReceived& signal) {
   const bool known = state.directions.erase(signal.source) != 0;
   if (signal.direction.value != 0 && (known || !signal.subscriptions.empty() || state.directions.size() < directions_max))
     state.directions.emplace(signal.source, Said{signal.direction, signal.stop_loss_ratio});
+  record_opening(state, signal);
   if (state.retries.waiting.empty()) state.retries.early = 0;
 }
 

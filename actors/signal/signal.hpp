@@ -15,17 +15,19 @@
 #include "actors/price_watch.hpp"
 #include "messages/accounting.hpp"
 #include "messages/holdings.hpp"
+#include "messages/instructions.hpp"
+#include "messages/stops.hpp"
 
 namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 5;
+  static constexpr int reducer_version = 6;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
-                        DeadlineReached, LateEntryRequested, QuoteCaptured>;
+                        DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
-                        LateEntryGranted, QuoteApplied>;
+                        LateEntryGranted, QuoteApplied, StopLevelSet>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
 
@@ -48,6 +50,21 @@ struct Signal {
     std::vector<SubscriptionId> expired{};  // and not yet in an alert
   };
 
+  // An entry signal, as far as its stop level depends on it.
+  struct Opening {
+    Direction direction{};
+    std::optional<Ratio> ratio{};
+    Price mark{};
+    Time mark_at{};
+    Time decided_at{};
+    Price spun_off{};  // per share, since then
+  };
+  struct Openings {
+    Opening first{};  // of the source's present position
+    Opening latest{};
+    bool stopped = false;  // so the next signal opens a new position
+  };
+
   struct State {
     Quantity lot;                 // zero: the product is not defined yet
     Multiplier multiplier = 1;
@@ -66,6 +83,10 @@ struct Signal {
     Retries retries{};
     Price tick{};
     std::optional<BrokerQuote> quote{};  // captured, and not yet passed on
+    boost::container::flat_map<SignalSourceId, Openings> openings{};  // of the sources in `directions`
+    std::vector<StopInstruction> stops{};
+    std::vector<StopInstruction> previous_stops{};
+    std::uint64_t stop_levels = 0;
   };
 
   static void watches(const State& state, PriceWatch& out);
@@ -81,6 +102,7 @@ struct Signal {
   static void decide(const State&, const DeadlineReached&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntryDeferred&, const Moment&, Out<Events>&) {}  // follow_up sets one timer for all
   static void decide(const State&, const EntryExpired&, const Moment&, Out<Events>&) {}   // and raises one alert
+  static void decide(const State&, const InstructionsApplied&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State& state, const MarkCaptured& mark);
@@ -100,16 +122,27 @@ struct Signal {
   static void evolve(State& state, const MarketHoursReported& hours) { state.retries.opens_at = hours.closure.opens_at; }
   static void evolve(State& state, const PriceReached&) { state.retries.awaits_price_of = {}; }
   static void evolve(State& state, const DeadlineSet& set) { state.retries.timer_at = set.at; }
+  static void evolve(State& state, const InstructionsApplied& applied);
+  static void evolve(State& state, const StopTriggered& stop);
+  static void evolve(State& state, const StopLevelSet& set) { state.stop_levels = set.number; }
 };
+BOOST_DESCRIBE_STRUCT(Signal::Opening, (), (direction, ratio, mark, mark_at, decided_at, spun_off))
+BOOST_DESCRIBE_STRUCT(Signal::Openings, (), (first, latest, stopped))
 BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
                       (waiting, due_at, deferred_at, timer_at, opens_at, awaits_price_of, failed_mark_at, rounds, early, expired))
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
-                       terms_applied, is_pair, directions, retries, tick, quote))
+                       terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels))
 
 // Passes the captured quote on, if there is one. It precedes the event that makes these subscriptions size their entries.
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out);
+
+// stop_levels.cpp. A late entrant gets the level of the signal that opened the source's position.
+void apply_stop_level(const Signal::State& state, const SignalReceived& signal, std::optional<SubscriptionId> late_entrant,
+                      Out<Signal::Events>& out);
+void record_opening(Signal::State& state, const SignalReceived& signal);
+void convert_openings(Signal::State& state, const PositionsConverted& converted);
 
 }  // namespace tally

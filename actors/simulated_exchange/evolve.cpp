@@ -10,6 +10,7 @@
 #include "actors/simulated_exchange/halts.hpp"
 #include "actors/simulated_exchange/latency.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
+#include "actors/simulated_exchange/resting_stop.hpp"
 #include "actors/simulated_exchange/simulated_exchange.hpp"
 
 namespace tally {
@@ -100,6 +101,10 @@ void SimulatedExchange::evolve(State& state, const BarObserved& bar) {
     if (state.rules >= 6 && first_bar && order.command.time_in_force == TimeInForce::day)
       order.arrives_at = std::max(order.arrives_at, bar.opened_at);
     if (!has_stop(order.command.type) || order.stop_reached_at != Time{} || !state.settings) continue;
+    if (matching::is_protective(order)) {
+      matching::trigger_in_closed_bar(*state.settings, market, order.arrives_at, order);
+      continue;
+    }
     const auto met = matching::side_of_market(order.command.side, *state.settings, market.product, bar, market.quotes_of(bar));
     const auto stop = matching::reached(order.command, order.arrives_at, met.bar);
     if (!stop) continue;
@@ -121,6 +126,9 @@ void SimulatedExchange::evolve(State& state, const BarOpened& bar) {
   if (const auto& newest = market.open_bar ? market.open_bar : market.bar; newest && newest->closed_at >= bar.closed_at) return;
   market.open_bar = matching::bar_opened_by(bar);
   market.taken = {};
+  for (const ClientOrderId& id : market.working)
+    if (VenueOrder& order = state.orders.at(id); matching::is_protective(order))
+      matching::trigger_at_open(*state.settings, market, order);
 }
 
 // A known id keeps its first order.
@@ -131,14 +139,17 @@ void SimulatedExchange::evolve(State& state, const OrderCommanded& command) {
   if (state.settings)
     order.arrives_at =
         order.arrives_at + latency::of(*state.settings, state.models_or_null(), command.order, latency::Way::order);
+  if (matching::is_protective(order)) matching::trigger_on_arrival(state, order);
   state.orders.try_emplace(command.order, std::move(order));
 }
 
-// A cancel does not overtake its order.
+// A cancel does not overtake its order. That of a protective stop has no latency: a delayed cancel is confirmed only at the bar's
+// close, so the exit behind it would lose a whole bar.
 void SimulatedExchange::evolve(State& state, const OrderCancelCommanded& command) {
   const auto it = state.orders.find(command.order);
   if (it == state.orders.end() || it->second.cancel_at) return;
   Time at = command.commanded_at;
+  if (matching::is_protective(it->second)) return void(it->second.cancel_at = at);
   if (state.settings) at = at + latency::of(*state.settings, state.models_or_null(), command.order, latency::Way::cancel);
   it->second.cancel_at = state.models ? std::max(at, it->second.arrives_at) : at;
 }

@@ -15,6 +15,8 @@
 #include "actors/simulated_exchange/order_costs.hpp"
 #include "actors/simulated_exchange/quoted_bar.hpp"
 #include "actors/simulated_exchange/reports.hpp"
+#include "actors/simulated_exchange/resting_stop.hpp"
+#include "messages/order_obstacle.hpp"
 
 namespace tally {
 namespace {
@@ -43,11 +45,14 @@ std::string refusal(const State& state, const VenueOrder& order) {
     return "the limit is not a whole number of ticks";
   if (has_stop(command.type) && command.stop.units() % product.tick.units() != 0)
     return "the stop is not a whole number of ticks";
+  if (matching::is_protective(order) && state.book(product.product))
+    return order_obstacle::text(order_obstacle::stops_unsupported, "a recorded order book has no stop orders");
   if (state.book(product.product) && (has_stop(command.type) || command.time_in_force != TimeInForce::until_cancelled))
     return worded(state.rules, legacy::unsupported_in_recorded_book,
                   "a recorded order book supports only GTC market and limit orders");
   const VenueHalt* halt = halts::at(state.models_or_null(), command.batch.product, order.arrives_at);
-  if (halt && halt->orders == HaltedOrders::rejected) return "halted (simulated)";
+  if (halt && halt->orders == HaltedOrders::rejected)
+    return order_obstacle::text(matching::is_protective(order) ? OrderCause::market_closed : OrderCause::other, "halted (simulated)");
   if (draw::chance(state.settings->seed, command.order, "reject", state.settings->reject_probability))
     return "refused (simulated)";
   return {};
@@ -124,7 +129,8 @@ void trade_in_open_bar(const State& state, const VenueMarket& market, const Venu
   const BarObserved& bar = *market.open_bar;
   const FillModel fills = state.settings->fills;
   if (fills != FillModel::next_open && fills != FillModel::high_low_path) return;
-  if (order.command.type != OrderType::market || order.cancel_at || is_of_an_earlier_day(order, bar)) return;
+  const bool is_triggered = matching::is_protective(order) && !waits_for_its_stop(order);
+  if ((order.command.type != OrderType::market && !is_triggered) || order.cancel_at || is_of_an_earlier_day(order, bar)) return;
   if (halts::at(state.models_or_null(), bar.product, bar.opened_at)) return;
   trade_in_bar(state, market, order, matching::with_open_held(bar, order.arrives_at), taken, out);
 }
@@ -161,7 +167,8 @@ void SimulatedExchange::decide(const State& state, const OrderCommanded& command
   if (const RecordedBook* book = state.book(command.batch.product)) return enter_book(state, *book, order, moment, out);
   const VenueMarket& market = *state.market(command.batch.product);
   Quantity taken = market.taken;
-  if (state.settings->fills == FillModel::same_close && market.bar)  // the bar that closed at this very moment
+  const bool met_closed_bar = order.stop_reached_at != Time{} && !market.open_bar;
+  if ((state.settings->fills == FillModel::same_close || met_closed_bar) && market.bar)  // the bar that closed at this very moment
     trade_in_bar(state, market, order, *market.bar, taken, out);
   if (market.open_bar && order.arrives_at < market.open_bar->closed_at) trade_in_open_bar(state, market, order, taken, out);
 }
@@ -183,7 +190,7 @@ void SimulatedExchange::decide(const State& state, const OrderCancelCommanded& c
   if (order.status == VenueOrderStatus::canceled) return out(cancellation_of(order, order.filled, order.closed_at, order.text));
   if (order.status != VenueOrderStatus::working)
     return refuse(report_of(order, ExecutionType::cancel_rejected, "x", moment.now), "the order is closed");
-  if (*order.cancel_at <= moment.now)
+  if (*order.cancel_at <= moment.now || matching::is_protective(order))
     return send(*state.settings, cancellation_of(order, order.filled, *order.cancel_at, "cancelled on request"), out);
   if (state.book(order.command.batch.product)) await_cancel(order, moment, out);
 }

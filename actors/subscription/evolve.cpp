@@ -29,11 +29,24 @@ void note_position(State& state, int side_before, std::optional<Ratio> stop_loss
   if (side != 0 && state.heard && side == state.heard->direction.value) state.stage = Subscription::Stage::none;
 }
 
+void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
+  end_pending_entry(state, why.rule, {});
+  state.missed = std::move(why);
+  state.entry_size = {};
+  state.entry_accepted = false;
+  state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
+  state.flat_retries = 0;
+  state.rolling = false;
+  state.stage = Subscription::Stage::none;
+  if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
+}
+
 }  // namespace wishes
 
 namespace {
 
 using State = Subscription::State;
+using wishes::hold_flat;
 using wishes::see_price;
 
 LotFill drift_fill(const DriftResolved& drift) {
@@ -141,19 +154,6 @@ std::string broker_rejection(const IntentReleased& released) {
   return at == std::string::npos ? std::string() : released.reason.substr(at + code.size());
 }
 
-// Holds it flat as a signal would, but on a person's instruction.
-void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why) {
-  wishes::end_pending_entry(state, why.rule, {});
-  state.missed = std::move(why);
-  state.entry_size = {};
-  state.entry_accepted = false;
-  state.heard = Subscription::Heard{key, Direction{}, std::nullopt, state.price, state.price_source, state.price_at, {}, true};
-  state.flat_retries = 0;
-  state.rolling = false;
-  state.stage = Subscription::Stage::none;
-  if (outstanding(state) != Quantity{}) state.intent->newer_signal = true;
-}
-
 }  // namespace
 
 void Subscription::evolve(State& state, const SubscriptionUpdated& updated) {
@@ -193,6 +193,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   if (state.loss_exit) return;  // no signal interrupts the exit
   const bool exits = signal.direction.value == 0;
   if (signal.roll && !exits && !state.rolling) return;  // the roll has nothing to move
+  if (state.stop && wishes::precedes_stop(state, signal)) return wishes::hold_flat_after_stop(state);
   const bool invested = held(state) != Quantity{} || outstanding(state) != Quantity{} || state.stage != Stage::none || state.pending;
   const std::optional<Time> expires_at = entry_expiry(state, signal);
   state.rolling = signal.roll && exits && ((!held_flat(state) && invested) || (state.ended && state.rolling));
@@ -202,6 +203,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
   if (state.pending && (!expires_at || signal.direction != state.heard->direction || state.stage != Stage::none))
     state.pending.reset();
   const bool keeps_entry = state.heard && !exits && !needs_entry(state, signal.direction) && signal.direction == state.heard->direction;
+  if (state.stop) wishes::take_stop_level(state, signal, keeps_entry);
   if (!keeps_entry) {
     state.entry_size = {};
     state.entry_accepted = false;
@@ -242,6 +244,9 @@ void Subscription::evolve(State& state, const FillSplit& split, Row row) {
   }
   settle(state, mine, split.currency, {mine.quantity, split.price, multiplier_of(split), split.execution, split.at});
   see_price(state, split.price, "fill", split.at);
+  // As after a split, the book returns an exit that no longer fits the position.
+  if (split.batch.kind == BatchKind::stop && wishes::works(state) && state.intent->new_shares == 0)
+    state.intent->new_shares = state.intent->old_shares = 1;
 }
 
 void Subscription::evolve(State& state, const InternalNettingSettled& cross, Row row) {
@@ -334,6 +339,7 @@ void Subscription::evolve(State& state, const IntentCreated& created) {
     if (state.slot) state.slot->granted = false;
   }
   if (created.open != Quantity{}) {
+    if (state.stop) wishes::complete_stop_level(state, created);
     state.pending.reset();
     if (state.heard && state.heard->funded_size == Quantity{}) state.entry_size = abs(created.target);
   }
@@ -412,6 +418,13 @@ void Subscription::evolve(State& state, const InvestorClosingStarted& closing) {
   if (closing.investor != state.investor) return;
   state.loss_exit = LossExit{closing.key, closing.minimum_unit, true};
   hold_flat(state, closing.key, {RuleId("INVESTOR_CLOSED"), "its investor was closed"});
+}
+
+void Subscription::evolve(State& state, const MarginUpdated& margin) {
+  if (state.loss_exit) return;
+  state.terms.active = false;
+  state.loss_exit = LossExit{margin.key, {}, true, margin.by};
+  hold_flat(state, margin.key, {RuleId("CLOSED_OUT"), "it was closed out by the instruction of " + std::string(margin.by.text())});
 }
 
 void Subscription::evolve(State& state, const SubscriptionExited& exited) {

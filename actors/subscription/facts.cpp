@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "actors/rule_changes.hpp"
+#include "actors/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
 
@@ -10,13 +11,14 @@ namespace wishes {
 namespace {
 
 bool corrects_trading_pnl(FactKind kind) {
-  return kind >= FactKind::split || kind == FactKind::return_of_capital || kind == FactKind::cash_in_lieu;
+  return is_position_fact(kind) || kind == FactKind::return_of_capital || kind == FactKind::cash_in_lieu;
 }
 
 // A contract's end is the exit of a roll, so the roll's entry signal reopens the position in the next contract.
 void end_product(State& state) {
   const bool invested = held(state) != Quantity{} || works(state) || state.stage != Subscription::Stage::none || state.pending;
   roll_pending_entry(state);
+  if (state.stop && !state.rolling) state.stop->rolled_from = state.price;
   state.rolling = state.rolling || (invested && !held_flat(state));
   state.ended = true;
   state.stage = Subscription::Stage::none;
@@ -124,9 +126,17 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   if (event.product != state.product) return;
   const ConvertedRow& mine = event.rows.at(row.index);
   const int side = sign(held(state));
+  if (event.corrected_lot) {  // the part of the lot that was sold changes the realized P&L
+    const Money change = event.lots.front().cost + event.lots.back().cost;
+    wishes::result_of(state, event) += change;
+    state.realized += convert_lots(state.lots, event, mine, state.multiplier).realized - change;
+    for (LotCheckpoint& kept : state.lot_checkpoints) convert_lots(kept.before, event, mine, state.multiplier);
+    return;
+  }
   if (event.ended) wishes::end_product(state);
   if (wishes::works(state)) wishes::note_conversion(*state.intent, event);
   wishes::convert_prices(state, event);
+  if (state.stop && state.stop->terms) convert_stop_level(*state.stop->terms, event);
   if (event.kind == FactKind::split) wishes::convert_waiting_entry(state, event);
   if (event.reversal) return wishes::reverse_conversion(state, event, mine);
   Lots before = state.lots;
@@ -134,6 +144,7 @@ void Subscription::evolve(State& state, const PositionsConverted& event, Row row
   const Money proceeds = mine.receiver.empty() ? mine.cash + mine.residual + mine.fee - conversion.realized : Money{};
   keep_lots(state, fact_execution(event.fact), std::move(before), state.lots, proceeds, state.multiplier);
   if (state.dust == state.position) state.dust = state.dust == Quantity{} ? Quantity{} : mine.after;
+  if (event.kind == FactKind::cash_in_lieu && wishes::closable(state, mine.after)) state.dust = {};  // pooled fractions
   state.position = mine.after;
   wishes::note_position(state, side, std::nullopt);
   if (!mine.receiver.empty()) return state.deliveries.push_back(wishes::delivery_of(event, mine, conversion));
@@ -153,6 +164,7 @@ void Subscription::evolve(State& state, const PositionsSettled& event, Row row) 
   if (mine.quantity != Quantity{}) state.realized += take_and_keep(state, state.lots, settlement_fill(event, mine));
   wishes::note_position(state, side, std::nullopt);
   wishes::see_price(state, event.price, "settlement", event.effective_at);
+  if (state.stop && mine.quantity != Quantity{}) state.stop->rolled_from = event.price;
 }
 
 void Subscription::evolve(State& state, const LotsTransferred& transferred) {

@@ -62,6 +62,10 @@ void Subscription::decide(const State& state, const LateEntryGranted& granted, c
 
 void Subscription::evolve(State& state, const LateEntryGranted& granted) {
   state.answered.remember(late_entry_key(granted.key), granted.signal.received_at, Money{});
+  if (state.stop) {
+    state.stop->stopped.reset();
+    state.stop->reopen_until.reset();
+  }
   evolve(state, granted.signal);
   state.entry_accepted = false;
 }

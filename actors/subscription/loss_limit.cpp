@@ -3,7 +3,7 @@
 //   equity below the level --> LossLimitReached, closing intent --flat--> deadline --> CapitalReleased, LossLimitClosed
 //
 // The deadline is due at once. Its input carries the current prices of all products, which the payout is checked against.
-// Closing an investor uses the same exit, which then ends with SubscriptionExited.
+// Closing an investor and a close-out use the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
 #include "actors/subscription/wishes.hpp"
@@ -62,7 +62,7 @@ void schedule_loss_payout(const Moment& moment, Outlet& out) {
 void release_for_loss_limit(const State& state, const Moment& moment, Outlet& out) {
   const bool lot_unknown = state.lot == Quantity{} && !works(state);  // then the book has returned a remainder below one lot
   if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
-  const auto& [key, unit, closes_investor] = *state.loss_exit;
+  const auto& [key, unit, closes_investor, by] = *state.loss_exit;
   const SubscriptionId self(moment.self);
   if (closes_investor) return out(SubscriptionExited{key, state.investor, self});
   const Money amount = whole_units(std::min(free_cash(state), std::max(state.cash, Money{})), unit).whole;
@@ -73,6 +73,10 @@ void release_for_loss_limit(const State& state, const Moment& moment, Outlet& ou
 }  // namespace tally::wishes
 
 namespace tally {
+
+void Subscription::decide(const State& state, const MarginUpdated& margin, const Moment& moment, Out<Events>& out) {
+  if (state.loss_exit && state.loss_exit->key == margin.key) wishes::start_final_exit(state, margin.key, moment, out);
+}
 
 void Subscription::decide(const State& state, const InvestorClosingStarted& closing, const Moment& moment, Out<Events>& out) {
   if (closing.investor != state.investor)

@@ -156,6 +156,7 @@ void end_pending_entry(State& state, const RuleId& rule, std::string reason) {
   if (state.pending || state.rolled_expiry) state.missed = Subscription::MissedEntry{rule, std::move(reason)};
   if (state.rolled_expiry) state.rolling = false;
   if (state.intent) state.intent->paused = false;
+  if (state.stop) state.stop->reopen_until.reset();
   if (state.heard) {
     state.heard->expires_at.reset();
     state.heard->is_final = true;

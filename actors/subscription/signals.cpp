@@ -153,6 +153,8 @@ IntentCreated next_intent(const State& state, const Moment& moment, IntentReason
   intent.virtual_capital = virtual_capital(state, state.price);
   intent.signal = cause;
   intent.report_end = stages_entries(state);
+  if (state.loss_exit) intent.by = state.loss_exit->by;
+  else if (is_stopped_out(state) && cause == state.heard->key) intent.by = state.stop->stopped->by;
   return intent;
 }
 
@@ -184,9 +186,10 @@ void open_position(const State& state, Money released, bool late, const Moment& 
 void close_position(const State& state, IntentReason reason, const Moment& moment, Outlet& out) {
   // A book says when a withdrawal's intent is over, whatever became of it: what the withdrawal waits for.
   const bool withdraws = state.withdrawal || state.loss_exit;
+  if (is_stopped_out(state)) reason = IntentReason::protective_stop;
   IntentCreated intent = next_intent(state, moment, withdraws ? IntentReason::withdrawal : reason, state.heard->key);
   intent.close = -state.position;
-  intent.report_end = intent.report_end || state.stage != Subscription::Stage::none;
+  intent.report_end = intent.report_end || state.stage != Subscription::Stage::none || (state.stop && state.stop->reopen_until);
   out(std::move(intent));
 }
 
@@ -249,7 +252,7 @@ void Subscription::decide(const State& state, const SignalReceived& signal, cons
   if (!is_ours(state, signal)) return;
   if (signal.roll && (!state.heard || state.heard->key != signal.key)) return;  // evolve ignored it
   warn_of_crossed_stop(state, moment, out);
-  if (signal.direction.value == 0) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
+  if (signal.direction.value == 0 || is_stopped_out(state)) return go_flat(state, signal.key, IntentReason::forced_flat, moment, out);
   const bool valued = signal.mark != Price{} || state.position == Quantity{};
   if (state.loss_exit || (valued && enforce_loss_limit(state, moment, out))) return;
   // If only the exit of a reversal is left, a signal that may wait enters after it.

@@ -101,6 +101,7 @@ void Subscription::follow_up(const State& state, const Moment& moment, Out<Event
     cancelled.subscription = SubscriptionId(moment.self);
     return out(cancelled);
   }
+  if (state.stop && advance_stop(state, moment, out)) return;
   if (state.pending && resume_after_exit(state, moment, out)) return;
   if (state.stage == Stage::none && !stages_entries(state)) return;
   if (!works(state) && !converting(state) && !state.withdrawal && !state.pending) {

@@ -19,6 +19,7 @@ namespace {
 // The position's signed market value at the stop distance, which only raises an alert; none if there is no stop ratio.
 std::optional<Money> worth_at_stop(const State& state) {
   if (state.stop_alerted || !state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
+  if (state.stop && state.stop->terms && state.stop->terms->level) return std::nullopt;  // the netting book enforces it
   const Money cost = cost_basis(state.lots, state.multiplier);
   return cost - scaled(abs(cost), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
 }

@@ -15,6 +15,7 @@
 //   nothing stale  a signal from before an entity was resumed opens nothing: it may have waited for that entity. Nor does one that
 //                came while the subscription was inactive, whenever its turn comes
 //   flattened    an operator's FlattenPositions is as direction 0 of every source
+//   stopped      a protective stop holds it flat until an entry signal that is later than the trigger (protective_stop.cpp)
 //   dust         what the venue's fee leaves below a lot, or what it would not trade for being worth too little, stays this
 //                subscription's, and is no position: the next opening begins as from flat
 //   loss limit   equity below the investor's loss limit deactivates it and closes its position at once (loss_limit.cpp)
@@ -45,25 +46,27 @@
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
+#include "messages/instructions.hpp"
 #include "messages/lifecycle.hpp"
+#include "messages/stops.hpp"
 
 namespace tally {
 
 struct Subscription {
   static constexpr EntityKind kind = EntityKind::subscription;
-  static constexpr int reducer_version = 10;
+  static constexpr int reducer_version = 11;
   // Only folded: BufferAdjusted, FillSplit, InternalNettingSettled, VenuePermissionsApplied, ShortfallUpdated, ProductTermsApplied,
   // LotsReceived, QuoteApplied.
   using Inputs = inputs<SubscriptionUpdated, CapitalAllotted, BufferAdjusted, SignalReceived, FillSplit, InternalNettingSettled,
                         RiskRejected, IntentsReturned, ReleaseCapital, WithdrawalRequested, DriftResolved, FillCorrected,
                         DeadlineReached, PriceReached, FlattenPositions, VenuePermissionsApplied, ShortfallUpdated,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsReceived, ConvertCash,
-                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted,
-                        QuoteApplied>;
+                        SlotAssigned, EntriesDue, EntriesCancelled, EnterLate, LateEntryGranted, InvestorClosingStarted, MarginUpdated,
+                        QuoteApplied, StopLevelSet, StopTriggered>;
   using Events = events<IntentCreated, IntentReleased, IntentCancelRequested, SignalForcedFlatHandled, CapitalReleased,
                         CommandDenied, AlertTriggered, DeadlineSet, LossLimitReached, LossLimitClosed, LotsTransferred,
                         SlotUpdated, EntryDeferred, EntryExpired, LateEntryRequested, PendingEntryCancelled, SubscriptionExited,
-                        MissedEntryAccepted>;
+                        MissedEntryAccepted, PositionProtected>;
 
   static constexpr std::uint32_t withdrawal_rounds_max = 3;  // of reductions that were traded whole; the last one closes everything
   static constexpr std::uint32_t reduction_retries_max = 7;  // of one of which nothing is traded: about two minutes
@@ -166,7 +169,8 @@ struct Subscription {
   struct LossExit {
     IdempotencyKey key;
     Money minimum_unit;
-    bool closes_investor = false;  // the same exit for another cause. The investor then withdraws the cash
+    bool closes_investor = false;  // the same exit for an investor's closing or a close-out. It releases no cash
+    OperatorId by{};  // of a close-out
   };
 
   // The part of the state that pending_entry.cpp maintains.
@@ -195,8 +199,33 @@ struct Subscription {
     Money traded_fees{};
   };
 
+  // The last trigger of a protective stop.
+  struct Stopped {
+    IdempotencyKey key{};
+    Direction direction{};
+    Price level{};
+    Time at{};
+    OperatorId by{};
+  };
+
+  struct Stop {
+    std::optional<StopTerms> offered{};  // for the signal that follows
+    std::optional<StopTerms> terms{};    // of its latest entry. The netting book has the level in force
+    bool unreported = false;
+    std::uint64_t reports = 0;
+    std::optional<Time> signalled_at{};  // when the source decided its latest entry signal
+    Price rolled_from{};                 // the last price of the contract that it leaves
+    std::optional<Stopped> stopped{};
+    std::optional<Time> reopen_until{};  // set if that signal is later than the trigger, but arrived first
+  };
+
+  // The part of the state that protective_stop.cpp maintains.
+  struct Protection {
+    Boxed<Stop> stop{};  // none: its source has never had a stop instruction
+  };
+
   // Stake has the cash, which may be negative while leveraged, and the position, which is the sum of the lots.
-  struct State : Stake, EntryAttempts, EntryCosts, LotCheckpoints {
+  struct State : Stake, EntryAttempts, EntryCosts, LotCheckpoints, Protection {
     InvestorId investor;                   // empty: not added yet
     SignalSourceId source;
     ProductId product;
@@ -267,12 +296,15 @@ struct Subscription {
   static void decide(const State&, const LotsReceived&, const Moment&, Out<Events>&);
   static void decide(const State&, const PositionsSettled&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestorClosingStarted&, const Moment&, Out<Events>&);
+  static void decide(const State&, const MarginUpdated&, const Moment&, Out<Events>&);
   static void decide(const State&, const ConvertCash&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotAssigned&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntriesDue&, const Moment&, Out<Events>&);
   static void decide(const State&, const EnterLate&, const Moment&, Out<Events>&);
   static void decide(const State&, const LateEntryGranted&, const Moment&, Out<Events>&);
   static void decide(const State&, const EntriesCancelled&, const Moment&, Out<Events>&);
+  static void decide(const State&, const StopLevelSet&, const Moment&, Out<Events>&) {}  // follow_up reports it to the book
+  static void decide(const State&, const StopTriggered&, const Moment&, Out<Events>&);
   static void follow_up(const State&, const Moment&, Out<Events>&);
 
   static void evolve(State&, const SubscriptionUpdated&);
@@ -295,12 +327,15 @@ struct Subscription {
   static void evolve(State&, const PositionsSettled&, Row);
   static void evolve(State&, const LotsReceived&);
   static void evolve(State&, const InvestorClosingStarted&);
+  static void evolve(State&, const MarginUpdated&);
   static void evolve(State&, const ConvertCash&);
   static void evolve(State&, const SlotAssigned&);
   static void evolve(State&, const EntriesDue&);
   static void evolve(State&, const EntriesCancelled&);
   static void evolve(State&, const LateEntryGranted&);
   static void evolve(State&, const QuoteApplied&);
+  static void evolve(State&, const StopLevelSet&);
+  static void evolve(State&, const StopTriggered&);
 
   static void evolve(State&, const IntentCreated&);
   static void evolve(State&, const IntentReleased&);
@@ -318,7 +353,8 @@ struct Subscription {
   static void evolve(State&, const EntryDeferred&);
   static void evolve(State&, const EntryExpired&);
   static void evolve(State&, const MissedEntryAccepted&);
-  static void evolve(State&, const LateEntryRequested&) {}
+  static void evolve(State&, const LateEntryRequested&);
+  static void evolve(State&, const PositionProtected&);
   static void evolve(State& state, const PendingEntryCancelled&) { state.cancelled.clear(); }
 
   static State shown(State state);   // for people: as it is, without each old key
@@ -337,13 +373,16 @@ BOOST_DESCRIBE_STRUCT(Subscription::Pair, (), (product, lot))
 BOOST_DESCRIBE_STRUCT(Subscription::Conversion, (), (number, open))
 BOOST_DESCRIBE_STRUCT(Subscription::Slot, (), (group, status, number, granted, minimum_unit))
 BOOST_DESCRIBE_ENUM(Subscription::Stage, none, due, converted)
-BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor))
+BOOST_DESCRIBE_STRUCT(Subscription::LossExit, (), (key, minimum_unit, closes_investor, by))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryAttempts, (),
                       (pending, failures, deferrals, rolled_expiry, missed, cancelled, rejection, entry_size, entry_accepted,
                        size_before_exit, exit_delayed))
 BOOST_DESCRIBE_STRUCT(Subscription::EntryCosts, (), (quote, quoted_at, tick, traded_notional, traded_fees))
+BOOST_DESCRIBE_STRUCT(Subscription::Stopped, (), (key, direction, level, at, by))
+BOOST_DESCRIBE_STRUCT(Subscription::Stop, (), (offered, terms, unreported, reports, signalled_at, rolled_from, stopped, reopen_until))
+BOOST_DESCRIBE_STRUCT(Subscription::Protection, (), (stop))
 // The macro takes no more fields than these.
-BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints),
+BOOST_DESCRIBE_STRUCT(Subscription::State, (Subscription::EntryAttempts, Subscription::EntryCosts, LotCheckpoints, Subscription::Protection),
                       (investor, source, product, terms, version, cash, buffer, position, lots, realized, fees, stop_loss_ratio,
                        stop_alerted, price, price_source, price_at, lot, multiplier, heard, intent, intents, flat_retries,
                        withdrawal, answered, taken, entry, pays_in_kind, dust, rolling, loss_limit, loss_exit, allows_short,

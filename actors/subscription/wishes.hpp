@@ -55,6 +55,20 @@ inline std::uint32_t failures_of(const State& state, std::string_view obstacle) 
 void see_price(State& state, Price price, std::string source, Time at);
 // To be called after the position changed. `side_before` is the sign that held() had.
 void note_position(State& state, int side_before, std::optional<Ratio> stop_loss_ratio);
+// Holds it flat as a signal would, but on a person's instruction.
+void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why);
+
+// ---- protective stops (protective_stop.cpp) ----
+bool is_stopped_out(const State& state);
+// The functions below require `state.stop`.
+// Whether the source decided this entry before the last trigger of a stop in its direction.
+bool precedes_stop(const State& state, const SignalReceived& signal);
+void hold_flat_after_stop(State& state);
+void take_stop_level(State& state, const SignalReceived& signal, bool keeps_entry);
+// If the signal came without a price, the level follows from the price that sized the entry.
+void complete_stop_level(State& state, const IntentCreated& entry);
+// A step of follow_up(). Returns whether it emitted anything.
+bool advance_stop(const State& state, const Moment& moment, Outlet& out);
 
 // ---- sizing an entry (entry.cpp) ----
 // The size of an entry, or why there is none.

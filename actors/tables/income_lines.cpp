@@ -35,8 +35,9 @@ constexpr LineTitle line_titles[] = {
     {LineSection::other, "Rounding", ""},
     {LineSection::other, "Return of capital", "ReturnOfCapital"},
     {LineSection::other, "Settlement adjustment", "CorporateActions"},
+    {LineSection::other, "Shortfall written off", "WriteOffs"},
 };
-static_assert(std::size(line_titles) == static_cast<std::size_t>(LineKind::settlement_adjustment) + 1);
+static_assert(std::size(line_titles) == static_cast<std::size_t>(LineKind::write_offs) + 1);
 
 }  // namespace
 
@@ -62,6 +63,8 @@ LineKind line_of_row(FactKind kind, const CashRow& row) {
     case FactKind::borrow_fee:
       return LineKind::borrow_fees;
     case FactKind::interest:
+    case FactKind::lending_income:
+    case FactKind::coupon:
       return LineKind::interest;
     case FactKind::account_charge:
       return LineKind::account_charges;
@@ -75,6 +78,8 @@ LineKind line_of_row(FactKind kind, const CashRow& row) {
       return row.earned ? LineKind::performance_fee_earned : LineKind::performance_fee;
     case FactKind::provider_share:
       return row.earned ? LineKind::provider_share_earned : LineKind::provider_share;
+    case FactKind::write_off:
+      return LineKind::write_offs;
     default:
       return LineKind::settlement_adjustment;
   }

@@ -38,12 +38,13 @@ enum class LineKind : std::uint8_t {
   rounding,
   // These two change the cost basis or the realized P&L. They are listed as cash activity, and are no lines of their own.
   return_of_capital,
-  settlement_adjustment
+  settlement_adjustment,
+  write_offs  // appended, because caches store these numbers
 };
 BOOST_DESCRIBE_ENUM(LineKind, deposits, withdrawals, realized_pnl, unrealized_pnl, gains_before_import, fx_effect, dividends,
                     interest, funding, provider_share_earned, management_fee_earned, performance_fee_earned, commissions,
                     dividends_paid, withholding_tax, borrow_fees, broker_fees, account_charges, provider_share, management_fee,
-                    performance_fee, adjustments, rounding, return_of_capital, settlement_adjustment)
+                    performance_fee, adjustments, rounding, return_of_capital, settlement_adjustment, write_offs)
 
 struct LineTitle {
   LineSection section;
@@ -53,7 +54,9 @@ struct LineTitle {
 const LineTitle& title_of(LineKind line);
 std::string_view key_of(LineKind line);
 
-constexpr bool changes_trading_pnl(LineKind line) { return line >= LineKind::return_of_capital; }
+constexpr bool changes_trading_pnl(LineKind line) {
+  return line == LineKind::return_of_capital || line == LineKind::settlement_adjustment;
+}
 
 LineKind line_of_row(FactKind kind, const CashRow& row);
 

@@ -116,6 +116,11 @@ void LotLedger::apply(const Message& event, LedgerChange& change, LotConversion&
   if (change.converted) change.multiplier = multiplier(change.product);
   if (change.reversal) return reverse(change);
   Position& position = position_for(change);
+  if (const auto* converted = std::get_if<PositionsConverted>(&event); converted && converted->corrected_lot) {
+    for (LotCheckpoint& kept : position.checkpoints.lot_checkpoints)
+      convert_lots(kept.before, *converted, *change.converted, change.multiplier);
+    return convert(*converted, change, conversion);
+  }
   Lots before = position.lots;
   if (change.converted)
     convert(std::get<PositionsConverted>(event), change, conversion);

@@ -159,6 +159,15 @@ void Transfers::decide(const State& state, const BookingHeld& held, const Moment
       held.reverses
           ? "it reverses a booking"
           : "such charges exceed " + recorded_money_text(state.policy.approval_above.value_or(Money{})) + " in 24 hours";
+  if (held.write_off) transfer.approval_reason = "it moves money between investors";
+  if (held.instructions) {
+    transfer.kind = TransferKind::instruction;
+    transfer.approval_reason = "it removes or weakens a protection";
+  }
+  if (held.amendment) {
+    transfer.kind = TransferKind::amendment;
+    transfer.approval_reason = "it changes past interest, fees or balances";
+  }
   if (held.opening) {
     transfer.kind = TransferKind::opening;
     transfer.approval_reason = "it assigns money and positions";
@@ -175,6 +184,9 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
   const Transfer* transfer = state.find(reversed.transfer);
   if (!transfer || transfer->investor != reversed.investor || transfer->amount != abs(reversed.amount)) return;
   TransferSteps steps(state, moment, out);
+  if (!reversed.rebooked_to.empty())
+    return steps.close(*transfer, TransferStatus::reversed,
+                       "booked to " + std::string(reversed.rebooked_to.text()) + " without a new payment: " + reversed.reason);
   if (transfer->status != (transfer->kind == TransferKind::deposit ? TransferStatus::confirmed : TransferStatus::collected))
     steps.alert("REVERSAL_CONFLICT", Severity::critical, *transfer,
                 "changed while it was being reversed. Compare it with the broker's statement");

@@ -54,7 +54,7 @@ void Transfers::evolve(State& state, const DriftResolved& resolved) {
 }
 
 void Transfers::evolve(State& state, const InvestorClosingStarted& closing) {
-  state.closings[closing.investor] = {closing.key, closing.by};
+  if (!closing.by.empty()) state.closings[closing.investor] = {closing.key, closing.by};
 }
 
 void Transfers::evolve(State& state, const TransferUpdated& updated) {

@@ -3,12 +3,17 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/treasury/amendments.hpp"
+#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/write_off.hpp"
 #include "actors/venue_operator.hpp"
 #include "actors/treasury/booking_edits.hpp"
 #include "actors/transfer_keys.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "actors/treasury/payment_currency.hpp"
+#include "market/lots/conversion.hpp"
 
 namespace tally {
 namespace {
@@ -42,20 +47,32 @@ void note_mark_before(TreasuryState& state, Booking& booking, ProductId product)
   booking.marks.try_emplace(product, mark);
 }
 
-// The investor's newest opening balance, unless it was reversed.
 Booking* opening_of(BookingRegister& bookings, InvestorId investor) {
-  for (auto& [serial, booking] : std::views::reverse(bookings.kept))
-    if (booking.id.kind == BookingKind::opening && booking.rows.contains({investor, {}}))
-      return booking.reversed_by ? nullptr : &booking;
-  return nullptr;
+  const Booking* opening = standing_opening(bookings, investor);
+  return opening ? kept_booking(bookings, opening->id) : nullptr;
 }
 
 void note_opening_lots(TreasuryState& state, const PositionsConverted& event) {
-  for (const ConvertedRow& row : event.rows)
-    if (Booking* opening = opening_of(state.bookings, row.investor))
-      note_position_row(state, *opening, {row.investor, row.subscription}, event.product, row.after - row.before,
-                        event.effective_at)
-          .amount += row.cash;
+  const ConvertedRow& row = event.rows.at(0);
+  Booking* opening = opening_of(state.bookings, row.investor);
+  if (!opening) return;
+  if (event.corrected_lot) {
+    for (ImportedLot& imported : opening->lots)
+      if (imported.name == *event.corrected_lot) imported.lot = event.lots.back();
+    return;
+  }
+  note_position_row(state, *opening, {row.investor, row.subscription}, event.product, row.after - row.before, event.effective_at)
+      .amount += row.cash;
+  for (std::size_t i = 0; i < event.lots.size(); ++i)
+    opening->lots.push_back({imported_lot_name(event, i), row.subscription, event.product, event.lots[i]});
+}
+
+std::uint32_t held_digest(const BookingHeld& held) {
+  if (held.reverses) return reversal_digest(*held.reverses);
+  if (held.instructions) return instruction_digest(*held.instructions);
+  if (held.opening) return opening_digest(held.opening->rows);
+  if (held.write_off) return write_off_digest(held.write_off->investor, held.write_off->undo);
+  return held.amendment ? amendment_digest(*held.amendment) : charge_digest(*held.charge);
 }
 
 void note_opening_cash(BookingRegister& bookings, const CashAttributed& cash) {
@@ -71,6 +88,17 @@ void restore_traded_at(HeldMarket& market, SubscriptionId subscription, const Bo
 
 }  // namespace
 
+const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor) {
+  for (const auto& [serial, booking] : std::views::reverse(bookings.kept))
+    if (booking.id.kind == BookingKind::opening && booking.rows.contains({investor, {}}))
+      return booking.reversed_by ? nullptr : &booking;
+  return nullptr;
+}
+
+void note_booking(TreasuryState& state, const InvestorOpened& opened) {
+  if (Booking* opening = opening_of(state.bookings, opened.investor)) opening->high_water_mark = opened.balance.high_water_mark;
+}
+
 void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   const bool is_deposit = moved.reason == LedgerReason::deposit;
   if (moved.reverses || (!is_deposit && moved.reason != LedgerReason::withdrawal)) return;
@@ -84,6 +112,10 @@ void note_booking(TreasuryState& state, const InvestorLedgerUpdated& moved) {
   Booking& booking = add_booking(state.bookings, {is_deposit ? deposit : BookingKind::withdrawal}, moved.key, moved.at);
   booked_row(state.bookings, booking, {moved.investor, {}}).amount = moved.amount;
   booking.transfer = transfer;
+  booking.value_at = moved.value_at;
+  booking.sent = moved.rebooked && std::ranges::any_of(state.bookings.kept, [&](const auto& kept) {
+                   return kept.second.sent && kept.second.reversed_by == rebooking_key(moved.key);
+                 });
   if (!is_deposit && state.fees.balances.contains(moved.investor))
     state.bookings.unassessed[moved.investor] = state.bookings.count;
 }
@@ -134,14 +166,14 @@ void note_booking(TreasuryState& state, const FactRecorded& recorded) {
   if (recorded.status == FactStatus::scheduled || before == FactStatus::booked || before == FactStatus::confirmed) return;
   if (kind == FactKind::funding || (kind == FactKind::broker_fee && (recorded.by.empty() || recorded.by == venue_as_operator)))
     return;
-  add_booking(state.bookings, id, recorded.key, recorded.at).currency = recorded.fact->currency;
+  add_booking(state.bookings, id, recorded.key, recorded.at).currency = cash_currency(state, *recorded.fact);
 }
 
 void note_booking(TreasuryState& state, const CashAttributed& cash) {
   if (is_fee(cash.kind)) return note_fee_payments(state, cash);
   if (cash.kind == FactKind::conversion) return note_opening_cash(state.bookings, cash);
   const bool ends_day = state.day_end == cash.effective_at || state.waiting.ends.contains(cash.effective_at);
-  if (cash.fact == 0 && cash.kind == FactKind::interest && cash.currency.empty() && ends_day)
+  if (cash.fact == 0 && cash.kind == FactKind::interest && cash.currency.empty() && ends_day && !state.facts.accrued.began)
     note_interest_day(state, cash.effective_at);
   Booking* booking = kept_booking(state.bookings, {BookingKind::fact, cash.fact});
   if (!booking || booking->reversed_by) return;
@@ -240,12 +272,16 @@ void Treasury::evolve(State& state, const BookingReversed& reversed) {
   if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, reversal_digest(reversed.booking));
 }
 
+void Treasury::evolve(State& state, const BooksAmended& amended) {
+  if (amended.amount != Money{}) open_account(state, amended.investor);
+  if (amended.high_water_mark) opening_of(state.bookings, amended.investor)->high_water_mark = *amended.high_water_mark;
+  const std::uint64_t key = fingerprint_of(amended.key.text());
+  if (!state.bookings.keys.find(key)) state.bookings.keys.add(key, static_cast<std::uint32_t>(amended.digest));
+}
+
 void Treasury::evolve(State& state, const BookingHeld& held) {
   state.bookings.held.push_back(held);
-  const std::uint32_t digest = held.reverses  ? reversal_digest(*held.reverses)
-                               : held.opening ? opening_digest(held.opening->rows)
-                                              : charge_digest(*held.charge);
-  state.bookings.keys.add(fingerprint_of(held.key.text()), digest);
+  state.bookings.keys.add(fingerprint_of(held.key.text()), held_digest(held));
 }
 
 void Treasury::evolve(State& state, const BookingReleased& released) {

@@ -14,6 +14,7 @@ void note_booking(TreasuryState& state, const CashAttributed& cash);
 void note_booking(TreasuryState& state, const PositionsConverted& event);
 void note_booking(TreasuryState& state, const PositionsSettled& event);
 void note_booking(TreasuryState& state, const FeesAssessed& assessed);
+void note_booking(TreasuryState& state, const InvestorOpened& opened);
 
 // And these afterwards.
 void note_marks_after(TreasuryState& state, std::uint64_t fact);
@@ -22,6 +23,9 @@ void restore_holder(TreasuryState& state, const DriftResolved& reversal);
 
 // Null if it is not kept. The number of a drift's share finds the whole assignment.
 const Booking* find_booking(const BookingRegister& bookings, BookingId id);
+
+// The investor's newest opening balance. Null if it was reversed, or is not kept.
+const Booking* standing_opening(const BookingRegister& bookings, InvestorId investor);
 
 // The booking's part of each investor's equity, at the newest prices.
 std::map<InvestorId, Money> equity_from(const TreasuryState& state, const Booking& booking);

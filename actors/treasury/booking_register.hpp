@@ -53,6 +53,14 @@ BOOST_DESCRIBE_STRUCT(BookedFee, (), (recipient, rate, charged))
 
 using CashPlace = std::pair<InvestorId, SubscriptionId>;
 
+struct ImportedLot {
+  ExecutionId name{};
+  SubscriptionId subscription{};
+  ProductId product{};
+  OpeningLot lot{};
+};
+BOOST_DESCRIBE_STRUCT(ImportedLot, (), (name, subscription, product, lot))
+
 struct Booking {
   BookingId id{};
   IdempotencyKey key{};
@@ -62,16 +70,19 @@ struct Booking {
   std::map<ProductId, BookedMark> marks{};  // of the products in which a fact changed positions
   std::map<FeeScope, BookedFee> fees{};
   std::map<CashPlace, Money> fees_paid{};
-  Money interest{};  // accrued on a deposit or a withdrawal since
+  Money interest{};  // accrued on a deposit or a withdrawal since, on days that AccrualLedger does not have
   Boxed<DriftAssignment> drift{};
   std::uint64_t transfer = 0;
   bool sent = false;  // an operator has ordered the withdrawal at the broker
   std::optional<IdempotencyKey> reversed_by{};
-  std::uint64_t assessment = 0;  // that charged `fees`
+  std::uint64_t assessment = 0;    // that charged `fees`
+  std::optional<Time> value_at{};  // of a deposit or a withdrawal, if it is not `at`
+  Money high_water_mark{};         // this and the next, of an opening balance
+  std::vector<ImportedLot> lots{};
 };
 BOOST_DESCRIBE_STRUCT(Booking, (),
                       (id, key, at, currency, rows, marks, fees, fees_paid, interest, drift, transfer, sent, reversed_by,
-                       assessment))
+                       assessment, value_at, high_water_mark, lots))
 
 // A serial number orders the bookings of all kinds.
 struct BookingRegister {

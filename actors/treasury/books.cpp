@@ -89,6 +89,11 @@ void HolderLedger::move_position(ProductHolder& holder, Quantity quantity) {
     return book_subscription_cash(state_, holder.book, market_.terms.base_currency, amount, {});
   }
   if (holder.position == Quantity{}) ++market_.open;
+  if (InstructionRegister& kept = state_.instructions;
+      (!kept.closing.empty() || !kept.entry_leverage.empty()) && sign(holder.position + quantity) != sign(holder.position)) {
+    kept.closing.erase(state_.subscriptions[holder.book].subscription);
+    kept.entry_leverage.erase(state_.subscriptions[holder.book].subscription);
+  }
   holder.position += quantity;
   if (quantity > Quantity{}) holder.peak = holder.position;
   holder.traded_at = newest_of(holder.traded_at, at_);

@@ -12,6 +12,9 @@
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/instructions.hpp"
+#include "actors/treasury/leavers.hpp"
+#include "actors/treasury/postings.hpp"
 #include "actors/wording.hpp"
 #include "market/calendar/civil_day.hpp"
 #include "market/calendar/zone.hpp"
@@ -34,9 +37,9 @@ std::int64_t day_in_utc(const TreasuryState& state, Time at) {
   return trades_before_1970(state.rules) ? utc_day_number(at) : at.ns / ns_per_day;
 }
 
-Time end_of_day(const TreasuryState& state, Time at) {
+std::int64_t local_day_number(const TreasuryState& state, Time at) {
   const std::optional<Zone> zone = zone_of(state);
-  return {zone ? zone->day_end(at.ns) : (day_in_utc(state, at) + 1) * ns_per_day};
+  return zone ? zone->day_number(at.ns) : day_in_utc(state, at);
 }
 
 Time weekdays_before(Time at, int weekdays) {
@@ -47,39 +50,6 @@ Time weekdays_before(Time at, int weekdays) {
   return at;
 }
 
-// Each holder's accruals are one receivable or one payable, whichever their sum is.
-void accrue(const TreasuryState& state, const AccountFact& fact, const std::vector<FactHolder>& holders,
-            const std::vector<Money>& amounts, TreasuryDraft& draft) {
-  const auto open = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
-  std::vector<CashRow> before, after;
-  for (std::size_t i = 0; i < holders.size(); ++i) {
-    Money sum;
-    if (open != state.facts.accruals.end())
-      if (const auto own = open->second.amounts.find({holders[i].investor, holders[i].subscription});
-          own != open->second.amounts.end())
-        sum = own->second;
-    before.push_back(accounting::unpaid_row(holders[i], sum));
-    after.push_back(accounting::unpaid_row(holders[i], sum + amounts[i]));
-  }
-  emit_cash(state, 0, fact, accounting::row_differences(before, after, allocation_terms(state, fact).unit), draft);
-}
-
-void accrue_holding_costs(const TreasuryState& state, Time day_end, TreasuryDraft& draft) {
-  for (const auto& [product, market] : state.markets) {
-    if (!market.terms.borrow_rate || market.open == 0 || !market.price) continue;
-    const AccountFact fact{FactKind::borrow_fee, day_end, product, market.terms.currency};
-    const std::vector<FactHolder> holders = present_holders(state, product);
-    accrue(state, fact, holders,
-           accounting::daily_borrow_fee(holders, *market.price, *market.terms.borrow_rate, allocation_terms(state, fact)), draft);
-  }
-  for (const InterestTerms& terms : state.interest) {
-    if (terms.days_per_year <= 0) continue;
-    const AccountFact fact{FactKind::interest, day_end, {}, terms.currency == state.currency ? "" : terms.currency};
-    const std::vector<FactHolder> holders = interest_balances(state, fact.currency);
-    accrue(state, fact, holders, accounting::daily_interest(holders, terms, allocation_terms(state, fact).unit), draft);
-  }
-}
-
 // A month's accruals become a fact, which the broker's posting confirms.
 void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& draft) {
   for (const auto& [key, accrual] : state.facts.accruals) {
@@ -87,8 +57,9 @@ void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& dr
     take_accruals(accrual, record);
     record.paid = !state.awaits_postings;
     const std::uint64_t number = draft.next_fact();
-    record.key = IdempotencyKey("accrual:" + std::to_string(number));
+    record.key = IdempotencyKey(std::string(month_accrual_prefix) + std::to_string(number));
     book_change(state, {number, std::nullopt, std::move(record)}, draft);
+    if (state.facts.accrued.began) draft(AccrualsRecorded{draft.now(), {}, {estimate_span(state, number, key, month_end)}});
   }
 }
 
@@ -101,6 +72,7 @@ void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft
       accrue_holding_costs(books_at_close(state, *close), at, draft);
     else
       accrue_holding_costs(state, at, draft);
+    if (is_posted_ahead(draft.base(), at)) book_accruals_again(at + -1, draft, at);
     if (ends_month) post_accruals(draft.state(), at, draft);
     if (has_fees) assess_fees_at_day_end(at, draft, close);
   }
@@ -205,15 +177,32 @@ void reach_contract(const TreasuryState& state, const DeadlineReached& reached, 
 }  // namespace
 
 std::int64_t month_number(const TreasuryState& state, Time at) {
-  const std::optional<Zone> zone = zone_of(state);
-  const CivilDay day = civil_day(zone ? zone->day_number(at.ns) : day_in_utc(state, at));
+  const CivilDay day = civil_day(local_day_number(state, at));
   return std::int64_t{day.year} * 12 + day.month - 1;
 }
 
-std::string local_date_text(const TreasuryState& state, Time at) {
+Time end_of_day(const TreasuryState& state, Time at) {
   const std::optional<Zone> zone = zone_of(state);
-  return date_text(zone ? zone->day_number(at.ns) : day_in_utc(state, at));
+  return {zone ? zone->day_end(at.ns) : (day_in_utc(state, at) + 1) * ns_per_day};
 }
+
+Time start_of_date(const TreasuryState& state, std::int64_t day_number) {
+  const std::optional<Zone> zone = zone_of(state);
+  return {zone ? zone->start_of(day_number) : day_number * ns_per_day};
+}
+
+Time start_of_day(const TreasuryState& state, Time at) { return start_of_date(state, local_day_number(state, at)); }
+
+Time start_of_month(const TreasuryState& state, Time at) {
+  const std::int64_t day = local_day_number(state, at);
+  return start_of_date(state, day - std::int64_t{civil_day(day).day} + 1);
+}
+
+Time end_of_month(const TreasuryState& state, Time at) {
+  return start_of_month(state, start_of_month(state, at) + 32 * ns_per_day);
+}
+
+std::string local_date_text(const TreasuryState& state, Time at) { return date_text(local_day_number(state, at)); }
 
 void start_daily_accruals(const TreasuryState& state, TreasuryDraft& draft) {
   if (!state.day_end) draft.set_deadline(std::string(treasury_deadline::day_end), end_of_day(state, draft.now()));
@@ -240,6 +229,7 @@ void Treasury::decide(const State& state, const AccountConfigured& account, cons
 
 void Treasury::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
+  pass_instructions(state, product.product, out);
   if (product.borrow_rate) start_daily_accruals(state, draft);
   const HeldMarket& market = state.markets.at(product.product);
   if (!product.contract || market.ended || market.expiry_deadline == product.contract->expires_at) return;
@@ -257,6 +247,8 @@ void Treasury::decide(const State& state, const DeadlineReached& reached, const 
     reach_fact(state, reached, draft);
   else if (reached.name.starts_with(treasury_deadline::expiry) || reached.name.starts_with(treasury_deadline::warning))
     reach_contract(state, reached, draft);
+  else
+    reach_payout_deadline(reached.name, draft);
   draft.review();
 }
 

@@ -8,6 +8,14 @@ namespace tally {
 // Months since the year 0. Midnight belongs to the month that it begins.
 std::int64_t month_number(const TreasuryState& state, Time at);
 
+// Of the day or the month that contains `at`.
+Time start_of_day(const TreasuryState& state, Time at);
+Time end_of_day(const TreasuryState& state, Time at);
+Time start_of_month(const TreasuryState& state, Time at);
+Time end_of_month(const TreasuryState& state, Time at);
+
+Time start_of_date(const TreasuryState& state, std::int64_t day_number);  // in days since 1970
+
 std::string local_date_text(const TreasuryState& state, Time at);
 
 // Sets the deadline for the end of the day, unless it is set. From then on each day's end sets the next.

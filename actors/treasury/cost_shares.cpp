@@ -5,20 +5,12 @@
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/lending.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::int64_t period_days_max = 3'660;
-
-using HolderWeights = std::map<std::pair<InvestorId, SubscriptionId>, Money>;
-
-std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1) {
-  std::vector<FactHolder> holders;
-  for (const auto& [holder, weight] : weights)
-    if (weight != Money{}) holders.push_back({holder.first, holder.second, {}, Money::from_units(weight.units() / divisor)});
-  return holders;
-}
 
 Time period_day_end(const CostPeriod& period, std::uint32_t day) {
   return period.from + static_cast<std::int64_t>(Int128{period.to - period.from} * (day + 1) / period.days);
@@ -70,27 +62,10 @@ std::optional<std::pair<Time, Time>> accrued_days(const TreasuryState& state, co
     return record.accrued ? std::optional(std::pair(*record.fact.period_from, record.fact.effective_at)) : std::nullopt;
   }
   const auto open = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
-  if (open == state.facts.accruals.end() || open->second.from >= fact.effective_at || !state.day_end) return std::nullopt;
+  if (state.facts.accrued.began || open == state.facts.accruals.end() || open->second.from >= fact.effective_at || !state.day_end)
+    return std::nullopt;
   const Time next = state.waiting.ends.empty() ? *state.day_end : *state.waiting.ends.begin();
   return std::pair(open->second.from, std::max(open->second.from, next + -ns_per_day));
-}
-
-void book_period_change(const TreasuryState& state, const PeriodChange& change, TreasuryState& books) {
-  if (change.subscription.empty()) {
-    InvestorAccount& account = books.accounts[open_account(books, change.investor)];
-    account.cash += change.cash;
-    account.unpaid += change.unpaid;
-    return;
-  }
-  const SubscriptionIndex index = open_subscription(books, change.subscription, change.investor);
-  book_unpaid(books, index, change.currency, change.unpaid, {});
-  book_subscription_cash(books, index, change.currency, change.cash, {});
-  ProductId& product = books.subscriptions[index].product;
-  if (product.empty() && state.subscription_index.contains(change.subscription))
-    product = state.book_of(change.subscription).product;
-  if (change.quantity == Quantity{}) return;
-  HolderLedger(books, change.product, {}, change.currency).book(change.subscription, change.investor, change.quantity, {});
-  if (books.markets.at(change.product).holders.at(change.subscription).position != Quantity{}) product = change.product;
 }
 
 // A price that a reversed fact had converted. The accruals of the days from `first_day` until before `restored_day` used it,
@@ -125,11 +100,8 @@ std::vector<MistakenPrice> mistaken_prices(const TreasuryState& state, const Cos
 // Visits the books at the end of each day. `first_day` selects from when a change counts. A product without a recorded mark has
 // its present price.
 void for_each_period_day(const TreasuryState& state, const CostPeriod& period, std::uint32_t PeriodChange::*first_day,
-                         const std::function<void(const TreasuryState&, Time)>& visit) {
-  TreasuryState books;
-  books.rates = state.rates;
-  for (const auto& [product, market] : state.markets)
-    books.markets[product] = {market.price, {}, market.multiplier, 0, {}, market.terms};
+                         const VisitDay& visit) {
+  TreasuryState books = empty_books(state);
   std::vector<PeriodChange> changes = period.changes;
   std::ranges::stable_sort(changes, {}, first_day);
   auto change = changes.begin();
@@ -143,7 +115,10 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
       marks[mark->product] = *mark;
       if (mark->rate != Price{}) books.rates[books.markets[mark->product].terms.currency].price = mark->rate;
     }
-    for (const auto& [product, newest] : marks) books.markets[product].price = split_until(state, newest, end);
+    for (const auto& [product, newest] : marks) {
+      books.markets[product].price = split_until(state, newest, end);
+      books.markets[product].priced_at = newest.at;
+    }
     for (const MistakenPrice& mistake : mistakes)
       if (const auto newest = marks.find(mistake.mark.product);
           mistake.first_day <= day && day < mistake.restored_day && newest != marks.end() && newest->second.at <= mistake.mark.at)
@@ -155,6 +130,7 @@ void for_each_period_day(const TreasuryState& state, const CostPeriod& period, s
 // As signed weights: equity, the balance that bears interest, or the market value of the position.
 std::vector<FactHolder> day_balances(const TreasuryState& books, const AccountFact& fact) {
   if (fact.kind == FactKind::interest) return interest_balances(books, fact.currency);
+  if (fact.kind == FactKind::lending_income) return lent_values(books, fact.product);
   std::vector<FactHolder> holders = present_holders(books, fact.product);
   for (FactHolder& holder : holders) {
     const HeldMarket& market = books.markets.at(fact.product);
@@ -180,9 +156,56 @@ void add_net_balance(const std::vector<FactHolder>& balances, int side, HolderWe
 
 }  // namespace
 
+std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor) {
+  std::vector<FactHolder> holders;
+  for (const auto& [holder, weight] : weights)
+    if (weight != Money{}) holders.push_back({holder.first, holder.second, {}, Money::from_units(weight.units() / divisor)});
+  return holders;
+}
+
+TreasuryState empty_books(const TreasuryState& state) {
+  TreasuryState books;
+  books.currency = state.currency;
+  books.minimum_unit = state.minimum_unit;
+  books.interest = state.interest;
+  books.rates = state.rates;
+  for (const auto& [product, market] : state.markets)
+    books.markets[product] = {market.price, {}, market.multiplier, 0, {}, market.terms};
+  return books;
+}
+
+void book_period_change(const TreasuryState& state, const PeriodChange& change, TreasuryState& books) {
+  if (change.subscription.empty()) {
+    InvestorAccount& account = books.accounts[open_account(books, change.investor)];
+    account.cash += change.cash;
+    account.unpaid += change.unpaid;
+    return;
+  }
+  const SubscriptionIndex index = open_subscription(books, change.subscription, change.investor);
+  book_unpaid(books, index, change.currency, change.unpaid, {});
+  book_subscription_cash(books, index, change.currency, change.cash, {});
+  ProductId& product = books.subscriptions[index].product;
+  if (product.empty() && state.subscription_index.contains(change.subscription))
+    product = state.book_of(change.subscription).product;
+  if (change.quantity == Quantity{}) return;
+  HolderLedger(books, change.product, {}, change.currency).book(change.subscription, change.investor, change.quantity, {});
+  if (books.markets.at(change.product).holders.at(change.subscription).position != Quantity{}) product = change.product;
+}
+
+DailyBooks days_of(const TreasuryState& state, const CostPeriod& period) {
+  return [&](const VisitDay& visit) { for_each_period_day(state, period, &PeriodChange::day, visit); };
+}
+
+int side_of_posting(const AccountFact& fact, std::uint16_t rules) {
+  if (fact.kind != FactKind::interest) return fact.kind == FactKind::borrow_fee ? -1 : 1;
+  if (keeps_accrued_days(rules) && (fact.symbol == "credit" || fact.symbol == "debit")) return fact.symbol == "credit" ? 1 : -1;
+  return fact.broker_amount < Money{} ? -1 : 1;
+}
+
 bool is_period_cost(const AccountFact& fact) {
   return fact.kind == FactKind::borrow_fee ||
-         (!fact.investor && (fact.kind == FactKind::account_charge || fact.kind == FactKind::interest));
+         (!fact.investor &&
+          (fact.kind == FactKind::account_charge || fact.kind == FactKind::interest || fact.kind == FactKind::lending_income));
 }
 
 bool takes_past_mark(const AccountFact& fact) {
@@ -218,8 +241,9 @@ void PeriodChangeSums::add(const accounting::DatedChange& change, Time booked_at
   const std::uint32_t day = period_day_of(period_, change.at);
   if (day == period_.days) return;
   // Only the delivered shares show for how long a spin-off has lowered the product's price.
-  const bool concerns_product = change.product == fact_.product || change.kind == FactKind::spin_off;
-  if (fact_.kind == FactKind::borrow_fee && (!concerns_product || change.quantity == Quantity{})) return;
+  const bool concerns_product = fact_.product.empty() || change.product == fact_.product || change.kind == FactKind::spin_off;
+  const bool by_positions = fact_.kind == FactKind::borrow_fee || fact_.kind == FactKind::lending_income;
+  if (by_positions && (!concerns_product || change.quantity == Quantity{})) return;
   if (fact_.kind == FactKind::interest && change.currency != fact_.currency) return;
   // The reversal of a transfer corrects the accruals itself.
   const std::uint32_t booked = change.cause == ChangeCause::transfer ? day : std::max(day, period_day_of(period_, booked_at));
@@ -233,7 +257,7 @@ void PeriodChangeSums::add(const accounting::DatedChange& change, Time booked_at
   PeriodChange& sum =
       sums_.try_emplace({day, booked, place.investor, place.subscription, place.product, place.currency}, place).first->second;
   sum.quantity += change.quantity;
-  if (fact_.kind != FactKind::borrow_fee) sum.cash += change.cash;
+  if (!by_positions) sum.cash += change.cash;
   if (fact_.kind == FactKind::account_charge) sum.unpaid += change.unpaid;
 }
 
@@ -244,16 +268,22 @@ std::vector<PeriodChange> PeriodChangeSums::changes() const {
   return all;
 }
 
+std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+  const Time start = period_start(state, fact, period);
+  return holders_of_days(fact, side_of_posting(fact, state.rules), [&](const VisitDay& visit) {
+    days_of(state, period)([&](const TreasuryState& books, Time end) {
+      if (end > start || end == period.to) visit(books, end);
+    });
+  });
+}
+
 // The broker's settled balances may differ from the books, so the account may never seem to have been on the amount's side. The
 // gross balances on that side then decide. If there were none either, the interest rate was negative or it is a refund.
-std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period) {
+std::vector<FactHolder> holders_of_days(const AccountFact& fact, int side, const DailyBooks& each_day) {
   const bool is_interest = fact.kind == FactKind::interest;
-  const int side = fact.kind == FactKind::borrow_fee || (is_interest && fact.broker_amount < Money{}) ? -1 : 1;
-  const Time start = period_start(state, fact, period);
   HolderWeights net, gross, all;
   std::int64_t days = 0;
-  for_each_period_day(state, period, &PeriodChange::day, [&](const TreasuryState& books, Time end) {
-    if (end <= start && end != period.to) return;
+  each_day([&](const TreasuryState& books, Time) {
     ++days;
     const std::vector<FactHolder> balances = day_balances(books, fact);
     add_net_balance(balances, side, net);

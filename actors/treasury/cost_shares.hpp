@@ -17,6 +17,24 @@ inline constexpr std::size_t period_changes_max = 60'000;  // a longer ledger is
 // Whether facts have cost periods, and are restated after any late change.
 constexpr bool restates_facts(std::uint16_t rules) { return rules >= 7; }
 
+// Whether accruals and postings follow from the ledger of accrued days. Before, only a posting corrected its month's accruals.
+constexpr bool keeps_accrued_days(std::uint16_t rules) { return rules >= 8; }
+
+using HolderWeights = std::map<std::pair<InvestorId, SubscriptionId>, Money>;
+std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1);  // without zeros
+
+// Past books are rebuilt from the account's terms and present prices, and then its changes.
+TreasuryState empty_books(const TreasuryState& state);
+void book_period_change(const TreasuryState& state, const PeriodChange& change, TreasuryState& books);
+
+// It visits the books at the end of each day, oldest first.
+using VisitDay = std::function<void(const TreasuryState& books, Time day_end)>;
+using DailyBooks = std::function<void(const VisitDay&)>;
+DailyBooks days_of(const TreasuryState& state, const CostPeriod& period);  // both must outlive the result
+
+// 1 if the amount belongs to credit balances or longs, and -1 if it belongs to debit balances or shorts.
+int side_of_posting(const AccountFact& fact, std::uint16_t rules);
+
 bool is_period_cost(const AccountFact& fact);
 
 // Whether the fact leaves out a price that is the mark at its effective time.
@@ -47,6 +65,8 @@ class PeriodChangeSums {
 
 // The holders with their weights, ascending. Empty if nobody had a balance.
 std::vector<FactHolder> period_holders(const TreasuryState& state, const AccountFact& fact, const CostPeriod& period);
+
+std::vector<FactHolder> holders_of_days(const AccountFact& fact, int side, const DailyBooks& each_day);
 
 using VisitAccrual = std::function<void(Time day_end, const FactHolder&, Money)>;
 

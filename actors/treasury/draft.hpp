@@ -35,8 +35,10 @@ class TreasuryDraft {
   template <class E>
   void operator()(E event) {
     out_(event);
-    if constexpr (is_one_of<E, events<CashAttributed, PositionsConverted, PositionsSettled>>)
+    if constexpr (is_one_of<E, events<CashAttributed, PositionsConverted, PositionsSettled>>) {
+      assert_sums(event);
       if (event.fact != 0) note(event);
+    }
     unfolded_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
   }
   void alert(std::string_view rule, Severity severity, std::string_view subject, std::string text) {
@@ -64,6 +66,23 @@ class TreasuryDraft {
   void review();
 
  private:
+  // The rows move exactly the broker's cash. A transfer between investors also leaves the account's equity and position
+  // unchanged.
+  template <class MoneyEvent>
+  static void assert_sums(const MoneyEvent& event) {
+    Money cash, unpaid;
+    Quantity position;
+    for (const auto& row : event.rows) {
+      cash += row.cash + row.residual;
+      if constexpr (std::same_as<MoneyEvent, CashAttributed>) unpaid += row.receivable - row.payable;
+      if constexpr (std::same_as<MoneyEvent, PositionsConverted>) position += row.after - row.before;
+    }
+    TALLY_ASSERT(cash == event.broker_cash);
+    const bool is_internal =
+        is_fee(event.kind) || event.kind == FactKind::write_off || (event.kind == FactKind::cash_in_lieu && event.fact == 0);
+    TALLY_ASSERT(!is_internal || (cash == Money{} && unpaid == Money{} && position == Quantity{}));
+  }
+
   const TreasuryState& base_;
   const Moment& moment_;
   Out<Treasury::Events>& out_;

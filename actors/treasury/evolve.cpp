@@ -3,11 +3,15 @@
 
 #include "actors/epoch.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/close_out.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/drift_facts.hpp"
 #include "actors/proportion.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
+#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "market/boundary/possible.hpp"
@@ -19,7 +23,9 @@ namespace {
 constexpr std::int64_t cross_delay_ns = 5 * ns_per_s;
 
 void take_price(TreasuryState& state, ProductId product, HeldMarket& market, Price price, Time at) {
+  record_ended_days(state, at);
   if (at < market.marked_at && market.marked_at != Time{}) return;  // a backtest may begin before 1970
+  note_margin_price(state, product, market, price, at);
   const bool can_split = market.open > 0 && !market.terms.contract;
   if (can_split && market.price && is_price_jump(*market.price, price, state.price_jump_factor)) {
     BrokerDoubt& jump = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
@@ -104,12 +110,6 @@ void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& d
     if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
 }
 
-// Whether inputs that are queued for this entity may include a report from the broker.
-bool carries_broker_facts(const EntityRef& entity) {
-  return entity.kind == EntityKind::broker_session || entity.kind == EntityKind::netting_book ||
-         entity.kind == EntityKind::reconciliation || entity.kind == EntityKind::treasury;
-}
-
 }  // namespace
 
 // ---- inputs ----
@@ -136,6 +136,10 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
   if (!breaks_ties_by_date(state.rules))
     for (auto& [product, listed] : state.facts.by_product) listed.newest_under_rules_6 = listed.newest_booked;
   state.rules = started.rules;
+  state.instructions.live_clock = started.live_clock;
+  for (auto& [product, doubt] : state.instructions.doubts) doubt.at = std::min(doubt.at, started.at);
+  if (started.set_back_ns > 0 || boundary::is_future(Time{state.reserves.today * ns_per_day}, started.at))
+    forget_days_after(state.reserves, started.at);
   if (started.generation > 0) state.unverified = BrokerDoubt{started.at, 0};  // a restored journal may lack its last trades
   // Days that ended by a wrong clock end again, unless they were accrued.
   if (const auto early = state.waiting.ends.upper_bound(started.at);
@@ -151,6 +155,8 @@ void Treasury::evolve(State& state, const ShardStarted& started) {
 
 void Treasury::evolve(State& state, const MarkCaptured& mark) { take_mark(state, mark.product, mark.price, mark.at, mark.rate); }
 
+void Treasury::evolve(State& state, const DeadlineReached& reached) { record_ended_days(state, reached.at); }
+
 void Treasury::evolve(State& state, const MarketHoursReported& hours) { state.markets[hours.product].closure = hours.closure; }
 
 void Treasury::evolve(State& state, const PriceReached& reached) {
@@ -162,12 +168,20 @@ void Treasury::evolve(State& state, const SubscriptionUpdated& updated) {
   if (state.accounts[book.investor].investor != updated.investor) return;
   if (!book.is_receiver) book.source = updated.source;
   if (updated.previous_product) state.waiting.note_revalued(updated.investor);
+  if (updated.terms.active) state.leavers.erase(updated.investor);
+  note_margin_terms(state, book, updated.terms);
   book.product = updated.product;
   book.leverage_max = updated.terms.leverage_max;
   book.in_group = updated.group.has_value();
 }
 
 void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
+  record_ended_days(state, moved.at);
+  if (moved.reason == LedgerReason::deposit || moved.reverses || moved.value_at) void_cash_proof(state.proof);
+  if (moved.reason == LedgerReason::deposit && moved.amount > Money{}) {
+    state.leavers.erase(moved.investor);
+    state.shortfalls.recoverable.erase(moved.investor);
+  }
   note_booking(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   book_cash(state, investor, moved.amount);
@@ -175,9 +189,12 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   if (moved.reason != LedgerReason::deposit)
     state.waiting.note_revalued(moved.investor);
   else if (!state.waiting.ends.empty())
-    state.waiting.note({.at = *state.waiting.ends.rbegin(), .investor = moved.investor, .cash = moved.amount});
+    state.waiting.note(
+        {.at = moved.value_at.value_or(state.rules >= 8 && moved.reverses ? *moved.reverses : *state.waiting.ends.rbegin()),
+         .investor = moved.investor,
+         .cash = moved.amount});
   record_fee_flow(state.fees, {moved.investor, FactKind::performance_fee, {}}, moved.amount,
-                  moved.reason == LedgerReason::deposit);
+                  moved.reason == LedgerReason::deposit || moved.value_at);
 }
 
 void Treasury::evolve(State& state, const CapitalAllotted& allotted) {
@@ -205,6 +222,8 @@ void Treasury::evolve(State& state, const InternalNettingSettled& cross) {
 }
 
 void Treasury::evolve(State& state, const FillCorrected& corrected) {
+  record_ended_days(state, corrected.at);
+  void_cash_proof(state.proof);
   HolderLedger ledger(state, corrected.product, corrected.at, corrected.currency);
   for (const CorrectedRow& row : corrected.rows)
     ledger.book(row.intent.subscription, row.investor, corrected.change_of(row.quantity), row.cash);
@@ -249,6 +268,8 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
   const bool changes_check = assigns_account_cash(resolved) && state.cash_check.missing + state.cash_check.awaited > Money{};
   if (changes_check || (ends_position && state.balance_reported)) state.unverified = BrokerDoubt{resolved.at, 0};
   if (resolved.resolution != DriftResolution::assigned) return;
+  record_ended_days(state, resolved.at);
+  void_cash_proof(state.proof);
   const InvestorId taker = resolved.investor.value_or(InvestorId{});
   if (!resolved.subscription) return book_cash(state, open_account(state, taker), resolved.amount);
   const SubscriptionIndex book = open_subscription(state, *resolved.subscription, taker);
@@ -265,6 +286,7 @@ void Treasury::evolve(State& state, const DriftResolved& resolved) {
 }
 
 void Treasury::evolve(State& state, const VenueStateRequested& requested) {
+  state.proof.requested = requested.request;
   for (auto& [product, jump] : state.jumps)
     if (jump.request == 0) jump.request = requested.request;
   if (state.unverified && state.unverified->request == 0) state.unverified->request = requested.request;
@@ -273,6 +295,7 @@ void Treasury::evolve(State& state, const VenueStateRequested& requested) {
 // A difference that did not become a drift is inconclusive. It settles no doubt, and raises one.
 void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   for (const Remainder& remainder : completed.remainders) note_unheld_reward(state, remainder);
+  note_in_proof(state, completed);
   if (completed.cash) {
     state.balance_reported = true;
     state.bookings.compared = state.bookings.count;
@@ -289,21 +312,24 @@ void Treasury::evolve(State& state, const ReconciliationCompleted& completed) {
   if (state.unverified && settled(*state.unverified)) state.unverified.reset();
 }
 
-void Treasury::evolve(State& state, const EntityStopped& stopped) {
-  if (carries_broker_facts(stopped.entity)) state.stopped.insert(stopped.entity);
-}
+void Treasury::evolve(State& state, const EntityStopped& stopped) { state.stopped.insert(stopped.entity); }
 
 // The reports that were queued take several steps to arrive here.
 void Treasury::evolve(State& state, const EntityResumed& resumed) {
-  if (state.stopped.erase(resumed.entity) > 0) state.unverified = BrokerDoubt{};
+  if (state.stopped.erase(resumed.entity) > 0 && must_wait_for(TreasuryCommand::payout, resumed.entity.kind))
+    state.unverified = BrokerDoubt{};
 }
 
 void Treasury::evolve(State& state, const PayoutRequested& request) {
   open_account(state, request.investor);
-  state.payouts.insert_or_assign(request.investor, OpenPayout{request, true, {}});
+  OpenPayout& payout = state.payouts[request.investor];
+  payout = {request, true, {}, payout.request.key == request.key ? payout.requested_after : state.proof.requested};
 }
 
-void Treasury::evolve(State& state, const WithdrawalSettled& settled) { state.payouts.erase(settled.investor); }
+void Treasury::evolve(State& state, const WithdrawalSettled& settled) {
+  state.payouts.erase(settled.investor);
+  if (const auto leaver = state.leavers.find(settled.investor); leaver != state.leavers.end()) leaver->second = true;
+}
 
 // ---- own events ----
 void Treasury::evolve(State& state, const PayoutCleared& cleared) {
@@ -321,10 +347,13 @@ void Treasury::evolve(State& state, const PayoutHeld& held) {
 
 void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
   const InvestorIndex investor = state.account_index.at(updated.investor);
-  if (updated.amount > Money{})
+  if (updated.amount > Money{}) {
     state.insolvent.insert(investor);
-  else
+    state.shortfalls.since[updated.investor] = updated.at;
+  } else {
     state.insolvent.erase(investor);
+    state.shortfalls.since.erase(updated.investor);
+  }
   if (state.insolvent.empty()) state.flows.clear();
 }
 

@@ -2,7 +2,9 @@
 #include "actors/epoch.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/books.hpp"
+#include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/write_off.hpp"
 
 namespace tally {
 namespace {
@@ -55,6 +57,7 @@ void Treasury::evolve(State& state, const DeadlineSet& set) {
 
 void Treasury::evolve(State& state, const FactRecorded& recorded) {
   note_booking(state, recorded);
+  note_in_proof(state.proof, recorded);
   record_fact(state.facts, recorded);
 }
 
@@ -68,6 +71,7 @@ void Treasury::evolve(State& state, const FactMismatched& mismatch) {
 
 void Treasury::evolve(State& state, const CashAttributed& cash) {
   note_booking(state, cash);
+  note_income_in_proof(state, cash);
   state.sequence = cash.sequence;
   for (const CashRow& row : cash.rows) {
     if (row.subscription.empty()) {
@@ -92,11 +96,14 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
   }
   if (is_fee(cash.kind))
     record_fee_rows(state.fees, cash);
+  else if (cash.kind == FactKind::write_off)
+    record_write_off(state, cash);
   else if (cash.fact == 0 && cash.kind != FactKind::conversion)
     record_accrual(state.facts, cash);
 }
 
 void Treasury::evolve(State& state, const PositionsConverted& event) {
+  note_income_in_proof(state, event);
   note_booking(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);
@@ -118,6 +125,7 @@ void Treasury::evolve(State& state, const PositionsConverted& event) {
 }
 
 void Treasury::evolve(State& state, const PositionsSettled& event) {
+  note_income_in_proof(state, event);
   note_booking(state, event);
   state.sequence = event.sequence;
   HolderLedger ledger(state, event.product, event.effective_at, event.currency);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/postings.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "market/boundary/possible.hpp"
 
@@ -69,6 +70,7 @@ bool has_mismatch(const FactEffect& effect) {
 
 std::optional<FactRefusal> check_effect(const TreasuryState& state, const FactChange& change) {
   const FactRecord& record = change.after;
+  if (auto refused = is_booked(record) ? check_payment_currency(state, record) : std::nullopt) return refused;
   const FactEffect effect = effect_of(state, record, true);
   if (is_out_of_range(effect)) decimal_text::overflow("a fact");
   if (!change.denies_mismatch || !is_booked(record)) return std::nullopt;
@@ -98,7 +100,7 @@ void emit_record(std::uint64_t number, const FactChange& change, TreasuryDraft& 
   const bool was_booked = before && is_booked(*before);
   if (is_booked(after)) {
     const bool holders_changed = !was_booked || before->holders != after.holders;
-    if (holders_changed || before->paid != after.paid)
+    if (holders_changed || before->paid != after.paid || before->accrued != after.accrued)
       draft(FactAllocated{number, holders_changed ? after.holders : std::nullopt, after.accrued, after.paid, draft.now()});
   }
   if (after.status == FactStatus::scheduled && (!before || before->fact.effective_at != after.fact.effective_at))
@@ -113,8 +115,8 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
   if (amount == Money{} && quantity == Quantity{}) return;
   const AccountFact& fact = change.after.fact;
   const ProductId product = quantity != Quantity{} && !fact.into.empty() ? fact.into : fact.product;
-  draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount, fact.currency,
-                       fact_title(fact), fact.effective_at});
+  draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount,
+                       cash_currency(draft.base(), fact), fact_title(fact), fact.effective_at});
   if (has_mismatch(after))
     draft.alert("FACT_MISMATCH", Severity::critical, fact.product.text(),
                 "The books and the broker disagree: " + mismatch_text(change.after, after) +
@@ -144,11 +146,13 @@ bool is_booked(const FactRecord& record) { return record.status == FactStatus::b
 
 bool follows_positions(const FactRecord& record) {
   const FactKind kind = record.fact.kind;
-  return is_booked(record) && is_cash_fact(kind) && !record.accrued && kind != FactKind::broker_fee;
+  return is_booked(record) && is_cash_fact(kind) && !record.accrued && kind != FactKind::broker_fee &&
+         !belongs_to_fill(record.fact);
 }
 
 void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFact& fact, std::vector<CashRow> rows,
                TreasuryDraft& draft) {
+  move_to_payment_currency(state, fact, rows);
   if (rows.empty()) return;
   Money broker_cash;
   std::map<InvestorId, Money> amounts;
@@ -156,8 +160,8 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
     broker_cash += row.cash + row.residual;
     amounts[row.investor] += row.amount();
   }
-  draft(CashAttributed{draft.next_sequence(), number, fact.kind, fact.product, fact.currency, fact.effective_at, broker_cash,
-                       std::move(rows), draft.now()});
+  draft(CashAttributed{draft.next_sequence(), number, fact.kind, fact.product, cash_currency(state, fact), fact.effective_at,
+                       broker_cash, std::move(rows), draft.now()});
   for (const auto& [investor, amount] : amounts) {
     const auto index = state.account_index.find(investor);
     if (index == state.account_index.end()) continue;
@@ -204,6 +208,7 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
 
 std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange change, TreasuryDraft& draft) {
   FactRecord& record = change.after;
+  if (const auto span = span_of_posting(state, record.fact)) return book_posting(std::move(change), *span, draft);
   if (restates_facts(draft.moment().rules))
     if (auto refused = check_no_later_conversion(state, record)) return refused;
   try {

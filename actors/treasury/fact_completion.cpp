@@ -7,6 +7,7 @@
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/lending.hpp"
 
 namespace tally {
 namespace {
@@ -30,11 +31,8 @@ void move_to_currency(const TreasuryState& state, const std::string& currency, s
     const auto market = state.markets.find(state.book_of(subscription).product);
     return market != state.markets.end() && market->second.terms.currency == currency;
   };
-  for (FactHolder& holder : holders) {
-    if (!holder.subscription.empty()) continue;
-    const auto& own = state.accounts[state.account_index.at(holder.investor)].subscriptions;
-    if (const auto first = std::ranges::find_if(own, is_in_currency); first != own.end()) holder.subscription = *first;
-  }
+  for (FactHolder& holder : holders)
+    if (holder.subscription.empty()) holder.subscription = subscription_in_currency(state, holder.investor, currency);
   std::erase_if(holders,
                 [&](const FactHolder& holder) { return holder.subscription.empty() || !is_in_currency(holder.subscription); });
   sort_holders(holders);
@@ -50,6 +48,8 @@ std::vector<FactHolder> account_holders(const TreasuryState& state, const FactRe
     holders = *record.holders;
   } else if (fact.kind == FactKind::interest) {
     holders = interest_balances(state, fact.currency);
+  } else if (fact.kind == FactKind::lending_income) {
+    holders = lent_values(state, {});
   } else {
     for (const auto& [investor, index] : state.account_index)
       if (const Money equity = equity_of(state, index); equity > Money{}) holders.push_back({investor, {}, {}, equity});
@@ -220,10 +220,12 @@ std::uint64_t taxed_dividend(const TreasuryState& state, const AccountFact& tax)
 }
 
 accounting::AllocationTerms allocation_terms(const TreasuryState& state, const AccountFact& fact) {
-  if (fact.product.empty()) {
+  if (fact.product.empty() || has_other_currency(state, fact)) {
+    accounting::AllocationTerms terms{state.minimum_unit};
+    if (!fact.product.empty()) terms.multiplier = state.markets.at(fact.product).multiplier;
     for (const auto& [product, market] : state.markets)
-      if (!fact.currency.empty() && market.terms.currency == fact.currency) return {market.terms.minimum_unit};
-    return {state.minimum_unit};
+      if (!fact.currency.empty() && market.terms.currency == fact.currency) return {market.terms.minimum_unit, terms.multiplier};
+    return terms;
   }
   const HeldMarket& market = state.markets.at(has_share_ratio(fact.kind) && !fact.into.empty() ? fact.into : fact.product);
   const auto listed = state.facts.by_product.find(fact.product);  // a fact from before the upgrade keeps its allocation

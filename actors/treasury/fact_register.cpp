@@ -1,5 +1,6 @@
 #include "actors/treasury/fact_register.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "actors/epoch.hpp"
@@ -7,14 +8,14 @@
 namespace tally {
 namespace {
 
-constexpr std::int64_t posting_delay_max_ns = 20 * ns_per_day;  // from the end of a month to the broker's interest posting
-constexpr std::int64_t payment_delay_max_ns = 3 * ns_per_day;   // from a pay date to the broker's payment
-constexpr std::int64_t split_dating_max_ns = 7 * ns_per_day;    // two reports of one split may give different dates
+constexpr std::int64_t payment_delay_max_ns = 3 * ns_per_day;  // from a pay date to the broker's payment
+constexpr std::int64_t split_dating_max_ns = 7 * ns_per_day;   // two reports of one split may give different dates
 
 // Several facts of these kinds may share a product and a day, so their amounts identify them too.
 bool is_repeatable(const AccountFact& fact) {
   return fact.kind == FactKind::withholding_tax || fact.kind == FactKind::account_charge || fact.kind == FactKind::broker_fee ||
-         fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee || fact.quantity.has_value();
+         fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee || is_holding_income(fact.kind) ||
+         fact.quantity.has_value();
 }
 
 template <class Value>
@@ -56,10 +57,6 @@ std::pair<std::uint64_t, std::optional<std::uint64_t>> look_up_report(const Fact
 void remember_report(FactRegister& facts, std::uint64_t fingerprint, std::uint64_t number) {
   if (const auto [free, known] = look_up_report(facts, fingerprint); !known)
     facts.reports.add(free, static_cast<std::uint32_t>(number));
-}
-
-bool references_differ(const AccountFact& a, const AccountFact& b) {
-  return !a.reference.empty() && !b.reference.empty() && a.reference != b.reference;
 }
 
 bool is_posting_of(const FactRecord& record, const AccountFact& report) {
@@ -118,6 +115,10 @@ void drop_old_facts(FactRegister& facts) {
 }
 
 }  // namespace
+
+bool references_differ(const AccountFact& a, const AccountFact& b) {
+  return !a.reference.empty() && !b.reference.empty() && a.reference != b.reference;
+}
 
 bool ends_product(const AccountFact& fact) {
   return !fact.quantity && (is_settlement(fact.kind) || fact.kind == FactKind::share_exchange || fact.kind == FactKind::exercise);
@@ -187,7 +188,9 @@ void record_allocation(FactRegister& facts, const FactAllocated& allocated) {
   const auto found = facts.records.find(allocated.fact);
   if (found == facts.records.end()) return;
   FactRecord& record = found->second;
-  if (allocated.accrued && !record.accrued) facts.accruals.erase({record.fact.kind, record.fact.product, record.fact.currency});
+  const bool takes_all = !facts.accrued.began || (record.key.text().starts_with(month_accrual_prefix) && !record.holders);
+  if (allocated.accrued && !record.accrued && takes_all)
+    facts.accruals.erase({record.fact.kind, record.fact.product, record.fact.currency});
   if (allocated.holders) {
     facts.holder_count += allocated.holders->size() - holder_count_of(record);
     record.holders = allocated.holders;
@@ -202,6 +205,8 @@ void record_accrual(FactRegister& facts, const CashAttributed& accrual) {
   const AccrualKey key{accrual.kind, accrual.product, accrual.currency};
   OpenAccrual& open = facts.accruals.try_emplace(key, OpenAccrual{accrual.effective_at + -ns_per_day, {}}).first->second;
   for (const CashRow& row : accrual.rows) open.amounts[{row.investor, row.subscription}] += row.amount();
+  const auto is_zero = [](const auto& own) { return own.second == Money{}; };
+  if (facts.accrued.began && std::ranges::all_of(open.amounts, is_zero)) facts.accruals.erase(key);
 }
 
 }  // namespace tally

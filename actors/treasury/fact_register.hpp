@@ -9,7 +9,7 @@
 
 #include "actors/accounting/drift_dates.hpp"
 #include "actors/key_fingerprints.hpp"
-#include "messages/accounting.hpp"
+#include "messages/accruals.hpp"
 
 namespace tally {
 
@@ -51,6 +51,21 @@ struct OpenAccrual {
 };
 BOOST_DESCRIBE_STRUCT(OpenAccrual, (), (from, amounts))
 
+// The recent days on which interest or borrow fees could accrue. accrued_days.cpp has their bounds.
+struct AccrualLedger {
+  std::map<Time, AccruedDay> days{};             // by their ends
+  std::vector<PeriodChange> balances{};          // the sum of their changes
+  std::map<std::uint64_t, AccrualSpan> spans{};  // by fact
+  std::optional<Time> from{};                    // earlier days were accrued too, and are not kept
+  std::optional<Time> began{};                   // earlier accruals are corrected only by their posting
+
+  bool has_day_after(Time at) const { return !days.empty() && at < days.rbegin()->first; }
+};
+BOOST_DESCRIBE_STRUCT(AccrualLedger, (), (days, balances, spans, from, began))
+
+// The key of the fact that takes over the open accruals at the end of a month begins with this.
+inline constexpr std::string_view month_accrual_prefix = "accrual:";
+
 struct FactRegister {
   std::uint64_t count = 0;
   std::map<std::uint64_t, FactRecord> records;
@@ -63,18 +78,23 @@ struct FactRegister {
   std::map<AccrualKey, OpenAccrual> accruals;
   accounting::DriftDates drift_dates{};
   Time newest_period{};  // a ledger change before then may restate a fact of any product
+  AccrualLedger accrued{};
 };
 BOOST_DESCRIBE_STRUCT(FactRegister, (),
                       (count, records, by_product, open, holder_count, keys, reports, reversed, accruals, drift_dates,
-                       newest_period))
+                       newest_period, accrued))
 
 // Kinds whose allocation is a CashAttributed event.
-constexpr bool is_cash_fact(FactKind kind) { return kind <= FactKind::cash_in_lieu; }
+constexpr bool is_cash_fact(FactKind kind) { return kind <= FactKind::cash_in_lieu || is_holding_income(kind); }
 constexpr bool has_share_ratio(FactKind kind) {
   return kind == FactKind::split || kind == FactKind::share_exchange || kind == FactKind::spin_off;
 }
-constexpr bool is_settlement(FactKind kind) { return kind >= FactKind::expiry; }
+constexpr bool is_settlement(FactKind kind) { return kind >= FactKind::expiry && is_position_fact(kind); }
 bool ends_product(const AccountFact& fact);
+
+inline constexpr std::int64_t posting_delay_max_ns = 20 * ns_per_day;  // from the end of a month to the broker's posting
+
+bool references_differ(const AccountFact& a, const AccountFact& b);
 
 // The instant whose holders a fact belongs to.
 Time holding_time(const AccountFact& fact);

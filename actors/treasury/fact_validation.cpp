@@ -58,6 +58,7 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
   if (fact.kind != FactKind::broker_fee || !fact.broker_amount || *fact.broker_amount >= Money{}) return false;
   for (const auto& [product, market] : state.markets) {
     if (market.terms.product.empty() || !product.text().starts_with(fact.currency)) continue;
+    if (state.rules >= 8 && !market.terms.base_currency.empty()) continue;  // a currency is cash
     const std::string_view rest = product.text().substr(fact.currency.size());
     if (!rest.empty() && rest != quote && rest != '-' + quote && rest != '/' + quote) continue;
     fact.into = product;
@@ -68,24 +69,36 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
   return false;
 }
 
+// Only the broker's amount shows that a payment was not converted.
+bool may_have_other_currency(const TreasuryState& state, const AccountFact& fact) {
+  return state.rules >= 8 && fact.broker_amount &&
+         (fact.kind == FactKind::dividend || fact.kind == FactKind::withholding_tax || fact.kind == FactKind::broker_fee ||
+          is_holding_income(fact.kind));
+}
+
 Refused check_currency(const TreasuryState& state, AccountFact& fact) {
+  const auto uses_it = [&](const auto& market) { return market.second.terms.currency == fact.currency; };
   if (const HeldMarket* market = defined_market(state, fact.product)) {
     const std::string& own = market->terms.currency.empty() ? state.currency : market->terms.currency;
-    if (!fact.currency.empty() && fact.currency != own && !name_fee_asset(state, fact, own))
+    if (fact.currency.empty() || fact.currency == own || name_fee_asset(state, fact, own)) {
+      fact.currency = market->terms.currency;
+      return std::nullopt;
+    }
+    if (!may_have_other_currency(state, fact))
       return FactRefusal{RuleId("CURRENCY_MISMATCH"), "the " + fact_title(fact) + " is in " + fact.currency +
                                                           ", but the product is in " + own + ". Give the amounts in " + own};
-    fact.currency = market->terms.currency;
-    return std::nullopt;
+  } else if (fact.currency == state.currency) {
+    fact.currency.clear();
   }
-  if (fact.currency == state.currency) fact.currency.clear();
-  const auto uses_it = [&](const auto& market) { return market.second.terms.currency == fact.currency; };
-  if (fact.currency.empty() || std::ranges::any_of(state.markets, uses_it)) return std::nullopt;
+  if (fact.currency.empty() || fact.currency == state.currency || std::ranges::any_of(state.markets, uses_it))
+    return std::nullopt;
   return FactRefusal{RuleId("CURRENCY_MISMATCH"), "no product of the account is in " + fact.currency + ". Give the " +
                                                       fact_title(fact) + " in " + state.currency};
 }
 
 Refused check_products(const TreasuryState& state, AccountFact& fact) {
-  if (fact.kind == FactKind::interest || fact.kind == FactKind::account_charge) {
+  if (fact.kind == FactKind::interest || fact.kind == FactKind::account_charge ||
+      (fact.kind == FactKind::lending_income && fact.product.empty())) {
     fact.product = {};
     return check_currency(state, fact);
   }
@@ -187,10 +200,13 @@ std::string fact_title(const AccountFact& fact) {
 std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact& fact) {
   if (fact.kind == FactKind::conversion || is_fee(fact.kind))
     return invalid_fact(fact, "cannot be booked as a fact. Use `tally fee` for fees, and an order for a conversion");
+  if (fact.kind == FactKind::write_off)
+    return FactRefusal{RuleId("FACT_INVALID"), "a write-off is no fact. Use `tally investor write-off`"};
   if (fact.kind == FactKind::opening_balance)
     return invalid_fact(fact, "cannot be booked as a fact. Use `tally investor import`");
   if (auto refused = check_ranges(fact)) return refused;
   if (auto refused = check_products(state, fact)) return refused;
+  if (fact.investor && is_holding_income(fact.kind)) return invalid_fact(fact, "belongs to the holders. Leave out the investor");
   if (fact.investor && !state.account_index.contains(*fact.investor))
     return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "the account has no investor '" + std::string(fact.investor->text()) + "'"};
   if (state.second_approval && fact.investor && fact.broker_amount > Money{})

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/accounting/position_allocation.hpp"
+#include "actors/treasury/payment_currency.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {

@@ -6,8 +6,10 @@
 #include "actors/denial.hpp"
 #include "actors/epoch.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/reversal.hpp"
+#include "actors/venue_operator.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -203,7 +205,8 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   if (record.holders)
     if (auto refused = validate_holders(state, fact, *record.holders)) return refused;
   const auto accrual = state.facts.accruals.find({fact.kind, fact.product, fact.currency});
-  if (accrual != state.facts.accruals.end() && !fact.investor && accrual->second.from < fact.effective_at)
+  if (!state.facts.accrued.began && accrual != state.facts.accruals.end() && !fact.investor &&
+      accrual->second.from < fact.effective_at)
     take_accruals(accrual->second, record);
   choose_funding_holders(state, command, record);
   const bool is_posting = record.accrued && command.period;
@@ -217,7 +220,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   AccountFact fact = *command.fact;
   if (auto refused = validate_fact(state, fact)) return refused;
   std::optional<FactAmendment> amendment;
-  if (const std::uint64_t number = same_fact(state.facts, fact); number != 0)
+  if (const std::uint64_t number = same_fact(state.facts, fact); number != 0 && !state.facts.accrued.spans.contains(number))
     amendment = {number, fact};
   else if (fact.kind == FactKind::withholding_tax)
     amendment = tax_of_dividend(state, command, fact);
@@ -241,15 +244,6 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   return refused;
 }
 
-// An undated fact gets a new time at each attempt, so its key identifies it instead.
-std::uint64_t command_digest(const BookFact& command) {
-  if (!command.undated) return digest_of(*command.fact);
-  AccountFact sent = *command.fact;
-  sent.effective_at = {};
-  sent.reference += command.key.text();
-  return digest_of(sent);
-}
-
 // The broker has moved the money, so its report cannot be denied.
 void reject_broker_report(const TreasuryState& state, const BookFact& command, const FactRefusal& refusal, TreasuryDraft& draft) {
   const AccountFact& fact = *command.fact;
@@ -271,23 +265,16 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
                   (amount == Money{} ? "." : ". Its amount is a drift (see `tally drift list`)."));
 }
 
-// Whether the key is known. A retry emits nothing.
-bool repeats_fact_key(const TreasuryState& state, const IdempotencyKey& key, std::uint64_t digest, TreasuryDraft& draft) {
-  const auto content = state.facts.keys.find(fingerprint_of(key.text()));
-  if (content && *content != static_cast<std::uint32_t>(digest))
-    deny(key, "KEY_REUSED", "this idempotency key was already used for another fact", draft);
-  return content.has_value();
-}
-
 }  // namespace
 
 void Treasury::decide(const State& state, const BookFact& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   const std::uint64_t digest = command_digest(command);
-  if (command.from_broker && state.facts.keys.find(fingerprint_of(command.key.text()))) return;
-  if (repeats_fact_key(state, command.key, digest, draft) || fact_of_report(state.facts, digest)) return;
-  if (command.by.empty() && !command.from_broker)
-    return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  // Rules 7 know the key of a request only in hold_large_charge.
+  const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
+  const KeyStanding standing = moment.rules < 8 && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);
+  const OperatorId by = command.from_broker ? venue_as_operator : command.by;
+  if (!passes_gate(TreasuryCommand::fact, standing, command.key, by, draft, "for another fact")) return;
   if (hold_large_charge(state, command, draft)) return;
 
   std::optional<FactRefusal> refused;

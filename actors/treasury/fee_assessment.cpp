@@ -7,6 +7,7 @@
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/fee_history.hpp"
+#include "actors/treasury/leavers.hpp"
 
 namespace tally {
 namespace {
@@ -169,7 +170,10 @@ class InvestorAssessment {
     FeeLine& line = fees_.lines[index];
     FeeBalance& balance = line.balance;
     const bool is_doubted = request_.doubted.contains(investor_), period_ends = leaves || is_due(balance);
-    const FeeTermsChange terms = adopt_terms(balance, index >= before_.size());
+    FeeTermsChange terms = adopt_terms(balance, index >= before_.size());
+    if (state_.rules >= 8 && terms == FeeTermsChange::none && line.outflow > Money{} &&
+        is_leaving(state_, investor_, request_.effective_at))
+      terms = FeeTermsChange::leaves;
     const Money measured = measured_equity(balance, equity);
     const Money carried = balance.kind == FactKind::management_fee ? balance.accrued : balance.high_water_mark;
     bases_.push_back({investor_, balance.kind, balance.source, balance.recipient, balance.rate, measured, carried, line.outflow,
@@ -421,9 +425,6 @@ void FeeAssessment::emit(TreasuryDraft& draft, FeesAssessed assessed, bool alway
     for (const auto& [key, row] : rows_)
       if (std::get<0>(key) == kind && (row.cash != Money{} || row.receivable != Money{} || row.payable != Money{}))
         rows.push_back(row);
-    Money sum;
-    for (const CashRow& row : rows) sum += row.amount();
-    TALLY_ASSERT(sum == Money{});
     if (!rows.empty())
       draft(CashAttributed{draft.next_sequence(), 0, kind, {}, {}, request_.effective_at, {}, std::move(rows), draft.now()});
   }

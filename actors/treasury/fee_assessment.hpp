@@ -11,6 +11,7 @@
 
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/fee_replay.hpp"
+#include "actors/treasury/valuation.hpp"
 
 namespace tally {
 
@@ -59,6 +60,9 @@ class FeeAssessment {
 };
 
 // fees.cpp
+std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const SetFeeTerms& command, Time now);
+void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft);
+void assess_fees_now(InvestorId investor, TreasuryDraft& draft);  // ends no period
 // `close` is null if the day did not wait for its closing marks, or did not get them.
 void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close = nullptr);
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft);

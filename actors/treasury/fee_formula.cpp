@@ -13,6 +13,10 @@ Money fee_on_gain(Money gain, Ratio rate) { return scaled(std::max(gain, Money{}
 
 // An outflow of a fraction of net equity charges that fraction of the accrued fee, and shrinks the mark by it.
 void take_fee_outflow(const FeeBasis& basis, Money unit, FeeResult& fee) {
+  if (basis.terms == FeeTermsChange::leaves && fee.high_water_mark > basis.equity + basis.outflow) {
+    fee.high_water_mark -= basis.outflow;
+    return;
+  }
   const Money accrued = fee_on_gain(basis.equity + basis.outflow - fee.high_water_mark, basis.rate);
   const Money net = basis.equity + basis.outflow - accrued;
   if (net - basis.outflow < unit) {

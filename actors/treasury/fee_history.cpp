@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/treasury/booking_edits.hpp"
+#include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/valuation.hpp"
@@ -24,10 +25,19 @@ void thin_next_assessment(FeeHistory& history) {
   history.size += fee_basis_size(basis);
 }
 
-void drop_oldest_assessment(FeeHistory& history) {
-  const FeeBasisRecorded& basis = history.kept.begin()->second;
+void count_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
+  if (basis.only_accrues && basis.assessment > history.thinned_through) history.accrual_size += fee_basis_size(basis);
+  history.size += fee_basis_size(basis);
+}
+
+void discount_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
   if (basis.only_accrues && basis.assessment > history.thinned_through) history.accrual_size -= fee_basis_size(basis);
   history.size -= fee_basis_size(basis);
+}
+
+void drop_oldest_assessment(FeeHistory& history) {
+  const FeeBasisRecorded& basis = history.kept.begin()->second;
+  discount_assessment(history, basis);
   history.dropped = std::max(history.dropped, std::optional(basis.effective_at));
   history.kept.erase(history.kept.begin());
 }
@@ -45,8 +55,7 @@ void keep_assessment(FeeHistory& history, const FeeBasisRecorded& basis) {
     drop_oldest_assessment(history);
   history.count = basis.assessment;
   history.kept.emplace(basis.assessment, basis);
-  history.size += fee_basis_size(basis);
-  if (basis.only_accrues) history.accrual_size += fee_basis_size(basis);
+  count_assessment(history, basis);
   history.newest = std::max(history.newest, std::optional(basis.effective_at));
 }
 
@@ -59,6 +68,43 @@ void note_restated_charge(BookingRegister& bookings, std::uint64_t assessment, c
 }
 
 }  // namespace
+
+std::vector<const FeeBasisRecorded*> assessments_in_order(const FeeHistory& history) {
+  std::map<Time, const FeeBasisRecorded*> added;
+  for (const auto& [number, basis] : history.kept)
+    if (basis.backdated && basis.effective_at > history.dropped) added[basis.effective_at] = &basis;
+  std::vector<const FeeBasisRecorded*> ordered;
+  auto next = added.begin();
+  for (const auto& [number, basis] : history.kept) {
+    if (basis.backdated) continue;
+    for (; next != added.end() && next->first <= basis.effective_at; ++next) ordered.push_back(next->second);
+    ordered.push_back(&basis);
+  }
+  return ordered;
+}
+
+void drop_future_fees(TreasuryState& state, Time now) {
+  FeeRegister& fees = state.fees;
+  const auto is_future_day = [now](const auto& kept) {
+    return kept.second.occasion == FeeOccasion::day_end && kept.second.effective_at > now;
+  };
+  for (const auto& kept : fees.history.kept)
+    if (is_future_day(kept)) discount_assessment(fees.history, kept.second);
+  std::erase_if(fees.history.kept, is_future_day);
+  for (auto& [number, basis] : fees.history.kept) basis.effective_at = std::min(basis.effective_at, now);
+  if (fees.history.newest > now) fees.history.newest = now;
+  fees.charged_until = std::min(fees.charged_until, now);
+  for (auto& [scope, past] : fees.past_terms)
+    for (DatedTerms& dated : past) dated.since = std::min(dated.since, now);
+  for (auto& [investor, periods] : fees.delayed)
+    std::erase_if(periods, [now](const DelayedPeriod& period) { return period.end > now; });
+  std::erase_if(fees.delayed, [](const auto& delayed) { return delayed.second.empty(); });
+  for (auto& [serial, booking] : state.bookings.kept) {
+    if (booking.value_at.value_or(booking.at) <= now) continue;
+    if (is_flow(booking.id.kind)) booking.value_at = now + -1;
+    if (booking.id.kind == BookingKind::fee && !fees.history.kept.contains(booking.assessment)) booking.reversed_by.emplace();
+  }
+}
 
 PeriodMark present_mark(const TreasuryState& books, ProductId product) {
   const auto found = books.markets.find(product);
@@ -97,12 +143,22 @@ void Treasury::evolve(State& state, const FeeBasisRecorded& basis) {
   const auto kept = history.kept.find(basis.assessment);
   if (kept == history.kept.end()) return;
   const auto charged = [&](const FeeBasis& row) { return compute_fee(row, basis.occasion, state.minimum_unit).charged; };
-  for (const FeeBasis& row : basis.rows)
-    for (FeeBasis& known : std::ranges::equal_range(kept->second.rows, row.investor, {}, &FeeBasis::investor)) {
-      if (known.kind != row.kind || known.source != row.source) continue;
-      note_restated_charge(state.bookings, std::max(row.charged_by, basis.assessment), row, charged(row) - charged(known));
-      known = row;
+  discount_assessment(history, kept->second);
+  std::vector<FeeBasis>& rows = kept->second.rows;
+  for (const FeeBasis& row : basis.rows) {
+    const auto own = std::ranges::equal_range(rows, row.investor, {}, &FeeBasis::investor);
+    const auto known = std::ranges::find_if(own, [&](const FeeBasis& one) {
+      return (one.kind == row.kind && one.source == row.source) || fee_rank(one.kind) > fee_rank(row.kind);
+    });
+    if (known == own.end() || known->kind != row.kind) {
+      rows.insert(known, row);
+      continue;
     }
+    note_restated_charge(state.bookings, std::max(row.charged_by, basis.assessment), row, charged(row) - charged(*known));
+    *known = row;
+  }
+  kept->second.only_accrues = basis.only_accrues;
+  count_assessment(history, kept->second);
   for (const PeriodMark& mark : basis.marks) std::ranges::replace(kept->second.marks, mark.product, mark, &PeriodMark::product);
 }
 

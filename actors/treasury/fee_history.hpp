@@ -16,6 +16,15 @@ constexpr bool records_fee_bases(std::uint16_t rules) { return rules >= 7; }
 // Derives the inputs of an assessment that earlier rules made. Call it before the event is folded.
 void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed);
 
+// In the order in which they were made. A day that a value date has added has its place in time.
+std::vector<const FeeBasisRecorded*> assessments_in_order(const FeeHistory& history);
+
+// Whether the day has lost its rows.
+inline bool is_thinned(const FeeBasisRecorded& basis) { return basis.rows.empty() && !basis.backdated; }
+
+// Forgets the days that ended by a wrong clock, and moves all else that is dated after `now` to that time.
+void drop_future_fees(TreasuryState& state, Time now);
+
 PeriodMark present_mark(const TreasuryState& books, ProductId product);
 
 }  // namespace tally

@@ -5,6 +5,8 @@
 namespace tally {
 namespace {
 
+constexpr std::size_t past_terms_max = 64;  // of one fee
+
 FeeLine* find_fee_line(InvestorFees& fees, FactKind kind, SignalSourceId source) {
   const auto line = std::ranges::find_if(
       fees.lines, [&](const FeeLine& candidate) { return candidate.balance.kind == kind && candidate.balance.source == source; });
@@ -17,6 +19,23 @@ const FeeTerms* fee_terms_of(const FeeRegister& fees, const FeeScope& scope) {
   auto terms = fees.terms.find(scope);
   if (terms == fees.terms.end()) terms = fees.terms.find({{}, scope.kind, scope.source});
   return terms == fees.terms.end() ? nullptr : &terms->second;
+}
+
+const DatedTerms* fee_terms_at(const FeeRegister& fees, const FeeScope& scope, Time at) {
+  for (const InvestorId investor : {scope.investor, InvestorId{}}) {
+    const auto past = fees.past_terms.find({investor, scope.kind, scope.source});
+    if (past == fees.past_terms.end()) continue;
+    const auto later = std::ranges::upper_bound(past->second, at, {}, &DatedTerms::since);
+    if (later != past->second.begin()) return &*std::prev(later);
+  }
+  return nullptr;
+}
+
+const FeeBalance* fee_balance_of(const FeeRegister& fees, const FeeScope& scope) {
+  if (const auto investor = fees.balances.find(scope.investor); investor != fees.balances.end())
+    for (const FeeLine& line : investor->second.lines)
+      if (line.balance.kind == scope.kind && line.balance.source == scope.source) return &line.balance;
+  return nullptr;
 }
 
 std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms) {
@@ -45,8 +64,16 @@ void record_fee_flow(FeeRegister& fees, const FeeScope& scope, Money amount, boo
 
 void record_fee_terms(FeeRegister& fees, const FeeTermsSet& set) {
   if (fees.terms.empty()) fees.charged_until = set.at;
-  for (const FeeTerms& terms : set.terms) fees.terms.insert_or_assign({terms.investor, terms.kind, terms.source}, terms);
-  fees.keys.add(fingerprint_of(set.key.text()), fee_terms_digest(set.terms));
+  const Time since = set.value_at.value_or(set.at);
+  for (const FeeTerms& terms : set.terms) {
+    const FeeScope scope{terms.investor, terms.kind, terms.source};
+    fees.terms.insert_or_assign(scope, terms);
+    std::vector<DatedTerms>& past = fees.past_terms[scope];
+    std::erase_if(past, [since](const DatedTerms& replaced) { return replaced.since >= since; });
+    if (past.size() == past_terms_max) past.erase(past.begin());
+    past.push_back({since, terms});
+  }
+  if (!set.value_at) fees.keys.add(fingerprint_of(set.key.text()), fee_terms_digest(set.terms));
 }
 
 void record_assessment(FeeRegister& fees, const FeesAssessed& assessed) {

@@ -46,6 +46,12 @@ struct FeeHistory {
 };
 BOOST_DESCRIBE_STRUCT(FeeHistory, (), (count, kept, size, accrual_size, thinned_through, newest, dropped))
 
+struct DatedTerms {
+  Time since{};
+  FeeTerms terms{};
+};
+BOOST_DESCRIBE_STRUCT(DatedTerms, (), (since, terms))
+
 struct FeeRegister {
   std::map<FeeScope, FeeTerms> terms;
   std::map<InvestorId, InvestorFees> balances;
@@ -53,13 +59,22 @@ struct FeeRegister {
   KeyFingerprints keys;  // of SetFeeTerms and ChargeFees, each with its content
   std::map<InvestorId, std::vector<DelayedPeriod>> delayed{};
   FeeHistory history{};
+  std::map<FeeScope, std::vector<DatedTerms>> past_terms{};  // oldest first, and up to the present ones
 };
-BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed, history))
+BOOST_DESCRIBE_STRUCT(FeeRegister, (), (terms, balances, charged_until, keys, delayed, history, past_terms))
 
 constexpr bool is_fee(FactKind kind) { return kind >= FactKind::management_fee && kind <= FactKind::provider_share; }
 
 // The investor's own terms, or else the default; null: neither.
 const FeeTerms* fee_terms_of(const FeeRegister& fees, const FeeScope& scope);
+
+const DatedTerms* fee_terms_at(const FeeRegister& fees, const FeeScope& scope, Time at);  // the same in the past
+
+// A provider's share applies first, then the management fee, and then the performance fee.
+constexpr int fee_rank(FactKind kind) { return kind == FactKind::provider_share ? 0 : static_cast<int>(kind); }
+
+// Null if the investor has no such balance.
+const FeeBalance* fee_balance_of(const FeeRegister& fees, const FeeScope& scope);
 
 std::uint32_t fee_terms_digest(const std::vector<FeeTerms>& terms);
 std::uint32_t fee_charge_digest(InvestorId named);

@@ -22,12 +22,16 @@ struct ReplayedPayer {
   std::map<FeeScope, FeeCorrection> fees{};
   std::map<FeeScope, Money> payables{};  // of the accruals, in whole units
   Money equity_days{};                   // the sum over the days without rows, until the next row gives their rate
+  std::int64_t days = 0;                 // their number
+  std::int64_t revised_days = 0;         // of those, the ones after FeeRevision::from
+  Money accrued_before{};                // the recorded management fee before them
 };
 
 class FeeReplay {
  public:
   FeeReplay(const TreasuryState& state, const FeeNews& news) : state_(state), news_(news) {
     if (!news.released.empty()) payers_.try_emplace(news.released);
+    for (const InvestorId investor : news.revision.payers) payers_.try_emplace(investor);
     if (!news.reversed) return;
     for (const auto& [scope, fee] : news.reversed->fees) payers_.try_emplace(scope.investor);
     reversed_serial_ = state.bookings.serials.at(news.reversed->id);
@@ -35,8 +39,8 @@ class FeeReplay {
 
   RestatedFees run() {
     RestatedFees restated;
-    for (const auto& [number, basis] : state_.fees.history.kept) {
-      FeeBasisRecorded changed = replay(basis);
+    for (const FeeBasisRecorded* basis : assessments_in_order(state_.fees.history)) {
+      FeeBasisRecorded changed = replay(*basis);
       if (!changed.rows.empty() || !changed.marks.empty()) restated.bases.push_back(std::move(changed));
     }
     for (auto& [investor, payer] : payers_) {
@@ -64,16 +68,32 @@ class FeeReplay {
     }
     for (const auto& [investor, equity] : equities) payers_.try_emplace(investor);
     for (auto& [investor, payer] : payers_) {
-      if (basis.rows.empty()) payer.equity_days += equities[investor].total - deducted(payer, FactKind::management_fee);
-      for (const FeeBasis& row : std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor)) {
-        FeeBasis again = shifted(row, equities[investor], payer);
-        change_charges(basis, again);
-        const Money cost = compare(row, again, basis.occasion, equities[investor].flows, payer);
-        if (cost != Money{} && news_.released.empty()) earned_[row.recipient] += cost;
-        if (again != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, again});
+      if (is_thinned(basis)) {
+        payer.equity_days += equities[investor].total - deducted(payer, FactKind::management_fee);
+        ++payer.days;
+        payer.revised_days += basis.effective_at > news_.revision.from ? 1 : 0;
+        continue;
       }
+      const auto own = std::ranges::equal_range(basis.rows, investor, {}, &FeeBasis::investor);
+      std::vector<FeeBasis> rows(own.begin(), own.end());
+      if (news_.revision.complete && news_.revision.payers.contains(investor)) news_.revision.complete(basis, investor, rows);
+      for (const FeeBasis& row : rows) replay_row(basis, row, equities[investor], payer, changed);
     }
     return changed;
+  }
+
+  void replay_row(const FeeBasisRecorded& basis, const FeeBasis& row, EquityChange& equity, ReplayedPayer& payer,
+                  FeeBasisRecorded& changed) {
+    FeeBasis again = shifted(row, equity, payer);
+    change_charges(basis, again);
+    if (news_.revision.payers.contains(row.investor)) {
+      news_.revision.revise(basis, again);
+      if (again.charged_by != 0 || again.outflow != Money{} || again.terms != FeeTermsChange::none) changed.only_accrues = false;
+    }
+    if (row.kind == FactKind::management_fee) add_thinned_days(basis, row, again, payer);
+    const Money cost = compare(row, again, basis.occasion, equity.flows, payer);
+    if (cost != Money{} && news_.released.empty()) earned_[again.recipient] += cost;
+    if (again != row || cost != Money{}) changed.rows.insert(changed.rows.end(), {row, again});
   }
 
   // ---- equity
@@ -81,6 +101,7 @@ class FeeReplay {
   // On a clock of bars, many things share one instant. A day ends before them all, and a backdated fact comes next. A day that
   // waited for its marks is assessed without the money that was withdrawn meanwhile.
   bool precedes(const accounting::DatedChange& change, const FeeBasisRecorded& basis) const {
+    if (change.cause == ChangeCause::transfer && news_.dated) return change.at < basis.effective_at;
     const bool was_booked = news_.reversed && basis.bookings >= reversed_serial_;
     if (change.cause == ChangeCause::transfer && news_.reversed && news_.reversed->id.kind == BookingKind::withdrawal)
       return was_booked;
@@ -166,9 +187,21 @@ class FeeReplay {
       row.carried += fee.high_water_mark + (row.kind == FactKind::performance_fee ? equity.flows : Money{});
       return row;
     }
-    const Money equity_days = std::exchange(payer.equity_days, {});
-    row.carried += fee.accrued + (row.terms == FeeTermsChange::none ? daily_management_fee(equity_days, row.rate) : Money{});
+    row.carried += fee.accrued;
     return row;
+  }
+
+  // The management fee of the days without rows changes in proportion to their equity and to the rate.
+  void add_thinned_days(const FeeBasisRecorded& basis, const FeeBasis& row, FeeBasis& again, ReplayedPayer& payer) const {
+    if (again.terms == FeeTermsChange::none) again.carried += daily_management_fee(payer.equity_days, again.rate);
+    if (payer.revised_days > 0 && row.rate > Ratio{}) {
+      const Money revised =
+          Money::from_units(prorated_units((row.carried - payer.accrued_before).units(), payer.revised_days, payer.days));
+      again.carried += prorated(revised, again.rate - row.rate, row.rate);
+    }
+    payer.equity_days = {};
+    payer.days = payer.revised_days = 0;
+    payer.accrued_before = compute_fee(row, basis.occasion, state_.minimum_unit).accrued;
   }
 
   bool is_released(const FeeBasisRecorded& basis, const FeeBasis& row) const {
@@ -185,8 +218,13 @@ class FeeReplay {
     if (!reversed || reversed->assessment == 0) return;
     if (row.charged_by == reversed->assessment && (reversed->id.kind == BookingKind::fee || basis.occasion == FeeOccasion::flow))
       row.charged_by = 0;
-    if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee)
-      row.carried -= std::exchange(row.outflow, {});
+    if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee) {
+      // A withdrawal with a value date may have joined this one's row.
+      const bool is_withdrawal = state_.rules >= 8 && reversed->id.kind == BookingKind::withdrawal;
+      const Money own = is_withdrawal ? std::min(row.outflow, -reversed->rows.begin()->second.amount) : row.outflow;
+      row.carried -= own;
+      row.outflow -= own;
+    }
     // A fee that was charged at a mistaken rate accrues again at the corrected one.
     if (basis.occasion == FeeOccasion::terms && basis.assessment > reversed->assessment && row.kind != FactKind::management_fee &&
         reversed->id.kind == BookingKind::fee && reversed->fees.contains({row.investor, row.kind, row.source})) {
@@ -203,7 +241,7 @@ class FeeReplay {
     FeeCorrection& fee = payer.fees[scope];
     fee.high_water_mark = is.high_water_mark - was.high_water_mark - (row.kind == FactKind::performance_fee ? flows : Money{});
     fee.accrued = is.accrued - was.accrued;
-    fee.charged[row.recipient] += is.charged - was.charged;
+    fee.charged[again.recipient] += is.charged - was.charged;
     const Money payable = whole_units(is.accrued, unit).whole - whole_units(was.accrued, unit).whole;
     return is.charged - was.charged + payable - std::exchange(payer.payables[scope], payable);
   }

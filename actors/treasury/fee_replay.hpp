@@ -16,6 +16,17 @@ struct Repricing {
   std::vector<FactHolder> holders{};  // as they were assessed. A weight is a balance in the product's foreign currency
 };
 
+// A change of the inputs other than equity and prices. Its functions are called in the order of the assessments, and may keep
+// state.
+struct FeeRevision {
+  std::set<InvestorId> payers{};
+  // Changes a row, which already includes the differences so far.
+  std::function<void(const FeeBasisRecorded&, FeeBasis&)> revise{};
+  // Adds rows at a rate of zero to those of one investor, for fees that the assessment left out.
+  std::function<void(const FeeBasisRecorded&, InvestorId, std::vector<FeeBasis>&)> complete{};
+  Time from{INT64_MIN};  // another rate applies only to the days that end after this
+};
+
 struct FeeNews {
   std::vector<accounting::DatedChange> changes{};
   Time booked_at{};  // of the changes, or of the booking that they reverse
@@ -23,6 +34,8 @@ struct FeeNews {
   const Booking* reversed = nullptr;   // its assessment charges nothing
   InvestorId released{};               // the next assessment charges this investor's delayed periods, and corrects nobody else
   std::uint64_t through = UINT64_MAX;  // later assessments already include the news
+  bool dated = false;                  // the deposit or withdrawal among the changes has a value date
+  FeeRevision revision{};
 };
 
 // The change of one fee balance.

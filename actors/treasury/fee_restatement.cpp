@@ -5,6 +5,7 @@
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/fee_revisions.hpp"
 
 namespace tally {
 namespace {
@@ -46,8 +47,8 @@ void add_restored_prices(const TreasuryState& state, const Booking& booking, Fee
 }
 
 // The payment of a receivable changes no equity. A new deposit or withdrawal has an assessment of its own.
-bool changes_fee_basis(const accounting::DatedChange& change, const Booking* reversed) {
-  if (change.cause == ChangeCause::transfer) return reversed != nullptr;
+bool changes_fee_basis(const accounting::DatedChange& change, const FeeNews& news) {
+  if (change.cause == ChangeCause::transfer) return news.reversed != nullptr || news.dated;
   return change.quantity != Quantity{} || change.cash + change.unpaid != Money{};
 }
 
@@ -71,19 +72,40 @@ RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
   return restated;
 }
 
+void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeNews& news) {
+  news.dated = booking.value_at.has_value();
+  if (booking.id.kind == BookingKind::fee && state.rules >= 8) news.revision = reversed_fee_revision(state, booking);
+  if (booking.id.kind != BookingKind::withdrawal || !booking.value_at) return;
+  const BookedRow& row = booking.rows.begin()->second;
+  news.revision = dated_withdrawal_revision(row.investor, *booking.value_at, row.amount);
+}
+
 }  // namespace
 
-void restate_fees(std::span<const accounting::DatedChange> late, std::span<const PositionsConverted> conversions,
-                  const Booking* reversed, TreasuryDraft& draft) {
+std::vector<Repricing> changed_prices(const TreasuryState& state, std::span<const PositionsConverted> conversions,
+                                      const Booking* reversed) {
+  FeeNews news;
+  for (const PositionsConverted& event : conversions) add_converted_prices(state, event, news);
+  if (reversed) add_restored_prices(state, *reversed, news);
+  return std::move(news.prices);
+}
+
+void restate_fees(FeeNews news, const std::optional<InvestorLedgerUpdated>& flow, TreasuryDraft& draft) {
+  const Booking* reversed = news.reversed;
   if (draft.base().fees.balances.empty()) return;
   const TreasuryState& state = draft.state();
   if (reversed && reversed->id.kind == BookingKind::opening)
     return book_restated_fees(without_opening(state, reversed->rows.begin()->second.investor), reversed, draft);
-  FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed, {}, draft.base().fees.history.count};
-  std::ranges::copy_if(late, std::back_inserter(news.changes), [&](const auto& one) { return changes_fee_basis(one, reversed); });
-  for (const PositionsConverted& event : conversions) add_converted_prices(state, event, news);
-  if (reversed) add_restored_prices(state, *reversed, news);
-  if (news.changes.empty() && !reversed) return;
+  news.through = draft.base().fees.history.count;
+  if (reversed) {
+    add_reversal_revision(state, *reversed, news);
+  } else if (flow) {
+    news.dated = true;
+    news.revision = flow->amount > Money{} ? dated_deposit_revision(state, flow->investor, *flow->value_at)
+                                           : dated_withdrawal_revision(flow->investor, *flow->value_at, -flow->amount);
+  }
+  std::erase_if(news.changes, [&](const accounting::DatedChange& change) { return !changes_fee_basis(change, news); });
+  if (news.changes.empty() && !reversed && news.revision.payers.empty()) return;
   const std::optional<Time> dropped = state.fees.history.dropped;
   if (dropped && std::ranges::any_of(news.changes, [&](const auto& change) { return change.at < *dropped; }))
     draft.alert("FEES_NOT_RESTATED", Severity::warning, "fees",
@@ -118,12 +140,19 @@ RestatedFees fees_without(const TreasuryState& state, const Booking& booking) {
   const bool is_fact = booking.id.kind == BookingKind::fact;
   const Time at = is_fact         ? state.facts.records.at(booking.id.number).fact.effective_at
                   : booking.drift ? booking.drift->origin.first_at
-                                  : booking.at;
+                                  : booking.value_at.value_or(booking.at);
   const ChangeCause cause = is_fact ? ChangeCause::cash_fact : booking.drift ? ChangeCause::drift : ChangeCause::transfer;
   for (const auto& [place, row] : booking.rows)
     news.changes.push_back({at, place.first, place.second, row.product, booking.currency, -row.quantity, -row.amount, {}, cause});
   add_restored_prices(state, booking, news);
+  add_reversal_revision(state, booking, news);
   return replay_fees(state, news);
+}
+
+RestatedFees fees_with_withdrawal(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {
+  return replay_fees(state, {.changes = {{.at = value_at, .investor = investor, .cash = -amount, .cause = ChangeCause::transfer}},
+                             .dated = true,
+                             .revision = dated_withdrawal_revision(investor, value_at, amount)});
 }
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 #include "actors/denial.hpp"
 #include "actors/epoch.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/wording.hpp"
@@ -43,23 +44,6 @@ std::optional<FactRefusal> check_terms(const TreasuryState& state, const FeeTerm
   if (months != 0 && months != 1 && months != 3 && months != 6 && months != 12)
     return invalid_terms("the period must be 1, 3, 6 or 12 months, or 0 for fees that are charged by command");
   if (!terms.investor.empty() && !state.account_index.contains(terms.investor)) return unknown_fee_payer(terms.investor);
-  return std::nullopt;
-}
-
-std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const SetFeeTerms& command, Time now) {
-  if (command.by.empty()) return FactRefusal{RuleId("OPERATOR_MISSING"), "the command names no operator"};
-  if (command.terms.empty() || command.terms.size() > fee_terms_per_command_max)
-    return invalid_terms("a command sets between 1 and " + std::to_string(fee_terms_per_command_max) + " fees");
-  if (state.fees.terms.size() + command.terms.size() > fee_terms_max)
-    return invalid_terms("the account has reached its limit of " + std::to_string(fee_terms_max) + " fee terms");
-  std::set<FeeScope> scopes;
-  for (const FeeTerms& terms : command.terms) {
-    if (auto refused = check_terms(state, terms)) return refused;
-    if (!scopes.insert({terms.investor, terms.kind, terms.source}).second) return invalid_terms("the command sets one fee twice");
-  }
-  for (const FeeTerms& terms : command.terms)
-    if (terms.kind != FactKind::management_fee)
-      if (auto doubt = doubt_about_payer(state, terms.investor, now)) return doubt;
   return std::nullopt;
 }
 
@@ -110,16 +94,9 @@ std::optional<FactRefusal> check_recipients(const TreasuryState& state, const Se
   return std::nullopt;
 }
 
-// Whether the key is known. A retry emits nothing.
-bool repeats_fee_key(const TreasuryState& state, const IdempotencyKey& key, std::uint32_t digest, TreasuryDraft& draft) {
-  const auto content = state.fees.keys.find(fingerprint_of(key.text()));
-  if (content && *content != digest)
-    deny(key, "KEY_REUSED", "this idempotency key was already used for another fee command", draft);
-  return content.has_value();
-}
-
 void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool approved, TreasuryDraft& draft) {
-  if (repeats_fee_key(state, command.key, fee_terms_digest(command.terms), draft)) return;
+  const KeyStanding standing = standing_in(state.fees.keys, command.key, fee_terms_digest(command.terms));
+  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft, "for another fee command")) return;
   if (const auto refused = check_fee_command(state, command, draft.now()))
     return draft(CommandDenied{command.key, refused->rule, refused->reason});
   accrue_waiting_days(draft.now(), draft);
@@ -133,12 +110,7 @@ void set_fee_terms(const TreasuryState& state, const SetFeeTerms& command, bool 
     return draft(ApprovalRequested{command.key, command.by, {.fees = command}, draft.now()});
 
   closing.emit(draft);
-  draft(FeeTermsSet{command.key, command.by, command.terms, draft.now()});
-  start_daily_accruals(state, draft);
-  const TreasuryState& with_terms = draft.state();
-  FeeAssessment opening(with_terms, {FeeOccasion::terms, draft.now()});
-  add_investors(with_terms, command.terms, opening);
-  opening.emit(draft);
+  begin_fee_terms({command.key, command.by, command.terms, draft.now()}, draft);
 }
 
 // A group moves its capital into a member at each entry and out at each exit. Only a first allotment needs an assessment.
@@ -166,6 +138,37 @@ std::map<InvestorId, FactRefusal> doubted_payers(const TreasuryState& books, Tim
 }
 
 }  // namespace
+
+std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const SetFeeTerms& command, Time now) {
+  if (command.terms.empty() || command.terms.size() > fee_terms_per_command_max)
+    return invalid_terms("a command sets between 1 and " + std::to_string(fee_terms_per_command_max) + " fees");
+  if (state.fees.terms.size() + command.terms.size() > fee_terms_max)
+    return invalid_terms("the account has reached its limit of " + std::to_string(fee_terms_max) + " fee terms");
+  std::set<FeeScope> scopes;
+  for (const FeeTerms& terms : command.terms) {
+    if (auto refused = check_terms(state, terms)) return refused;
+    if (!scopes.insert({terms.investor, terms.kind, terms.source}).second) return invalid_terms("the command sets one fee twice");
+  }
+  for (const FeeTerms& terms : command.terms)
+    if (terms.kind != FactKind::management_fee)
+      if (auto doubt = doubt_about_payer(state, terms.investor, now)) return doubt;
+  return std::nullopt;
+}
+
+void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft) {
+  draft(set);
+  start_daily_accruals(draft.base(), draft);
+  const TreasuryState& with_terms = draft.state();
+  FeeAssessment opening(with_terms, {FeeOccasion::terms, draft.now()});
+  add_investors(with_terms, set.terms, opening);
+  opening.emit(draft);
+}
+
+void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
+  FeeAssessment assessment(draft.state(), {FeeOccasion::valuation, draft.now()});
+  assessment.add(investor);
+  assessment.emit(draft);
+}
 
 void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   const TreasuryState& state = draft.state();
@@ -217,8 +220,8 @@ void Treasury::decide(const State& state, const CommandApproved& approved, const
 
 void Treasury::decide(const State& state, const ChargeFees& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
-  if (repeats_fee_key(state, command.key, fee_charge_digest(command.investor), draft)) return;
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  const KeyStanding standing = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
+  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, "for another fee command")) return;
   if (state.fees.terms.empty())
     return deny(command.key, "NO_FEE_TERMS", "the account has no fees. Set them with `tally fee set`", out);
   const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);

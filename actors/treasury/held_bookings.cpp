@@ -4,10 +4,14 @@
 #include <ranges>
 
 #include "actors/denial.hpp"
+#include "actors/treasury/amendments.hpp"
 #include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/instructions.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/reversal.hpp"
+#include "actors/treasury/write_off.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
 
@@ -42,6 +46,7 @@ Money small_charges_today(const TreasuryState& state, FactKind kind, Time now) {
 
 TreasuryState without_second_approval(TreasuryState state) {
   state.bookings.approval_above.reset();
+  state.bookings.keys = {};  // so that the request is no retry of itself
   return state;
 }
 
@@ -72,6 +77,9 @@ std::optional<FactRefusal> book_approved_import(const ImportBalances& command, T
 }
 
 std::optional<FactRefusal> book_import_or_reversal(const BookingHeld& held, TreasuryDraft& draft) {
+  if (auto refused = check_stopped_entities(TreasuryCommand::other, draft)) return refused;
+  if (held.amendment) return amend_books(*held.amendment, draft);
+  if (held.write_off) return book_approved_write_off(held, draft);
   if (!held.reverses) return book_approved_import(*held.opening, draft);
   return reverse_booking({held.key, held.by, held.reverses->kind, held.reverses->number, held.reason}, draft);
 }
@@ -91,11 +99,8 @@ bool hold_large_charge(const TreasuryState& state, const BookFact& command, Trea
       !is_charge(fact.kind))
     return false;
   if (fact.kind == FactKind::interest && fact.broker_amount > Money{} && !fact.investor) return false;
-  if (const auto content = state.bookings.keys.find(fingerprint_of(command.key.text()))) {
-    if (*content != charge_digest(fact))
-      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another booking", draft);
-    return true;
-  }
+  const KeyStanding standing = standing_in(state.bookings.keys, command.key, charge_digest(fact));
+  if (!passes_gate(TreasuryCommand::fact, standing, command.key, command.by, draft, "for another booking")) return true;
   std::optional<AccountFact> recorded = try_charge(without_second_approval(state), command, draft.moment()).recorded;
   if (!recorded) return false;
   if (recorded->kind != fact.kind) recorded->broker_amount = fact.broker_amount;  // a tax that joins its dividend
@@ -116,7 +121,9 @@ void Treasury::decide(const State& state, const TransferUpdated& updated, const 
   const auto held = std::ranges::find(state.bookings.held, transfer.key, &BookingHeld::key);
   if (held == state.bookings.held.end()) return;
   BookingReleased released{held->key, transfer.number, {}};
-  if (transfer.status == TransferStatus::approved && !held->charge) {
+  if (transfer.status == TransferStatus::approved && held->instructions) {
+    released.denial = apply_instructions(state, *held->instructions, out);
+  } else if (transfer.status == TransferStatus::approved && !held->charge) {
     TreasuryDraft draft(state, moment, out);
     if (const auto refused = book_import_or_reversal(*held, draft)) {
       out(CommandDenied{held->key, refused->rule, refused->reason});

@@ -3,9 +3,12 @@
 //   ImportBalances --> BalancesImported --each investor--> deposit, allotments, InvestorOpened --> lots, high-water mark
 //
 // Under second approval, BookingHeld comes first, and the table is valued when it is approved (held_bookings.cpp).
-#include "actors/denial.hpp"
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fee_assessment.hpp"
+#include "actors/treasury/leavers.hpp"
 #include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "actors/wording.hpp"
 
@@ -68,17 +71,15 @@ void carry_loss_forward(const TreasuryState& state, const OpeningBalance& openin
 
 void Treasury::decide(const State& state, const ImportBalances& command, const Moment& moment, Out<Events>& out) {
   const std::uint32_t digest = opening_digest(command.rows);
-  if (const auto content = known_opening_digest(state, command.key)) {
-    if (*content == digest) return;  // a retry
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another table", out);
-  }
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  TreasuryDraft draft(state, moment, out);
+  KeyStanding standing = standing_in(state.imports, command.key, digest);
+  if (standing == KeyStanding::fresh) standing = standing_in(state.bookings.keys, command.key, digest);
+  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, "for another table")) return;
   OpeningPlan plan = plan_opening(state, command.rows, moment.now);
   if (plan.refusal) return out(CommandDenied{command.key, plan.refusal->rule, plan.refusal->reason});
   if (state.second_approval) {
     BookingHeld held{command.key, command.by, opening_title(command, plan.balances), {}, moment.now};
     held.opening = command;
-    TreasuryDraft draft(state, moment, out);
     return hold_booking(state, std::move(held), draft);
   }
 
@@ -93,8 +94,11 @@ void Treasury::decide(const State& state, const InvestorOpened& opened, const Mo
 
 // A withdrawal that leaves a receivable behind charges only its own part of the fees.
 void Treasury::decide(const State& state, const InvestorClosed& closed, const Moment& moment, Out<Events>& out) {
-  if (state.fees.terms.empty() || closed.paid == Money{}) return;
   TreasuryDraft draft(state, moment, out);
+  if (reserves_of(state, moment.now).contains(closed.investor))
+    draft.set_deadline(std::string(reserve_deadline_prefix) + std::string(closed.investor.text()),
+                       moment.now + reserve_days * ns_per_day);
+  if (state.fees.terms.empty() || closed.paid == Money{}) return;
   FeeAssessment fees(state, {FeeOccasion::flow, moment.now, true, [](const FeeBalance&) { return true; }});
   fees.add(closed.investor);
   fees.emit(draft);
@@ -105,6 +109,9 @@ void Treasury::evolve(State& state, const BalancesImported& imported) {
   for (const OpeningBalance& balance : imported.rows) state.opening.insert(balance.investor);
 }
 
-void Treasury::evolve(State& state, const InvestorOpened& opened) { state.opening.erase(opened.investor); }
+void Treasury::evolve(State& state, const InvestorOpened& opened) {
+  note_booking(state, opened);
+  state.opening.erase(opened.investor);
+}
 
 }  // namespace tally

@@ -4,6 +4,7 @@
 
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/position_reversal.hpp"
+#include "actors/treasury/postings.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "market/lots/lots.hpp"
 
@@ -34,6 +35,12 @@ std::optional<FactRefusal> check_opening_reversal(const TreasuryState& state, co
 }
 
 void emit_opening_reversal(const TreasuryState& state, const Booking& opening, TreasuryDraft& draft) {
+  std::vector<accounting::DatedChange> changes;
+  const auto emit = [&](auto event) {
+    const auto at_once = [](std::uint64_t) { return std::optional<Time>(); };
+    std::ranges::copy(accounting::dated_changes(event, opening.at, {}, at_once), std::back_inserter(changes));
+    draft(std::move(event));
+  };
   for (const auto& [place, row] : opening.rows) {
     if (place.second.empty()) continue;
     const SubscriptionBook& book = state.book_of(place.second);
@@ -51,21 +58,22 @@ void emit_opening_reversal(const TreasuryState& state, const Booking& opening, T
       event.broker_cash = -row.amount;
       event.rows = {{row.investor, book.subscription, row.quantity, {}, {}, {}, -row.amount}};
       event.reversal = true;
-      draft(std::move(event));
+      emit(std::move(event));
     }
     if (row.converted == Money{}) continue;
     for (const auto& [currency, amount] :
          {std::pair{std::string(), -row.converted}, {market.terms.currency, row.amount - book.foreign.cash}})
-      draft(CashAttributed{draft.next_sequence(),
-                           0,
-                           FactKind::conversion,
-                           {},
-                           currency,
-                           opening.at,
-                           amount,
-                           {{row.investor, book.subscription, {}, amount}},
-                           draft.now()});
+      emit(CashAttributed{draft.next_sequence(),
+                          0,
+                          FactKind::conversion,
+                          {},
+                          currency,
+                          opening.at,
+                          amount,
+                          {{row.investor, book.subscription, {}, amount}},
+                          draft.now()});
   }
+  restate_accrued_days(late_days(state, changes, {}, draft.now()), draft);
 }
 
 }  // namespace tally

@@ -4,7 +4,9 @@
 
 #include "actors/denial.hpp"
 #include "actors/rule_changes.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/display_text.hpp"
+#include "actors/treasury/seal_check.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/hex.hpp"
 
@@ -40,14 +42,14 @@ bool is_manager(const TreasuryState& state, InvestorId name, const Moment& momen
 void Treasury::decide(const State& state, const ClosePeriod& command, const Moment& moment, Out<Events>& out) {
   const PeriodRegister& periods = state.periods;
   const PeriodSeal& seal = command.seal;
-  if (const auto content = periods.keys.find(fingerprint_of(command.key.text()))) {
-    if (*content == period_content(seal)) return;  // a retry
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
-  }
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  TreasuryDraft draft(state, moment, out);
+  const KeyStanding standing = standing_in(periods.keys, command.key, period_content(seal));
+  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  const SealCheck check = command.check ? *command.check : SealCheck{};
+  const std::string remark = seal_remark(state, check);
   if (!is_well_formed(command))
     return deny(command.key, "PERIOD_INVALID", "the period's seal is malformed. Create it with `tally period close`", out);
-  if (!is_display_text(seal.note, period_note_bytes_max))
+  if (!is_display_text(seal.note, period_note_bytes_max + (remark.empty() ? 0 : remark.size() + 1)))
     return deny(command.key, "TEXT_INVALID", display_text_rule("the note", period_note_bytes_max), out);
   if (moment.now < seal.to) return deny(command.key, "PERIOD_NOT_ENDED", "the period " + seal.period + " has not ended yet", out);
   if (!periods.last_period.empty() && seal.from != periods.closed_until)
@@ -59,9 +61,13 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
                 "broker (see `tally status`)",
                 out);
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
-  if (const auto drift = std::ranges::find_if(state.drifts, is_position); drift != state.drifts.end())
+  if (const auto drift = std::ranges::find_if(state.drifts, is_position); drift != state.drifts.end() && moment.rules < 8)
     return deny(command.key, "DRIFT_OPEN",
                 "position drift " + std::to_string(drift->first) + " is open, so equity is uncertain. Resolve it first", out);
+  if (const auto refused = check_seal(state, check)) return out(CommandDenied{command.key, refused->rule, refused->reason});
+  if (!seal.note.ends_with(remark))
+    return deny(command.key, "RECONCILIATION_PENDING",
+                "a break changed while the statements were computed. Close the period again", out);
   for (const auto& [product, jump] : state.jumps)
     if (jump.at <= seal.to)
       return deny(
@@ -71,16 +77,16 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
 
   out(PeriodClosed{command.key, command.by, seal, moment.now});
   // The notifier sends this alert to every investor.
-  out(AlertTriggered{RuleId("PERIOD_CLOSED"), Severity::info, seal.period,
-                     "The period " + seal.period + " is closed. Its root hash is " + seal.root, moment.now});
+  out(AlertTriggered{
+      RuleId("PERIOD_CLOSED"), Severity::info, seal.period,
+      "The period " + seal.period + " is closed. Its root hash is " + seal.root + (remark.empty() ? "" : ". " + remark),
+      moment.now});
 }
 
 void Treasury::decide(const State& state, const NameInvestor& command, const Moment& moment, Out<Events>& out) {
-  if (const auto content = state.periods.keys.find(fingerprint_of(command.key.text()))) {
-    if (*content == name_content(command.investor, command.name)) return;  // a retry
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
-  }
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  TreasuryDraft draft(state, moment, out);
+  const KeyStanding standing = standing_in(state.periods.keys, command.key, name_content(command.investor, command.name));
+  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
     return deny(command.key, "UNKNOWN_INVESTOR",
                 "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);

@@ -131,9 +131,6 @@ void emit_other_rounding(const TreasuryState& state, std::uint64_t number, const
 void emit_positions(const TreasuryState& state, std::uint64_t number, const AccountFact& fact,
                     const accounting::PositionAllocation& allocation, TreasuryDraft& draft) {
   const HeldMarket& market = state.markets.at(fact.product);
-  Money paid;
-  for (const ConvertedRow& row : allocation.rows) paid += row.cash + row.residual;
-  TALLY_ASSERT(paid == allocation.broker_cash);
   draft.may_cause_shortfall = draft.may_cause_shortfall || !allocation.rows.empty();
   if (is_settlement(fact.kind) && ends_product(fact)) return emit_settlement(state, number, fact, allocation, draft);
   PositionsConverted event = conversion_of(number, fact, draft);

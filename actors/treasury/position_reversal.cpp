@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_validation.hpp"
 
 namespace tally {
@@ -49,7 +50,7 @@ std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state,
                                                      " since " + booking_name(booking.id) +
                                                      ", so its position cannot be restored. Assign any "
                                                      "difference to the broker as a drift (see `tally drift list`)"};
-    if (!state.stopped.empty())
+    if (state.rules < 8 && must_wait(state, TreasuryCommand::payout))  // later rules check this at the gate
       return FactRefusal{RuleId("ENTITY_STOPPED"), "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
   }
   return std::nullopt;

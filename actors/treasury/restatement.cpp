@@ -3,8 +3,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/treasury/calendar.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fee_restatement.hpp"
+#include "actors/treasury/fee_revisions.hpp"
+#include "actors/treasury/postings.hpp"
+#include "actors/treasury/reserves.hpp"
 
 namespace tally {
 namespace {
@@ -147,11 +151,23 @@ bool corrects_accruals(const TreasuryState& state, const accounting::DatedChange
          }) != 0;
 }
 
-bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change; }
+// Whether it is a row of an estimate or a posting, whose cash counts from its booking.
+bool carries_accrued_days(const TreasuryState& state, const accounting::DatedChange& change) {
+  if (change.cause != ChangeCause::cash_fact || (change.kind != FactKind::interest && change.kind != FactKind::borrow_fee))
+    return false;
+  return std::ranges::any_of(spans_of(state, {change.kind, change.product, change.currency}), [&](const AccrualSpan& span) {
+    const auto record = state.facts.records.find(span.fact);
+    return record != state.facts.records.end() && record->second.fact.effective_at == change.at;
+  });
+}
 
-}  // namespace
+// A simulated exchange on bars reports a fill at the close of the bar at whose open it is dated. That is no late news.
+bool may_change_accruals(const TreasuryState& state, ChangeCause cause, Time at) {
+  return state.facts.accrued.has_day_after(at) &&
+         (cause != ChangeCause::fill || has_postings(state) || state.awaits_postings || state.instructions.live_clock);
+}
 
-bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) {
+bool precedes_a_fact_or_fee(const TreasuryState& state, ProductId product, Time at) {
   if (at < state.fees.history.newest) return true;
   if (state.facts.count == 0) return false;
   if (state.facts.newest_period != Time{} && at < state.facts.newest_period) return true;
@@ -159,21 +175,7 @@ bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) 
   return listed != state.facts.by_product.end() && at <= listed->second.newest_booked;
 }
 
-void TreasuryDraft::note(Message event) {
-  if (!restates_facts(moment_.rules)) return;
-  bool is_late = false;
-  for_each_ledger_change(event, [&](const LedgerChange& change) {
-    is_late = is_late || change.effective_at == base_.fees.history.newest ||
-              precedes_a_booking(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
-  });
-  if (is_late) late_events.push_back(std::move(event));
-}
-
-void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
-  if (draft.late_events.empty() && draft.redated.empty() && !reversed) return;
-  DatedChanges late;
-  std::vector<PositionsConverted> conversions;
-  take_late_changes(draft, late, conversions);
+void restate_facts(DatedChanges& late, std::vector<PositionsConverted>& conversions, TreasuryDraft& draft) {
   for (const auto& dependent : dependent_facts(draft, late)) {
     const std::uint64_t number = dependent.second;
     const TreasuryState& state = draft.state();
@@ -183,18 +185,93 @@ void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
     });
     take_late_changes(draft, late, conversions);
   }
+}
+
+// The one recomputation. Each step's differences are late changes for the next.
+void recompute(const Booking* reversed, bool sets_back, TreasuryDraft& draft) {
+  FeeNews news{{}, reversed ? reversed->at : draft.now(), {}, reversed};
+  std::optional<InvestorLedgerUpdated> flow;
+  for (const Message& event : draft.late_events)
+    if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event); moved && moved->value_at && !moved->reverses)
+      flow = *moved;
+  DatedChanges& late = news.changes;
+  std::vector<PositionsConverted> conversions;
+  take_late_changes(draft, late, conversions);
+  restate_facts(late, conversions, draft);
+
+  news.prices = changed_prices(draft.state(), conversions, reversed);
+  DatedChanges balances;
+  for (const accounting::DatedChange& change : late)
+    if (may_change_accruals(draft.base(), change.cause, change.at) && !carries_accrued_days(draft.state(), change))
+      balances.push_back(change);
+  AccrualsRecorded days = late_days(draft.state(), balances, news.prices, draft.now());
+  days.drops_future_days = sets_back && draft.base().facts.accrued.began;
+  restate_accrued_days(std::move(days), draft);
+  take_late_changes(draft, late, conversions);  // it adds no conversion
+
   restate_delayed_positions(late, draft);
   // A month's accruals are posted at its end, before its fees are assessed. Their correction counts there too.
   for (accounting::DatedChange& change : late)
-    if (change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) change.at = change.at + -1;
+    if ((change.cause == ChangeCause::cash_fact && corrects_accruals(draft.base(), change)) ||
+        carries_accrued_days(draft.base(), change) || carries_accrued_days(draft.state(), change))
+      change.at = change.at + -1;
   std::ranges::copy(std::exchange(draft.redated, {}), std::back_inserter(late));
-  restate_fees(late, conversions, reversed, draft);
+  if (sets_back) news.revision = set_back_revision(draft.state(), draft.now());
+  restate_fees(std::move(news), flow, draft);
+}
+
+bool converts_positions(const AccountFact& fact) { return !is_cash_fact(fact.kind) && fact.kind != FactKind::ticker_change; }
+
+}  // namespace
+
+bool precedes_a_booking(const TreasuryState& state, ProductId product, Time at) {
+  return state.facts.accrued.has_day_after(at) || precedes_a_fact_or_fee(state, product, at);
+}
+
+void TreasuryDraft::note(Message event) {
+  if (!restates_facts(moment_.rules)) return;
+  bool is_late = false;
+  for_each_ledger_change(event, [&](const LedgerChange& change) {
+    is_late = is_late || change.effective_at == base_.fees.history.newest ||
+              may_change_accruals(base_, change.cause, change.effective_at) ||
+              precedes_a_fact_or_fee(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
+  });
+  if (is_late) late_events.push_back(std::move(event));
+}
+
+void restate_dependents(TreasuryDraft& draft, const Booking* reversed) {
+  if (!draft.late_events.empty() || !draft.redated.empty() || reversed) recompute(reversed, false, draft);
+}
+
+void take_back_future_days(TreasuryDraft& draft) {
+  const TreasuryState& state = draft.base();
+  const Time now = draft.now(), today_end = end_of_day(state, now);
+  const bool is_ahead = state.day_end > today_end;
+  const bool is_kept =
+      accruals_fixed_until(state, *state.day_end + -1) <= start_of_month(state, now) && state.fees.history.dropped <= now;
+  if (!is_ahead || !is_kept) {
+    draft.set_deadline(std::string(treasury_deadline::day_end), *state.day_end);
+    if (*state.day_end - now > 2 * ns_per_day)
+      draft.alert("ACCRUED_AHEAD", Severity::critical, "",
+                  "The clock was set back further than accruals can be reversed. No day is accrued twice, so fees and interest "
+                  "pause until " +
+                      local_date_text(state, *state.day_end) + ". Check the date, and review the fees that were charged.");
+    return;
+  }
+  recompute(nullptr, true, draft);
+  draft(AccrualsRecorded{.at = now, .drops_future_fees = true});
+  draft.set_deadline(std::string(treasury_deadline::day_end), today_end);
+  draft.alert(
+      "ACCRUALS_REVERSED", Severity::warning, "",
+      "The clock was set back, so the interest and fees up to " + local_date_text(state, *state.day_end + -ns_per_day) +
+          " were reversed. Those days accrue again when they end. Check `tally fact list` for facts that were booked early.");
 }
 
 void restate_accruals(std::uint64_t number, const CostPeriod& period, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   const FactRecord& record = state.facts.records.at(number);
   if (!record.accrued || record.period || record.fact.period_from < period.from || record.fact.period_from > period.to) return;
+  if (state.facts.accrued.began && record.fact.period_from >= state.facts.accrued.began) return;  // it was corrected at the time
   FactChange change{number, record, record};
   draft(PeriodLedgerRecorded{number, period, draft.now()});
   change.before->period = change.after.period = period;

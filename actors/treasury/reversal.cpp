@@ -5,9 +5,12 @@
 
 #include "actors/denial.hpp"
 #include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/position_reversal.hpp"
+#include "actors/treasury/postings.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/wording.hpp"
 
@@ -19,17 +22,16 @@ std::string investors_text(const std::set<InvestorId>& investors) {
   return investors.size() == 1 ? std::string(investors.begin()->text()) : std::to_string(investors.size()) + " investors";
 }
 
-// The correction joins the month's open accrual, whose sum must stay a whole number of units.
+// For the days that rules 7 or earlier have accrued. The correction joins the newest accruals, in whole units.
 void correct_interest(InvestorId investor, Money accrued, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   const Money amount = accounting::nearest_unit(accrued, state.minimum_unit);
   if (amount == Money{}) return;
-  const Money open = accrued_interest(state, investor);
-  const FactHolder holder{investor, {}, {}};
-  emit_cash(state, 0, {FactKind::interest, draft.now()},
-            accounting::row_differences({accounting::unpaid_row(holder, open)}, {accounting::unpaid_row(holder, open - amount)},
-                                        state.minimum_unit),
-            draft);
+  const std::vector<FactHolder> correction{{investor, {}, {}, -amount}};
+  const auto& days = state.facts.accrued.days;
+  if (days.empty()) return add_open_accruals(state, {}, draft.now(), correction, draft);
+  draft(AccrualsRecorded{draft.now(), {{.end = days.rbegin()->first, .carried = correction}}});
+  book_accruals_again(days.rbegin()->first + -1, draft);
 }
 
 // The interest on a reversed deposit has counted as a gain, so the fees are restated without it. Its days get equal shares.
@@ -58,10 +60,26 @@ std::optional<FactRefusal> reverse_fact(const ReverseBooking& command, TreasuryD
   return book_change(state, change, draft);
 }
 
+// Answers a retry and an incomplete command, and then returns false.
+bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command, TreasuryDraft& draft) {
+  const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
+  const BookingId id = booking ? booking->id : BookingId{command.kind, command.number};
+  KeyStanding standing = standing_in(state.bookings.keys, command.key, reversal_digest(id));
+  const bool of_fact = standing == KeyStanding::fresh && command.kind == BookingKind::fact;
+  if (of_fact) standing = standing_in(state.facts.keys, command.key, fact_reversal_digest(command.number));
+  const char* earlier_use = of_fact ? "for another fact" : "for another booking";
+  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, earlier_use)) return false;
+  if (command.reason.empty()) deny(command.key, "REASON_MISSING", "a reversal needs a reason", draft);
+  return !command.reason.empty();
+}
+
+}  // namespace
+
 BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& command, const Booking& booking, Time now) {
   BookingReversed reversed{command.key,    command.by, booking.id, booking_title(state, booking.id),
                            command.reason, booking.at, now};
   reversed.transfer = booking.transfer;
+  reversed.value_at = booking.value_at;
   reversed.drift = booking.drift;
   if (!is_flow(booking.id.kind)) return reversed;
   reversed.investor = booking.rows.begin()->second.investor;
@@ -69,34 +87,15 @@ BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& co
   return reversed;
 }
 
-// Answers a retry and an incomplete command, and then returns false.
-bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command, TreasuryDraft& draft) {
-  const Booking* booking = find_booking(state.bookings, {command.kind, command.number});
-  const std::uint64_t key = fingerprint_of(command.key.text());
-  const auto of_fact = command.kind == BookingKind::fact ? state.facts.keys.find(key) : std::nullopt;
-  if (const auto content = state.bookings.keys.find(key)) {
-    if (*content != reversal_digest(booking ? booking->id : BookingId{command.kind, command.number}))
-      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another booking", draft);
-  } else if (of_fact) {
-    if (*of_fact != static_cast<std::uint32_t>(fact_reversal_digest(command.number)))
-      deny(command.key, "KEY_REUSED", "this idempotency key was already used for another fact", draft);
-  } else if (command.by.empty()) {
-    deny(command.key, "OPERATOR_MISSING", "the command names no operator", draft);
-  } else if (command.reason.empty()) {
-    deny(command.key, "REASON_MISSING", "a reversal needs a reason", draft);
-  } else {
-    return true;
-  }
-  return false;
-}
-
-}  // namespace
-
 std::set<InvestorId> investors_in(const Booking& booking) {
   std::set<InvestorId> investors;
   for (const auto& [place, row] : booking.rows) investors.insert(row.investor);
   for (const auto& [scope, fee] : booking.fees) investors.insert(scope.investor);
   return investors;
+}
+
+std::string value_date_text(const TreasuryState& state, std::optional<Time> value_at) {
+  return value_at ? ", value date " + local_date_text(state, *value_at) : "";
 }
 
 std::string booking_title(const TreasuryState& state, BookingId id) {
@@ -112,7 +111,9 @@ std::string booking_title(const TreasuryState& state, BookingId id) {
     amount += row.amount;
     quantity += row.quantity;
   }
-  if (is_flow(id.kind)) return recorded_money_text(abs(booking.rows.begin()->second.amount)) + " by " + investors;
+  if (is_flow(id.kind))
+    return recorded_money_text(abs(booking.rows.begin()->second.amount)) + " by " + investors +
+           value_date_text(state, booking.value_at);
   if (booking.drift && booking.drift->kind == DriftKind::position)
     return quantity.text() + ' ' + std::string(booking.drift->product.text()) + " at " + booking.drift->price.text() + " to " +
            investors;
@@ -140,7 +141,7 @@ void correct_after_reversal(const InvestorLedgerUpdated& reversal, TreasuryDraft
   redate_interest(reversal.investor, booking, draft);
   restate_dependents(draft, &booking);
   // All interest that the investor has accrued stems from an opening balance.
-  const bool is_opening = booking.id.kind == BookingKind::opening;
+  const bool is_opening = booking.id.kind == BookingKind::opening && !draft.base().facts.accrued.began;
   correct_interest(reversal.investor, is_opening ? accrued_interest(draft.state(), reversal.investor) : booking.interest, draft);
   draft.may_cause_shortfall = true;
   draft.review();

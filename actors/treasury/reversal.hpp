@@ -15,8 +15,12 @@ std::set<InvestorId> investors_in(const Booking& booking);
 // "90,000.00 by ann", "split of SPY"
 std::string booking_title(const TreasuryState& state, BookingId id);
 
-// Why the booking cannot be reversed now (reversal_checks.cpp).
-std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id);
+std::string value_date_text(const TreasuryState& state, std::optional<Time> value_at);  // ", value date 2026-03-01", or empty
+
+BookingReversed reversal_of(const TreasuryState& state, const ReverseBooking& command, const Booking& booking, Time now);
+
+// Why the booking cannot be reversed now (reversal_checks.cpp). A sent withdrawal can be, if it is booked to somebody again.
+std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id, InvestorId rebooked_to = {});
 
 // The part of that check which concerns a fact's record alone.
 std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::uint64_t number);

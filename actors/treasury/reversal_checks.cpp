@@ -28,7 +28,7 @@ const InvestorAccount& account_named(const TreasuryState& state, InvestorId inve
 
 // Without the transfer workflow, only the broker's balance shows it.
 bool has_left_broker(const TreasuryState& state, const Booking& withdrawal) {
-  if (withdrawal.transfer != 0) return withdrawal.sent;
+  if (withdrawal.transfer != 0 || withdrawal.sent) return withdrawal.sent;
   return state.bookings.serials.at(withdrawal.id) <= state.bookings.compared &&
          state.cash_check.withdrawals + state.cash_check.surplus < -withdrawal.rows.begin()->second.amount;
 }
@@ -87,10 +87,8 @@ bool may_have_spent(const TreasuryState& state, InvestorId recipient, const Book
 }
 
 Money fee_due_to(const TreasuryState& state, const FeeScope& scope, InvestorId recipient) {
-  for (const FeeLine& line : state.fees.balances.at(scope.investor).lines)
-    if (line.balance.kind == scope.kind && line.balance.source == scope.source && line.balance.recipient == recipient)
-      return line.balance.due;
-  return {};
+  const FeeBalance* balance = fee_balance_of(state.fees, scope);
+  return balance && balance->recipient == recipient ? balance->due : Money{};
 }
 
 std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booking& booking) {
@@ -170,7 +168,7 @@ std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::ui
   return FactRefusal{RuleId("FACT_CONFLICT"), name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
 }
 
-std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id) {
+std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id, InvestorId rebooked_to) {
   const Booking* booking = find_booking(state.bookings, id);
   if (id.kind == BookingKind::fact) {
     if (auto refused = check_fact_record(state, id.number)) return refused;
@@ -180,10 +178,14 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
   }
   if (!booking) return unknown_booking(state, id);
   if (booking->reversed_by) return FactRefusal{RuleId("BOOKING_REVERSED"), booking_name(id) + " is already reversed"};
-  if (booking->assessment != 0 && state.fees.history.dropped && booking->assessment < state.fees.history.kept.begin()->first)
+  if (booking->assessment != 0 && state.fees.history.dropped &&
+      (state.fees.history.kept.empty() || booking->assessment < state.fees.history.kept.begin()->first))
     return unknown_booking(state, id);
-  if (id.kind == BookingKind::withdrawal && has_left_broker(state, *booking))
-    return FactRefusal{RuleId("PAID_OUT"), booking_name(id) + " has been sent. If the money comes back, book it as a deposit"};
+  if (!rebooked_to.empty() && booking->rows.contains({rebooked_to, {}})) return std::nullopt;  // only its date changes
+  if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && has_left_broker(state, *booking))
+    return FactRefusal{RuleId("PAID_OUT"),
+                       booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +
+                           (state.rules >= 8 ? ". If it went to another investor, add --to with their name" : "")};
   if (id.kind == BookingKind::opening) {
     if (auto refused = check_opening_reversal(state, *booking)) return refused;
     return check_payouts(state, *booking);

@@ -5,7 +5,10 @@
 
 #include "actors/capital.hpp"
 #include "actors/proportion.hpp"
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/reserves.hpp"
 
 namespace tally {
 namespace {
@@ -122,6 +125,15 @@ void hold_back_shortfalls(const TreasuryState& state, Solvencies& all) {
   share_shortfall(shortfall, weights, all);
 }
 
+// These come last, so that they do not change the investor's share of a shortfall.
+void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all) {
+  const auto of = [&](InvestorId investor) -> InvestorSolvency& { return all[state.account_index.at(investor)]; };
+  for (const auto& [investor, amount] : state.proof.doubted_income)
+    of(investor).unconfirmed = hold_back(of(investor), unconfirmed_income(state.proof, investor));
+  for (const auto& [investor, amount] : reserves_of(state, now)) of(investor).reserve = hold_back(of(investor), amount);
+  for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(of(investor), amount);
+}
+
 std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && has_held_since(state, investor, drift.product, drift.origin.first_at))
@@ -155,7 +167,7 @@ std::optional<PayoutHold> hold_by_fees(const TreasuryState& state, InvestorIndex
 }  // namespace
 
 std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex investor, Time now) {
-  if (!state.stopped.empty())
+  if (must_wait(state, TreasuryCommand::payout))
     return PayoutHold{payout_rule::entity_stopped,
                       "a part of the account is stopped, so the books may be out of date. An operator must resume it first (see "
                       "`tally tree`)"};
@@ -180,10 +192,14 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
   if (state.unverified)
     return PayoutHold{payout_rule::reconciliation_pending, "the books must first be reconciled with the broker",
                       state.unverified};
+  const auto payout = state.payouts.find(state.accounts[investor].investor);
+  if (payout == state.payouts.end() || !payout->second.request.raised) return std::nullopt;
+  if (const auto check = awaited_cash_check(state, payout->second.requested_after))
+    return PayoutHold{payout_rule::reconciliation_pending, "the broker must first confirm the account's cash", check};
   return std::nullopt;
 }
 
-std::vector<InvestorSolvency> solvency_of(const TreasuryState& state) {
+std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) {
   Solvencies all(state.accounts.size());
   for (InvestorIndex i = 0; i < all.size(); ++i) {
     all[i].equity = equity_of(state, i);
@@ -193,6 +209,7 @@ std::vector<InvestorSolvency> solvency_of(const TreasuryState& state) {
   for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, all);
   for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
   hold_back_shortfalls(state, all);
+  if (state.rules >= 8) hold_back_own_amounts(state, now, all);
   return all;
 }
 

@@ -34,12 +34,14 @@ struct InvestorSolvency {
   Money equity;
   Money available;        // equity that is not held back; >= 0
   Money shortfall_share;  // the part of held_back() that covers other investors' negative equity
+  Money reserve{};        // the part for borrow fees and interest that are not posted yet
+  Money unconfirmed{};    // the part that is income which the broker's balance has not confirmed
 
   Money shortfall() const { return std::max(-equity, Money{}); }
   Money held_back() const { return std::max(equity, Money{}) - available; }
 };
 
 // In the order of TreasuryState::accounts. Takes time proportional to the number of investors.
-std::vector<InvestorSolvency> solvency_of(const TreasuryState& state);
+std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now = {});
 
 }  // namespace tally

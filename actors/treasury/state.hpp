@@ -9,6 +9,8 @@
 #include "actors/treasury/booking_register.hpp"
 #include "actors/treasury/fact_register.hpp"
 #include "actors/treasury/fee_register.hpp"
+#include "actors/treasury/payout_registers.hpp"
+#include "actors/treasury/instruction_register.hpp"
 #include "actors/treasury/periods.hpp"
 #include "actors/treasury/waiting_days.hpp"
 #include "messages/orders.hpp"
@@ -114,10 +116,11 @@ BOOST_DESCRIBE_STRUCT(UnassignedDrift, (), (kind, product, quantity, amount, cur
 // A withdrawal from its first PayoutRequested until it is settled or denied.
 struct OpenPayout {
   PayoutRequested request;
-  bool due = true;  // false while the investor raises cash
-  RuleId hold;      // why it waits; empty: it does not
+  bool due = true;                    // false while the investor raises cash
+  RuleId hold;                        // why it waits; empty: it does not
+  std::uint64_t requested_after = 0;  // the newest reconciliation that began before the withdrawal
 };
-BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold))
+BOOST_DESCRIBE_STRUCT(OpenPayout, (), (request, due, hold, requested_after))
 
 struct TreasuryState {
   std::uint16_t rules = 1;  // of the last start
@@ -143,7 +146,7 @@ struct TreasuryState {
   std::map<std::uint64_t, UnassignedDrift> replaced;  // the one that was superseded last, until its successor continues it
   std::map<ProductId, BrokerDoubt> jumps;             // price moves that may be stock splits
   std::optional<BrokerDoubt> unverified;              // the books as a whole may differ from the broker's
-  std::set<EntityRef> stopped;                        // entities whose queued inputs may change what investors own
+  std::set<EntityRef> stopped;                        // command_gate.hpp lists the commands that need not wait for them
   bool balance_reported = false;                      // the broker reports its cash balance
   CashCheck cash_check;                               // the last comparison with that balance
 
@@ -157,7 +160,7 @@ struct TreasuryState {
   bool allows_short = true;
   bool allows_credit = true;
   std::uint64_t permissions_applied = 0;
-  KeyFingerprints confirmed;  // keys of ConfirmPrice, each with its product
+  KeyFingerprints confirmed;  // keys of ConfirmPrice and ReleaseReserve, each with its content
 
   FactRegister facts;
   FeeRegister fees;
@@ -167,6 +170,11 @@ struct TreasuryState {
   bool second_approval = false;  // a higher fee needs a second operator
   WaitingDays waiting{};
   BookingRegister bookings{};
+  InstructionRegister instructions{};
+  CashProof proof{};
+  ReserveRegister reserves{};
+  ShortfallRegister shortfalls{};
+  std::map<InvestorId, bool> leavers{};  // from their closing until they return; true: its payout has ended
 
   const SubscriptionBook& book_of(SubscriptionId subscription) const {
     return subscriptions[subscription_index.at(subscription)];
@@ -177,6 +185,7 @@ BOOST_DESCRIBE_STRUCT(TreasuryState, (),
                        interest, awaits_postings, charges_to, accounts, account_index, subscriptions, subscription_index, markets,
                        rates, drifts, replaced, jumps, unverified, stopped, balance_reported, cash_check, flat_debtors, insolvent,
                        flows, payouts, allows_short, allows_credit, permissions_applied, confirmed, facts, fees, periods,
-                       sequence, day_end, second_approval, waiting, bookings, opening, imports))
+                       sequence, day_end, second_approval, waiting, bookings, opening, imports, instructions, proof, reserves,
+                       shortfalls, leavers))
 
 }  // namespace tally

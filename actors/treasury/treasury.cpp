@@ -5,7 +5,11 @@
 
 #include "actors/denial.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/close_out.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/leavers.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/price_doubt.hpp"
@@ -17,6 +21,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t rate_retry_ns = 300 * ns_per_s;
+constexpr std::int64_t payout_alert_delay_ns = 60 * ns_per_s;
 
 // Records a change between negative and non-negative equity.
 void review_equity(const TreasuryState& state, InvestorIndex investor, const Moment& moment, TreasuryDraft& out) {
@@ -30,8 +35,8 @@ void review_equity(const TreasuryState& state, InvestorIndex investor, const Mom
                               "The equity of " + name + " is no longer negative.", moment.now});
   out(AlertTriggered{RuleId("NEGATIVE_EQUITY"), Severity::critical, name,
                      "The equity of " + name + " is " + recorded_money_text(-shortfall) +
-                         ". Until a deposit covers it, the shortfall is held back from other investors' withdrawals. Open "
-                         "positions are not closed automatically.",
+                         ". Until a deposit covers it, the shortfall is held back from other investors' withdrawals." +
+                         (state.instructions.in_force.close_out.enabled ? "" : " Open positions are not closed automatically."),
                      moment.now});
 }
 
@@ -47,6 +52,9 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
   if (!is_new && !(queries && may_query)) return;
   out(PayoutHeld{request.key, request.investor, hold.rule, hold.reason,
                  queries ? PayoutHoldAction::query_broker : PayoutHoldAction::wait});
+  if (is_new && hold.rule == payout_rule::reconciliation_pending && request.raised)
+    out.set_deadline(std::string(payout_deadline_prefix) + std::string(request.investor.text()),
+                     moment.now + payout_alert_delay_ns);
   if (is_new && hold.rule != payout_rule::reconciliation_pending)
     out(AlertTriggered{RuleId("WITHDRAWAL_WAITING"), Severity::warning, std::string(request.investor.text()),
                        "A withdrawal of " + recorded_money_text(request.amount) + " is waiting: " + hold.reason + ".",
@@ -70,18 +78,25 @@ bool accrue_fees_before(const TreasuryState& state, const PayoutRequested& reque
   return false;
 }
 
-void clear_payout(const TreasuryState& state, const PayoutRequested& request, const InvestorSolvency& solvency,
-                  TreasuryDraft& out) {
+const char* held_back_cause(const InvestorSolvency& solvency) {
+  if (solvency.unconfirmed > Money{}) return "income that the broker has not confirmed yet";
+  if (solvency.reserve > Money{}) return "borrow fees and interest that the broker has not posted yet";
+  return "unassigned costs, deposits in transit or another investor's shortfall";
+}
+
+void clear_payout(const TreasuryState& state, const OpenPayout& payout, const InvestorSolvency& solvency, TreasuryDraft& out) {
+  const PayoutRequested& request = payout.request;
   const Money available = whole_units(solvency.available, request.minimum_unit).whole;
   const Money least = request.immediate ? request.minimum_unit : request.amount;
   if (request.deniable && solvency.held_back() > Money{} && available < least)
     return out(PayoutHeld{request.key, request.investor, payout_rule::funds_held_back,
                           recorded_money_text(request.amount) + " was requested, but at most " + recorded_money_text(available) +
-                              " can be withdrawn. The rest is held back for unassigned costs, deposits in transit or another "
-                              "investor's shortfall (see `tally statement`)",
+                              " can be withdrawn. The rest is held back for " + held_back_cause(solvency) +
+                              " (see `tally statement`)",
                           PayoutHoldAction::deny});
   if (!accrue_fees_before(state, request, out)) return;
   PayoutCleared cleared{request.key, request.investor, solvency.held_back(), {}};
+  cleared.sales_only = awaited_cash_check(state, payout.requested_after).has_value();
   const InvestorAccount& account = state.accounts[state.account_index.at(request.investor)];
   for (const auto& [product, market] : state.markets) {
     const auto holds = [&state, &held = market](SubscriptionId subscription) {
@@ -112,6 +127,7 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
   if (moment.since < moment.now) return;  // the input was queued, and so may later ones be. EntityResumed follows them
 
   std::vector<InvestorSolvency> solvency;
+  bool pooled = false;  // if so, `state` no longer has the fractions right
   for (const auto& [investor, payout] : state.payouts) {
     if (!payout.due) continue;
     const InvestorIndex index = state.account_index.at(investor);
@@ -119,8 +135,9 @@ void review_account(const TreasuryState& state, ReviewScope scope, const Moment&
       hold_payout(payout, *hold, scope == ReviewScope::reconciled, moment, out);
       continue;
     }
-    if (solvency.empty()) solvency = solvency_of(state);
-    clear_payout(state, payout.request, solvency[index], out);
+    if (solvency.empty()) solvency = solvency_of(state, moment.now);
+    pooled = pooled || pool_fractions(state, investor, out);
+    clear_payout(state, payout, solvency[index], out);
   }
 }
 
@@ -160,13 +177,16 @@ Treasury::State Treasury::shown(State state) {
        {&state.confirmed, &state.facts.keys, &state.facts.reports, &state.facts.reversed, &state.fees.keys, &state.periods.keys})
     *keys = keys->counted();
   state.fees.history.kept.clear();
+  state.facts.accrued.days.clear();
+  state.reserves.spans.clear();
   state.imports = state.imports.counted();
   state.bookings.keys = state.bookings.keys.counted();
   return state;
 }
 
 void Treasury::watches(const State& state, PriceWatch& out) {
-  if (state.payouts.empty()) return;
+  const MarginWatch margins = margin_watch(state);
+  if (state.payouts.empty() && !margins.room) return;
   Money sum;
   for (const ProductId product : products_to_mark(state)) {
     const auto market = state.markets.find(product);
@@ -178,23 +198,25 @@ void Treasury::watches(const State& state, PriceWatch& out) {
     const Money value = notional(*market->second.price, weight);
     sum += rate == Price{} ? value : in_account_currency(value, rate);
   }
-  if (!out.held.empty()) out.worth_least = out.worth_most = sum;
+  if (out.held.empty()) return;
+  if (state.payouts.empty() && !margins.due) return void(out.move_most = margins.room);
+  out.worth_most = sum;
+  out.worth_least = sum + Money::from_units(margins.due ? 1 : 0);  // no price satisfies both, so the host reports at once
 }
 
 void Treasury::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
   if (started.set_back_ns > 0 && state.day_end) {
-    out(DeadlineSet{{kind, moment.self}, std::string(treasury_deadline::day_end), *state.day_end});
-    if (*state.day_end - moment.now > 2 * ns_per_day)
-      out(AlertTriggered{RuleId("ACCRUED_AHEAD"), Severity::critical, "",
-                         "The clock was set back. No day is accrued twice, so fees and interest pause until " +
-                             local_date_text(state, *state.day_end) + ". Check the date, and review the fees that were charged.",
-                         moment.now});
+    TreasuryDraft draft(state, moment, out);
+    take_back_future_days(draft);
+    return review_account(draft.state(), draft.may_cause_shortfall ? ReviewScope::everybody : ReviewScope::debtors, moment,
+                          draft);
   }
   review_after_input(state, ReviewScope::debtors, moment, out);
 }
 
-// An investor's own watch reports that their equity crossed zero. The treasury's watch only records the marks.
+// An investor's own watch reports that their equity crossed zero. The treasury's watch serves payouts and the close-out.
 void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
+  if (reached.target.kind == kind) return review_margins(state, moment, out);
   if (moment.rules < 6 || reached.target.kind != EntityKind::investor) return;
   if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end()) {
     TreasuryDraft draft(state, moment, out);
@@ -213,6 +235,7 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, co
   if (moved.reverses) return correct_after_reversal(moved, draft);
   restate_dependents(draft);
   assess_fees_after_flow(moved.investor, moved.reason == LedgerReason::withdrawal, draft);
+  if (moved.value_at) return review_account(draft.state(), ReviewScope::everybody, moment, draft);
   if (moved.reason != LedgerReason::deposit) return;
   // Only a payout depends on the fees that were just assessed.
   review_account(state.payouts.empty() ? state : draft.state(),
@@ -272,18 +295,16 @@ void Treasury::decide(const State& state, const PayoutRequested&, const Moment& 
 }
 
 void Treasury::decide(const State& state, const ConfirmPrice& command, const Moment& moment, Out<Events>& out) {
-  if (const auto product = state.confirmed.find(fingerprint_of(command.key.text()))) {
-    if (*product == static_cast<std::uint32_t>(fingerprint_of(command.product.text()))) return;  // a retry
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used to confirm another product's price", out);
-  }
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  TreasuryDraft draft(state, moment, out);
+  const KeyStanding standing = standing_in(state.confirmed, command.key, fingerprint_of(command.product.text()));
+  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft, "to confirm another product's price"))
+    return;
   const bool delays_fees = !state.fees.terms.empty() && (is_mark_stale(state, command.product, moment.now) ||
                                                          may_have_split(state, command.product, moment.now));
   if (!state.jumps.contains(command.product) && !delays_fees)
     return deny(command.key, "NO_PRICE_JUMP",
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
 
-  TreasuryDraft draft(state, moment, out);
   draft(PriceConfirmed{command.key, command.by, command.product, state.markets.at(command.product).price.value_or(Price{}),
                        moment.now});
   review_account(draft.state(), ReviewScope::everybody, moment, draft);

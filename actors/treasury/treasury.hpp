@@ -18,28 +18,32 @@
 #include "actors/treasury/state.hpp"
 #include "messages/lifecycle.hpp"
 #include "messages/transfers.hpp"
+#include "messages/venue_connection.hpp"
 
 namespace tally {
 
 struct Treasury {
   static constexpr EntityKind kind = EntityKind::treasury;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
 
-  using Inputs = inputs<ImportBalances, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined, ShardStarted,
-                        MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit, InternalNettingSettled,
-                        FillCorrected, ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested,
-                        ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice,
-                        VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted, DeadlineReached, BookFact,
-                        ReverseFact, ReverseBooking, TransferUpdated, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor,
-                        TransferPolicyApplied, CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded>;
+  using Inputs =
+      inputs<ImportBalances, AmendBooks, SetInstructions, InvestorOpened, InvestorClosed, AccountConfigured, ProductDefined,
+             ShardStarted, MarkCaptured, PriceReached, SubscriptionUpdated, InvestorLedgerUpdated, FillSplit,
+             InternalNettingSettled, FillCorrected, ReportMismatched, DriftDetected, DriftResolved, VenueStateRequested,
+             ReconciliationCompleted, EntityStopped, EntityResumed, PayoutRequested, WithdrawalSettled, ConfirmPrice,
+             VenuePermissionsReported, CapitalAllotted, CapitalReleased, BufferAdjusted, DeadlineReached, BookFact, ReverseFact,
+             ReverseBooking, TransferUpdated, SetFeeTerms, ChargeFees, ClosePeriod, NameInvestor, TransferPolicyApplied,
+             CommandApproved, MarketHoursReported, ClosingMarksAwaited, ClosingMarksRecorded, InvestorClosingStarted,
+             WriteOffShortfall, ReleaseReserve, VenueConnected>;
   using Events =
-      events<BalancesImported, PayoutCleared, PayoutHeld, ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied,
-             CommandDenied, AlertTriggered, DeadlineSet, FactRecorded, FactAllocated, FactMismatched, CashAttributed,
-             PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed, PeriodClosed, InvestorNamed, ApprovalRequested,
-             DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded, BookingReversed, BookingHeld, BookingReleased>;
+      events<BalancesImported, BooksAmended, AccrualsRecorded, InstructionsApplied, MarginUpdated, PayoutCleared, PayoutHeld,
+             ShortfallUpdated, PriceConfirmed, VenuePermissionsApplied, CommandDenied, AlertTriggered, DeadlineSet, FactRecorded,
+             FactAllocated, FactMismatched, CashAttributed, PositionsConverted, PositionsSettled, FeeTermsSet, FeesAssessed,
+             PeriodClosed, InvestorNamed, ApprovalRequested, DayAccrued, PeriodLedgerRecorded, FeesDelayed, FeeBasisRecorded,
+             BookingReversed, BookingHeld, BookingReleased, ShortfallWrittenOff, ReserveReleased>;
   using State = TreasuryState;
 
-  // While a payout is open, every price of a held product.
+  // While a payout is open, every price of a held product. With the close-out, any move that could reach one of its levels.
   static void watches(const State&, PriceWatch& out);
 
   static void decide(const State&, const ShardStarted&, const Moment&, Out<Events>&);
@@ -61,6 +65,8 @@ struct Treasury {
   static void decide(const State&, const ReverseFact&, const Moment&, Out<Events>&);
   static void decide(const State&, const ReverseBooking&, const Moment&, Out<Events>&);
   static void decide(const State&, const TransferUpdated&, const Moment&, Out<Events>&);
+  // amendments.cpp
+  static void decide(const State&, const AmendBooks&, const Moment&, Out<Events>&);
   // calendar.cpp
   static void decide(const State&, const AccountConfigured&, const Moment&, Out<Events>&);
   static void decide(const State&, const ProductDefined&, const Moment&, Out<Events>&);
@@ -72,10 +78,15 @@ struct Treasury {
   static void decide(const State&, const ChargeFees&, const Moment&, Out<Events>&);
   static void decide(const State&, const CapitalAllotted&, const Moment&, Out<Events>&);
   static void decide(const State&, const CapitalReleased&, const Moment&, Out<Events>&);
+  // instructions.cpp
+  static void decide(const State&, const SetInstructions&, const Moment&, Out<Events>&);
   // lifecycle.cpp
   static void decide(const State&, const ImportBalances&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestorOpened&, const Moment&, Out<Events>&);
   static void decide(const State&, const InvestorClosed&, const Moment&, Out<Events>&);
+  // write_off.cpp and reserves.cpp
+  static void decide(const State&, const WriteOffShortfall&, const Moment&, Out<Events>&);
+  static void decide(const State&, const ReleaseReserve&, const Moment&, Out<Events>&);
   // periods.cpp
   static void decide(const State&, const ClosePeriod&, const Moment&, Out<Events>&);
   static void decide(const State&, const NameInvestor&, const Moment&, Out<Events>&);
@@ -107,11 +118,18 @@ struct Treasury {
   static void evolve(State&, const TransferUpdated&);
   static void evolve(State&, const MarketHoursReported&);
   static void evolve(State&, const ClosingMarksAwaited&);
+  static void evolve(State&, const InvestorClosingStarted&);
+  static void evolve(State&, const VenueConnected&);
+  static void evolve(State&, const DeadlineReached&);
 
   static void evolve(State&, const PayoutCleared&);
   static void evolve(State&, const PayoutHeld&);
   static void evolve(State&, const ShortfallUpdated&);
+  static void evolve(State&, const ShortfallWrittenOff&);
+  static void evolve(State&, const ReserveReleased&);
   static void evolve(State&, const PriceConfirmed&);
+  static void evolve(State&, const InstructionsApplied&);
+  static void evolve(State&, const MarginUpdated&);
   static void evolve(State&, const BalancesImported&);
   static void evolve(State&, const VenuePermissionsApplied&);
   static void evolve(State&, const DeadlineSet&);
@@ -127,6 +145,8 @@ struct Treasury {
   static void evolve(State&, const FeeTermsSet&);
   static void evolve(State&, const FeesAssessed&);
   static void evolve(State&, const BookingReversed&);
+  static void evolve(State&, const BooksAmended&);
+  static void evolve(State&, const AccrualsRecorded&);
   static void evolve(State&, const BookingHeld&);
   static void evolve(State&, const BookingReleased&);
   static void evolve(State&, const PeriodClosed&);

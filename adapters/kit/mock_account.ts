@@ -15,6 +15,10 @@ export type MockOrder = MockOrderTerms & Order & { created: number; updated: num
 export type MockFill = Fill & { fees: Amount[]; late: boolean; duplicate: boolean };
 export type FillTerms = Pick<Fill, "quantity" | "price" | "liquidation"> & { late?: boolean; duplicate?: boolean; time?: string };
 
+/** Whether a stop order triggers at this price. */
+export const triggersAt = ({ side, stop_price }: Pick<MockOrderTerms, "side" | "stop_price">, price: string): boolean =>
+  !!stop_price && compare(price, stop_price) !== (side === "buy" ? -1 : 1);
+
 export class MockAccount {
   readonly orders: MockOrder[] = [];
   readonly fills: MockFill[] = [];
@@ -71,10 +75,16 @@ export class MockAccount {
     return order;
   }
 
+  byClientId(client_id: string): MockOrder {
+    const order = this.orders.find((order) => order.client_id === client_id);
+    if (!order) throw new AdapterError("rejected", `no order has the client id ${client_id}`);
+    return order;
+  }
+
   /** Returns false if the order had already ended. */
-  cancel(order: MockOrder): boolean {
+  cancel(order: MockOrder, status: "canceled" | "expired" | "rejected" = "canceled"): boolean {
     if (order.status !== "open") return false;
-    order.status = "canceled";
+    order.status = status;
     order.updated = this.now();
     return true;
   }

@@ -79,9 +79,11 @@ export class MockServer<Broker extends MockBroker> {
       start: (params: MockStart) => this.start(params),
       fill: (params: FillTerms & { client_id: string }) => {
         const { account } = this.broker;
-        const order = account.orders.find((order) => order.client_id === params.client_id);
-        if (!order) throw new AdapterError("rejected", `no order has the client id ${params.client_id}`);
-        account.fill(order, params);
+        account.fill(account.byClientId(params.client_id), params);
+      },
+      expire: (params: { client_id: string; status?: "canceled" | "rejected" }) => {
+        const { account } = this.broker;
+        account.cancel(account.byClientId(params.client_id), params.status ?? "expired");
       },
       /** From now on, market orders fill by themselves. Returns the counts so far, and the first symbol's position. */
       match: () => {

@@ -56,6 +56,7 @@ export interface Capabilities {
   adjusted_history?: boolean;
   cash_rounding?: string;
   balance_rounding?: string;
+  protective_stops?: boolean;
 }
 
 export interface NewOrder {
@@ -69,6 +70,7 @@ export interface NewOrder {
   time_in_force: TimeInForce;
   reduce_only: boolean;
   short_sale: boolean;
+  protective?: boolean;
   deadline: string;
 }
 
@@ -76,7 +78,11 @@ export interface OrderReference {
   symbol: string;
   client_id?: string;
   order_id?: string;
+  protective?: boolean;
 }
+
+/** The query for a protective stop has its side and quantity. */
+export type OrderQuery = OrderReference & { since: string; side?: Side; quantity?: string };
 
 export interface Order {
   order_id: string;
@@ -87,6 +93,7 @@ export interface Order {
   filled_quantity: string;
   status: OrderStatus;
   reason?: string;
+  successor_ids?: string[];
 }
 
 export interface Amount {
@@ -127,6 +134,8 @@ export interface Instrument {
   currency?: string;
   shortable?: boolean;
   margin_rate?: string;
+  stop_lot?: string;
+  stop_blocks_opposite?: boolean;
 }
 
 export interface Position {
@@ -240,7 +249,7 @@ export interface Adapter {
   /** Returns the broker's order id. */
   place(order: NewOrder): Promise<string>;
   cancel(order: OrderReference): Promise<void>;
-  order(order: OrderReference & { since: string }): Promise<Order | null>;
+  order(order: OrderQuery): Promise<Order | null>;
   openOrders(): Promise<Order[]>;
   fills(query: FillQuery): Promise<Page<Fill>>;
   facts(query: ListQuery): Promise<Page<Fact>>;

@@ -4,6 +4,7 @@
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/instructions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/backtest/config_limits.hpp"
 #include "app/backtest/inputs.hpp"
@@ -158,11 +159,18 @@ void copy_fees(const FeeRegister& recorded, Config& config) {
       config.profile.fees.push_back(terms);
 }
 
+void copy_protection(StandingInstructions recorded, const Profile& applied, Profile& profile) {
+  if (const auto edit = protection_command(profile, {}, applied.protection)) recorded = with_change(recorded, *edit);
+  profile.protection = instruction_change({}, recorded).value_or(SetInstructions{});
+  profile.protection.by = OperatorId("backtest");
+}
+
 // The profile and the strategies are hashed as files.
 std::string hash_of_copy(const Config& config) {
   HashOfMessages hash;
   hash.add(limits_command(config.profile, {}, {}));
   if (const auto budgets = budgets_command(config.profile, {}, {})) hash.add(*budgets);
+  if (const auto protection = protection_command(config.profile, {})) hash.add(*protection);
   hash.add(SetFeeTerms{{}, {}, config.profile.fees});
   for (const InvestorChoice& choice : config.investors) hash.add(DepositFunds{{}, choice.investor, choice.deposit});
   for (const AddSubscription& add : config.subscriptions) hash.add(add);
@@ -181,7 +189,9 @@ void copy_account(const Where& where, Config& config) {
   ShardReading reading(*opened.journal, opened.account);
   copy_profile(data, opened, config);
   config.profile.account.reconcile_every_ms = 0;  // as in cfg/backtests/account.yaml
-  copy_limits(reading.state<RiskAuthority>(opened.account), profile_in_force(data, opened.account), config.profile);
+  const Profile applied = profile_in_force(data, opened.account);
+  copy_limits(reading.state<RiskAuthority>(opened.account), applied, config.profile);
+  copy_protection(reading.state<Treasury>(opened.account).instructions.in_force, applied, config.profile);
   copy_broker_terms(data, reading, config);
   copy_investors(reading, config);
   copy_fees(reading.state<Treasury>(opened.account).fees, config);
@@ -193,6 +203,7 @@ Config without_account_terms(Config config) {
   profile.limits = nonbinding_limits();
   profile.equity_limits = {};
   profile.budgets.reset();
+  profile.protection = {};
   profile.venue_reach.allow_short = profile.venue_reach.allow_credit = true;
   config.broker_terms.reset();
   config.broker.reset();

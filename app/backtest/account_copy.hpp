@@ -12,7 +12,7 @@ namespace tally::backtest {
 // Sets the profile, the broker's terms, the investors, their subscriptions and `account`. Throws Failure and ProfileError.
 void copy_account(const Where& where, Config& config);
 
-// The same strategies, subscriptions and costs, without risk limits, budgets and broker terms.
+// The same strategies, subscriptions and costs, without risk limits, budgets, standing instructions and broker terms.
 Config without_account_terms(Config config);
 
 }  // namespace tally::backtest

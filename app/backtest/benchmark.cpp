@@ -24,9 +24,16 @@ class PointCursor {
   std::size_t passed_ = 0;
 };
 
+EquityTerms benchmark_terms(EquityTerms terms) {
+  terms.midnight_ends_day = true;
+  terms.daily_drawdowns = false;
+  return terms;
+}
+
 }  // namespace
 
-Benchmark::Benchmark(const Config& config) : config_(config) {
+Benchmark::Benchmark(const Config& config)
+    : config_(config), closes_(config.bars.size()), values_(benchmark_terms(config.statistics), Money::whole(1)) {
   for (std::size_t series = 0; series < config.bars.size(); ++series) {
     const BarSource& bars = config.bars[series];
     const ProductDefined* product = config.product(bars.product);
@@ -56,7 +63,11 @@ void Benchmark::take(const AccountFact& fact, Price close) {
   if (fact.kind == split) factor = ratio;
   if ((fact.kind == cash_offer && !fact.quantity) || fact.kind == delisting || (fact.kind == expiry && fact.price))
     holding->settled = {fact.effective_at, number_of(fact.price.value_or(Price{}))};
-  if (paid > 0 && paid < number_of(close)) factor = number_of(close) / (number_of(close) - paid);
+  holding->split_shares *= factor;
+  if (paid > 0 && paid < number_of(close)) {
+    factor = number_of(close) / (number_of(close) - paid);
+    holding->cash += paid * holding->split_shares;
+  }
   if (factor != 1)
     holding->shares.emplace_back(fact.effective_at, factor * (holding->shares.empty() ? 1 : holding->shares.back().second));
 }
@@ -84,15 +95,61 @@ inline double Benchmark::growth(const Holding& holding, Time at, FirstPrices fir
   return holding.rate_is_inverted ? grown / change : grown * change;
 }
 
-double Benchmark::total_return(FirstPrices first, const std::function<Price(ProductId)>& mark) const {
+double Benchmark::total_return(FirstPrices first, const std::function<Price(ProductId)>& mark, Dividends dividends) const {
   const auto price_of = [&](std::size_t series) { return number_of(mark(config_.bars[series].product)); };
   const std::vector<const Holding*> bought = holdings(first);
   statistics::Sum grown;
   for (const Holding* holding : bought) {
     const double price = price_of(holding->series), rate = holding->rate_series ? price_of(*holding->rate_series) : 1;
-    grown.add(growth(*holding, Time{INT64_MAX}, first, &price, &rate));
+    if (dividends == Dividends::reinvested || holding->cash == 0) {
+      grown.add(growth(*holding, Time{INT64_MAX}, first, &price, &rate));
+      continue;
+    }
+    const double value = (holding->settled ? holding->settled->second : price) * holding->split_shares + holding->cash;
+    grown.add(growth({holding->series, holding->rate_series, holding->rate_is_inverted}, {}, first, &value, &rate));
   }
   return bought.empty() ? Conduct::none : grown.value() / static_cast<double>(bought.size()) - 1;
+}
+
+// Returns false if the benchmark has no positive value.
+bool Benchmark::add_sample(const Sample& sample, FirstPrices first, EquityRecord& record) const {
+  const auto close_of = [&](std::size_t series) { return closes_[series].first == Time{} ? nullptr : &closes_[series].second; };
+  double sum = 0;
+  for (const Holding& holding : holdings_) {
+    const bool ended = holding.settled && holding.settled->first < sample.first;
+    sum += !first[holding.series]
+               ? 1
+               : growth(holding, ended ? sample.first : closes_[holding.series].first, first, close_of(holding.series),
+                        holding.rate_series ? close_of(*holding.rate_series) : nullptr);
+  }
+  const double value = sum / static_cast<double>(holdings_.size());
+  const bool defined = value > 1e-15 && value < 1e15;
+  if (defined) record.add(sample.first, {Money::from_units(static_cast<Int128>(value * 1e18)), 0}, sample.second);
+  return defined;
+}
+
+void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first) {
+  auto next = chunk.bars.begin();
+  const auto pass_to = [&](Time to) {
+    const auto end = std::ranges::upper_bound(next, chunk.bars.end(), to, {}, &BarObserved::closed_at);
+    if (closes_.size() == 1 && next != end) next = std::prev(end);
+    for (; next != end; ++next)
+      closes_[chunk.series[static_cast<std::size_t>(next - chunk.bars.begin())]] = {next->closed_at, number_of(next->close)};
+  };
+  for (const Sample& sample : std::exchange(samples_, {})) {
+    pass_to(sample.first);
+    defined_ = defined_ && add_sample(sample, first, values_);
+    sampled_ = true;
+  }
+  pass_to(until);
+}
+
+std::optional<statistics::Performance> Benchmark::performance(FirstPrices first) const {
+  if (!defined_ || (!sampled_ && samples_.empty()) || holdings(first).size() != holdings_.size()) return std::nullopt;
+  EquityRecord all = values_;
+  for (const Sample& sample : samples_)
+    if (!add_sample(sample, first, all)) return std::nullopt;
+  return all.report().performance;
 }
 
 std::vector<ThinPoint> Benchmark::curve(double initial, FirstPrices first, const std::vector<Thinned>& closes,

@@ -67,6 +67,11 @@ class Reader {
     if (config_.account && !top_.has("strategies")) take_account_strategies();
     else if (top_.has("strategies") || config_.signal_files.empty()) read_strategies();
     read_accounts(top_, config_);
+    for (const StopSetting& stop : config_.profile.protection.stops)  // a typo must not pass as a test with stops
+      if (top_.has("protection") && std::ranges::count(config_.subscriptions, stop.source, &AddSubscription::source) == 0 &&
+          std::ranges::count(config_.groups, stop.source, &AddGroup::source) == 0)
+        top_.refuse("protection", "has a stop for '" + std::string(stop.source.text()) +
+                                      "', which no subscription follows. Use the name of a strategy or a signal source");
     read_terms(top_, root_, config_);
     top_.finish();
     return std::move(config_);

@@ -55,6 +55,7 @@ struct BarSource {
   std::optional<PriceAdjustment> adjusted{};  // none: inferred from the file
   std::shared_ptr<const HeldBars> held{};     // the file's bars, if they are in memory: see price_files.hpp
   std::string sha256{};                       // of the file; empty if it has not been read
+  std::string problems{};                     // that reading it has found, one on each line
 
   TableOptions table_options() const {
     TableOptions options = words;

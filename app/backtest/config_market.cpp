@@ -129,6 +129,7 @@ void read_products_and_costs(YamlSection& top, Config& config) {
   if (top.has("interest")) profile.account.interest.clear();
   read_interest(top, profile.account);
   if (top.has("fees")) profile.fees = read_fees(top);
+  if (top.has("protection")) profile.protection = read_protection(top, OperatorId("backtest"));
   if (top.has("liquidation")) {
     config.liquidation = top.value<std::optional<Ratio>>("liquidation");
     if (config.liquidation && (*config.liquidation < Ratio{} || *config.liquidation >= Ratio::whole(1)))

@@ -112,7 +112,7 @@ std::string products_text(const std::vector<BarsArgument>& bars, const DefaultSe
     if (one.file.empty()) continue;  // the profile knows it
     text += "  - {product: " + quoted(one.product) +
             ", tick: " + (settings.tick.empty() ? step(one.price_decimals) : number_option("--tick", settings.tick)) +
-            ", lot: " + step(one.volume_decimals) +
+            ", lot: " + (settings.lot.empty() ? step(one.volume_decimals) : number_option("--lot", settings.lot)) +
             ", multiplier: " + (settings.multiplier.empty() ? "1" : number_option("--multiplier", settings.multiplier)) +
             (settings.margin.empty() ? "" : ", margin: {fraction: " + number_option("--margin", settings.margin) + '}') + "}\n";
   }
@@ -348,6 +348,7 @@ const char* DefaultSettings::first_option_of_defaults() const {
                                       {"--management-fee", &management_fee},
                                       {"--performance-fee", &performance_fee},
                                       {"--tick", &tick},
+                                      {"--lot", &lot},
                                       {"--multiplier", &multiplier},
                                       {"--margin", &margin}})
     if (!value->empty()) return option;

@@ -33,6 +33,7 @@ struct DefaultSettings {
   std::string lookback{};                           // of a Python file
   std::map<std::string, std::string> parameters{};  // of a Python file, which declares none
   bool program_has_stops = false;                   // see entries_have_stops()
+  std::string lot{};
 
   // The name of an option that is set and cannot amend a configuration file; null if there is none.
   const char* first_option_of_defaults() const;

@@ -17,11 +17,7 @@ double ratio(double above, double below) { return above / below; }
 
 void TradeMeter::add(const RoundTrip& trip) {
   const double net = number_of(trip.net()) * trip.rate;
-  ++trades;
-  winning += net > 0;
-  losing += net < 0;
-  if (net > 0) gains += net;
-  if (net < 0) losses -= net;
+  count(net);
   best = trades == 1 ? net : std::max(best, net);
   worst = trades == 1 ? net : std::min(worst, net);
   streak_ = net < 0 ? streak_ + 1 : 0;
@@ -44,8 +40,8 @@ std::vector<Figure> figures_of(const TradeMeter& meter) {
   return {{"trades", meter.trades},
           {"winning_trades", meter.winning},
           {"losing_trades", meter.losing},
-          {"trade_win_rate", ratio(count(meter.winning), count(meter.winning + meter.losing))},
-          {"trade_profit_factor", ratio(meter.gains, meter.losses)},
+          {"trade_win_rate", meter.win_rate()},
+          {"trade_profit_factor", meter.profit_factor()},
           {"average_win", ratio(meter.gains, count(meter.winning))},
           {"average_loss", ratio(-meter.losses, count(meter.losing))},
           {"expectancy", ratio(meter.gains - meter.losses, count(meter.trades))},
@@ -73,6 +69,11 @@ std::vector<Figure> figures_of(const std::optional<EquityReport>& equity, const 
           {"cost_of_fees", conduct.fees},
           {"cost_of_spread", conduct.spread},
           {"cost_of_slippage", conduct.slippage}});
+  const auto& benchmark = conduct.benchmark;
+  append({{"buy_and_hold_return_cash_dividends", conduct.buy_and_hold_cash_dividends},
+          {"buy_and_hold_cagr", benchmark ? benchmark->annual_return : Conduct::none},
+          {"buy_and_hold_max_drawdown", benchmark ? benchmark->drawdown.depth : Conduct::none},
+          {"buy_and_hold_sharpe", benchmark ? benchmark->sharpe : Conduct::none}});
   append(figures_of(trades));
   if (!equity) return all;
   std::vector<double> returns;
@@ -95,6 +96,10 @@ double figure_named(const std::vector<Figure>& figures, const std::string& name)
     if (const std::uint64_t* value = std::get_if<std::uint64_t>(&figure.value)) return static_cast<double>(*value);
   }
   return std::numeric_limits<double>::quiet_NaN();
+}
+
+bool benchmark_has_dividends(const std::vector<Figure>& figures) {
+  return std::abs(figure_named(figures, "buy_and_hold_return") - figure_named(figures, "buy_and_hold_return_cash_dividends")) > 0;
 }
 
 std::string check_statistic(const std::string& name) {

@@ -13,6 +13,7 @@
 #include "files/statistics/figure_text.hpp"
 #include "strategy/statistics/ratio.hpp"
 #include "strategy/statistics/sum.hpp"
+#include "strategy/statistics/trade_totals.hpp"
 
 namespace tally::backtest {
 
@@ -21,15 +22,10 @@ inline double number_of(Money value) { return static_cast<double>(statistics::as
 inline double number_of(Price value) { return static_cast<double>(value.units()) / 1e9; }
 
 // Running totals of round trips, net of fees.
-class TradeMeter {
+class TradeMeter : public statistics::TradeTotals {
  public:
   void add(const RoundTrip& trip);
 
-  std::uint64_t trades = 0;
-  std::uint64_t winning = 0;
-  std::uint64_t losing = 0;
-  double gains = 0;   // gross profit
-  double losses = 0;  // gross loss, as a positive number
   double best = 0;
   double worst = 0;
   std::uint64_t losing_streak = 0;  // most consecutive losing trades
@@ -66,6 +62,8 @@ struct Conduct {
   double spread = 0;  // NaN if the cost of any fill is unknown
   double slippage = 0;
   std::optional<EquityReport> ruin{};  // the equity curve, if it reached zero; only its drawdowns and total return are defined
+  double buy_and_hold_cash_dividends = none;  // comparable to a strategy that never sells, which reinvests nothing
+  std::optional<statistics::Performance> benchmark{};
 };
 
 // How much a run measures. Each level includes the one before.
@@ -84,6 +82,8 @@ std::vector<Figure> figures_of(const TradeMeter& meter);
 
 // The value of a numeric statistic, or NaN if there is none with that name.
 double figure_named(const std::vector<Figure>& figures, const std::string& name);
+
+bool benchmark_has_dividends(const std::vector<Figure>& figures);
 
 // Returns the key of a numeric statistic, given its key or an alias. Otherwise throws std::invalid_argument, which lists the
 // keys.

@@ -14,18 +14,24 @@ class InputChecks {
   std::vector<std::string> warnings() const;
 
  private:
-  void check_spreads(const MarketChunk& chunk);
+  void check_prices(const MarketChunk& chunk);
+  void warn_of_spread(const BarObserved& bar);
+  void warn_of_lot(const BarObserved& bar);
   void check_stamps(const MarketChunk& chunk);
   bool has_assumed_signal(Time at) const;
 
   const Config& config_;
-  std::vector<Price> spreads_;  // by series
-  std::optional<std::string> wide_spread_;
+  // By series: the prices below which the default spread is wide, and above which the lot is large.
+  std::vector<std::pair<Price, Price>> usual_prices_;
+  std::optional<std::string> wide_spread_, large_lot_;
 
   // Only the two ends of a session tell a bar's open from the previous bar's close.
   std::optional<Time> last_close_;
   bool signals_at_session_open_ = false;
   bool signals_at_session_close_ = false;
 };
+
+// The warnings that all runs of a sweep have in common.
+std::vector<std::string> input_warnings(const Config& config, std::span<const MarketChunk> chunks);
 
 }  // namespace tally::backtest

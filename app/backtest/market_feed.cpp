@@ -129,7 +129,7 @@ class FileBars {
       return false;
     }
     if (const auto why = boundary::refusal(bar, context_)) fail(why->text());
-    if (seen_ && bar.closed_at - before < length_)
+    if (seen_ && bar.closed_at - before < length_ && bar.opened_at < before)
       fail(bar.closed_at <= before ? "bars are not in time order"
                                    : "bars are less than one timeframe apart. Remove duplicate rows, or set 'timeframe' to the "
                                        "length of the bars.");

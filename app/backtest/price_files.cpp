@@ -15,8 +15,10 @@ class PriceRowMeter {
       : rows_(rows), calendar_ns_(rows.calendar_timeframe().empty() ? 0 : bars::bar_length_of(rows.calendar_timeframe())) {}
 
   [[gnu::flatten]] void see(const BarRow& row) {
-    if (!meter_.days.empty() && row.at != last_) shortest_ns_ = std::min(shortest_ns_, std::abs(row.at.ns - last_.ns));
+    if (!meter_.days.empty() && row.at != last_ && !was_cut_)
+      shortest_ns_ = std::min(shortest_ns_, std::abs(row.at.ns - last_.ns));
     last_ = row.at;
+    was_cut_ = calendar_ns_ == 0 && row.period;
     if (row.plain)
       for (const Price price : row.plain->prices) meter_.see_price(price);
     else
@@ -43,6 +45,7 @@ class PriceRowMeter {
   const BarRows& rows_;
   std::int64_t calendar_ns_, shortest_ns_ = INT64_MAX;
   Time last_;
+  bool was_cut_ = false;
   BarMeter meter_;
 };
 
@@ -92,8 +95,19 @@ bool is_one_run_on_one_large_file(const Config& config) {
 
 }  // namespace
 
-const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions& options) {
+const PriceFile& PriceFiles::measure(const std::string& file, const TableOptions& options) try {
   return load(file, std::nullopt, options, true);
+} catch (const TextFileError& error) {
+  if (!options.bad_bars.empty() || small_bytes_ == 0 || !std::filesystem::is_regular_file(file)) throw;
+  // attach_to() finds the invalid rows again, and they are reported with the problems of the other files.
+  TableOptions lenient = options;
+  lenient.bad_bars = "skip";
+  try {
+    if (const PriceFile& rest = load(file, std::nullopt, lenient, true); rest.distance_ns != 0) return rest;
+  } catch (const TextFileError&) {
+    throw TextFileError(error);
+  }
+  throw;
 }
 
 const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSide> side, TableOptions options, bool measures) {
@@ -117,8 +131,9 @@ void PriceFiles::attach_to(Config& config) {
       const PriceFile& file = load(source.file, source.side, source.table_options(), false);
       source.held = file.bars;
       source.sha256 = file.sha256;
-    } catch (const std::exception&) {
-      source.held = nullptr;  // the run may end before the invalid row
+    } catch (const std::exception& error) {
+      source.held = nullptr;
+      if (!config.until) source.problems = error.what();  // otherwise the run may end before the invalid row
     }
   }
 }

@@ -20,7 +20,7 @@ std::uint64_t whole_number(const std::string& text, std::string_view what) {
 
 SweepAxis axis_of(const std::string& text) {
   const auto refuse = [&](const std::string& why) -> SweepAxis {
-    throw std::invalid_argument("'" + text + "' " + why + ". Expected [STRATEGY.]NAME=LOW:HIGH:STEP.");
+    throw std::invalid_argument("'" + text + "' " + why + ". Expected [STRATEGY.]NAME=LOW:HIGH:STEP, or a list such as NAME=5,20,50.");
   };
   const std::size_t equals = text.find('=');
   if (equals == std::string::npos || equals == 0) return refuse("has no parameter name");
@@ -30,18 +30,21 @@ SweepAxis axis_of(const std::string& text) {
     axis.strategy = axis.parameter.substr(0, point);
     axis.parameter = axis.parameter.substr(point + 1);
   }
-  std::vector<std::string> parts;
+  const bool is_list = text.find(',') != std::string::npos && text.find(':') == std::string::npos;
+  std::vector<ParameterValue> parts;
   std::stringstream range(text.substr(equals + 1));
-  for (std::string part; std::getline(range, part, ':');) parts.push_back(part);
-  if (parts.size() != 3) return refuse("has no valid range");
-  ParameterValue low, high, step;
   try {
-    low = ParameterValue::parse(parts[0]);
-    high = ParameterValue::parse(parts[1]);
-    step = ParameterValue::parse(parts[2]);
+    for (std::string part; std::getline(range, part, is_list ? ',' : ':');) parts.push_back(ParameterValue::parse(part));
   } catch (const DecimalError& error) {
     return refuse(std::string("has an invalid number: ") + error.what());
   }
+  if (is_list && !parts.empty()) {
+    const std::set<ParameterValue> distinct(parts.begin(), parts.end());
+    axis.values.assign(distinct.begin(), distinct.end());
+    return axis;
+  }
+  if (parts.size() != 3) return refuse("has no valid range");
+  const ParameterValue low = parts[0], high = parts[1], step = parts[2];
   if (step <= ParameterValue{}) return refuse("has a step that is not positive");
   if (high < low) return refuse("has HIGH below LOW");
   for (ParameterValue value = low; value <= high; value += step) {
@@ -49,6 +52,13 @@ SweepAxis axis_of(const std::string& text) {
     axis.values.push_back(value);
   }
   return axis;
+}
+
+Omitted omitted_of(const std::string& text) {
+  Omitted omitted;
+  std::stringstream list(text);
+  for (std::string part; std::getline(list, part, ',');) omitted.insert(whole_number(part, "combination's number"));
+  return omitted;
 }
 
 std::int64_t window_of(const std::string& text) {

@@ -58,6 +58,10 @@ void Recorder::entry(Symbol shard, const Entry& entry) {
             cash_ += body.amount;
           } else if constexpr (std::same_as<M, SignalReceived>)
             ++happened_.signals;
+          else if constexpr (std::same_as<M, IntentCreated>)
+            exit_reasons_.take(body);
+          else if constexpr (std::same_as<M, StopOrderPlanned>)
+            stop_levels_[pair_of(body.source, body.batch.product)] = body.level;
           else if constexpr (std::same_as<M, OrderCommanded>)
             ++happened_.orders;
           else if constexpr (std::same_as<M, RiskRejected>)
@@ -114,7 +118,7 @@ void Recorder::take(const FillSplit& split) {
     if (!rolls_.all().empty()) rolls_.take(part.source, product, split.at, part.quantity, fee, costs_of(split, part.quantity));
     if (part.quantity == Quantity{}) continue;
     Book& its = traded(part.source, product, {part.quantity, split.price, multiplier_of(split), split.execution, split.at},
-                       split.order.text());
+exit_reason_in(split.batch, split.rows, part.source), split.order.text());
     its.trade.fee.value = fee;
     book(its);
   }
@@ -139,7 +143,17 @@ std::optional<PriceCosts> Recorder::costs_of(const FillSplit& split, Quantity qu
   const Held& held = held_.at(id);
   const BarObserved* bar = bar_of_ && !held.in_book ? bar_of_(id) : nullptr;
   if (!bar) return std::nullopt;
-  if (const auto found = openings_.find(id); found != openings_.end()) {
+  const auto found = openings_.find(id);
+  if (split.batch.kind == BatchKind::stop) {
+    if (found != openings_.end() && bar->closed_at < found->second.bar.closed_at) bar = &found->second.bar;
+    const Price level = stop_levels_.at(pair_of(split.sources.front().source, id));
+    const Price market = quantity > Quantity{} ? std::max(level, bar->open) : std::min(level, bar->open);
+    VenueConfigured at_once = config_.profile.venue;
+    at_once.fills = FillModel::next_open;
+    const BarObserved still{id, market, market, market, market, bar->volume, bar->opened_at, bar->closed_at};
+    return price_costs_of(at_once, *held.product, still, split.price, quantity, bar->opened_at, nullptr);
+  }
+  if (found != openings_.end()) {
     const auto& [opened, quotes] = found->second;
     if (bar->closed_at < opened.closed_at && opened.opened_at <= split.at)
       return price_costs_of(config_.profile.venue, *held.product, matching::with_open_held(opened, split.at), split.price,
@@ -166,7 +180,7 @@ void Recorder::take(const InternalNettingSettled& cross, Time at) {
   if (!defined.base_currency.empty()) return;
   for (const SourceQuantity& part : cross.sources)
     if (part.quantity != Quantity{})  // a strategy whose subscriptions crossed each other alone has traded nothing
-      book(traded(part.source, product, {part.quantity, cross.mid, multiplier_of(cross), cross.execution, at}));
+      book(traded(part.source, product, {part.quantity, cross.mid, multiplier_of(cross), cross.execution, at}, exit_reason_in(cross.batch, cross.rows, part.source)));
 }
 
 void Recorder::add_foreign_rows(const ProductDefined& product, const std::vector<SplitRow>& rows) {

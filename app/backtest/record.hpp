@@ -12,6 +12,7 @@
 
 #include "market/bars/session_gaps.hpp"
 #include "actors/host/backtest/strategy_set.hpp"
+#include "actors/tables/exit_reason.hpp"
 #include "app/backtest/benchmark.hpp"
 #include "app/backtest/config.hpp"
 #include "app/backtest/figures.hpp"
@@ -213,7 +214,8 @@ class Recorder {
   Money value_of(Money cash, const OtherBalances& other, std::map<std::string, Money> positions) const;
   Book& book_of(SignalSourceId source, ProductId product, Multiplier multiplier);
   // What a strategy had of something that was traded; its trade is filled in but for its fee.
-  Book& traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order = {});
+  Book& traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view exit_reason, std::string_view order = {});
+  std::string_view exit_reason_in(const BatchId& batch, const std::vector<SplitRow>& rows, SignalSourceId source) const;
   void book(Book& book);
   void mark_trade(Book& book, Quantity before);
   void advance_sample_day();
@@ -269,6 +271,8 @@ class Recorder {
   std::optional<std::int64_t> sample_day_;
   boost::unordered_flat_map<std::uint64_t, double> stop_ratios_;  // of the newest entry signal, by strategy and product
   StopBreaches stop_breaches_;                                    // of closed round trips
+  ExitReasons exit_reasons_;
+  boost::unordered_flat_map<std::uint64_t, Price> stop_levels_;  // of the newest stop order, by strategy and product
   Happened happened_;
   Denials denials_;
   struct Liquidation {

@@ -12,7 +12,9 @@ namespace tally::backtest {
 Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   Conduct conduct;
   if (initial_ > Money{}) conduct.earned = statistics::ratio_of(equity(mark) - initial_, initial_);
-  conduct.buy_and_hold = benchmark_.total_return(first_, mark);
+  conduct.buy_and_hold = benchmark_.total_return(first_, mark, Benchmark::Dividends::reinvested);
+  conduct.buy_and_hold_cash_dividends = benchmark_.total_return(first_, mark, Benchmark::Dividends::kept_as_cash);
+  conduct.benchmark = benchmark_.performance(first_);
   if (now > began) conduct.time_in_market = static_cast<double>(trips_.held_ns(now)) / static_cast<double>(now - began);
   conduct.mean_exposure = exposure_.mean();
   conduct.largest_exposure = exposure_.largest();
@@ -100,7 +102,10 @@ void Recorder::add_to_curves(Time at, Money equity) {
 void Recorder::sample(Time at, const Mark& mark) {
   advance_sample_day();
   const Money now = equity(mark);
-  if (listeners_.detail >= Detail::statistics) exposure_.add(gross_exposure(mark), now);
+  if (listeners_.detail >= Detail::statistics) {
+    exposure_.add(gross_exposure(mark), now);
+    benchmark_.sample(at, sample_day_);
+  }
   if (listeners_.detail == Detail::report) add_to_curves(at, now);
   if (listeners_.equity)
     listeners_.equity(at, now, other_.cash.empty() ? cash_ : value_of(cash_, {other_.cash, {}}, {}), sample_day_);

@@ -109,7 +109,8 @@ void Recorder::convert_book(SignalSourceId source, const PositionsConverted& fac
   if (sum.delivered == Quantity{}) return;
 
   Book& receiver =
-      traded(source, fact.into, {sum.delivered, fact.price, delivered_multiplier, fact_execution(fact.fact), fact.at});
+      traded(source, fact.into, {sum.delivered, fact.price, delivered_multiplier, fact_execution(fact.fact), fact.at},
+             "corporate_action");
   lots = receiver.lots.lots();
   const Money realized = receive_lots(lots, conversion.delivered, delivered_multiplier);
   receiver.lots.restate({std::move(lots), realized, delivered_multiplier, receiver.trade.currency}, booked_);
@@ -132,7 +133,7 @@ void Recorder::take(const PositionsSettled& fact) {
   }
   for (const auto& [source, sum] : sums) {
     if (sum.quantity == Quantity{}) continue;
-    Book& its = traded(source, fact.product, settlement_fill(fact, sum));
+    Book& its = traded(source, fact.product, settlement_fill(fact, sum), "settlement");
     its.trade.fee.value = sum.fee;
     book(its);
   }

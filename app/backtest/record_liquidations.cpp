@@ -72,7 +72,8 @@ void Recorder::take(const VenueFactReported& closed) {
   FeeParts of_strategies(fee, parts);
   for (const auto& [strategy, its] : open) {
     const Quantity position = its->lots.total().position.value;
-    traded(SignalSourceId(strategy), closed.product, {-position, closed.price, multiplier, closed.execution, closed.at});
+    traded(SignalSourceId(strategy), closed.product, {-position, closed.price, multiplier, closed.execution, closed.at},
+           "liquidation");
     its->trade.fee.value = of_strategies.next(position);
     book(*its);
   }

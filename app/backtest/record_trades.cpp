@@ -36,7 +36,8 @@ Recorder::Book& Recorder::book_of(SignalSourceId source, ProductId product, Mult
   return book;
 }
 
-Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view order) {
+Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const LotFill& part, std::string_view exit_reason,
+                                 std::string_view order) {
   Book& book = book_of(source, product, part.multiplier);
   Trade& trade = book.trade;
   trade.id = part.execution;
@@ -47,8 +48,18 @@ Recorder::Book& Recorder::traded(SignalSourceId source, ProductId product, const
   trade.quantity.value = abs(part.quantity);
   trade.price.value = part.price;
   trade.fee.value = {};
+  trade.exit_reason = sign(book.position) == -sign(part.quantity) ? exit_reason : std::string_view();
   trade.multiplier = part.multiplier;
   return book;
+}
+
+// If the strategy's subscriptions trade for different reasons, the first one other than a signal counts.
+std::string_view Recorder::exit_reason_in(const BatchId& batch, const std::vector<SplitRow>& rows, SignalSourceId source) const {
+  for (const SplitRow& row : rows)
+    if (const auto reason = exit_reasons_.of(batch, row.intent);
+        reason != "signal" && source_of(row.intent.subscription) == source)
+      return reason;
+  return "signal";
 }
 
 void Recorder::book(Book& book) {

@@ -172,6 +172,11 @@ class Page {
     const double excess = figure("excess_return");
     row({"Return", percent(figure("total_return"))});
     row({"Buy and hold", percent(figure("buy_and_hold_return"))});
+    if (benchmark_has_dividends(summary_.figures))
+      row({"Buy and hold, dividends kept as cash", percent(figure("buy_and_hold_return_cash_dividends"))});
+    row({"Buy-and-hold CAGR", percent(figure("buy_and_hold_cagr"))});
+    row({"Buy-and-hold max drawdown", percent(figure("buy_and_hold_max_drawdown"))});
+    row({"Buy-and-hold Sharpe ratio", plain(figure("buy_and_hold_sharpe"))});
     row({"Excess return", toned(excess, percent(excess))});
     row({"Time in market", percent(figure("time_in_market"))});
     row({"Mean exposure", percent(figure("mean_exposure"))});
@@ -208,12 +213,12 @@ class Page {
   void trips() {
     if (record_.heaviest_trips().empty()) return;
     table("Round trips with the largest P&amp;L impact",
-          {"Strategy", "Product", "Entry", "Exit", "Max position", "Net P&amp;L", "MFE", "MAE"});
+          {"Strategy", "Product", "Entry", "Exit", "Max position", "Net P&amp;L", "MFE", "MAE", "Exit reason"});
     for (const RoundTrip& trip : record_.heaviest_trips()) {
       const double net = number_of(trip.net());
       row({escaped(trip.key.strategy), product_cell(trip.key.symbol), fill_time_text(config_, trip.opened_at),
            fill_time_text(config_, trip.closed_at), (trip.bought ? "" : "-") + trip.quantity.text(), toned(net, grouped(net, 2)),
-           money(trip.best.result), money(trip.worst.result)});
+           money(trip.best.result), money(trip.worst.result), std::string(trip.exit_reason)});
     }
     html_ += "</tbody></table></div><p class=\"note\">All round trips are listed in round_trips.csv. "
              "MFE and MAE are the maximum favourable and adverse excursions, before fees.</p></section>";

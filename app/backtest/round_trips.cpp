@@ -33,8 +33,8 @@ RoundTrips::Held& RoundTrips::of(const BookKey& key, Multiplier multiplier, std:
 
 void RoundTrips::add(Held& held, const Trade& trade, double stop_ratio, double rate) {
   const Quantity quantity = trade.quantity.value;
-  pending_.push_back(
-      {&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at, stop_ratio, rate});
+  pending_.push_back({&held, trade.side == Side::buy ? quantity : -quantity, trade.price.value, trade.fee.value, trade.at,
+                      stop_ratio, rate, -1, trade.exit_reason});
 }
 
 void RoundTrips::adjust(Held& held, const TripAdjustment& adjustment, double rate) {
@@ -109,7 +109,7 @@ void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
                      abs(trade.quantity) > abs(held.position);
   if (!turns) {
     change(held, trade);
-    if (held.position == Quantity{}) end(held, trade.at, closed);
+    if (held.position == Quantity{}) end(held, trade, closed);
     return;
   }
   Pending ending = trade, beginning = trade;
@@ -118,7 +118,7 @@ void RoundTrips::book(const Pending& trade, const OnClosed& closed) {
   beginning.quantity = trade.quantity - ending.quantity;
   beginning.fee = trade.fee - ending.fee;
   change(held, ending);
-  end(held, trade.at, closed);
+  end(held, trade, closed);
   change(held, beginning);
 }
 
@@ -143,7 +143,7 @@ void RoundTrips::apply(const Pending& pending, const OnClosed& closed) {
   trip.entry_price *= adjustment.price_factor;
   trip.quantity =
       std::max(adjustment.price_factor > 1 && held.position != Quantity{} ? Quantity{} : trip.quantity, abs(held.position));
-  if (held.position == Quantity{}) end(held, adjustment.at, closed);
+  if (held.position == Quantity{}) end(held, pending, closed);
 }
 
 void RoundTrips::change(Held& held, const Pending& trade) {
@@ -182,7 +182,9 @@ void RoundTrips::change(Held& held, const Pending& trade) {
   ++trip.fills;
 }
 
-void RoundTrips::end(Held& held, Time at, const OnClosed& closed) {
+void RoundTrips::end(Held& held, const Pending& last, const OnClosed& closed) {
+  const Time at = last.at;
+  held.trip.exit_reason = last.exit_reason;
   held.trip.closed_at = at;
   held.trip.gross = held.flow;
   --open_in_[held.series];

@@ -40,9 +40,10 @@ struct RoundTrip {
   double adverse_move = 0;  // the largest move against the position, as a fraction of the entry price
   double exit_loss = 0;     // the same at the price of its last trade
 
-  Money income{};          // dividends, funding and borrow fees while it was open; a cost is negative
-  std::string currency{};  // of its amounts; empty: the account's
-  double rate = 1;         // of that currency, at its last trade
+  Money income{};                  // dividends, funding and borrow fees while it was open; a cost is negative
+  std::string currency{};          // of its amounts; empty: the account's
+  double rate = 1;                 // of that currency, at its last trade
+  std::string_view exit_reason{};  // of its last trade
 
   Money net() const { return gross - fees + income; }
 };
@@ -100,12 +101,13 @@ class RoundTrips {
     double stop_ratio;
     double rate = 1;
     std::int64_t adjustment = -1;  // its index in adjustments_; negative for a trade
+    std::string_view exit_reason = "corporate_action";
   };
 
   void book(const Pending& trade, const OnClosed& closed);
   void apply(const Pending& pending, const OnClosed& closed);
   void change(Held& held, const Pending& trade);
-  void end(Held& held, Time at, const OnClosed& closed);
+  void end(Held& held, const Pending& last, const OnClosed& closed);
   void see(std::span<const BarObserved> bars, const strategy::Closes& closes, std::size_t series, Time until);
   static void judge(Held& held, const Extreme& seen);
 

@@ -21,7 +21,7 @@ constexpr std::size_t fully_recorded_products_max = 24;  // a group in a larger 
 
 // Other facts need no history, because a backtest books them on time.
 bool covers_a_period(const AccountFact& fact) {
-  return fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee ||
+  return fact.kind == FactKind::interest || fact.kind == FactKind::borrow_fee || fact.kind == FactKind::lending_income ||
          (fact.kind == FactKind::account_charge && fact.period_from);
 }
 
@@ -82,6 +82,7 @@ bool Run::take(const MarketChunk& chunk) {
   record_.happened().alerts += untold.alerts;
   const strategy::Closes& closes = engine_.strategies().closes();
   record_.pass(chunk, closes, engine_.now());
+  if (listeners_.record.detail >= Detail::statistics) record_.benchmark().pass(chunk, engine_.now(), record_.first_prices());
   if (listeners_.gaps) record_.look_for_gaps(chunk, closes, engine_.now());
   if (listeners_.curves)
     for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= engine_.now(); ++i)
@@ -106,7 +107,6 @@ std::vector<std::string> Run::warnings() const {
   for (std::string& warning : signal_file_warnings(config_, began_.value_or(Time{}), engine_.now()))
     all.push_back(std::move(warning));
   std::ranges::move(input_checks_.warnings(), std::back_inserter(all));
-  if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
   for (std::size_t i = 0; i < engine_.strategies().size(); ++i)
     if (const std::uint64_t withheld = engine_.strategies().at(i).counts().withheld_stop; withheld > 0)
       all.push_back("Strategy '" + std::string(config_.strategies[i].source().text()) + "' withheld an entry at " +
@@ -171,6 +171,8 @@ void Run::set_up_account() {
   submit(limits_command(config_.profile, IdempotencyKey("limits"), OperatorId("backtest")), "the risk limits");
   if (auto budgets = budgets_command(config_.profile, IdempotencyKey("budgets"), OperatorId("backtest")))
     if (!changes_nothing_at_first(*budgets)) submit(std::move(*budgets), "the budgets");
+  if (auto protection = protection_command(config_.profile, IdempotencyKey("protection")))
+    submit(std::move(*protection), "the standing instructions");
   for (std::size_t i = 0; i < config_.investors.size(); ++i) {
     const InvestorChoice& choice = config_.investors[i];
     submit(DepositFunds{IdempotencyKey("deposit-" + std::to_string(i + 1)), choice.investor, choice.deposit},

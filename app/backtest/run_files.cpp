@@ -94,10 +94,10 @@ RunFiles::RunFiles(const Config& config, std::string run_id, std::vector<Input> 
   matches_.line(
       "close_trade_id,open_trade_id,strategy,symbol,direction,qty,opened_ts_utc,open_price,closed_ts_utc,close_price,"
       "realized_pnl_gross,currency,open_fee_pro_rata,close_fee_pro_rata,realized_pnl_net_of_pro_rata_fees");
-  trades_.line("ts_utc,trade_id,order,strategy,symbol,side,qty,price,fee,currency,multiplier");
+  trades_.line("ts_utc,trade_id,order,strategy,symbol,side,qty,price,fee,currency,multiplier,exit_reason");
   trips_.line(
       "strategy,symbol,direction,opened_ts_utc,closed_ts_utc,fills,max_qty,realized_pnl_gross,fees,realized_pnl_net,"
-      "best_moment_ts_utc,best_moment_pnl_gross,worst_moment_ts_utc,worst_moment_pnl_gross,currency,income");
+      "best_moment_ts_utc,best_moment_pnl_gross,worst_moment_ts_utc,worst_moment_pnl_gross,currency,income,exit_reason");
   if (config.mode != Mode::full) return;
   equity_ = std::make_unique<LineFile>(directory.at("equity.csv"));
   equity_->line("ts_utc,equity,cash,trading_day");
@@ -140,7 +140,7 @@ void RunFiles::write(TradeBatch& batch) {
 void RunFiles::trade(const Trade& it) {
   trades_.line(csv({exact_iso_time(it.at), std::string(it.id.text()), it.order, it.key.strategy, it.key.symbol,
                     it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text(), it.currency,
-                    it.multiplier.text()}));
+                    it.multiplier.text(), it.exit_reason}));
 }
 
 void RunFiles::segment(const Trade& it, const Segment& closed) {
@@ -157,7 +157,7 @@ void RunFiles::trip(const RoundTrip& it) {
                    exact_iso_time(it.closed_at), std::to_string(it.fills), it.quantity.text(), it.gross.text(), it.fees.text(),
                    it.net().text(), exact_iso_time(it.best.at), it.best.result.text(), exact_iso_time(it.worst.at),
                    it.worst.result.text(), it.currency.empty() ? config_.profile.account.currency : it.currency,
-                   it.income.text()}));
+                   it.income.text(), it.exit_reason}));
 }
 
 void RunFiles::equity(Time at, Money now, Money cash, std::optional<std::int64_t> day) {
@@ -230,6 +230,7 @@ void RunFiles::write_configuration() const {
   if (config_.broker_terms) all["broker_terms"] = state_json(*config_.broker_terms);
   if (config_.resume_after_ns) all["resume_after_s"] = *config_.resume_after_ns / ns_per_s;
   if (profile.equity_limits != EquityLimits{}) all["equity_limits"] = state_json(profile.equity_limits);
+  if (const auto protection = protection_command(profile, {})) all["protection"] = state_json(*protection);
   if (!config_.groups.empty()) all["groups"] = state_json(config_.groups);
   if (!config_.facts.empty()) {
     json::array facts;
@@ -338,9 +339,12 @@ Summary summary_of(const Config& config, const std::string& run_id, const Run& r
   }
   summary.rolls = record.rolls().all();
   summary.no_contracts = record.rolls().not_found();
-  for (std::size_t i = 0; i < config.bars.size(); ++i)
-    if (auto found = record.gaps()[i].found(); found.places > 0 && config.bars[i].of != BarsOf::contract)
-      summary.gaps.push_back({std::string(config.bars[i].product.text()), std::move(found)});
+  bars::SessionGapsFound found;
+  for (std::size_t i = 0; i < config.bars.size(); ++i) {
+    if (i == 0 || record.gaps()[i] != record.gaps()[i - 1]) found = record.gaps()[i].found();  // most products share a calendar
+    if (found.places > 0 && config.bars[i].of != BarsOf::contract)
+      summary.gaps.push_back({std::string(config.bars[i].product.text()), found});
+  }
   return summary;
 }
 

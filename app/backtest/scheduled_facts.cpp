@@ -83,6 +83,7 @@ std::optional<PriceHistory> price_history_of(const Config& config, const BarSour
   if (bars.made || bars.file.empty()) return std::nullopt;
   TableOptions options = bars.table_options();
   options.say = {};  // the run prints the notes
+  if (!bars.problems.empty()) options.bad_bars = "repair";
   const bool columns =
       bars.adjusted != PriceAdjustment::all && (bars.held ? bars.held->has_action_columns() : lists_actions(bars.file, options));
   if (!columns && !needed) return std::nullopt;
@@ -170,11 +171,19 @@ Time due_time_of(const AccountFact& fact, std::int64_t bar_ns) {
 }  // namespace
 
 void load_facts(Config& config) try {
+  std::string problems;
+  const auto report = [&](const std::string& lines) { problems.append(problems.empty() ? "" : "\n").append(lines); };
   auto by_product = listed_facts_of(config);
   for (const BarSource& bars : config.bars) {
     std::vector<SourcedFact>& facts = by_product[bars.product];
-    facts = facts_to_book(config, bars, std::move(facts));
+    if (!bars.problems.empty()) report(bars.problems);
+    try {
+      facts = facts_to_book(config, bars, std::move(facts));
+    } catch (const TextFileError& error) {
+      if (error.what() != bars.problems) report(error.what());
+    }
   }
+  if (!problems.empty()) throw CommandFailed(exit_usage, problems);
   for (auto& [product, facts] : by_product)
     for (SourcedFact& one : std::exchange(facts, {})) {
       const Time due = due_time_of(one.fact, config.timeframe_ns);

@@ -4,7 +4,7 @@
 
 #include "app/backtest/config_market.hpp"
 #include "app/backtest/scheduled_facts.hpp"
-#include "files/signals/signal_file.hpp"
+#include "app/backtest/signal_times.hpp"
 #include "files/tables/input_error.hpp"
 #include "files/time_text.hpp"
 
@@ -23,20 +23,17 @@ void load_signals(Config& config) {
   for (const SignalFileSource& source : config.signal_files) {
     const ProductId only_product =
         !source.product.empty() || config.bars.size() > 1 ? source.product : config.bars.front().product;
+    std::map<std::string, std::vector<SignalFileRow>> by_product;
     for (const SignalFileRow& row : read_signal_file(source.file, source.options, only_product)) {
       if (!source.product.empty() && row.product != source.product) continue;
       if (const BarSource* bars = config.bars_of(row.product); !bars || bars->of != BarsOf::product)
         throw InputError(
             InputProblem::no_value, source.file, row.line,
             "the backtest has no bars of product '" + std::string(row.product.text()) + "'. Add them, or remove the row");
-      const bool daily = config.timeframe_ns >= ns_per_day;
-      const auto day = daily && row.midnight_of ? row.midnight_of : row.day;  // daily bars read such a stamp as a date, too
-      const bool local_date = day && (source.options.file_zone.empty() || daily);
-      const Time at = local_date ? Time{exchange_zone_of(config, row.product).start_of(*day + 1)} : row.at;
-      const std::int64_t into_bar = !day && source.stamp == "open" ? 1 : 0;  // a signal within a bar waits for its close
-      config.signals.push_back(
-          {at + into_bar, source.source, row.product, row.direction, row.stop_loss_ratio, !day && source.stamp.empty()});
+      by_product[std::string(row.product.text())].push_back(row);
     }
+    for (const auto& [product, rows] : by_product)
+      std::ranges::move(schedule_signals(config, source, rows), std::back_inserter(config.signals));
   }
   std::ranges::stable_sort(config.signals, {},
                            [](const ScheduledSignal& one) { return std::pair(one.at.ns, one.direction.value != 0); });

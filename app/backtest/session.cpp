@@ -1,5 +1,6 @@
 #include "app/backtest/session.hpp"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <boost/json.hpp>
@@ -27,6 +28,7 @@
 #include "files/text_lines.hpp"
 #include "files/time_text.hpp"
 #include "app/exit_code.hpp"
+#include "messages/hex.hpp"
 #include "messages/money_text.hpp"
 #include "node/models/model_files.hpp"
 
@@ -101,6 +103,7 @@ std::string unsaved_options(const Asked& asked) {
   add("--mode", asked.mode);
   for (const std::string& value : asked.params) add("--param", value);
   for (const std::string& value : asked.sweep) add("--sweep", value);
+  add("--omit", asked.omit);
   add("--walk-forward", asked.walk_forward);
   add("--statistic", asked.statistic);
   for (const std::string& value : asked.models) add("--model", value);
@@ -113,7 +116,7 @@ std::map<std::string, std::string> named_parameters(const Asked& asked) {
   for (const std::vector<std::string>* texts : {&asked.sweep, &asked.params})
     for (const std::string& text : *texts)
       if (const std::size_t equals = text.find('='); equals != std::string::npos)
-        values[text.substr(0, equals)] = text.substr(equals + 1, text.find(':') - equals - 1);
+        values[text.substr(0, equals)] = text.substr(equals + 1, text.find_first_of(":,") - equals - 1);
   return values;
 }
 
@@ -248,6 +251,7 @@ Config config_of(const Asked& asked) {
   }
   if ((!asked.batch.empty() || !asked.merge.empty()) && (config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--batch and --merge apply to a sweep without --walk-forward");
+  if (!asked.omit.empty() && config.sweep.empty()) throw CommandFailed(exit_usage, "--omit requires --sweep");
   if (!asked.models.empty() && (!config.sweep.empty() || config.walk_forward))
     throw CommandFailed(exit_usage, "--model cannot be combined with a sweep or a walk-forward test. Use it on a single run.");
   prices.attach_to(config);
@@ -280,6 +284,13 @@ std::shared_ptr<std::vector<std::string>> collect_reader_notes(Config& config) {
       if (print) print(note);
     };
   return notes;
+}
+
+// Whether standard output and standard error go to the same terminal, file or pipe.
+bool has_one_output() {
+  struct stat out {}, error {};
+  return fstat(STDOUT_FILENO, &out) == 0 && fstat(STDERR_FILENO, &error) == 0 && out.st_dev == error.st_dev &&
+         out.st_ino == error.st_ino;
 }
 
 // The comparisons that follow the summary of a run.
@@ -346,8 +357,11 @@ int run_one(const Asked& asked, Config config) {
     const RunOutcome plain = outcome_of(without_account_terms(config), run_id, asked.chunk, std::move(silent));
     if (!Interrupt::asked()) add_cost_of_terms(config, plain, outcome_of(run), directory, supplements);
   }
+  const auto printed = std::ssize(*warnings);
   for (std::string& warning : run.warnings()) warnings->push_back(std::move(warning));
-  const Summary summary = files.finish(run, complete, *warnings);
+  Summary summary = files.finish(run, complete, *warnings);
+  if (!asked.json && asked.words.say && has_one_output())
+    summary.warnings.erase(summary.warnings.begin(), summary.warnings.begin() + printed);
   if (!config.made_up.empty()) save_default_config(config, directory);
   directory.commit();
   if (!supplements.json.empty() && asked.json) {
@@ -368,14 +382,15 @@ Crew crew_of(const Asked& asked, RunProgress& progress) {
   Crew crew;
   crew.statistic = statistic_key(asked);
   crew.threads = asked.jobs != 0 ? asked.jobs : std::max(1u, std::thread::hardware_concurrency());
+  crew.omitted = omitted_of(asked.omit);
   crew.stop = Interrupt::asked;
   crew.done = [&progress](std::size_t done) { progress.reached(done); };
   return crew;
 }
 
-int run_batch(const Asked& asked, const Config& config, const Market& market, const std::string& fingerprint) {
+int run_batch(const Asked& asked, const Config& config, const Market& market, const std::string& fingerprint, std::size_t runs) {
   const SweepBatch batch = option("--batch", [&] { return sweep_batch_of(asked.batch); });
-  const auto count = [&] { return (combinations_of(config.sweep).size() + batch.count - 1 - batch.index) / batch.count; };
+  const auto count = [&] { return (runs + batch.count - 1 - batch.index) / batch.count; };
   RunProgress progress({.requested = asked.progress, .json = true}, count, "runs");
   Crew crew = crew_of(asked, progress);
   crew.batch = batch;
@@ -386,24 +401,28 @@ int run_batch(const Asked& asked, const Config& config, const Market& market, co
 int run_trials(const Asked& asked, Config config) {
   load_scheduled_inputs(config);
   check_axes(config, config.sweep);
+  const std::vector<Trial> pending = pending_trials(config.sweep, option("--omit", [&] { return omitted_of(asked.omit); }));
+  if (pending.empty()) throw CommandFailed(exit_usage, "--omit leaves no combination to run. Omit fewer.");
   std::optional<Market> generated;
-  const std::vector<Input> inputs = inputs_of(config, asked.chunk, generated);
+  std::vector<Input> inputs = inputs_of(config, asked.chunk, generated);
+  if (!asked.omit.empty()) inputs.push_back({"omitted", "--omit", to_hex(sha256(std::as_bytes(std::span(asked.omit))))});
   const std::string run_id = run_id_of(config, inputs), fingerprint = sweep_fingerprint(config, inputs, statistic_key(asked));
   if (!asked.batch.empty())
-    return run_batch(asked, config, generated ? std::move(*generated) : market_of(config, asked.chunk), fingerprint);
+    return run_batch(asked, config, generated ? std::move(*generated) : market_of(config, asked.chunk), fingerprint,
+                     pending.size());
   const char* kind = config.walk_forward ? "-walk-forward-" : "-sweep-";
   OutputDirectory directory(
       asked.out || config.output ? directory_of(asked, config, run_id) : fs::path("backtests") / (config.name + kind + run_id),
       may_replace_output(asked, config));
   const Interrupt interrupt;
   const Market market = generated ? std::move(*generated) : market_of(config, asked.chunk);
-  std::size_t count = combinations_of(config.sweep).size();
+  std::size_t count = pending.size();
   if (config.walk_forward) count *= steps_of(*config.walk_forward, market);
   RunProgress progress(progress_options(asked), [count] { return count; }, "runs");
   const Crew crew = crew_of(asked, progress);
   TrialFiles files(config, run_id, inputs, directory);
   std::vector<Trial> trials;
-  if (!asked.merge.empty()) trials = option("--merge", [&] { return merge_batches(asked.merge, config.sweep, fingerprint); });
+  if (!asked.merge.empty()) trials = option("--merge", [&] { return merge_batches(asked.merge, pending, fingerprint); });
   else if (!config.walk_forward) trials = sweep(config, config.sweep, market, crew);
   if (config.walk_forward) files.write(walk_forward(config, config.sweep, *config.walk_forward, market, crew));
   else files.write(trials, asked.statistic);
@@ -412,6 +431,7 @@ int run_trials(const Asked& asked, Config config) {
   files.finish(complete);
   if (!config.made_up.empty()) save_default_config(config, directory);
   directory.commit();
+  for (const std::string& warning : input_warnings(config, market.chunks)) std::cerr << "warning: " << warning << '\n';
   files.print(std::cout, asked.json, directory.path().string(), isatty(STDOUT_FILENO) != 0);
   print_assumptions(asked, config, directory);
   return complete ? exit_done : exit_interrupted;

@@ -49,6 +49,7 @@ struct Asked {
   std::optional<std::string> account_name{};       // if the directory has several accounts
   std::string resume_after{};                      // see resume_delay_of()
   std::function<void(Config&)> amend{};            // has the last word on the configuration
+  std::string omit{};                              // see omitted_of()
 };
 
 // The configuration that the options select. Throws CommandFailed and TextFileError.

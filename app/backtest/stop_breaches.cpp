@@ -34,7 +34,10 @@ std::string text_of(const StopBreaches& breaches) {
   if (breaches.still_open > 0) text += " Still open at the end: " + std::to_string(breaches.still_open) + '.';
   return text + " The worst (" + worst.key.symbol + ", entered " + iso_date(worst.opened_at) + ") moved " +
          percent(worst.adverse_move) + " against a stop ratio of " + percent(worst.stop_ratio) +
-         ". stop_loss_ratio only sizes a position. A stop-loss under 'exits' closes it, but only after a bar has closed.";
+         (worst.exit_reason == "stop"
+              ? ". Its protective stop closed it. A stop's level follows the signal's price, and a gap can pass it."
+              : ". stop_loss_ratio only sizes a position. A stop-loss under 'exits' closes it, but only after a bar has closed. "
+                "A stop under 'protection' acts within the bar.");
 }
 
 }  // namespace tally::backtest

@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/backtest/summary_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
 
@@ -119,6 +120,8 @@ json::array open_positions_json(const std::vector<FinalPosition>& positions) {
 json::object summary_object(const Summary& summary) {
   json::object income;
   for (const IncomeLine& line : summary.income) income[boost::describe::enum_to_string(line.kind, "")] = line.amount.text();
+  json::array notices;
+  for (const RunNotice& notice : notices_of(summary)) notices.emplace_back(notice.line);
   return {{"backtest", summary.name},
           {"run_id", summary.run_id},
           {"complete", summary.complete},
@@ -143,7 +146,8 @@ json::object summary_object(const Summary& summary) {
           {"warnings", json::array(summary.warnings.begin(), summary.warnings.end())},
           {"stop_breaches", stop_breaches_json(summary.stop_breaches)},
           {"open_positions", open_positions_json(summary.open_positions)},
-          {"income", std::move(income)}};
+          {"income", std::move(income)},
+          {"notices", std::move(notices)}};
 }
 
 std::string summary_json(const Summary& summary, const std::string& directory) {

@@ -58,6 +58,10 @@ constexpr StatisticStyle statistic_styles[] = {
     {"stdev_daily_return_ddof1", "daily standard deviation", StatisticStyle::small_share},
     {"downside_deviation_daily", "daily downside deviation", StatisticStyle::small_share},
     {"buy_and_hold_return", "buy-and-hold return", StatisticStyle::share},
+    {"buy_and_hold_return_cash_dividends", "buy-and-hold, dividends kept as cash", StatisticStyle::share},
+    {"buy_and_hold_cagr", "buy-and-hold CAGR", StatisticStyle::share},
+    {"buy_and_hold_max_drawdown", "buy-and-hold max drawdown", StatisticStyle::share},
+    {"buy_and_hold_sharpe", "buy-and-hold Sharpe ratio", StatisticStyle::ratio},
     {"excess_return", "excess return", StatisticStyle::share},
     {"time_in_market", "time in market", StatisticStyle::share},
     {"mean_exposure", "mean exposure", StatisticStyle::share},
@@ -104,10 +108,29 @@ std::string holding_time_text(double seconds) {
 
 // The statistics in the summary. statistics.json has all of them, under their keys and unrounded.
 void add_figure_rows(Table& table, const Summary& summary) {
-  for (const char* key :
-       {"total_return", "annual_return_compound", "sharpe", "sortino", "max_drawdown_daily_close", "buy_and_hold_return",
-        "excess_return", "time_in_market", "mean_exposure", "cost_of_spread", "cost_of_slippage", "trades", "trade_win_rate",
-        "trade_profit_factor", "average_best_moment", "average_worst_moment", "value_at_risk_95", "expected_shortfall_95"}) {
+  for (const char* key : {"total_return",
+                          "annual_return_compound",
+                          "sharpe",
+                          "sortino",
+                          "max_drawdown_daily_close",
+                          "buy_and_hold_return",
+                          "buy_and_hold_return_cash_dividends",
+                          "buy_and_hold_cagr",
+                          "buy_and_hold_sharpe",
+                          "buy_and_hold_max_drawdown",
+                          "excess_return",
+                          "time_in_market",
+                          "mean_exposure",
+                          "cost_of_spread",
+                          "cost_of_slippage",
+                          "trades",
+                          "trade_win_rate",
+                          "trade_profit_factor",
+                          "average_best_moment",
+                          "average_worst_moment",
+                          "value_at_risk_95",
+                          "expected_shortfall_95"}) {
+    if (std::string_view(key).ends_with("cash_dividends") && !benchmark_has_dividends(summary.figures)) continue;
     const auto figure = std::ranges::find(summary.figures, std::string_view(key), &Figure::name);
     if (figure != summary.figures.end())
       table.row({in_period_words(statistic_label(key), summary.period), statistic_text(*figure, summary.currency)});

@@ -63,11 +63,9 @@ std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, con
   return boost::json::serialize(boost::json::object{{"fingerprint", fingerprint}, {"runs", std::move(runs)}});
 }
 
-std::vector<Trial> merge_batches(const std::filesystem::path& file, const std::vector<SweepAxis>& axes,
-                                 const std::string& fingerprint) {
+std::vector<Trial> merge_batches(const std::filesystem::path& file, std::vector<Trial> trials, const std::string& fingerprint) {
   std::ifstream in(file);
   if (!in) throw std::invalid_argument("cannot open " + file.string());
-  std::vector<Trial> trials = pending_trials(axes);
   for (std::string line; std::getline(in, line);) {
     const boost::json::value batch = boost::json::parse(line);
     if (std::string(batch.at("fingerprint").as_string()) != fingerprint)

@@ -18,8 +18,7 @@ std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, c
 
 std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint);
 
-// `file` has one batch's result on each line. A run that none of them has is incomplete. Throws std::exception.
-std::vector<Trial> merge_batches(const std::filesystem::path& file, const std::vector<SweepAxis>& axes,
-                                 const std::string& fingerprint);
+// Completes pending trials from `file`, which has one batch's result on each line. Throws std::exception.
+std::vector<Trial> merge_batches(const std::filesystem::path& file, std::vector<Trial> trials, const std::string& fingerprint);
 
 }  // namespace tally::backtest

@@ -154,9 +154,11 @@ std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<Sweep
   return all;
 }
 
-std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes) {
+std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes, const Omitted& omitted) {
+  std::size_t number = 0;
   std::vector<Trial> trials;
   for (std::vector<ParameterValue>& values : combinations_of(axes)) {
+    if (omitted.contains(++number)) continue;
     trials.emplace_back().values = std::move(values);
     trials.back().complete = false;
   }
@@ -197,7 +199,7 @@ Trial try_out(const Config& config, const std::vector<SweepAxis>& axes, const st
 }
 
 std::vector<Trial> sweep(const Config& config, const std::vector<SweepAxis>& axes, const Market& market, const Crew& crew) {
-  std::vector<Trial> trials = pending_trials(axes);
+  std::vector<Trial> trials = pending_trials(axes, crew.omitted);
   const SweepBatch batch = crew.batch.value_or(SweepBatch{});
   std::atomic<std::size_t> next = batch.index;
   std::mutex mutex;

@@ -62,13 +62,14 @@ struct Crew {
   std::function<void(std::size_t done)> done;  // called by one thread at a time
   std::optional<SweepBatch> batch{};           // only these runs. A failure is then recorded, and does not end the sweep
   std::string statistic{};                     // the key of a further statistic to compute; may be empty
+  Omitted omitted{};
 };
 
 // Of each combination of the axes; one trial where there are none. Throws CommandFailed where no strategy has a parameter, a
 // value is out of its bounds or there are too many.
 std::vector<std::vector<ParameterValue>> combinations_of(const std::vector<SweepAxis>& axes);
-// An incomplete trial for each combination.
-std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes);
+// An incomplete trial for each combination that is not omitted.
+std::vector<Trial> pending_trials(const std::vector<SweepAxis>& axes, const Omitted& omitted);
 // `verb` names the action in errors: "cannot sweep fast".
 void check_axes(const Config& config, const std::vector<SweepAxis>& axes, const std::string& verb = "sweep");
 

@@ -33,6 +33,7 @@ bool leaves_account_alone(const std::string& command) {
                       "list",
                       "mismatches",
                       "notify",
+                      "proxy",
                       "read",
                       "replay",
                       "returns",

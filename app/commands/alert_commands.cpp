@@ -125,10 +125,13 @@ void test_destinations(const CommandLine& line, const AlertArguments& arguments)
   Table table({{"DESTINATION"}, {"RESULT"}});
   bool failed = false;
   for (const NotifyDestination& destination : targets) {
-    const std::string failure = deliver_test(destination, settings.intervals.timeout_seconds).text();
+    const DeliveryFailure result = deliver_test(destination, settings.intervals.timeout_seconds);
+    const std::string failure = result.text();
     table.row({destination.name, failure.empty() ? "delivered" : "failed: " + failure});
-    rows.emplace_back(
-        boost::json::object{{"destination", destination.name}, {"delivered", failure.empty()}, {"error", as_utf8(failure)}});
+    rows.emplace_back(boost::json::object{{"destination", destination.name},
+                                          {"delivered", failure.empty()},
+                                          {"error", as_utf8(failure)},
+                                          {"cause", as_utf8(result.cause)}});
     failed |= !failure.empty();
   }
   print(line, rows, table);
@@ -197,6 +200,8 @@ void add_notify_commands(Command app, CommandLine& line, const std::shared_ptr<A
   Command test = add_command(group, "test", "Send a test notification to every destination", line);
   test.example("tally notify test --config notify.yaml");
   add_destination_options(test, *arguments);
+  test.add_flag("--supervised", arguments->supervised,
+                "Used by the console: report a missing file or program as a failed destination");
   test.callback([&line, arguments] { test_destinations(line, *arguments); });
 }
 

@@ -50,6 +50,7 @@ void add_market_settings(Command command, backtest::DefaultSettings& settings) {
   command.add_option("--commission-max", settings.commission_max,
                      "Maximum commission as a fraction of an order's value, e.g. 0.01");
   command.add_option("--tick", settings.tick, "Tick size of the products in --bars (default: the largest that fits every price)");
+  command.add_option("--lot", settings.lot, "Lot size of the products in --bars, e.g. 0.001 (default: inferred from the file)");
   command.add_option("--multiplier", settings.multiplier, "Contract multiplier of the products in --bars, e.g. 50 or 0.01");
 }
 
@@ -100,7 +101,9 @@ void add_backtest_command(Command app, CommandLine& line) {
                      "Repeatable.");
   command.add_option("--sweep", asked->sweep,
                      "Run one backtest for each combination of parameter values. Write each range as "
-                     "[STRATEGY.]NAME=LOW:HIGH:STEP, e.g. fast=10:30:10 for 10, 20 and 30. Repeatable.");
+                     "[STRATEGY.]NAME=LOW:HIGH:STEP, e.g. fast=10:30:10 for 10, 20 and 30, or as a list, e.g. fast=5,20,50. "
+"Repeatable.");
+  command.add_option("--omit", asked->omit, "Leave out the combinations that have these run numbers in the full sweep, e.g. 3,6");
   command.add_option("--walk-forward", asked->walk_forward,
                      "Pick the best --sweep parameters on each training window and test them on the window that follows. Write "
                      "the window lengths as TRAIN:TEST[:STEP], e.g. 30d:7d to train on 30 days and test on 7.");

@@ -43,6 +43,7 @@ void add_investor_name_command(Command group, CommandLine& line);
 void add_period_commands(Command app, CommandLine& line);
 void add_fact_commands(Command app, CommandLine& line);
 void add_fee_commands(Command app, CommandLine& line);
+void add_protection_commands(Command app, CommandLine& line);
 void add_transfer_commands(Command app, CommandLine& line);
 void add_group_commands(Command app, CommandLine& line);
 void add_order_commands(Command app, CommandLine& line);

@@ -1,7 +1,11 @@
 #include "app/commands/config_commands.hpp"
 
+#include <spdlog/sinks/dist_sink.h>
+#include <spdlog/spdlog.h>
+
 #include <boost/json.hpp>
 #include <iostream>
+#include <thread>
 
 #include "app/commands/submit.hpp"
 #include "app/service/service.hpp"
@@ -45,13 +49,33 @@ View read_config(const Where& where, json::object request) {
   return config_view<View>(read_configuration(*opened.journal, opened.account, log, request));
 }
 
+class ForegroundSink final : public spdlog::sinks::dist_sink_mt {
+ public:
+  using dist_sink::dist_sink;
+
+ private:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    if (message.level > spdlog::level::warn || std::this_thread::get_id() == thread_) dist_sink::sink_it_(message);
+  }
+
+  const std::thread::id thread_ = std::this_thread::get_id();
+};
+
+// The account's workers would warn that they cannot reach the broker process, which only tallyd starts.
+void mute_background_warnings() {
+  std::vector<spdlog::sink_ptr>& sinks = spdlog::default_logger()->sinks();
+  sinks = {std::make_shared<ForegroundSink>(sinks)};
+}
+
 // If no node runs, this process runs the account for the moment, without its child processes.
 ConfigResult request_config_change(const Where& where, const json::object& request) {
   if (const auto response = ask_running_node(where, request)) return config_view<ConfigResult>(*response);
   AccountConfiguration::Ports ports = standalone_ports({data_directory(where).path, {}, where.account});
   const Service service(ports.data);
   std::unique_ptr<AccountNode> node;
+  static std::once_flag muted;
   ports.build = [&node, journal = ports.journal](Profile profile) -> AccountNode& {
+    if (profile.service.runs_broker()) std::call_once(muted, mute_background_warnings);
     return *(node = std::make_unique<AccountNode>(std::move(profile), journal, "cli"));
   };
   ports.tear_down = [&node] { node.reset(); };

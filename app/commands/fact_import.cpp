@@ -4,6 +4,7 @@
 #include <iostream>
 #include <set>
 
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "app/commands/submit.hpp"
 #include "app/job/progress.hpp"
@@ -69,8 +70,14 @@ void refuse_denied_facts(std::span<const PreviewedFact> facts) {
 }
 
 void print_fact_preview(std::span<const PreviewedFact> facts) {
-  constexpr const char* outcomes[] = {
-      "new", "scheduled", "confirms a known fact", "already recorded", "DENIED ", "needs a second operator"};
+  constexpr const char* outcomes[] = {"new",
+                                      "scheduled",
+                                      "confirms a known fact",
+                                      "already recorded",
+                                      "DENIED ",
+                                      "needs a second operator",
+                                      "still waits for a second operator",
+                                      "NOT BOOKED: an operator reversed it. To book it again, use tally fact"};
   Table table({{"LINE", true}, {"EFFECTIVE"}, {"KIND"}, {"PRODUCT"}, {"DETAILS"}, {"ACCOUNT CASH", true}, {"RESULT"}});
   for (const PreviewedFact& row : facts)
     table.row({std::to_string(row.line), fact_time_text(row.fact.effective_at), fact_kind_text(row.fact.kind),
@@ -82,7 +89,20 @@ void print_fact_preview(std::span<const PreviewedFact> facts) {
     for (const std::string& question : row.questions) std::cout << "Warning, line " << row.line << ": " << question << ".\n";
 }
 
+bool is_new_fact(const PreviewedFact& row) {
+  return row.outcome != FactOutcome::known && row.outcome != FactOutcome::waiting && row.outcome != FactOutcome::reversed;
+}
+
 }  // namespace
+
+IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int repeat, bool renews) {
+  const std::string first = "import:" + std::to_string(digest_of(fact)) + ':' + std::to_string(repeat);
+  for (int attempt = 1;; ++attempt) {
+    const IdempotencyKey key(attempt == 1 ? first : first + ':' + std::to_string(attempt));
+    const KeyStanding standing = standing_of(treasury, BookFact{key, {}, fact});
+    if (standing != KeyStanding::lapsed && (standing != KeyStanding::reversed || !renews)) return key;
+  }
+}
 
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,
                                          std::vector<CommandAnswer>* answers) {
@@ -91,14 +111,20 @@ std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<cons
                                         std::to_string(imported_facts_max) +
                                         ". Split it by date, and import the oldest part first.");
   job::Progress progress = fact_progress(rows.size(), "facts checked");
+  const TreasuryState treasury = [&] {
+    const OpenedJournal opened = open_journal(line.where);
+    return ShardReading(*opened.journal, opened.account).state<Treasury>(opened.account);
+  }();
   AccountTrial trial(line.where);
   std::vector<PreviewedFact> previewed;
   std::map<std::uint64_t, int> repeats;
   for (const FactRow& row : rows) {
-    const std::uint64_t digest = digest_of(row.fact);
-    const IdempotencyKey key("import:" + std::to_string(digest) + ':' + std::to_string(++repeats[digest]));
+    const IdempotencyKey key = import_key_of(treasury, row.fact, ++repeats[digest_of(row.fact)], answers != nullptr);
     CommandAnswer answer = trial.run(BookFact{key, parsed<OperatorId>(line.by, "--by"), row.fact});
     read_fact_outcome(answer, previewed.emplace_back(PreviewedFact{row.line, key, row.fact}));
+    const KeyStanding standing = standing_of(treasury, BookFact{key, {}, row.fact});
+    if (standing == KeyStanding::waiting) previewed.back().outcome = FactOutcome::waiting;
+    if (standing == KeyStanding::reversed) previewed.back().outcome = FactOutcome::reversed;
     if (answers) answers->push_back(std::move(answer));
     progress.reached(previewed.size());
   }
@@ -112,7 +138,7 @@ std::size_t book_facts(const CommandLine& line, std::span<const PreviewedFact> f
   job::Progress progress = fact_progress(facts.size(), "facts recorded");
   for (const PreviewedFact& row : facts) {
     progress.reached(++seen);
-    if (row.outcome == FactOutcome::known) continue;
+    if (!is_new_fact(row)) continue;
     if (!node) node = open_account(line.where);
     const Message command = BookFact{row.key, parsed<OperatorId>(line.by, "--by"), row.fact};
     try {
@@ -137,11 +163,14 @@ void import_facts(const CommandLine& line, std::span<const FactRow> rows, bool b
   if (line.json) print_json(boost::json::object{{"booked", booked}, {"facts", state_json(facts)}});
   refuse_denied_facts(facts);
   if (line.json) return;
-  const std::size_t fresh = facts.size() - count(FactOutcome::known);
+  const auto fresh = static_cast<std::size_t>(std::ranges::count_if(facts, is_new_fact));
+  const std::size_t requested = book ? count(FactOutcome::approval) : 0;
+  if (const std::size_t waiting = requested + count(FactOutcome::waiting); waiting > 0)
+    std::cout << "A second operator must approve " << noun_count(waiting, "fact") << ". See tally transfer list.\n";
   if (fresh == 0)
     std::cout << "Nothing is new, so nothing was changed.\n";
   else if (book)
-    std::cout << "Recorded " << noun_count(booked, "fact") << ". See tally fact list.\n";
+    std::cout << "Recorded " << noun_count(booked - requested, "fact") << ". See tally fact list.\n";
   else
     std::cout << "This is a preview. To record " << noun_count(fresh, "fact") << ", repeat the command with --book.\n";
 }

@@ -9,8 +9,8 @@
 
 namespace tally {
 
-enum class FactOutcome : std::uint8_t { book, schedule, confirm, known, denied, approval };
-BOOST_DESCRIBE_ENUM(FactOutcome, book, schedule, confirm, known, denied, approval)
+enum class FactOutcome : std::uint8_t { book, schedule, confirm, known, denied, approval, waiting, reversed };
+BOOST_DESCRIBE_ENUM(FactOutcome, book, schedule, confirm, known, denied, approval, waiting, reversed)
 
 struct PreviewedFact {
   std::size_t line = 0;
@@ -22,6 +22,12 @@ struct PreviewedFact {
   std::vector<std::string> questions{};
 };
 BOOST_DESCRIBE_STRUCT(PreviewedFact, (), (line, key, fact, outcome, reason, broker_cash, questions))
+
+struct TreasuryState;
+
+// The key of the n-th row with this content. If its request has lapsed, the row gets a new one. So does a reversed row if
+// `renews`.
+IdempotencyKey import_key_of(const TreasuryState& treasury, const AccountFact& fact, int repeat, bool renews);
 
 // Runs the facts in order on a copy of the account in memory. Nothing is recorded. `answers`, if given, receives each cascade.
 std::vector<PreviewedFact> preview_facts(const CommandLine& line, std::span<const FactRow> rows,

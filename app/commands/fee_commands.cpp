@@ -2,6 +2,7 @@
 #include <iostream>
 
 #include "actors/treasury/treasury.hpp"
+#include "app/commands/amendment_commands.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/money_text.hpp"
@@ -15,7 +16,7 @@ namespace tally {
 namespace {
 
 struct FeeOptions {
-  std::string management, performance, provider_share, recipient, investor, source, period, key;
+  std::string management, performance, provider_share, recipient, investor, source, period, date, key;
 };
 
 struct NamedFee {
@@ -55,7 +56,10 @@ void set_fee_terms(const CommandLine& line, const FeeOptions& options) {
     command.terms.push_back(terms);
   }
   if (command.terms.empty()) throw CommandFailed(exit_usage, "pass --management, --performance or --provider-share.");
-  submit_and_print(line, command);
+  if (options.date.empty()) return submit_and_print(line, command);
+  AmendBooks dated = dated_amendment(line, command.key, BookingKind::fee, options.date);
+  dated.terms = std::move(command.terms);
+  submit_and_print(line, dated);
 }
 
 void list_fees(const CommandLine& line, const std::string& only) {
@@ -107,6 +111,8 @@ void add_fee_set(Command group, CommandLine& line) {
                   "Calendar period at whose end the fee is charged (default: unchanged, or month for a new fee). With manual, "
                   "only `tally fee charge` does.")
       .one_of({"month", "quarter", "half-year", "year", "manual"});
+  command.add_option("--date", options->date,
+                     "Past date from which the terms apply, e.g. 2026-03-01. The fees since then are corrected.");
   add_key(command, line, options->key);
   command.callback([options, &line] { set_fee_terms(line, *options); });
 }

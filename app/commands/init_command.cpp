@@ -92,6 +92,13 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--risk", answers->risk,
                      "Fraction of the capital that an entry risks at its stop. 1 invests all of it (default: as in a backtest, "
                      "0.01 if every entry has a stop ratio, or else 1)");
+  command.add_option("--stop-multiple", answers->protection.stop_multiple,
+                     "Protect positions with stop orders, at this multiple of each entry's stop ratio (default: none)");
+  command.add_option("--close-out", answers->protection.close_out,
+                     "yes closes an investor's short and leveraged positions before their equity is gone (default: no)");
+  command.add_option("--guarantor", answers->protection.guarantor,
+                     "Investor who bears another's shortfall first (default: none)");
+  command.add_option("--by", line.by, "Operator who gives these standing instructions (default: $USER)");
   add_alert_options(command, answers->alerts);
   command.add_option("--account", answers->account, "Name of the account").shows_default();
   command.add_option("--data", line.where.data, "Data directory to create (default: data)");

@@ -11,10 +11,10 @@ namespace tally {
 namespace {
 
 struct InvestorCloseOptions {
-  std::string investor, key;
+  std::string investor, key, reason;
   std::filesystem::path out = "statements";
   std::uint32_t wait_s = 30;
-  bool yes = false;
+  bool yes = false, undo = false;
 };
 
 void print_investor_closed(const InvestorClosingResult& result) {
@@ -27,7 +27,8 @@ void print_investor_closed(const InvestorClosingResult& result) {
     std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
               << result.investor.text() << "`). Run this command again to pay it out later.\n";
   if (result.remaining <= -result.minimum_unit)
-    std::cout << "They owe " << shown(-result.remaining) << ". Record their payment with `tally investor deposit`.\n";
+    std::cout << "They owe " << shown(-result.remaining)
+              << ". Record their payment with `tally investor deposit`, or see `tally investor write-off`.\n";
 }
 
 void run_investor_close(const CommandLine& line, const InvestorCloseOptions& options) {
@@ -51,6 +52,37 @@ void run_investor_close(const CommandLine& line, const InvestorCloseOptions& opt
   if (!line.json) std::cout << "Final statement: " << files << ".html, .txt and .csv\n";
 }
 
+void add_write_off_command(Command group, CommandLine& line) {
+  Command command = add_account_command(group, "write-off",
+                                        "Write off an investor's negative equity. The guarantor bears it first, and then the "
+                                        "other investors in proportion to their equity.",
+                                        line);
+  command.example("tally investor write-off cy --reason 'cannot be collected'");
+  const auto options = std::make_shared<InvestorCloseOptions>();
+  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  command.add_option("--reason", options->reason, "The reason, for the journal").required();
+  command.add_flag("--undo", options->undo, "Reverse the investor's last write-off, for example after they have paid");
+  add_key(command, line, options->key);
+  command.callback([options, &line] {
+    submit_and_print(line, WriteOffShortfall{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
+                                             parsed<InvestorId>(options->investor, "INVESTOR"), options->reason, options->undo});
+  });
+}
+
+void add_release_reserve_command(Command group, CommandLine& line) {
+  Command command = add_account_command(
+      group, "release-reserve",
+      "Release the cash that is held back for borrow fees and interest which the broker has not posted yet", line);
+  command.example("tally investor release-reserve cy");
+  const auto options = std::make_shared<InvestorCloseOptions>();
+  command.add_option("INVESTOR", options->investor, "Investor name").required();
+  add_key(command, line, options->key);
+  command.callback([options, &line] {
+    submit_and_print(line, ReleaseReserve{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
+                                          parsed<InvestorId>(options->investor, "INVESTOR")});
+  });
+}
+
 }  // namespace
 
 void add_investor_close_command(Command group, CommandLine& line) {
@@ -66,6 +98,8 @@ void add_investor_close_command(Command group, CommandLine& line) {
   command.add_flag("--yes", options->yes, "Do not ask for confirmation");
   add_key(command, line, options->key);
   command.callback([options, &line] { run_investor_close(line, *options); });
+  add_write_off_command(group, line);
+  add_release_reserve_command(group, line);
 }
 
 }  // namespace tally

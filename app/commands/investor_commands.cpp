@@ -1,3 +1,4 @@
+#include "app/commands/amendment_commands.hpp"
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/submit.hpp"
@@ -6,11 +7,21 @@ namespace tally {
 namespace {
 
 struct FundsAsked {
-  std::string investor, amount, payee, key;
+  std::string investor, amount, payee, date, key;
   bool immediate = false;
 };
 
+void book_with_value_date(const CommandLine& line, const FundsAsked& asked, BookingKind kind) {
+  if (asked.immediate || !asked.payee.empty())
+    throw CommandFailed(exit_usage, "--date records a withdrawal that was already paid. Leave out --immediate and --payee.");
+  AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
+  command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
+  command.amount = parsed<Money>(asked.amount, "AMOUNT");
+  submit_and_print(line, command);
+}
+
 void deposit(const CommandLine& line, const FundsAsked& asked) {
+  if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::deposit);
   DepositFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
@@ -19,6 +30,7 @@ void deposit(const CommandLine& line, const FundsAsked& asked) {
 }
 
 void withdraw(const CommandLine& line, const FundsAsked& asked) {
+  if (!asked.date.empty()) return book_with_value_date(line, asked, BookingKind::withdrawal);
   WithdrawFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
@@ -78,6 +90,8 @@ void add_investor_commands(Command app, CommandLine& line) {
   in.add_option("AMOUNT", paid->amount,
                 "Amount in the account's currency, e.g. 2500.50. It must be a multiple of the currency's smallest "
                 "unit.").required();
+  in.add_option("--date", paid->date,
+                "Value date on which the money arrived, e.g. 2026-03-01. Interest, charges and fees count from that day.");
   add_key(in, line, paid->key);
   in.callback([paid, &line] { deposit(line, *paid); });
 
@@ -96,11 +110,14 @@ void add_investor_commands(Command app, CommandLine& line) {
   out.add_option("--payee", taken->payee,
                  "Bank account to pay, if it is not the investor's usual one. With an approval limit, a new payee needs a "
                  "second operator.");
+  out.add_option("--date", taken->date,
+                 "Value date of a withdrawal that the broker has already paid, e.g. 2026-03-01. Nothing is sold or sent.");
   add_key(out, line, taken->key);
   out.callback([taken, &line] { withdraw(line, *taken); });
 
   add_cancel_withdrawal(group, line);
   add_investor_import_command(group, line);
+  add_investor_correct_command(group, line);
   add_investor_close_command(group, line);
   add_ceiling(group, line);
   add_investor_name_command(group, line);

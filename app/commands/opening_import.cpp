@@ -6,7 +6,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "files/lots/opening_file.hpp"
 #include "messages/money_text.hpp"
-#include "node/statements/period_ledger.hpp"
+#include "node/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {
@@ -47,18 +47,20 @@ void print_opening_preview(const OpeningPreview& preview) {
     table->print(std::cout, on_terminal());
     std::cout << '\n';
   }
+  for (const std::string& question : preview.questions) std::cout << "Warning: " << question << ".\n";
 }
 
 }  // namespace
 
 void import_opening_balances(const CommandLine& line, const OpeningImport& options) {
   auto node = open_node(line.where);
-  const Zone zone = account_zone(account_books(*node->journal(), node->account(), {}));
+  const OpeningFile file =
+      read_opening_file(options.table, options.format, opening_account_of(account_books(*node->journal(), node->account(), {})));
   // Admission cannot repeat a comparison with holdings that the caller has fetched.
-  const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"),
-                               read_opening_file(options.table, options.format, zone),
+  const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), file.rows,
                                options.allow_difference || options.broker.has_value()};
   OpeningPreview preview = preview_opening(*node, command, line.producer(), options.broker);
+  std::ranges::copy(file.questions, std::back_inserter(preview.questions));
   if (!line.json && !preview.repeated) print_opening_preview(preview);
   if (options.dry_run) {
     if (line.json) return print_json(state_json(preview));
@@ -73,6 +75,7 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
     preview = preview_opening(*node, command, line.producer(), options.broker);  // the account may have traded meanwhile
   }
   book_opening(*node, command, line.producer(), preview);
+  if (preview.booked) name_imported_investors(*node, command, file, line.producer());
   if (line.json) return print_json(state_json(preview));
   const std::size_t count = preview.investors.size();
   if (!preview.booked)
@@ -81,6 +84,8 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
     std::cout << "This table was already imported. Nothing was changed.\n";
   else
     std::cout << "Imported the opening balances of " << count << (count == 1 ? " investor.\n" : " investors.\n");
+  if (!preview.booked && !file.names.empty())
+    std::cout << "To set the full names afterwards, repeat this command with --key " << command.key.text() << '\n';
 }
 
 void add_investor_import_command(Command group, CommandLine& line) {

@@ -9,6 +9,7 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/money_text.hpp"
 #include "messages/utf8.hpp"
+#include "node/answers/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/statements/closing.hpp"
 #include "node/statements/statement_folder.hpp"
@@ -22,7 +23,7 @@ namespace {
 constexpr const char* any_period_help = "A month, quarter, year or range: 2026-03, 2026-Q1, 2026, FIRST..LAST or all";
 
 struct PeriodOptions {
-  std::string period, investor, source, key;
+  std::string period, investor, source, key, reason;
   std::filesystem::path out;
   CloseOptions close;
   bool income = false, monthly = false;
@@ -50,11 +51,15 @@ std::pair<PeriodSeal, bool> seal_period(const CommandLine& line, const PeriodOpt
   const IdempotencyKey key = key_or_fresh(options.key);
   const auto by = parsed<OperatorId>(line.by, "--by");
   if (as_utf8(options.close.note) != options.close.note) throw CommandFailed(exit_usage, "--note: the text is not valid UTF-8.");
+  if (as_utf8(options.reason) != options.reason) throw CommandFailed(exit_usage, "--reason: the text is not valid UTF-8.");
   const auto node = open_account(line.where);
   await_current(true, line.where);
-  const OpenedJournal opened{node->journal(), node->account(), node->venue()};
+  OpenedJournal opened{node->journal(), node->account(), node->venue()};
   if (const auto seal = closed_seal(opened, options.period)) return {*seal, true};
-  ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, options.close);
+  CloseOptions checked = options.close;
+  checked.check = reconcile_for_seal(*node, options.reason, line.producer());
+  opened.journal = node->journal();
+  ClosePeriod command = prepare_close(report_source(opened, line.where), options.period, checked);
   if (const std::string warning = open_periods_warning({opened.journal.get(), opened.account}, options.period);
       !warning.empty()) {
     std::cerr << "tally: warning: " << warning << ".\n";
@@ -71,6 +76,7 @@ void close_period(const CommandLine& line, const PeriodOptions& options) {
   if (!line.json)
     std::cout << (repeated ? seal.period + " was already closed. Nothing was changed." : "Closed " + seal.period + '.')
               << "\nRoot hash " << seal.root << "\nSend this hash to all investors in one message.\n";
+  if (!line.json && seal.note != options.close.note) std::cout << "Every statement has this note: " << seal.note << '\n';
   boost::json::object result = state_json(seal).as_object();
   result["repeated"] = repeated;
   if (!options.out.empty() && !closed_seal(open_journal(line.where), options.period))
@@ -90,6 +96,8 @@ void add_period_close(Command group, CommandLine& line) {
   command.add_option("PERIOD", options->period, "The month, quarter or year after the last closed period, e.g. 2026-03")
       .required();
   command.add_option("--note", options->close.note, "A line of text that every statement prints");
+  command.add_option("--reason", options->reason,
+                     "Close over an open reconciliation break. Statements show the break and this text");
   command.add_flag("--allow-stale", options->close.allow_stale, "Close although the last price of a held product is old");
   command.add_option("--out", options->out, "Also write all statements and proofs to this folder");
   add_key(command, line, options->key);

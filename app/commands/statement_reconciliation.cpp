@@ -5,6 +5,9 @@
 #include <iostream>
 #include <set>
 
+#include "actors/treasury/treasury.hpp"
+#include "app/commands/fact_import.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
 #include "app/noun_count.hpp"
@@ -76,14 +79,30 @@ struct StatementBooking {
   std::map<std::size_t, std::string> denied;  // the reason, by line
 };
 
-bool records_a_fact(const EntryPtr& entry) {
-  return std::ranges::any_of(entry->events, [](const Event& event) { return std::holds_alternative<FactRecorded>(event.body); });
+template <class Body>
+bool has_event_of(const EntryPtr& entry) {
+  return std::ranges::any_of(entry->events, [](const Event& event) { return std::holds_alternative<Body>(event.body); });
+}
+
+// Returns why nothing was booked, or an empty text.
+std::string submit_statement_row(const CommandLine& line, NodeAccess& node, const Message& command) try {
+  const auto answer = node.submit(command, line.producer());
+  require_booked(answer, command);
+  if (std::ranges::any_of(answer.cascade, has_event_of<FactRecorded>)) return {};
+  if (std::ranges::any_of(answer.cascade, has_event_of<BookingHeld>))
+    return "it needs a second operator's approval (see `tally transfer list`). Run this command again afterwards";
+  return "the account has an equal fact or request already. See `tally fact list` and `tally transfer list`";
+} catch (const Denied& denied) {
+  return denied.what();
+} catch (const BadRequest& refused) {
+  return refused.what();
 }
 
 // Later facts of a product may depend on one that was denied, such as a dividend per share after a split.
 StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, const StatementComparison& comparison) {
   StatementBooking booking;
   std::set<ProductId> blocked;
+  const TreasuryState treasury = ShardReading(*node.journal(), node.account()).state<Treasury>(node.account());
   for (const ComparedFact& row : comparison.facts) {
     if (!row.is_bookable()) continue;
     if (blocked.contains(row.fact.product)) {
@@ -92,22 +111,16 @@ StatementBooking book_compared_facts(const CommandLine& line, NodeAccess& node, 
     }
     const auto by = parsed<OperatorId>(line.by, "--by");
     const bool reverses = row.status == FactComparison::superseded;
-    const Message command = reverses
-                                ? Message(ReverseFact{key_or_fresh({}), by, row.number, "reversed in the broker's statement"})
-                                : Message(BookFact{key_or_fresh({}), by, row.fact});
-    try {
-      const auto answer = node.submit(command, line.producer());
-      require_booked(answer, command);
-      if (reverses && std::ranges::none_of(answer.cascade, records_a_fact))
-        booking.denied[row.line] = "the reversal needs a second operator's approval. Run this command again afterwards";
-      else
-        ++booking.booked;
-    } catch (const Denied& denied) {
-      booking.denied[row.line] = denied.what();
-    } catch (const BadRequest& refused) {
-      booking.denied[row.line] = refused.what();
-    }
-    if (booking.denied.contains(row.line) && (reverses || row.fact.kind >= FactKind::split)) blocked.insert(row.fact.product);
+    std::vector<Message> commands;
+    if (reverses)
+      commands.emplace_back(ReverseFact{key_or_fresh({}), by, row.number, "reversed in the broker's statement"});
+    else
+      for (const AccountFact& part : row.parts.empty() ? std::vector{row.fact} : row.parts)
+        commands.emplace_back(BookFact{import_key_of(treasury, part, 1, true), by, part});
+    for (const Message& command : commands)
+      if (std::string why = submit_statement_row(line, node, command); !why.empty()) booking.denied[row.line] = std::move(why);
+    if (!booking.denied.contains(row.line)) ++booking.booked;
+    if (booking.denied.contains(row.line) && (reverses || is_position_fact(row.fact.kind))) blocked.insert(row.fact.product);
   }
   return booking;
 }

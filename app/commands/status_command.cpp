@@ -14,17 +14,18 @@
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"
 #include "node/core/remedies.hpp"
+#include "node/views/protection.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::size_t status_rows_max = 5;  // of one heading or one problem code
 
-void print_status_rows(const char* heading, const std::vector<std::string>& rows) {
+void print_status_rows(const char* heading, const std::vector<std::string>& rows, std::size_t rows_max = status_rows_max) {
   constexpr int heading_width = 12;
-  for (std::size_t i = 0; i < rows.size() && i <= status_rows_max; ++i)
+  for (std::size_t i = 0; i < rows.size() && i <= rows_max; ++i)
     std::cout << std::left << std::setw(heading_width) << (i == 0 ? heading : "")
-              << (i < status_rows_max ? rows[i] : "... (--json lists more)") << '\n';
+              << (i < rows_max ? rows[i] : "... (--json lists more)") << '\n';
 }
 
 std::string whole_second_text(std::int64_t ns) { return iso_time(Time{ns - ns % ns_per_s}); }
@@ -45,6 +46,24 @@ std::string node_roles_text(const NodeHealth& health, const AccountHealth& accou
     text.append(text.empty() ? "" : ", ").append(node.name).append(" (").append(role).append(")");
   }
   return health.nodes.size() == 2 ? text + ". Failover needs a third node: see `tally cluster invite`" : text;
+}
+
+std::string stop_status_text(const StopHealth& row) {
+  const std::string position = row.subscription + ": " + row.quantity + ' ' + row.product;
+  const std::string note = row.note.empty() ? "" : " (" + row.note + ')';
+  if (row.level.empty()) return position + ", no stop" + note;
+  return position + ", stop at " + row.level +
+         (row.distance.empty() ? "" : ", " + ratio_as_percent(Ratio::parse(row.distance)) + " away") + ", loss " + row.loss +
+         ", " + row.resting + " resting at the broker, " + row.watched + " watched by the node" + note;
+}
+
+void print_protection_status(const HostedHealth& hosted) {
+  std::vector<std::string> stops(hosted.stops.size());
+  std::ranges::transform(hosted.stops, stops.begin(), stop_status_text);
+  if (hosted.more_stops > 0)
+    stops.push_back("... (`tally protection show` lists " + std::to_string(hosted.more_stops) + " more)");
+  print_status_rows("Protection", hosted.instructions);
+  print_status_rows("Stops", stops, stops.size());
 }
 
 void print_account_summary(const NodeHealth& health, const AccountHealth& account) {
@@ -70,6 +89,7 @@ void print_account_summary(const NodeHealth& health, const AccountHealth& accoun
   print_status_rows("Prices", prices);
   print_status_rows("Strategies", strategies);
   print_status_rows("Mismatches", positions);
+  print_protection_status(hosted);
 }
 
 // A text may end with a traceback.

@@ -1,6 +1,7 @@
 #include "app/commands/undo_command.hpp"
 
 #include "actors/treasury/treasury.hpp"
+#include "app/commands/amendment_commands.hpp"
 #include "app/commands/confirm_booking.hpp"
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
@@ -11,7 +12,7 @@ namespace tally {
 namespace {
 
 struct UndoOptions {
-  std::string kind, reason, investor, key;
+  std::string kind, reason, investor, to, date, key;
   std::uint64_t number = 0;
   std::size_t last = 20;
   bool dry_run = false;
@@ -40,12 +41,20 @@ void undo_booking(const CommandLine& line, const UndoOptions& options) {
   if (!options.investor.empty())
     throw CommandFailed(exit_usage, "--investor only filters the list. A booking is reversed as a whole.");
   if (options.reason.empty() && !options.dry_run) throw CommandFailed(exit_usage, "--reason is required to reverse a booking.");
-  ReverseBooking command{key_or_fresh(options.key),
-                         parsed<OperatorId>(line.by, "--by"),
-                         {},
-                         options.number,
-                         options.reason.empty() ? "dry run" : options.reason};
-  boost::describe::enum_from_string(options.kind.c_str(), command.kind);
+  ReverseBooking reversal{key_or_fresh(options.key),
+                          parsed<OperatorId>(line.by, "--by"),
+                          {},
+                          options.number,
+                          options.reason.empty() ? "dry run" : options.reason};
+  boost::describe::enum_from_string(options.kind.c_str(), reversal.kind);
+  Message command = reversal;
+  if (!options.to.empty() || !options.date.empty()) {
+    AmendBooks moved = dated_amendment(line, reversal.key, reversal.kind, options.date);
+    moved.investor = parsed_if<InvestorId>(options.to, "--to").value_or(InvestorId{});
+    moved.number = reversal.number;
+    moved.reason = reversal.reason;
+    command = std::move(moved);
+  }
   if (options.dry_run) {
     const BookingPreview preview = preview_booking(line.where, command);
     return line.json ? print_json(state_json(preview)) : print_dry_run(preview);
@@ -62,19 +71,26 @@ void add_undo_command(Command app, CommandLine& line) {
                           "Reverse a mistaken booking. Positions, lots, high-water marks, fees and returns are restored, or the "
                           "reversal is denied with its cause. Without a NUMBER, the command lists recent bookings.",
                           line);
-  command.example("tally undo").example("tally undo deposit 3 --reason 'wrong investor'").example("tally undo fact 7 --dry-run");
+  command.example("tally undo")
+      .example("tally undo deposit 3 --reason 'wrong investor'")
+      .example("tally undo withdrawal 2 --to bob --reason 'paid to Bob'")
+      .example("tally undo fact 7 --dry-run");
   const auto options = std::make_shared<UndoOptions>();
   command.add_option("KIND", options->kind, "Kind of booking. Splits, dividends, charges and settlements are facts.")
       .one_of({"deposit", "withdrawal", "fact", "drift", "fee", "opening"});
   command.add_option("NUMBER", options->number, "Number of the booking, as listed").within(1, INT64_MAX);
   command.add_option("--reason", options->reason, "Reason to record in the journal");
+  command.add_option("--to", options->to,
+                     "Book the deposit or withdrawal to this investor instead, even if it was sent. Nothing is paid again.");
+  command.add_option("--date", options->date, "Book the deposit or withdrawal with this value date instead, e.g. 2026-03-01");
   command.add_flag("--dry-run", options->dry_run, "Show the result, and record nothing");
   command.add_flag("--yes", options->yes, "Do not ask for confirmation in a terminal");
   command.add_option("--investor", options->investor, "List only this investor's bookings");
   add_last(command, options->last, "Number of bookings to list (default: 20)");
   add_key(command, line, options->key);
   command.callback([options, &line] {
-    if (options->number == 0 && options->reason.empty() && !options->dry_run) return list_recent_bookings(line, *options);
+    if (options->number == 0 && (options->reason + options->to + options->date).empty() && !options->dry_run)
+      return list_recent_bookings(line, *options);
     undo_booking(line, *options);
   });
 }

@@ -5,10 +5,13 @@
 
 #include "app/commands/password_prompt.hpp"
 #include "files/time_text.hpp"
+#include "gateway/console/console.hpp"
+#include "gateway/proxy/proxy_settings.hpp"
 #include "gateway/users/audit_log.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/users/users.hpp"
-#include "node/config/profile.hpp"
+#include "node/config/profile_in_force.hpp"
+#include "persistence/atomic_file.hpp"
 #include "node/core/account_choice.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "node/access/node_access.hpp"
@@ -20,10 +23,9 @@ namespace {
 namespace json = boost::json;
 
 struct UserOptions {
-  std::string name, role, of, what, revoke, token;
-  std::string url = "http://127.0.0.1:9480";
+  std::string name, role, of, what, revoke, token, url;
   std::optional<std::filesystem::path> password_file;
-  bool no_password = false, second_factor = false, require = false, optional = false;
+  bool no_password = false, second_factor = false, require = false, optional = false, revoke_tokens = false;
   int days = 90;
   AuditQuery audit;
 };
@@ -104,15 +106,6 @@ Users::User user_named(Users& users, const std::string& name) {
   throw CommandFailed(exit_not_found, "there is no user '" + name + "'. `tally user list` lists all users.");
 }
 
-// Replicates a change before the command ends.
-void replicate_user_change(const CommandLine& line) {
-  std::string nodes;
-  for (const std::string& node : sync_user_log(data_directory(line.where))) nodes.append(nodes.empty() ? "" : ", ").append(node);
-  if (!nodes.empty())
-    std::cerr << "tally: the change is saved on this node, but has not reached these nodes yet: " << nodes
-              << ". They get it when they are connected to a node that has it (see `tally cluster status`).\n";
-}
-
 void print_audit_log(const CommandLine& line, Users& users, const UserOptions& options) {
   const AuditPage page = audit_page(*users.directory(), options.audit);
   Table table({{"TIME"}, {"NODE"}, {"EVENT"}, {"DETAILS"}});
@@ -171,25 +164,52 @@ void user_token(const CommandLine& line, Users& users, const UserOptions& option
   list_tokens(line, user_named(users, options.name));
 }
 
-void print_password_link(const CommandLine& line, const UserOptions& options, const Users::ChangeResult& result) {
+// The public address if there is one, and otherwise that of this node's console.
+std::string console_url_for_links(const CommandLine& line, Users& users) {
+  if (std::string origin = proxy_settings(*users.directory()).origin; !origin.empty()) return origin;
+  const DataDirectory data = data_directory(line.where);
+  std::string url = "http://" + ConsoleSettings{}.listen;
+  try {
+    for (const Symbol account : accounts_for_logins(line))
+      if (std::string origin = profile_in_force(data, account).console.public_origin; !origin.empty()) return origin;
+    url = read_if_there(console_url_file(data)).value_or(url);
+  } catch (const std::runtime_error& error) {
+    std::cerr << "tally: warning: the console's address is unknown (" << error.what() << "). Check it in the link.\n";
+  }
+  return url;
+}
+
+void print_password_link(const CommandLine& line, Users& users, const UserOptions& options, const Users::ChangeResult& result) {
   replicate_user_change(line);
-  const std::string url = options.url + (options.url.ends_with('/') ? "#link=" : "/#link=") + result.link;
+  const std::string base = options.url.empty() ? console_url_for_links(line, users) : options.url;
+  const std::string url = base + (base.ends_with('/') ? "#link=" : "/#link=") + result.link;
   if (line.json)
     return print_json(
         json::object{{"name", options.name}, {"link", result.link}, {"url", url}, {"expires", exact_iso_time(*result.expires)}});
   std::cout << url << '\n' << std::flush;
   std::cerr << "tally: send this link to " << options.name << " over a private channel. It works once, until "
             << iso_time(*result.expires) << ".\n";
+  if (is_loopback_host(host_part(base.substr(std::min(base.find("//") + 2, base.size())))))
+    std::cerr << "tally: the link works only on this machine. For other devices, set a public address with `tally proxy NAME`.\n";
+}
+
+void mention_remaining_tokens(const CommandLine& line, Users& users, const std::string& name) {
+  if (!line.json && !user_named(users, name).tokens.empty())
+    std::cerr << "tally: the API tokens of " << name
+              << " stay valid. If an intruder knew the password, repeat this with --revoke-tokens.\n";
 }
 
 void invite_user(const CommandLine& line, Users& users, const UserOptions& options) {
   const AccessChange change{AccessChangeKind::invite, options.name, options.role, options.of, account_for_role(line, options)};
-  print_password_link(line, options, users.submit(change, line.by));
+  print_password_link(line, users, options, users.submit(change, line.by));
 }
 
 void reset_user(const CommandLine& line, Users& users, const UserOptions& options) {
   const auto kind = options.second_factor ? AccessChangeKind::reset_password_and_second_factor : AccessChangeKind::reset_password;
-  print_password_link(line, options, users.submit({kind, options.name}, line.by));
+  print_password_link(
+      line, users, options,
+      users.submit({.kind = kind, .user = options.name, .token = options.revoke_tokens ? all_tokens : ""}, line.by));
+  mention_remaining_tokens(line, users, options.name);
 }
 
 void change_user_role(const CommandLine& line, Users& users, const UserOptions& options) {
@@ -247,6 +267,14 @@ void password_option(Command command, UserOptions& options) {
 
 }  // namespace
 
+void replicate_user_change(const CommandLine& line) {
+  std::string nodes;
+  for (const std::string& node : sync_user_log(data_directory(line.where))) nodes.append(nodes.empty() ? "" : ", ").append(node);
+  if (!nodes.empty())
+    std::cerr << "tally: the change is saved on this node, but has not reached these nodes yet: " << nodes
+              << ". They get it when they are connected to a node that has it (see `tally cluster status`).\n";
+}
+
 void add_user_commands(Command app, CommandLine& line) {
   Command group = add_group(app, "user", "Manage the users, roles and API tokens of the console");
   group.example("tally user add ada --role operator").example("tally user list");
@@ -278,7 +306,8 @@ void add_user_commands(Command app, CommandLine& line) {
   reset.add_flag("--second-factor", options->second_factor, "Also remove the user's second factor when the link is used");
   for (Command command : {invite, reset}) {
     name_option(command, *options);
-    command.add_option("--url", options->url, "Address at which the user reaches the console").shows_default();
+    command.add_option("--url", options->url,
+                       "Address at which the user reaches the console (default: the public address, or else the local one)");
   }
 
   Command assign = add_user_subcommand(group, "assign", "Choose the account of an investor's or provider's login that has none",
@@ -322,11 +351,16 @@ void add_user_commands(Command app, CommandLine& line) {
                           [](const auto& cli, Users& users, const auto& given) {
                             user_named(users, given.name);
                             users.set_password(given.name, prompt_for_password(given.name, given.password_file), cli.by);
+                            if (given.revoke_tokens) users.revoke_all_tokens(given.name, cli.by);
+                            mention_remaining_tokens(cli, users, given.name);
                             print_user(cli, users, given.name);
                           });
   password.example("tally user password ada");
   name_option(password, *options);
   password_option(password, *options);
+  for (Command command : {reset, password})
+    command.add_flag("--revoke-tokens", options->revoke_tokens,
+                     "Also revoke the user's API tokens, as you should after an intrusion");
 
   Command token = add_user_subcommand(
       group, "token",

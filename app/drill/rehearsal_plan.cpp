@@ -128,6 +128,7 @@ boost::json::array rehearsed_settings(const backtest::Config& config) {
   const OperatorId by("rehearsal");
   boost::json::array commands;
   if (!profile.fees.empty()) commands.push_back(to_json(SetFeeTerms{IdempotencyKey("fees"), by, profile.fees}));
+  if (const auto protection = protection_command(profile, IdempotencyKey("protection"))) commands.push_back(to_json(*protection));
   if (!config.account) return commands;
   for (const ChangeSubscription& change : config.member_changes) commands.push_back(to_json(change));
   profile.limits.mark_age_ms_max = read_profile(config.profile_file).limits.mark_age_ms_max;  // a backtest lifts this limit

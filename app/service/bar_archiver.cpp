@@ -28,6 +28,13 @@ std::uint64_t bytes_in_directory(const std::filesystem::path& directory) {
   return bytes;
 }
 
+bool holds_only_dust(const Journal& journal, Symbol account) {
+  AccountBooks books = account_books(journal, account, {});
+  return std::ranges::all_of(books.positions, [&](const auto& held) {
+    return held.second == Quantity{} || abs(held.second) < books.products[held.first].lot;
+  });
+}
+
 }  // namespace
 
 void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& journal) {
@@ -42,13 +49,16 @@ void BarArchiver::append(const std::vector<EntryPtr>& entries, const Journal& jo
 }
 
 // Strategies warm up on the record if the broker has no price history.
-bool BarArchiver::should_renew_record() {
+bool BarArchiver::should_renew_record(const Journal& journal) {
   if (next_ <= broker_->end() || next_ < measured_at_ + archive_review_every) return false;
   measured_at_ = next_;
   const Profile profile = profile_in_force(data_, account_);
   const DataDirectory record = ServiceDirectory(data_, account_).broker();
   const std::uint64_t bytes_max = (profile.service.bars_max_mb << 20U) / 4;
-  if (bytes_max == 0 || profile.products.empty() || bytes_in_directory(record.journal() / "data") < bytes_max) return false;
+  if (bytes_max == 0 || profile.products.empty()) return false;
+  // The restart can delay an exit by seconds, so a nearly full record is replaced early if the account is flat.
+  const std::uint64_t bytes = bytes_in_directory(record.journal() / "data");
+  if (bytes < bytes_max && (bytes < bytes_max / 4 * 3 || !holds_only_dust(journal, account_))) return false;
   const Time now = wall_clock();
   if (broker_->history({profile.products.front().product, "", now + -ns_per_day, now}).status != QueryStatus::ok) return false;
   const auto status = standing_of_running(record);
@@ -58,7 +68,11 @@ bool BarArchiver::should_renew_record() {
     measured_at_ = 0;
     return false;
   }
-  return status && status->connected && status->orders.empty();
+  // The new record takes the resting stops from the account's journal.
+  const auto rests = [](const StandingOrder& order) {
+    return is_stop_id(order.order.text()) && !order.venue_order.empty() && order.filled == Quantity{};
+  };
+  return status && status->connected && std::ranges::all_of(status->orders, rests);
 }
 
 bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {
@@ -85,13 +99,7 @@ bool BarArchiver::copy_from_broker(int pid, const Journal& journal) {
     append(piece.entries, journal);
     next_ = piece.through + 1;
   }
-  if (!should_renew_record()) return false;
-  AccountBooks books = account_books(journal, account_, {});
-  const auto is_flat = [&](const auto& held) {
-    return held.second == Quantity{} || abs(held.second) < books.products[held.first].lot;
-  };
-  // The restart must not delay an exit with real money.
-  return profile_in_force(data_, account_).service.simulated_broker || std::ranges::all_of(books.positions, is_flat);
+  return should_renew_record(journal);
 }
 
 void BarArchiver::copy_from_leader(const ControlServer::Operation& ask_leader, const Journal& journal) {

@@ -22,7 +22,7 @@ class BarArchiver {
 
  private:
   void append(const std::vector<EntryPtr>& entries, const Journal& journal);
-  bool should_renew_record();
+  bool should_renew_record(const Journal& journal);
 
   const DataDirectory data_;
   const Symbol account_;

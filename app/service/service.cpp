@@ -193,6 +193,11 @@ void Service::configure(const Host& host) {
     const Profile& profile = current_profile(account);
     if (console.listen.empty() && console.public_origin.empty() && (!host.console || profile.service.console))
       console = profile.console;
+    if (!profile.console.certificate.empty()) {  // also if the address is from the command line
+      console.certificate = profile.console.certificate;
+      console.certificate_key = profile.console.certificate_key;
+      console.names = profile.console.names;
+    }
     has_console = has_console || profile.service.console;
     deliveries_.expect(account, !profile.service.notifier_file.empty());
     service_of(account).configure(profile);
@@ -211,7 +216,15 @@ void Service::plan_console(ConsoleHabits settings, bool wanted) {
   std::vector<std::string> arguments{"console", "--data", data_.path.string(), "--listen", settings.listen};
   for (const std::string& name : settings.names) arguments.insert(arguments.end(), {"--name", name});
   if (!settings.public_origin.empty()) arguments.insert(arguments.end(), {"--public-origin", settings.public_origin});
-  console_.plan(ProcessPlan{arguments});
+  std::string renewed_at;
+  for (const auto& [option, file] :
+       {std::pair{"--certificate", settings.certificate}, {"--certificate-key", settings.certificate_key}}) {
+    if (file.empty()) continue;
+    arguments.insert(arguments.end(), {option, (data_.path / file).string()});
+    std::error_code missing;  // the console reports it
+    renewed_at += std::to_string(std::filesystem::last_write_time(data_.path / file, missing).time_since_epoch().count());
+  }
+  console_.plan(ProcessPlan{arguments, renewed_at});
 }
 
 void Service::update(const Host& host) {

@@ -91,6 +91,7 @@ class AccountSetup {
       draft_.write("profile.yaml", first_profile_text(plan_));
     ask_for_alerts();
     ask_for_investor();
+    ask_for_protection();
     spdlog::set_level(spdlog::level::err);  // a node would warn that the account is new, and that no broker process runs
     record_with_notifier();
     if (plan_.survey.holdings.empty() && answers_.opening_balances.empty())
@@ -287,6 +288,11 @@ class AccountSetup {
       plan_.investor = InvestorId(name);
       first_subscriptions(plan_, {});  // their names must be valid too
     });
+  }
+
+  void ask_for_protection() const {
+    const std::filesystem::path profile = DataDirectory{draft_.path()}.profile();
+    write_file_atomically(profile, with_protection(read_file(profile), plan_, answers_.protection, line_.by, interactive_));
   }
 
   void deposit() {

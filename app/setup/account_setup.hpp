@@ -4,6 +4,7 @@
 #include "app/commands/command_line.hpp"
 #include "app/setup/account_plan.hpp"
 #include "app/setup/alert_setup.hpp"
+#include "app/setup/protection_setup.hpp"
 
 namespace tally {
 
@@ -16,6 +17,7 @@ struct SetupAnswers {
   bool yes = false;
   bool no_console = false;
   AlertAnswers alerts{};
+  ProtectionAnswers protection{};
 };
 
 struct CreatedAccount {

@@ -16,18 +16,26 @@ def read_bars(file: Path) -> Any:
     return pd.read_csv(file, index_col=0, parse_dates=True)
 
 
-def trade_crossings(bars: Any, fast_length: Any, slow_length: Any, frequency: str) -> Any:
+def trade_crossings(bars: Any, fast_length: Any, slow_length: Any, frequency: str, size: Any = 1) -> Any:
     fast = vbt.MA.run(bars["close"], fast_length, short_name="fast")
     slow = vbt.MA.run(bars["close"], slow_length, short_name="slow")
     longs = fast.ma_crossed_above(slow).shift(1, fill_value=False)
     shorts = fast.ma_crossed_below(slow).shift(1, fill_value=False)
-    return vbt.Portfolio.from_signals(bars["close"], entries=longs, short_entries=shorts, price=bars["open"], size=1,
+    return vbt.Portfolio.from_signals(bars["close"], entries=longs, short_entries=shorts, price=bars["open"], size=size,
                                       fees=0.0004, init_cash=1e7, freq=frequency)
 
 
 def crossover(folder: Path) -> Any:
     portfolio = trade_crossings(read_bars(folder / "bars.csv"), 15, 60, "1min")
     portfolio.stats()
+    return portfolio
+
+
+def investors(folder: Path) -> Any:
+    """100 portfolios on the same signals. The statistics are those of their sum, as for an account."""
+    sizes = [[1 + number / 100 for number in range(100)]]
+    portfolio = trade_crossings(read_bars(folder / "bars.csv"), 15, 60, "1min", sizes)
+    portfolio.stats(group_by=True)
     return portfolio
 
 
@@ -53,8 +61,8 @@ def sweep(folder: Path) -> Any:
     return portfolio
 
 
-workload = {"crossover": crossover, "rotation": rotation, "sweep": sweep}[sys.argv[1]]
-clock = time.perf_counter if workload is crossover else time.process_time
+workload = {"crossover": crossover, "investors": investors, "rotation": rotation, "sweep": sweep}[sys.argv[1]]
+clock = time.perf_counter if workload in (crossover, investors) else time.process_time
 for line in sys.stdin:
     began = clock()
     orders = len(workload(Path(line.rstrip("\n"))).orders.values)

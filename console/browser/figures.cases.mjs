@@ -8,14 +8,13 @@ const unsigned = (text) => text.replace(/^-/, '');
 const leaves = (value) => (value && typeof value === 'object' ? Object.values(value).flatMap(leaves) : [String(value)]);
 
 export function figure_tests(world) {
-  test('Every figure on the money screens is one that the command line prints', { timeout: 300_000 }, async () => {
+  test('Every figure on the money screens comes from the command line or a read of trades', { timeout: 300_000 }, async () => {
     world.tally('investor', 'deposit', 'ann', '90000');
     const statement = world.json('statement');
     const returns = world.json('returns');
     const risk = world.json('risk', 'show');
     const history = ['payments', 'bookings', 'fills'].map((list) => world.json('history', list, '--investor', 'ann', '--limit', '999'));
     const monthly = world.json('returns', 'ann', '--monthly');
-    const printed = new Set(leaves([statement, returns, risk, history, monthly]).map(unsigned));
     const ann = statement.investors.find(({ investor }) => investor === 'ann');
     const ann_return = returns.investors.find(({ investor }) => investor === 'ann').returns.time_weighted;
     const held = ann.subscriptions.find(({ lots }) => lots.length > 0);
@@ -27,6 +26,7 @@ export function figure_tests(world) {
       [`investors/ann/${held.subscription}`]: {
         'section[aria-label=Equity]': [ann.virtual_capital, ann_return],
         '.holding.rest > .right': [ann.unallotted],
+        '[aria-label="Open positions"]': [held.average_price, held.mark, held.unrealized],
         '.holding.open': [held.result, held.lots[0].unrealized],
       },
       risk: {
@@ -35,6 +35,17 @@ export function figure_tests(world) {
       },
     };
     const page = await world.page('ada');
+    // The command line has no list of trades, so tests/python/trades_test.py checks these reads.
+    const read = async (path) => {
+      const url = `${world.url}v1/accounts/demo/${path}`;
+      await eventually(async () => ((await page.request.get(url)).ok() ? '' : 'it is not served'), path);
+      return (await page.request.get(url)).json();
+    };
+    const paths = ['trades/open', 'investors/ann/trades', `sources/${held.source}/trades`, `sources/${held.source}/statistics`];
+    const served = [(await read('investors/ann/statement')).row.withdrawable_without_sales];
+    for (const path of paths) served.push(await read(path));
+    const record = world.json('returns', '--source', held.source);
+    const printed = new Set(leaves([statement, returns, risk, history, monthly, record, served]).map(unsigned));
     for (const [screen, places] of Object.entries(screens)) {
       await visit(page, screen);
       await eventually(async () => {

@@ -37,6 +37,7 @@ export function screen_tests(world) {
           await eventually(async () => (await layout_problems(page)).join(), `${path} at ${width} px`); // charts resize later
           if (width === axe_width) problems.push(...(await accessibility_problems(page)).map((line) => `${path}: ${line}`));
         }
+        if (name !== 'ada') assert.doesNotMatch(await page.locator('main').innerText(), /\btallyd? |\s--\w/, path);
         problems.push(...(await page.locator('main .refused').allTextContents()).map((text) => `${path}: ${text}`));
       }
       assert.deepEqual(problems, []);

@@ -14,7 +14,11 @@ const task = (page, code) => page.locator(`.tasks li[data-code=${code}]`);
 async function first_operator(fixture) {
   writeFileSync(join(fixture.folder, 'profile.yaml'), strategy.new_account_profile + no_trading_costs);
   await fixture.start('tallyd', ['--data', 'data', '--profile', 'profile.yaml'], /node\.sock/);
-  const { match } = await fixture.start('tally', ['console', '--data', 'data', '--listen', '127.0.0.1:0'], /(http\S+#first=\S+)\s/);
+  const { match } = await fixture.start(
+    'tally',
+    ['console', '--data', 'data', '--listen', '127.0.0.1:0'],
+    /(http\S+#first=\S+)\s/,
+  );
   const page = await fixture.blank_page(match[1]);
   await log_in(page, 'ada');
   await page.locator('.next-step').waitFor();
@@ -84,6 +88,7 @@ test('A manager takes a new account from its first product to its first month en
   await strategy.upload_prices(manager, 'ACME');
   await strategy.write_strategy(manager, 'ACME');
   await shows(await strategy.backtest_strategy(manager), /Total return \+?[1-9]/);
+  await shows(manager.getByRole('table', { name: 'Monthly returns' }), /Dec 2024( \S+ %){4}( –){8}/);
   await strategy.deploy_strategy(manager);
   await strategy.play_prices(manager, '2024-01-10');
 
@@ -95,6 +100,14 @@ test('A manager takes a new account from its first product to its first month en
   await strategy.play_prices(manager, '2024-01-26');
   await shows(investor.getByRole('region', { name: 'Allocation' }), /ACME 1,545\.00 15\.4 %/);
   await shows(equity(investor), /^10,030\.00/);
+  await shows(
+    investor.getByRole('table', { name: 'Open positions' }),
+    /ACME trend Long 15 .* 101\.00 103\.00 \+30\.00 \+1\.98 % 95\.95 no order/,
+  );
+  await visit(manager, 'strategies/trend');
+  await manager.getByRole('img', { name: /Entry at 101\.00\. Sizing stop \(no order\) at 95\.95/ }).waitFor();
+  await manager.getByRole('table', { name: 'Live result and backtest' }).waitFor();
+  await shows(manager.locator('main'), /^(?!.*Net P&L.*Net P&L).*Net P&L \+30\.00/);
 
   await book(manager, { 'Ex-date': '2024-01-25', Product: 'ACME', 'Amount per share': '0.40', 'Pay date': '2024-01-29' });
   await shows(equity(investor), /^10,036\.00/);
@@ -106,8 +119,8 @@ test('A manager takes a new account from its first product to its first month en
   await confirm(manager, { Reason: 'It belongs to another account' });
   await shows(equity(investor), /^10,036\.00/);
 
-  await withdraw(investor, manager, '1000');
-  await shows(investor.getByRole('region', { name: 'Equity', exact: true }), /9,036\.00 USD Total return \+36\.00 \+0\.36 %/);
+  await withdraw(investor, manager, '3000'); // 1,000 of it is idle cash in the subscription
+  await shows(investor.getByRole('region', { name: 'Equity', exact: true }), /7,036\.00 USD Total return \+36\.00 \+0\.36 %/);
 
   await strategy.play_prices(manager, '2024-02-05');
   await shows(investor.getByRole('table', { name: 'Bookings' }), /29 Jan 2024 Dividend ACME/);
@@ -116,7 +129,7 @@ test('A manager takes a new account from its first product to its first month en
   await confirm(manager, {});
 
   // The shares ended January at 105.50.
-  await shows((await open_statement(investor, 'Jan 2024 (closed)')).locator('body'), /Ann Smith.*Closing equity 9,073\.50/);
+  await shows((await open_statement(investor, 'Jan 2024 (closed)')).locator('body'), /Ann Smith.*Closing equity 7,073\.50/);
   await visit(manager, 'reconciliation');
   await press(manager, 'Reconcile now');
   await manager.getByText('Reconciliation is clean').waitFor();

@@ -20,13 +20,13 @@ export type Trials = { note: string; rows: { [column: string]: string }[] };
 export const is_result = (of: unknown): of is Result => typeof of === 'object' && of !== null && 'statistics' in of;
 export const is_trials = (of: unknown): of is Trials => typeof of === 'object' && of !== null && 'rows' in of;
 
-export type Way = 'share' | 'money' | 'plain' | 'count' | 'time';
+export type Way = 'return' | 'share' | 'money' | 'plain' | 'count' | 'time';
 export type Figure = { name: string; title: string; as: Way; better?: 'more' | 'less'; means?: string };
 
 /** In the order in which they matter. */
 export const figures: Figure[] = [
-  { name: 'total_return', title: 'Total return', as: 'share', better: 'more', means: 'Return after all costs' },
-  { name: 'excess_return', title: 'Excess return over buy and hold', as: 'share', better: 'more' },
+  { name: 'total_return', title: 'Total return', as: 'return', better: 'more', means: 'Return after all costs' },
+  { name: 'excess_return', title: 'Excess return over buy and hold', as: 'return', better: 'more' },
   {
     name: 'max_drawdown_daily_close',
     title: 'Max drawdown',
@@ -62,8 +62,9 @@ const grouped = (value: number, places: number): string =>
 
 export function figure_text(value: number | string | null | undefined, as: Way): string {
   if (typeof value !== 'number') return value && !/^-?(nan|inf)$/.test(value) ? value : '–';
-  if (as === 'share') return `${grouped(value * 100, Math.abs(value) < 0.0995 ? 2 : 1)} %`;
+  if (as === 'share' || as === 'return') return `${as === 'return' && value > 0 ? '+' : ''}${grouped(value * 100, 2)} %`;
   if (as === 'count') return grouped(value, 0);
+  if (as === 'time' && value < 60) return `${grouped(value, 0)} s`;
   if (as === 'time')
     return value < 5400
       ? `${grouped(value / 60, 0)} min`
@@ -83,7 +84,7 @@ export function differences(here: Statistics, there: Statistics): { differ: Diff
     const by = typeof a === 'number' && typeof b === 'number' ? a - b : 0;
     const scale = Math.max(Math.abs(Number(a ?? 0)), Math.abs(Number(b ?? 0)));
     const better = by === 0 || !figure.better ? undefined : by > 0 === (figure.better === 'more');
-    const text = by > 0 ? `+${figure_text(by, figure.as)}` : figure_text(by, figure.as);
+    const text = by > 0 && figure.as !== 'return' ? `+${figure_text(by, figure.as)}` : figure_text(by, figure.as);
     return {
       figure,
       here: shown_a,

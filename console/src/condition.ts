@@ -72,6 +72,8 @@ const labels: Record<string, string> = {
   EXIT_HELD: 'Exit held back',
   ENTRY_MISSED: 'Entry missed',
   ENTRY_DELAYED: 'Entry delayed',
+  STOP_NOT_RESTING: 'Stop not at the broker',
+  CLOSE_OUT_WAITING: 'Close-out waiting',
   DAILY_LOSS_PAUSE: 'Paused for the day',
   PRICE_UNCONFIRMED: 'Price unconfirmed',
   KEY_EXPIRING: 'API key expiring',

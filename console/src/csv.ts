@@ -25,7 +25,7 @@ function text_of(node: Node): string {
   if (node instanceof HTMLTimeElement) return node.dateTime;
   if (node instanceof HTMLDataElement) return `${node.value}${/ [A-Za-z][A-Za-z0-9]*$/.exec(node.textContent ?? '')?.[0] ?? ''}`; // currency
   if (!(node instanceof Element)) return node.textContent ?? '';
-  if (node.matches('button, svg, [aria-hidden=true]')) return '';
+  if (node.matches('button, svg, .phone-only, [aria-hidden=true]')) return '';
   const text = [...node.childNodes].map(text_of).join('');
   return node.matches('div, p, li, br') ? ` ${text} ` : text;
 }

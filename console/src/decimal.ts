@@ -98,3 +98,7 @@ export function price(text: string): string {
 
 /** A share such as "0.01" as "1 %". */
 export const percent = (text: string, places = 1): string => `${grouped(written(exact(rounded(times(text, '100'), places))))} %`;
+
+/** A measured share, always with two places: "0.01" as "+1.00 %". */
+export const fixed_percent = (text: string, with_sign: boolean): string =>
+  `${(with_sign ? signed : money)(times(text, '100'), 2)} %`;

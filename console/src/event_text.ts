@@ -130,6 +130,8 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   SubscriptionUpdated: subscription_text,
   InvestorCeilingSet: (body) => `Set the ceilings: ${sizing_text(body)}`,
   LossLimitReached: ({ equity, limit }) => `Reached the loss limit of ${figure(limit.level)} with equity of ${figure(equity)}`,
+  MarginUpdated: ({ status, equity, requirement, by }) =>
+    `Equity of ${figure(equity)} against a margin requirement of ${figure(requirement)}${status === 'closed_out' ? `: closed out by ${by}` : ''}`,
   LossLimitClosed: ({ amount }) => `Closed at the loss limit, and released ${figure(amount)} for withdrawal`,
   GroupUpdated: ({ group, source, slots, capital = '0' }) =>
     listed(

@@ -112,6 +112,8 @@ export const fee_kinds: FactKind[] = ['management_fee', 'performance_fee', 'prov
 const other_kinds: Partial<Record<FactKind, string>> = {
   conversion: 'Currency conversion',
   opening_balance: 'Opening balance',
+  lending_income: 'Lending income',
+  coupon: 'Coupon',
   management_fee: 'Management fee',
   performance_fee: 'Performance fee',
   provider_share: 'Provider’s share',

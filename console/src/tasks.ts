@@ -6,14 +6,24 @@ import { ms_of } from './time';
 const codes_by_screen: Record<string, string[]> = {
   transfers: ['MONEY_TO_SEND', 'APPROVAL_PENDING', 'TRANSFER_OPEN'],
   reconciliation: ['DRIFT_OPEN', 'CASH_UNASSIGNED', 'CASH_MISSING', 'NOT_RECONCILED', 'EXIT_HELD'],
-  investors: ['NEGATIVE_EQUITY', 'WITHDRAWAL_WAITING', 'POSITIONS_DIFFER', 'POSITION_UNPROTECTED', 'SUBSCRIPTION_IDLE'],
-  orders: ['ORDER_IN_DOUBT', 'PRODUCT_STUCK', 'EXIT_OVERDUE', 'ENTRY_DELAYED', 'ENTRY_MISSED'],
+  investors: [
+    'NEGATIVE_EQUITY',
+    'EQUITY_LOW',
+    'CLOSE_OUT_WAITING',
+    'WITHDRAWAL_WAITING',
+    'LEAVER_TO_PAY',
+    'RESERVE_HELD',
+    'POSITIONS_DIFFER',
+    'POSITION_UNPROTECTED',
+    'SUBSCRIPTION_IDLE',
+  ],
+  orders: ['ORDER_IN_DOUBT', 'STOP_NOT_RESTING', 'PRODUCT_STUCK', 'EXIT_OVERDUE', 'ENTRY_DELAYED', 'ENTRY_MISSED'],
   strategies: ['STRATEGY_PAUSED', 'STRATEGY_STALLED', 'STRATEGY_MISSING', 'STRATEGY_WARMING_UP', 'STRATEGIES_OFF'],
   risk: ['TRADING_HALTED', 'LIMIT_MISSING', 'ENTRIES_DENIED', 'NO_ENTRY_POSSIBLE', 'MARGIN_LOW', 'DAILY_LOSS_PAUSE'],
   products: ['RATE_MISSING', 'RATE_STALE', 'PRICES_NOT_PLAYED'],
   cluster: ['NODE_LOST', 'NODE_NOT_READY', 'PROCESS_DOWN', 'CONFIRMATION_NEEDED'],
   statements: ['PERIOD_TO_CLOSE'],
-  people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE'],
+  people: ['USER_APPROVAL_PENDING', 'USERS_UNREADABLE', 'TOKEN_EXPIRING', 'PROVIDER_WITHOUT_TOKEN'],
   actors: ['ACTOR_STOPPED', 'WORKER_FAILING', 'WORKER_SILENT'],
   charts: ['PRICES_STALE', 'PRICE_UNCONFIRMED'],
 };
@@ -27,6 +37,8 @@ const remedies: Record<string, string> = {
   NOT_RECONCILED: 'Reconcile, and assign any breaks.',
   CASH_UNASSIGNED: 'If it is a deposit, record it and reconcile again. Otherwise assign the break.',
   CASH_MISSING: 'Compare the broker’s statement with the recorded deposits and withdrawals, and reconcile again.',
+  LEAVER_TO_PAY: 'Close the investor again.',
+  RESERVE_HELD: 'Book the broker’s next posting, or release the reserve on the investor’s page.',
   TRADING_HALTED: 'Resume trading when the cause is gone.',
   LIMIT_MISSING: 'Set the missing limits.',
   ENTRIES_DENIED: 'Review the limits and budgets.',
@@ -55,10 +67,13 @@ const severities = ['critical', 'warning', 'info'];
 const is_covered = ({ code, subject = '' }: StatusProblem, problems: StatusProblem[]): boolean =>
   code === 'POSITIONS_DIFFER' && problems.some(({ subscriptions }) => subscriptions?.includes(subject));
 
+/** An unedited local file that a later version has replaced. Every change in the console leaves one, and it needs no action. */
+const is_replaced_file = ({ code }: StatusProblem): boolean => code === 'CONFIG_FILE_DIFFERS';
+
 /** Worst first. Nothing is listed while the data is not current. */
 export const waiting_in = ({ current, problems, tasks }: Pick<Condition, 'current' | 'problems' | 'tasks'>): StatusProblem[] =>
   current
-    ? [...problems, ...tasks.filter((task) => !is_covered(task, problems))].sort(
+    ? [...problems, ...tasks.filter((task) => !is_covered(task, problems) && !is_replaced_file(task))].sort(
         (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
       )
     : [];

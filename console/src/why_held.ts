@@ -1,6 +1,6 @@
 // A short explanation of a subscription's current position. Pure.
 import type { HoldingRow } from './api';
-import { compare, grouped, percent, price, ratio, sign, size } from './decimal';
+import { compare, grouped, percent, ratio, sign, size } from './decimal';
 import { clock, short_day } from './time';
 
 export type Why = { sentence: string; more?: string; worry: boolean };
@@ -50,9 +50,5 @@ function size_of({ heard, risk_fraction, leverage_max }: HoldingRow): string {
   const wished = stop && ratio(risk_fraction, stop, 9);
   if (!stop || !wished || compare(wished, leverage_max) > 0) return by_leverage;
   const terms = `${percent(risk_fraction, 2)} of the capital, divided by the signal’s stop distance of ${percent(stop, 2)}`;
-  return `The position was sized as ${terms}. No stop-loss order is placed.`;
+  return `The position was sized as ${terms}. That does not limit the loss.`;
 }
-
-/** "sold at 41,851.37", "bought at 471.09" */
-export const entered = (position: string, average?: string): string =>
-  average === undefined ? '' : `${sign(position) < 0 ? 'sold' : 'bought'} at ${price(average)}`;

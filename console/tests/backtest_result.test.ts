@@ -23,7 +23,7 @@ test('two backtests: what differs most comes first, and knows which way is bette
 
 test('a figure that is not there is a dash, and no difference', () => {
   equal(figure_text(null, 'share'), '–');
-  equal(figure_text(-0.5, 'share'), '−50.0 %');
+  equal(figure_text(-0.5, 'share'), '−50.00 %');
   equal(differences({ sharpe: null }, { sharpe: null }).differ.length, 0);
 });
 

@@ -17,6 +17,11 @@ test('The menu counts each task at its screen, including those that are not list
   assert.deepEqual(counts, [7, 5, 1, 1, 0]);
 });
 
+test('A replaced local file is no task, but a refused edit is', () => {
+  const problems = [row('CONFIG_FILE_OLD')];
+  assert.deepEqual(waiting_in({ current: true, problems, tasks: [row('CONFIG_FILE_DIFFERS')] }), problems);
+});
+
 test('Every problem is an obstacle to trading, unless it is known not to be', () => {
   for (const code of ['LIMIT_MISSING', 'ENTRIES_DENIED', 'PRICES_STALE', 'DRIFT_OPEN', 'ACTOR_STOPPED', 'OF_A_LATER_RELEASE'])
     assert.ok(trading_obstacle({ problems: [row(code)], tasks: [] }), code);

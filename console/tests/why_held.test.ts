@@ -57,7 +57,7 @@ test('The term that sets the size is named, and no loss limit is promised', () =
   assert.equal(why_held(holding).more, 'The position size is capped by the maximum leverage of 2×.');
   assert.match(
     why_held({ ...holding, heard: { ...heard, stop_loss_ratio: '0.05' } }).more ?? '',
-    /1 % of the capital, divided by the signal’s stop distance of 5 %\. No stop-loss order is placed\.$/,
+    /1 % of the capital, divided by the signal’s stop distance of 5 %\. That does not limit the loss\.$/,
   );
   assert.equal(
     why_held({ ...holding, intent: intent('working') }).more,

@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <map>
+#include <set>
 
 #include "messages/decimal.hpp"
 #include "messages/ids.hpp"
@@ -59,6 +60,7 @@ BarCalendar::BarCalendar(std::vector<std::int64_t> times, bool days_allowed) {
   if (days >= 28 && days <= 31 && regular) timeframe_ = "1mo";
   longer_than_months_ = days > 80 && regular;
   if (days_allowed && steps.size() >= 10 && calendar_hour_ns % median_step_ns_ == 0) align_intraday(times);
+  if (days == 0 && steps.size() >= 10 && median_step_ns_ >= calendar_hour_ns / 2) find_cut_bars(times);
   if (timeframe_.empty()) return;
   align_days(times);
   if (timeframe_ == "1w") align_weeks(times);
@@ -73,6 +75,31 @@ void BarCalendar::align_intraday(const std::vector<std::int64_t>& times) {
   const auto phase = [&](std::int64_t time) { return floor_modulo(time, median_step_ns_); };
   const std::int64_t usual = most_frequent_key(times, phase);
   if (static_cast<std::size_t>(std::ranges::count(times, usual, phase)) * 5 >= times.size() * 4) phase_ns_ = usual;
+}
+
+// Sessions begin at a few times of day. Stamps that are only late are moved instead, if each has an interval of its own.
+void BarCalendar::find_cut_bars(const std::vector<std::int64_t>& times) {
+  constexpr std::size_t session_starts_max = 8;
+  std::map<std::int64_t, std::int64_t> lengths;
+  std::set<std::int64_t> starts;
+  std::size_t whole = 0;
+  bool only_late = phase_ns_.has_value();
+  for (std::size_t i = 1; i < times.size(); ++i) {
+    const Int128 step = Int128{times[i]} - times[i - 1];
+    whole += step == median_step_ns_ ? 1 : 0;
+    if (step >= median_step_ns_) continue;
+    lengths[times[i - 1]] = static_cast<std::int64_t>(step);
+    starts.insert(floor_modulo(times[i], ns_per_day));
+    only_late = only_late && lateness_ns(times[i]) < step;
+  }
+  if (only_late || starts.size() > session_starts_max || whole * 2 < times.size()) return;
+  cut_lengths_ = std::move(lengths);
+  phase_ns_.reset();
+}
+
+std::int64_t BarCalendar::cut_length_ns(std::int64_t local_ns) const {
+  const auto found = cut_lengths_.find(local_ns);
+  return found == cut_lengths_.end() ? 0 : found->second;
 }
 
 std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {

@@ -4,6 +4,7 @@
 // always runs from midnight to midnight UTC of its trading days, so it does not depend on that choice or on daylight saving time.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,9 @@ class BarCalendar {
   bool longer_than_months() const { return longer_than_months_; }
   // For regular bars of at most an hour: how long after the start of its interval a time is. Otherwise 0.
   std::int64_t lateness_ns(std::int64_t local_ns) const;
+  // The length of a bar that the next session cuts short, such as 09:00 to 09:30 among hourly bars. Otherwise 0.
+  std::int64_t cut_length_ns(std::int64_t local_ns) const;
+  bool has_cut_bars() const { return !cut_lengths_.empty(); }
   // "1d", "1w" or "1mo". It is empty if the bars are none of these.
   std::string_view timeframe() const { return timeframe_; }
   // Needs a timeframe.
@@ -34,6 +38,7 @@ class BarCalendar {
  private:
   std::int64_t trading_day(std::int64_t local_ns) const;
   void align_intraday(const std::vector<std::int64_t>& times);
+  void find_cut_bars(const std::vector<std::int64_t>& times);
   void align_days(const std::vector<std::int64_t>& times);
   void align_weeks(const std::vector<std::int64_t>& times);
 
@@ -43,6 +48,7 @@ class BarCalendar {
   std::int64_t first_weekday_ = 0;  // of a week; 0 is Monday
   bool at_midnight_ = true, longer_than_months_ = false;
   std::optional<std::int64_t> phase_ns_;  // of intraday bars: their usual time modulo their length
+  std::map<std::int64_t, std::int64_t> cut_lengths_;
 };
 
 }  // namespace tally

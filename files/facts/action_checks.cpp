@@ -82,11 +82,45 @@ void settle_pence(ExDates& dates, std::vector<std::size_t>& differing, double sc
   std::erase_if(differing, [&](std::size_t row) { return std::ranges::binary_search(rows, row); });
 }
 
+// If the prices were converted to another currency, or the company pays in one, all dividends differ by about the exchange rate.
+// A whole factor suggests a split or a double adjustment instead.
+void settle_currency(ExDates& dates, std::vector<std::size_t>& differing) {
+  const auto paid = std::ranges::count_if(dates.by_row, [](const auto& date) { return !date.second.dividends.empty(); });
+  if (differing.size() < 2 || std::ssize(differing) * 4 < paid * 3 || dates.has_long_bars() || dates.settings.declared) return;
+  std::vector<double> rates;
+  double listed_error = 0, implied_error = 0;
+  for (const std::size_t row : differing) {
+    const ExDate& date = dates.by_row.at(row);
+    const auto implied = implied_dividend(dates, row);
+    if (!implied || implied->amount <= implied->rounding || !date.dividends.front()->from_prices) return;
+    rates.push_back(implied->amount / date.dividend());
+    const double before = dates.price_before(row), fall = before - dates.price_after(row);
+    listed_error += (fall - date.dividend()) / before;
+    implied_error += (fall - implied->amount) / before;
+  }
+  const auto is_whole = [](double rate) {
+    return std::abs(std::remainder(std::max(rate, 1 / rate), 1)) < 0.02 || std::abs(std::max(rate, 1 / rate) - 100) < 5;
+  };
+  const auto [low, high] = std::ranges::minmax(rates);
+  const double noise = dates.noise() * std::sqrt(static_cast<double>(rates.size()));
+  if (high > 1.6 * low || (low < 1 && high > 1) || std::ranges::all_of(rates, is_whole) ||
+      std::abs(implied_error) > std::abs(listed_error) + 2 * noise)
+    return;
+  dates.note(dates.settings.file + ": the adjusted close implies " + approximate_text(low) + " to " + approximate_text(high) +
+             " times the listed dividends, so they seem to be in another currency. The amounts of the adjusted close are used");
+  for (std::size_t i = 0; i < differing.size(); ++i)
+    for (SourcedFact* one : dates.by_row.at(differing[i]).dividends)
+      one->fact.per_unit =
+          Money::from_units(Int128{std::llround(approximate_value(*one->fact.per_unit) * rates[i] * 1e6)} * 1'000'000'000'000);
+  differing.clear();
+}
+
 void report_difference(ExDates& dates, std::size_t row, const std::string& origin, double listed, bool in_column) {
   const ImpliedDividend implied = implied_dividend(dates, row).value_or(ImpliedDividend{});
-  dates.mismatch(row,
-                 origin + ": the dividend is " + approximate_text(listed) + ", but the adjusted close implies " +
-                     approximate_text(implied.is_step() ? implied.amount : 0) + ", and " + dates.move_text(row),
+  const std::string problem = origin + ": the dividend is " + approximate_text(listed) + ", but the adjusted close implies " +
+                              approximate_text(implied.is_step() ? implied.amount : 0) + ", and " + dates.move_text(row);
+  if (dates.tolerates(row, listed - implied.amount, problem)) return;
+  dates.mismatch(row, problem,
                  std::string("Correct the row, or pass --columns adj_close=none to ignore the adjusted close") +
                      (in_column && implied.amount > -implied.rounding
                           ? ". To derive the dividends from it instead, pass --columns dividends=none"
@@ -162,6 +196,7 @@ bool check_against_adjusted_close(ExDates& dates) {
     if (!adjusted_close_confirms(dates, row, date.dividend())) differing.push_back(row);
   }
   for (const double scale : {0.01, 100.0}) settle_pence(dates, differing, scale);
+  settle_currency(dates, differing);
   for (const std::size_t row : differing) {
     const ExDate& date = dates.by_row.at(row);
     report_difference(dates, row, date.dividends.front()->origin, date.dividend(), date.dividends.front()->from_prices);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <set>
 
 #include "files/facts/ex_dates.hpp"
 
@@ -20,9 +21,9 @@ double raw_price_score(const ExDates& dates, std::size_t row) {
 
 // Whether most closes of these rows are multiples of `tick`, also after undoing the later splits. The tolerance covers single
 // precision.
-bool is_on_grid(const ExDates& dates, std::size_t begin, std::size_t end, double tick) {
+bool is_on_grid(const ExDates& dates, std::size_t begin, std::size_t end, double tick, double scale = 1) {
   const auto fits = [&](double price) {
-    return std::abs(std::remainder(price, tick)) <= std::min(1e-5, tick / 100) + price * 1e-7;
+    return std::abs(std::remainder(price * scale, tick)) <= std::min(1e-5, tick / 100) + price * 1e-7;
   };
   std::size_t count = 0;
   double later_splits = 1;
@@ -48,6 +49,20 @@ bool leaves_grid_before(const ExDates& dates, std::size_t last) {
   const bool moves = std::ranges::any_of(std::span(dates.rows).subspan(last, end - last), varies);
   const auto changes = [&](double tick) { return is_on_grid(dates, last, end, tick) && !is_on_grid(dates, begin, last, tick); };
   return moves && std::ranges::any_of(std::array{0.01, 0.05, 1.0, 10.0}, changes);
+}
+
+// Undoing the vendor's adjustment for the last dividend puts the closes back on the grid, which chance does not do.
+bool unadjusts_to_grid(const ExDates& dates, const std::vector<std::size_t>& ex_rows) {
+  constexpr std::size_t window = 30, prices_min = 5;
+  const std::size_t last = ex_rows.back();
+  const std::size_t begin = std::max(last - std::min(last, window), ex_rows.size() > 1 ? ex_rows[ex_rows.size() - 2] : 0);
+  std::set<double> closes;
+  for (std::size_t row = begin; row < last; ++row) closes.insert(dates.rows[row].close);
+  const double scale = 1 + dates.by_row.at(last).dividend() / dates.price_before(last);
+  const auto restores = [&](double tick) {
+    return *closes.rbegin() < tick * 2e5 && !is_on_grid(dates, begin, last, tick) && is_on_grid(dates, begin, last, tick, scale);
+  };
+  return closes.size() >= prices_min && std::ranges::any_of(std::array{0.001, 0.005, 0.01, 0.05, 1.0, 10.0}, restores);
 }
 
 // The default download of yfinance has no adjusted close, or one that repeats the close.
@@ -95,8 +110,9 @@ void refuse_to_guess(ExDates& dates, const DividendEvidence& evidence, const std
 
 bool includes_most_dividends(ExDates& dates, const DividendEvidence& evidence, bool has_raw_split) {
   constexpr double likely = 2, certain = 7;
+  if (unadjusts_to_grid(dates, evidence.rows)) return true;
   if (evidence.score >= certain) return false;
-  if (evidence.score < likely && leaves_grid_before(dates, evidence.rows.back())) return true;
+  if ((evidence.score < likely || is_usually_adjusted(dates)) && leaves_grid_before(dates, evidence.rows.back())) return true;
   if (!is_usually_adjusted(dates)) {
     if (evidence.score <= -certain && dates.noise() > quiet_noise && !dates.has_long_bars())
       refuse_to_guess(dates, evidence, "The prices do not fall on the ex-dates");

@@ -6,6 +6,8 @@
 #include <cmath>
 #include <numeric>
 
+#include "files/tables/problem_list.hpp"
+
 namespace tally {
 namespace {
 
@@ -109,8 +111,27 @@ void ExDates::note(const std::string& text) const {
 void ExDates::mismatch(std::size_t row, const std::string& problem, const std::string& remedy) {
   constexpr int notes_max = 3;
   if (!is_in_period(row)) return;
-  if (!settings.declared) throw ActionMismatch(problem + ". " + remedy);
+  if (!settings.declared) return void(problems_.try_emplace(row, problem + ". " + remedy));
   if (++mismatches_ <= notes_max) note(problem + ". --adjusted overrides this check");
+}
+
+bool ExDates::tolerates(std::size_t row, double amount, const std::string& problem) {
+  constexpr double yield_max = 0.005, total_max = 0.01;
+  const double yield = std::abs(amount) / price_before(row);
+  if (!is_in_period(row) || yield > yield_max || tolerated_yield_ + yield > total_max) return false;
+  tolerated_yield_ += yield;
+  tolerated_.push_back(problem);
+  return true;
+}
+
+void ExDates::finish() const {
+  if (!tolerated_.empty())
+    note(tolerated_.front() + (tolerated_.size() > 1 ? " (one of " + std::to_string(tolerated_.size()) + " such rows)" : "") +
+         ". The listed dividends are used. The difference is " + approximate_text(std::round(tolerated_yield_ * 1e5) / 1e3) +
+         " % of the price");
+  ProblemList list;
+  for (const auto& [row, problem] : problems_) list.add(problem);
+  if (!problems_.empty()) throw ActionMismatch(list.text());
 }
 
 std::string approximate_text(double value) {

@@ -42,8 +42,12 @@ class ExDates {
   std::string move_text(std::size_t row) const;  // "the price goes from 6 to 5.8"
   bool is_in_period(std::size_t row) const;
   void note(const std::string& text) const;
-  // Throws ActionMismatch, unless the settings override it. Then only the first few are noted.
+  // Records a problem, unless the settings override it. Then only the first few are noted.
   void mismatch(std::size_t row, const std::string& problem, const std::string& remedy);
+  // Whether a wrong dividend of this size hardly changes the result. If so, it is noted.
+  bool tolerates(std::size_t row, double amount, const std::string& problem);
+  // Throws ActionMismatch with a line for each problem.
+  void finish() const;
 
  private:
   void measure_noise();
@@ -51,6 +55,9 @@ class ExDates {
   bool has_gaps_ = true;
   double noise_ = 0;
   int mismatches_ = 0;
+  std::map<std::size_t, std::string> problems_;  // the first of each row
+  std::vector<std::string> tolerated_;
+  double tolerated_yield_ = 0;
 };
 
 // The index of the first row that reflects an action at this time.

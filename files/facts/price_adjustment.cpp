@@ -116,6 +116,7 @@ std::vector<SourcedFact> adjust_to_prices(ProductId product, std::vector<Sourced
     const bool checked = check_against_adjusted_close(dates);
     if (!settings.declared && !checked) decide_dividends(dates, facts);
     check_against_prices(dates);
+    dates.finish();
     if (!settings.declared) note_decisions(dates, facts, checked);
   } else {
     restate_for_splits(facts, nullptr);

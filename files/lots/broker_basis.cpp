@@ -132,6 +132,7 @@ void BrokerBasis::compare(const ImportedTrade& imported, const std::vector<Trade
     Money gross, rounding = trade.currency == "JPY" || trade.currency == "KRW" ? Money::whole(1) : basis_rounding;
     for (const TradeMatch& match : matches) {
       gross += match.realized;
+      pending_.turnover += abs(match.cost);
       rounding += basis_rounding + Money::from_units(abs(match.cost).units() / 1'000'000);
     }
     const Money net = gross - opening_fees(matches) - prorated(trade.fee.value, abs(closed), trade.quantity.value);
@@ -139,6 +140,7 @@ void BrokerBasis::compare(const ImportedTrade& imported, const std::vector<Trade
     pending_.net += net;
     pending_.gross += gross;
     pending_.rounding += rounding;
+    pending_.subject = subject;
     ++pending_.rows;
     if (abs(*stated - net) > rounding && pending_.differing.size() < differing_rows_max)
       pending_.differing.push_back(figure_mismatch(imported.line, subject, *stated, to_eight_decimals(net)));
@@ -151,7 +153,8 @@ void BrokerBasis::compare(const ImportedTrade& imported, const std::vector<Trade
 
 void BrokerBasis::report(BrokerStatement& findings) {
   findings.checked += pending_.rows;
-  if (std::min(abs(pending_.stated - pending_.net), abs(pending_.stated - pending_.gross)) > pending_.rounding)
+  const Money difference = std::min(abs(pending_.stated - pending_.net), abs(pending_.stated - pending_.gross));
+  if (difference > pending_.rounding && !findings.accepts(pending_.subject, to_eight_decimals(difference), pending_.turnover))
     findings.mismatches.insert(findings.mismatches.end(), pending_.differing.begin(), pending_.differing.end());
 }
 

@@ -52,7 +52,8 @@ class BrokerBasis {
   Money opening_fees(const std::vector<TradeMatch>& matches) const;
 
   struct Comparison {
-    Money stated{}, net{}, gross{}, rounding{};
+    Money stated{}, net{}, gross{}, rounding{}, turnover{};
+    std::string subject{};
     std::size_t rows = 0;
     bool complete = true;
     std::vector<StatementMismatch> differing{};

@@ -133,6 +133,7 @@ BrokerStatement FillFile::read_all() {
   }
   std::ranges::stable_sort(all.trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
   if (statement_) add_position_rows(statement_->position_rows(), all);
+  if (statement_) statement_->finish(all);
   return all;
 }
 
@@ -183,7 +184,7 @@ std::vector<std::string> FillFile::unread_columns() const {
     const std::string& name = rows_.header()[i];
     const bool known = std::any_of(fill_table.columns.begin(), fill_table.columns.end(),
                                    [&](const KnownColumn& column) { return column.name == name; });
-    const bool checked = statement_ && i == statement_->realized_column();
+    const bool checked = statement_ && statement_->reads_column(i);
     if (!known && !checked && i != rows_.time_column()) unread.push_back(rows_.written()[i]);
   }
   return unread;

@@ -1,105 +1,232 @@
 #include "files/lots/opening_file.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "files/lots/coin_holdings.hpp"
+#include "files/tables/column_mapping.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {
 namespace {
 
 constexpr KnownColumn opening_columns[] = {
-    {"investor", "owner client"},
-    {"cash", "cashbalance", true},
-    {"currency", "ccy"},
-    {"product", "symbol ticker instrument"},
-    {"quantity", "qty shares position", true},
-    {"cost", "unitcost costprice costpershare averagecost purchaseprice", true},
-    {"total_cost", "costbasis", true},
-    {"date", "opendate openedat acquired dateacquired purchasedate"},
-    {"price", "mark marketprice closeprice", true},
+    {"investor",
+     "owner client investorid investorname clientname ownername customer customername accountholder holder member partner person "
+     "fullname name accountname account"},
+    {"cash", "cashbalance cash* freecash availablecash openingcash", true},
+    {"currency", "ccy curr"},
+    {"product", "symbol ticker instrument tickersymbol stock security asset holding coin"},
+    {"quantity", "qty shares position units noofshares numberofshares sharesheld contracts", true},
+    {"cost",
+     "unitcost* costprice costper* costshare costbasisper* averagecost* avgcost* purchaseprice* averageprice* avgprice* "
+     "avgbuyprice averagebuyprice avgentry* averageentry* buyprice* entryprice pricepaid openprice costusd costeur costgbp",
+     true},
+    {"total_cost", "costbasis costbasistotal totalcost* bookcost bookvalue", true},
+    {"date",
+     "opendate openedat acquired dateacquired purchasedate acquisitiondate tradedate buydate entrydate datebought "
+     "datepurchased dateofpurchase dateopened bought boughton purchased opened since"},
+    {"price", "mark marketprice closeprice currentprice lastprice markprice last", true},
     {"subscription", ""},
-    {"high_water_mark", "hwm", true},
+    {"high_water_mark", "hwm highwater* watermark", true},
     {"note", "notes comment comments remark remarks memo description"},
 };
 constexpr std::string_view opening_needs[] = {"investor cash", "investor product"};
-const TableKind opening_table{"opening balances", opening_columns, opening_needs};
+const TableKind opening_table{"opening balances", opening_columns, opening_needs, false, "date"};
 
-std::string opening_text(const TableFile& table, std::string_view name) {
-  const auto column = table.column(name);
-  return column ? std::string(table.cell(*column)) : std::string();
-}
+// Each sign with the currencies that use it.
+constexpr std::pair<std::string_view, std::string_view> opening_currency_signs[] = {
+    {"$", "USD* BUSD FDUSD TUSD CAD AUD NZD SGD HKD TWD MXN ARS CLP COP BRL"}, {"€", "EUR"}, {"£", "GBP"}, {"¥", "JPY CNY CNH"}};
 
-template <class Id>
-Id opening_name(const TableFile& table, const char* column, const char* remedy) {
-  try {
-    return Id(opening_text(table, column));
-  } catch (const NameError& error) {
-    table.fail(InputProblem::no_value, std::string(column) + ": " + error.what() + ". " + remedy);
+// One letter is missing, added, wrong or out of place.
+bool is_misspelling_of(std::string_view word, std::string_view name) {
+  while (!word.empty() && !name.empty() && word.front() == name.front()) {
+    word.remove_prefix(1);
+    name.remove_prefix(1);
   }
+  while (!word.empty() && !name.empty() && word.back() == name.back()) {
+    word.remove_suffix(1);
+    name.remove_suffix(1);
+  }
+  return std::max(word.size(), name.size()) <= 1 || (word.size() == 2 && std::ranges::is_permutation(word, name));
 }
 
-bool is_opening_total(const TableFile& table) {
-  constexpr std::string_view labels[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
-  const std::string name = opening_text(table, "investor");
-  return std::ranges::any_of(labels, [&](std::string_view label) { return boost::iequals(name, label); });
-}
+class OpeningReader {
+ public:
+  OpeningReader(const std::filesystem::path& file, const TableOptions& options, const OpeningAccount& account)
+      : table_(file, opening_table, options),
+        account_(account),
+        zone_(options.file_zone.empty() ? account.zone : Zone(options.file_zone)) {}
 
-template <class D>
-std::optional<D> opening_number(const TableFile& table, const char* name) {
-  const auto column = table.column(name);
-  return column ? table.number_if<D>(*column) : std::nullopt;
-}
+  OpeningFile read() && {
+    table_.allow_short_rows(table_.required_column("investor"));
+    for (const std::string& name : table_.header())
+      if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0) ignore_column(name);
+    while (table_.next()) {
+      if (std::ranges::all_of(opening_columns, [&](const KnownColumn& known) { return text(known.name).empty(); })) continue;
+      if (result_.rows.size() == opening_rows_max)
+        table_.fail(InputProblem::out_of_range,
+                    "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
+      try {
+        result_.rows.push_back(read_row());
+      } catch (const NameError& error) {
+        table_.fail(InputProblem::no_value, error.what());
+      } catch (const DecimalError& error) {
+        table_.fail(InputProblem::no_number, error.what());
+      }
+    }
+    return std::move(result_);
+  }
 
-void read_opening_lot(const TableFile& table, const Zone& zone, OpeningRow& row) {
-  const auto cost = opening_number<Price>(table, "cost");
-  row.total_cost = opening_number<Money>(table, "total_cost");
-  if (cost.has_value() == row.total_cost.has_value())
-    table.fail(InputProblem::no_value, "a lot needs either its cost per unit in `cost`, or its whole cost in `total_cost`");
-  row.cost = cost.value_or(Price{});
-  row.price = opening_number<Price>(table, "price");
-  const std::string date = opening_text(table, "date");
-  if (date.empty()) table.fail(InputProblem::no_time, "a lot needs its purchase date in `date`, such as 2024-05-17");
-  const std::size_t column = table.required_column("date");
-  const auto written = written_time(date);
-  row.opened_at = written && written->of_day ? table.time_of(column) : Time{zone.start_of(table.day_of(column))};
-}
+ private:
+  // A misspelt column would drop an amount.
+  void ignore_column(const std::string& name) {
+    const std::string key = name_key(name);
+    for (const std::string_view known : {"cash", "currency", "product", "quantity", "subscription", "high_water_mark"})
+      if ((!table_.column(known) && is_misspelling_of(key, name_key(known))) ||
+          (known == "cash" && key.find(known) != std::string::npos))
+        table_.fail(InputProblem::missing_column, "column '" + name + "' is not known, but looks like '" + std::string(known) +
+                                                      "'. Use one column of that name, or remove this one");
+    result_.questions.push_back("column '" + name + "' is ignored");
+  }
 
-OpeningRow read_opening_row(const TableFile& table, const Zone& zone) {
-  if (is_opening_total(table)) table.fail(InputProblem::no_value, "this row looks like a total. Remove it");
-  OpeningRow row{
-      opening_name<InvestorId>(table, "investor", "Use an id such as ann-lee, and set the full name with `tally investor name`")};
-  if (row.investor.empty()) table.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
-  row.cash = opening_number<Money>(table, "cash").value_or(Money{});
-  row.currency = opening_text(table, "currency");
-  row.product = opening_name<ProductId>(table, "product", "Write it as in the profile");
-  row.quantity = opening_number<Quantity>(table, "quantity").value_or(Quantity{});
-  row.subscription = opening_name<SubscriptionId>(table, "subscription", "See `tally subscription list`");
-  row.high_water_mark = opening_number<Money>(table, "high_water_mark");
-  if (!row.product.empty()) read_opening_lot(table, zone, row);
-  return row;
-}
+  std::string text(std::string_view name) const {
+    const auto column = table_.column(name);
+    return column ? std::string(table_.cell(*column)) : std::string();
+  }
+
+  void question(const std::string& doubt) { result_.questions.push_back("line " + std::to_string(table_.line()) + ": " + doubt); }
+
+  // As in "Cash (EUR)".
+  std::string header_currency(std::string_view name) const {
+    const auto column = table_.column(name);
+    const std::string key = column ? boost::to_upper_copy(name_key(table_.written()[*column])) : "";
+    return key.size() > 3 && is_cash_asset(key.substr(key.size() - 3)) && !key.ends_with("ENTRY") ? key.substr(key.size() - 3)
+                                                                                                  : "";
+  }
+
+  void check_currency(const std::string& name, std::string_view unit, const std::string& currency) const {
+    const std::string marked = table_.written()[*table_.column(name)] + ": '" + text(name) + "'",
+                      stated = unit.empty() ? header_currency(name) : std::string(unit);
+    const auto contradicts = [&](const auto& sign) {
+      return marked.find(sign.first) != std::string::npos && place_among(sign.second, currency) == std::string_view::npos;
+    };
+    if (std::ranges::any_of(opening_currency_signs, contradicts) || (!stated.empty() && !boost::istarts_with(currency, stated)))
+      table_.fail(InputProblem::doubt,
+                  marked + " does not seem to be in " + currency + ". " +
+                      (name == "cash" ? "Name its currency in the column `currency`" : "Give it in that currency"));
+  }
+
+  // Prices and quantities often have three decimals, and amounts of money do not.
+  void check_thousands(const std::string& name, const std::string& number, bool is_money) {
+    const std::string cell = text(name);
+    if (cell.find(table_.decimal()) == std::string::npos || decimal_sign_in(cell) ||
+        ColumnMapping(table_.options().columns).of("decimal"))
+      return;
+    std::string whole = number;
+    std::erase(whole, '.');
+    const std::string doubt = name + ": '" + cell + "' may mean " + Money::parse(number).text() + " or " + whole;
+    if (is_money)
+      table_.fail(InputProblem::doubt, doubt + ". Write it without a thousands separator, or with two or four decimals");
+    if (number.ends_with('0')) question(doubt + ". It is read as the first");
+  }
+
+  // `currency` is empty for a quantity.
+  template <class D>
+  std::optional<D> number(const std::string& name, const std::string& currency = {}) {
+    const auto column = table_.column(name);
+    if (!column || table_.blank(*column)) return std::nullopt;
+    const NumberText written = table_.amount(*column);
+    check_thousands(name, written.text, std::same_as<D, Money>);
+    if (currency.empty()) return table_.number<D>(*column).value;
+    check_currency(name, written.unit, currency);
+    return Written<D>::parse(written.text).value;
+  }
+
+  // "n/a" may stand for an amount that is still to be looked up.
+  std::optional<Money> balance(const std::string& name, const std::string& currency, bool needed) {
+    const std::string cell = text(name);
+    if (says_nothing(cell) && cell.find_first_not_of('-') != std::string::npos) {
+      if (needed) table_.fail(InputProblem::doubt, name + ": '" + cell + "' is not an amount. If there is none, write 0");
+      question(name + ": '" + cell + "' is read as none");
+    }
+    return number<Money>(name, currency);
+  }
+
+  InvestorId investor() {
+    constexpr std::string_view totals[] = {"total", "total:", "totals", "subtotal", "grand total", "sum"};
+    const std::string name = text("investor");
+    if (name.empty()) table_.fail(InputProblem::no_value, "the investor is missing. Name one in every row");
+    if (std::ranges::any_of(totals, [&](std::string_view label) { return boost::iequals(name, label); }) ||
+        boost::istarts_with(name, "total ") || boost::istarts_with(name, "subtotal ") || boost::iends_with(name, " total"))
+      table_.fail(InputProblem::no_value, "this row looks like a total. Remove it");
+    const InvestorId id = account_.investor_named ? account_.investor_named(name) : InvestorId(name);
+    if (id.text() != name) result_.names.emplace(id, name);
+    return id;
+  }
+
+  ProductId product() const {
+    const std::string name = text("product");
+    std::vector<ProductId> similar;
+    for (const auto& [id, defined] : account_.products) {
+      if (id.text() == name) return id;
+      if (name_key(id.text()) == name_key(name) || (!name.empty() && defined.isin == name)) similar.push_back(id);
+    }
+    return says_nothing(name) ? ProductId{} : similar.size() == 1 ? similar.front() : ProductId(name);
+  }
+
+  void read_lot(OpeningRow& row) {
+    const auto found = account_.products.find(row.product);
+    const ProductDefined defined = found == account_.products.end() ? ProductDefined{} : found->second;
+    const std::string& currency = defined.currency.empty() ? account_.currency : defined.currency;
+    const auto cost = number<Price>("cost", currency);
+    row.total_cost = number<Money>("total_cost", currency);
+    row.price = number<Price>("price", currency);
+    if (!cost && !row.total_cost)
+      table_.fail(InputProblem::no_value,
+                  "a lot needs its cost per unit in `cost`, or its whole cost in `total_cost`. `price` is today's price");
+    if (!row.total_cost) row.cost = *cost;
+    if (cost && row.total_cost) {
+      const Money computed = abs(notional(*cost, row.quantity, multiplier_of(defined)));
+      if (abs(computed - *row.total_cost).units() > computed.units() / 50)
+        table_.fail(InputProblem::contradiction, "the total cost is " + row.total_cost->text() +
+                                                     ", but the cost per unit gives " + computed.text() +
+                                                     ". Correct or remove one of them");
+    }
+    if (row.cash == Money{} && !says_nothing(text("currency")) && row.currency != currency)
+      question("the cost is read in " + currency + ", the product's currency, and not in " + row.currency);
+    const std::string date = text("date");
+    if (date.empty()) table_.fail(InputProblem::no_time, "a lot needs its purchase date in `date`, such as 2024-05-17");
+    const std::size_t column = table_.required_column("date");
+    const auto written = written_time(date);
+    row.opened_at = written && written->of_day ? table_.time_of(column) : Time{zone_.start_of(table_.day_of(column))};
+  }
+
+  OpeningRow read_row() {
+    OpeningRow row{investor()};
+    row.currency = says_nothing(text("currency")) ? header_currency("cash") : text("currency");
+    if (const std::string upper = boost::to_upper_copy(row.currency); row.currency != "GBp" && is_cash_asset(upper))
+      row.currency = upper;
+    row.product = product();
+    row.cash = balance("cash", row.currency.empty() ? account_.currency : row.currency, row.product.empty()).value_or(Money{});
+    row.quantity = number<Quantity>("quantity").value_or(Quantity{});
+    if (!says_nothing(text("subscription"))) row.subscription = SubscriptionId(text("subscription"));
+    row.high_water_mark = balance("high_water_mark", account_.currency, false);
+    if (!row.product.empty()) read_lot(row);
+    return row;
+  }
+
+  TableFile table_;
+  const OpeningAccount& account_;
+  Zone zone_;
+  OpeningFile result_;
+};
 
 }  // namespace
 
-std::vector<OpeningRow> read_opening_file(const std::filesystem::path& file, const TableOptions& options, const Zone& zone) {
-  TableFile table(file, opening_table, options);
-  table.allow_short_rows(table.required_column("investor"));
-  for (const std::string& name : table.header())  // a misspelt column would silently drop an amount
-    if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0)
-      table.fail(InputProblem::missing_column,
-                 "column '" + name + "' is not known. Rename or remove it. See docs/investors.md#opening-balances");
-  const Zone local = options.file_zone.empty() ? zone : Zone(options.file_zone);
-  std::vector<OpeningRow> rows;
-  while (table.next()) {
-    const auto is_blank = [&](const KnownColumn& known) { return opening_text(table, known.name).empty(); };
-    if (std::ranges::all_of(opening_columns, is_blank)) continue;
-    if (rows.size() == opening_rows_max)
-      table.fail(InputProblem::out_of_range,
-                 "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
-    rows.push_back(read_opening_row(table, local));
-  }
-  return rows;
+OpeningFile read_opening_file(const std::filesystem::path& file, const TableOptions& options, const OpeningAccount& account) {
+  return OpeningReader(file, options, account).read();
 }
 
 }  // namespace tally

@@ -15,6 +15,14 @@ bool type_mentions(std::string_view type, std::initializer_list<std::string_view
 
 bool is_split_row(const PositionRow& row) { return type_mentions(row.type, {"split"}) || row.type == "SPL"; }
 
+bool is_currency_conversion(const PositionRow& row) {
+  const std::string_view pair = row.key.symbol;
+  const bool is_pair =
+      (pair.size() == 6 || pair.size() == 7) && is_cash_asset(pair.substr(0, 3)) && is_cash_asset(pair.substr(pair.size() - 3));
+  return type_mentions(row.type, {"forex", "currencyconversion", "currencyexchange", "fxconversion", "fxtranslation"}) ||
+         (is_pair && type_mentions(row.type, {"conver", "exchange", "fx"}));
+}
+
 // Without a simple ratio, the file lacks earlier shares, or its quantity is not the change of the position.
 bool find_split_ratio(ImportedAction& split) {
   if (sign(split.before) * sign(split.after) <= 0) return false;
@@ -67,6 +75,7 @@ bool is_reinvestment(std::string_view type) { return type_mentions(type, {"reinv
 
 bool changes_position(const PositionRow& row) {
   if (row.key.symbol.empty() || is_cash_asset(row.key.symbol)) return false;
+  if (is_currency_conversion(row)) return false;
   if (is_split_row(row) || type_mentions(row.type, {"merger", "spinoff"})) return true;
   if (row.quantity == Quantity{}) return false;
   if (type_mentions(row.type, {"stock", "share", "scrip", "reinvest"})) return true;

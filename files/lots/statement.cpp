@@ -5,6 +5,7 @@
 
 #include "files/lots/coin_holdings.hpp"
 #include "files/statements/export_rows.hpp"
+#include "files/tables/column_mapping.hpp"
 
 namespace tally {
 namespace {
@@ -21,6 +22,17 @@ bool says_only_a_side(std::string_view word) {
   return is_one_of(name_key(word),
                    "buy sell bought sold buytoopen buytoclose buytocover selltoopen selltoclose sellshort kauf verkauf "
                    "achat vente kjp salg kp slj compra venta acquisto vendita");
+}
+
+constexpr std::string_view unfilled_statuses =
+    "cancel* reject* pending* working new queued failed submitted accepted placed unfilled notfilled replaced inactive";
+
+bool cancels_a_trade(std::string_view type) {
+  const std::string key = name_key(type);
+  return std::ranges::any_of(
+      std::array{"cancel", "cxl", "storn", "annul", "reversal", "reversed", "bust", "void"}, [&](const char* word) {
+        return key.starts_with(word) || (key.size() < 24 && !key.starts_with("you") && key.find(word) != std::string::npos);
+      });
 }
 
 }  // namespace
@@ -64,14 +76,16 @@ Statement::Statement(TableFile& rows)
       multiplier_(rows.column("multiplier")),
       proceeds_(rows.column("proceeds")),
       total_(rows.column("total")),
-      detail_(rows.column("detail")) {
+      detail_(rows.column("detail")),
+      cash_(rows) {
+  find_order_columns();
   if (!side_) find_side();
   for (std::size_t i = 0; i < rows.written().size(); ++i) {
     const std::string key = name_key(rows.written()[i]);
     if (is_one_of(key, "realizedpl realizedpnl realisedpl realisedpnl realizedprofit realizedgainloss result")) realized_ = i;
     if (key == "currencyresult") realized_currency_ = i;
   }
-  if (!multiplier_ && !proceeds_) rows.also_say("multiplier 1 assumed");
+  if (!multiplier_ && !proceeds_ && !cash_.column()) rows.also_say("multiplier 1 assumed");
   // Of orders and their executions, closed lots and sums, the finest that the file has are the trades.
   constexpr std::string_view details = "execution trade fill order";
   std::size_t finest = std::string_view::npos, below = 0, above = 0;
@@ -91,6 +105,52 @@ Statement::Statement(TableFile& rows)
   costs_below_zero_ =
       name == "ibcommission" || name.starts_with("commfee") || name.starts_with("commin") || (below > 0 && above == 0);
   if (costs_below_zero_) rows.also_say("negative fees treated as costs");
+}
+
+// In a trading journal, "open" and "expired" describe a position. A list of orders has further signs.
+void Statement::find_order_columns() {
+  std::optional<std::size_t> average;
+  bool lists_orders = false;
+  for (std::size_t i = 0; i < rows_.written().size(); ++i) {
+    const std::string key = name_key(rows_.written()[i]);
+    if (is_one_of(key, "status orderstatus state")) status_ = i;
+    if (is_one_of(key, "filled filledqty filledquantity fillqty executed executedqty executedquantity qtyfilled")) filled_ = i;
+    if (is_one_of(key, "avgprice averageprice fillprice filledprice avgfillprice averagefilledprice filledavgprice")) average = i;
+    lists_orders = lists_orders || is_one_of(key, "order* limit* timeinforce tif");
+  }
+  rows_.look_ahead([&](const RowCells& cells) {
+    const std::string status = status_ ? name_key(cells[*status_]) : "";
+    lists_orders = lists_orders || is_one_of(status, unfilled_statuses) || is_one_of(status, "filled executed");
+    if (!filled_ || says_nothing(cells[*filled_])) return;
+    if (const auto number = number_text(cells[*filled_], rows_.decimal()); !number || number->unit == "%") filled_.reset();
+  });
+  if (!lists_orders && !filled_) status_.reset();
+  const ColumnMapping mapping(rows_.options().columns);
+  if (filled_ && side_ && !mapping.of("qty")) quantity_ = *filled_;
+  if ((status_ || filled_) && average && !mapping.of("price")) price_ = *average;
+}
+
+bool Statement::is_executed() {
+  const std::string status = status_ ? name_key(rows_.cell(*status_)) : "";
+  bool executed = !is_one_of(status, unfilled_statuses) && !is_one_of(status, "open expired");
+  if (filled_ == quantity_ && !rows_.blank(quantity_))
+    executed = rows_.amount(quantity_).text.find_first_of("123456789") != std::string::npos;
+  else if (status.starts_with("partial"))
+    rows_.fail(InputProblem::doubt,
+               "the order was filled in part, and the file does not show how much. Export the executions instead");
+  if (executed) return true;
+  ++unfilled_;
+  rows_.leave_out("of unfilled orders");
+  return false;
+}
+
+bool Statement::reads_column(std::size_t column) const {
+  return column == realized_ || column == cash_.column() || column == status_ || column == quantity_ || column == price_;
+}
+
+void Statement::finish(BrokerStatement& all) const {
+  if (unfilled_ > 0 && all.trades.empty()) rows_.fail(InputProblem::no_value, orders_without_executions_text);
+  cash_.report(all);
 }
 
 // Where no quantity has a sign, a column of nothing but "buy" and "sell" says it, whatever it is called.
@@ -163,14 +223,14 @@ std::optional<Side> Statement::side(bool sold) {
   if (name_key(word).ends_with("ca"))
     rows_.fail(InputProblem::doubt,
                "'" + std::string(word) + "' cancels an earlier trade. Remove cancelled trades from the statement");
-  const auto side = side_named(word);
-  if (!side && !sold && is_reinvestment(word)) return Side::buy;
+  const auto side = cancels_a_trade(word) ? std::nullopt : side_named(word);
+  if (!side && !sold && is_reinvestment(word) && !cancels_a_trade(word)) return Side::buy;
   if (!side) take_other_row(word, word.empty() ? "without a side" : "of type " + std::string(word));
   return side;
 }
 
 bool Statement::read(Trade& trade) {
-  if (!is_detail_wanted()) return false;
+  if (!is_detail_wanted() || !is_executed()) return false;
   if (rows_.blank(quantity_) || rows_.blank(price_)) {
     take_other_row(side_ ? rows_.cell(*side_) : "", "without a quantity or a price");
     return false;
@@ -196,6 +256,8 @@ void Statement::read_money(Trade& trade) {
   trade.multiplier = multiplier_of(trade);
   trade.fee = {};
   if (fee_ && !rows_.blank(*fee_)) read_fee(trade);
+  const bool has_multiplier = (multiplier_ && !rows_.blank(*multiplier_)) || (proceeds_ && !rows_.blank(*proceeds_));
+  cash_.take(trade, !has_multiplier, side_ && is_reinvestment(rows_.cell(*side_)));
 }
 
 void Statement::read_fee(Trade& trade) const {

@@ -7,6 +7,7 @@
 
 #include "market/lots/trade_book.hpp"
 #include "files/lots/position_rows.hpp"
+#include "files/lots/row_cash.hpp"
 #include "files/tables/table_file.hpp"
 
 namespace tally {
@@ -21,6 +22,9 @@ class Statement {
   // Adds the broker's P&L and the coin of the row that was just read.
   void add_details(ImportedTrade& imported) const;
   std::optional<std::size_t> realized_column() const { return realized_; }
+  bool reads_column(std::size_t column) const;
+  // After the last row. Adds the checks of the rows' cash, and refuses a list of orders without an execution.
+  void finish(BrokerStatement& all) const;
 
   // Without this call, read() refuses a row that changes a position and is not a trade.
   void keep_position_rows() { keeps_position_rows_ = true; }
@@ -29,6 +33,8 @@ class Statement {
  private:
   void take_other_row(std::string_view type, const std::string& description);
   void find_side();
+  void find_order_columns();
+  bool is_executed();
   bool is_detail_wanted();
   std::optional<Side> side(bool sold);
   void read_money(Trade& trade);
@@ -45,6 +51,9 @@ class Statement {
   std::string wanted_detail_;
   bool costs_below_zero_ = false;
   std::string base_;  // the coin that the row's quantity is of
+  RowCash cash_;
+  std::optional<std::size_t> status_, filled_;  // of a list of orders
+  std::size_t unfilled_ = 0;
 };
 
 // "buy", "SELL", "Sell short", "Kauf" ... Nothing where it is neither.

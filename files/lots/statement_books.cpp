@@ -259,6 +259,7 @@ BrokerStatement trial_pass(const BrokerStatement& statement, const StatementTime
 
 void take_mismatches(const BrokerStatement& findings, BrokerStatement& statement) {
   statement.checked += findings.checked;
+  statement.accepted.insert(statement.accepted.end(), findings.accepted.begin(), findings.accepted.end());
   statement.mismatches.insert(statement.mismatches.end(), findings.mismatches.begin(), findings.mismatches.end());
   std::ranges::stable_sort(statement.mismatches, {}, &StatementMismatch::line);
 }

@@ -21,9 +21,9 @@ Direction direction_in(const TableFile& rows, std::size_t column) {
   std::string_view cell = rows.cell(column);
   if (cell.ends_with(".0")) cell.remove_suffix(2);  // as pandas writes a column that has gaps
   const std::string word = name_key(cell);
-  if (cell == "1" || cell == "+1" || word == "long") return {1};
+  if (cell == "1" || cell == "+1" || word == "long" || word == "true") return {1};
   if (cell == "-1" || word == "short") return {-1};
-  if (cell == "0" || cell == "-0" || word == "flat" || word == "exit") return {0};
+  if (cell == "0" || cell == "-0" || word == "flat" || word == "exit" || word == "false") return {0};
   rows.fail(InputProblem::no_value, "direction: '" + std::string(rows.cell(column).substr(0, 48)) +
                                         "' is not valid. Expected 1, 0 or -1, or long, flat or short. A signal has no size");
 }
@@ -84,6 +84,7 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
                       day};
     if (stop && row.direction.value != 0) row.stop_loss_ratio = stop_ratio_in(rows, *stop);
     if (!day && !instants && rows.local_time_ns() % ns_per_day == 0) row.midnight_of = rows.local_time_ns() / ns_per_day;
+    row.is_instant = instants && !day;
     signals.push_back(row);
   }
   refuse_contradictions(signals, file);

@@ -5,6 +5,7 @@
 #include "files/lots/coin_holdings.hpp"
 #include "files/lots/statement.hpp"
 #include "files/statements/export_rows.hpp"
+#include "files/time_text.hpp"
 
 namespace tally {
 namespace {
@@ -103,6 +104,8 @@ void read_binance_trades(const ExportSource& source, const std::vector<RaggedRow
   }
   std::vector<ImportedTrade>& trades = statement.trades;
   if (!trades.empty() && trades.front().trade.at > trades.back().trade.at) std::ranges::reverse(trades);
+  if (lines.size() > 1 && statement.trades.empty() && has_column(header, "status"))
+    throw InputError(InputProblem::no_value, source.file, 0, orders_without_executions_text);
 }
 
 // The balance changes of the trades of one second.
@@ -139,6 +142,7 @@ void add_binance_fact(const ExportRow& row, FactKind kind, BrokerStatement& stat
   added.fact.effective_at = binance_time_of(row);
   added.fact.currency = row.required("coin asset");
   added.fact.broker_amount = row.amount("change amount").value;
+  added.description = iso_date(added.fact.effective_at) + ' ' + std::to_string(added.fact.effective_at.ns / ns_per_s % 86'400);
   statement.facts.push_back(std::move(added));
 }
 

@@ -81,6 +81,19 @@ void separate_listings(BrokerStatement& statement) {
     if (renamed.contains(one.symbol + '.' + one.currency)) one.symbol += '.' + one.currency;
 }
 
+// Equal descriptions are numbered in the order of their amounts, which every statement of that day shares.
+void identify_rows(BrokerStatement& statement) {
+  constexpr std::size_t description_bytes_max = 110;
+  std::map<std::pair<std::string, std::string>, std::multimap<Money, AccountFact*>> rows;
+  for (ImportedFact& one : statement.facts)
+    if (is_single_row(one.fact.kind) && one.fact.reference.empty())
+      rows[{one.account, name_key(one.fact.currency + one.symbol + one.description).substr(0, description_bytes_max)}].emplace(
+          *one.fact.broker_amount, &one.fact);
+  for (const auto& [key, equal] : rows)
+    for (std::size_t number = 0; const auto& [amount, fact] : equal)
+      fact->reference = std::string(described_row_prefix) + key.second + ':' + std::to_string(++number);
+}
+
 void keep_symbol(BrokerStatement& statement, const std::string& symbol) {
   std::erase_if(statement.trades, [&](const ImportedTrade& one) { return one.trade.key.symbol != symbol; });
   std::erase_if(statement.actions, [&](const ImportedAction& one) { return one.symbol != symbol && one.into != symbol; });
@@ -90,6 +103,14 @@ void keep_symbol(BrokerStatement& statement, const std::string& symbol) {
 }
 
 }  // namespace
+
+bool BrokerStatement::accepts(const std::string& subject, Money difference, Money turnover) {
+  const auto share = [&](Int128 divisor) { return Money::from_units(abs(turnover).units() / divisor); };
+  if (abs(difference) >= std::max(std::min(Money::whole(1), share(20)), share(20'000))) return false;
+  accepted.push_back(subject + " differs by " + abs(difference).text() +
+                     " from the file's figure, which is small enough to accept");
+  return true;
+}
 
 std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path& file, const TableOptions& options) {
   const ColumnMapping mapping(options.columns);
@@ -112,6 +133,7 @@ std::optional<BrokerStatement> read_broker_statement(const std::filesystem::path
   if (!options.symbol.empty()) keep_symbol(*statement, options.symbol);
   std::ranges::stable_sort(statement->trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
   separate_listings(*statement);
+  identify_rows(*statement);
   std::ranges::stable_sort(statement->actions, {}, &ImportedAction::at);
   std::ranges::stable_sort(statement->facts, {}, [](const ImportedFact& one) { return one.fact.effective_at; });
   return statement;
@@ -129,6 +151,7 @@ void report_notes(const BrokerStatement& statement, const std::filesystem::path&
   text += statement.checked == 0 ? "; the file has no totals to check against"
                                  : "; checked against " + std::to_string(statement.checked) + " of the file's own figures";
   options.say(text);
+  for (const std::string& difference : statement.accepted) options.say(file.filename().string() + ": " + difference);
   for (const UnreadRow& row : statement.unread)
     options.say(file.filename().string() + ':' + std::to_string(row.line) + ": not booked: " + row.text);
   for (const StatementMismatch& row : statement.mismatches)

@@ -63,6 +63,23 @@ struct ImportedAction {
   bool derived = false;             // the row has only the change, and `before` is computed from the ratio
 };
 
+// Each row of these kinds is a fact of its own, with an amount and a reference.
+constexpr bool is_single_row(FactKind kind) {
+  return kind == FactKind::withholding_tax || (kind >= FactKind::borrow_fee && kind <= FactKind::broker_fee) ||
+         is_holding_income(kind);
+}
+
+// It starts the reference of a row that has no id. The rest is made from the row's date and description.
+inline constexpr std::string_view described_row_prefix = "row:";
+
+// The fill that a cash row refers to, as far as the row shows it.
+struct TradeHint {
+  std::string id{};
+  std::optional<Time> day{};
+  int side = 0;
+  Quantity quantity{};
+};
+
 struct ImportedFact {
   AccountFact fact;  // without `product` and `into`, which only an account knows
   std::size_t line = 0;
@@ -70,6 +87,11 @@ struct ImportedFact {
   std::string into{};
   bool ex_date_unknown = false;  // a dividend's effective time is its pay date
   Quantity removed{};            // by a cash offer or a delisting
+  // The rest is for a single row.
+  std::string description{};  // starts with its date
+  std::string section{};      // an account may have a section's rows of one day or month as one sum
+  std::optional<TradeHint> trade{};
+  bool owner_unknown = false;  // its kind is a guess, so it is never booked
 };
 
 // A position or cash balance at the start or the end of the period.
@@ -111,6 +133,9 @@ StatementMismatch figure_mismatch(std::size_t line, const std::string& subject, 
   return {line, subject + " is " + stated.text() + " in the file, but its rows give " + computed.text()};
 }
 
+inline constexpr const char* orders_without_executions_text =
+    "the file has orders but no executions. Export the executions (trades or fills) instead";
+
 struct BrokerStatement {
   std::string format;            // "Interactive Brokers activity statement"
   std::optional<Time> from, to;  // the period that it declares; `to` is exclusive
@@ -127,9 +152,13 @@ struct BrokerStatement {
   std::vector<ImportedPosition> opening{};  // a symbol that is not listed may have been held too
   std::vector<ImportedReversal> reversals{};
   std::vector<StatementMismatch> mismatches{};
-  std::size_t checked = 0;  // figures that were compared with the rows
-  bool fifo = false;        // the broker's P&L is FIFO. Otherwise it can be compared only when a position is flat
-  bool spot = false;        // no position can be short
+  std::size_t checked = 0;              // figures that were compared with the rows
+  bool fifo = false;                    // the broker's P&L is FIFO. Otherwise it can be compared only when a position is flat
+  bool spot = false;                    // no position can be short
+  std::vector<std::string> accepted{};  // small differences, with their sizes
+
+  // Lists the difference as accepted if it is as small as a fee that the broker adjusted later.
+  bool accepts(const std::string& subject, Money difference, Money turnover);
 
   template <class Figure>
   void check(std::size_t line, const std::string& subject, Figure stated, Figure computed, Figure tolerance = {}) {

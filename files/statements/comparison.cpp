@@ -4,13 +4,13 @@
 #include <set>
 #include <tuple>
 
+#include "files/statements/row_matching.hpp"
+#include "files/statements/row_owners.hpp"
 #include "files/tables/column_names.hpp"
 
 namespace tally {
 namespace {
 
-// A broker dates a fact in its own time zone, and may date it on the business day before or after.
-constexpr std::int64_t fact_dates_apart_max = 4 * ns_per_day;
 constexpr std::int64_t funding_times_apart_max = ns_per_day / 48;
 constexpr std::int64_t dividend_payment_delay_max = 60 * ns_per_day;
 constexpr std::int64_t fraction_sale_delay_max = 14 * ns_per_day;
@@ -57,11 +57,6 @@ bool ends_contract(FactKind kind) {
   return kind == FactKind::expiry || kind == FactKind::exercise || kind == FactKind::assignment;
 }
 
-// Facts of these kinds recur, so only one of the same day, or for the same month, is the same fact.
-bool is_posting(FactKind kind) {
-  return kind == FactKind::interest || kind == FactKind::account_charge || kind == FactKind::borrow_fee;
-}
-
 bool is_distribution(FactKind kind) { return kind == FactKind::dividend || kind == FactKind::return_of_capital; }
 
 template <class T>
@@ -90,6 +85,7 @@ class StatementComparer {
     for (const bool same_day : {true, false})
       for (std::size_t i = 0; i < statement_.facts.size(); ++i)
         match(result_.facts[i], statement_.facts[i].ex_date_unknown, same_day);
+    match_single_rows(statement_, books_, result_.facts, matched_);
     for (std::size_t i = 0; i < statement_.facts.size(); ++i) complete_missing(statement_.facts[i], result_.facts[i]);
     result_.facts.insert(result_.facts.begin(), superseded.begin(), superseded.end());
     if (statement_.has_cash_facts) list_own_facts();
@@ -152,27 +148,19 @@ class StatementComparer {
     }
   }
 
-  std::string currency_of(const AccountFact& fact) const {
-    if (!fact.currency.empty()) return fact.currency;
-    const auto product = books_.products.find(fact.product);
-    return product == books_.products.end() || product->second.currency.empty() ? books_.currency : product->second.currency;
-  }
-
   // The time between two reports, or nothing if they cannot be of the same fact.
   std::optional<std::int64_t> time_apart(const AccountFact& ours, const AccountFact& theirs, bool ex_date_unknown) const {
     const bool same_kind = ours.kind == theirs.kind || (ends_contract(ours.kind) && ends_contract(theirs.kind));
-    if (!same_kind || ours.product != theirs.product || currency_of(ours) != currency_of(theirs)) return std::nullopt;
+    if (!same_kind || ours.product != theirs.product) return std::nullopt;
+    const bool same_currency = books_.currency_of(ours) == books_.currency_of(theirs);
+    if (!same_currency && !is_distribution(ours.kind)) return std::nullopt;
     if (ours.kind == FactKind::spin_off && ours.into != theirs.into) return std::nullopt;
-    const std::int64_t apart =
-        std::min(std::abs(theirs.effective_at.ns - ours.effective_at.ns),
-                 std::abs(theirs.pay_at.value_or(theirs.effective_at).ns - ours.pay_at.value_or(ours.effective_at).ns));
+    const std::int64_t apart = fact_dates_apart(ours, theirs);
     if (ours.kind == FactKind::funding) return apart <= funding_times_apart_max ? std::optional(apart) : std::nullopt;
-    // The broker's posting confirms a month's accruals, which have a period but no amount.
-    if (is_posting(ours.kind) && ours.period_from && !ours.broker_amount && apart < fact_dates_apart_max) return apart;
-    const bool recurs = is_posting(ours.kind) && ours.broker_amount != theirs.broker_amount;
-    if (apart < (recurs ? ns_per_day : fact_dates_apart_max)) return apart;
+    if (apart < fact_dates_apart_max) return apart;
     const bool paid_later = ex_date_unknown && !ours.pay_at && !ours.broker_amount && ours.effective_at < theirs.effective_at &&
-                            apart <= dividend_payment_delay_max && !both_differ(ours.per_unit, theirs.per_unit);
+                            apart <= dividend_payment_delay_max &&
+                            (!same_currency || !both_differ(ours.per_unit, theirs.per_unit));
     return paid_later ? std::optional(apart) : std::nullopt;
   }
 
@@ -230,9 +218,23 @@ class StatementComparer {
     return false;
   }
 
+  // A depositary's fee is borne by those who received the dividend.
+  void date_like_dividend(AccountFact& fee) const {
+    const Time paid_at = paid_time_of(fee);
+    for (std::size_t i = 0; i < statement_.facts.size(); ++i) {
+      const AccountFact& dividend = result_.facts[i].fact;
+      if (!is_distribution(dividend.kind) || dividend.product != fee.product || paid_time_of(statement_.facts[i].fact) != paid_at)
+        continue;
+      fee.pay_at = paid_at;
+      fee.effective_at = dividend.effective_at;
+    }
+  }
+
   void complete_missing(const ImportedFact& imported, ComparedFact& row) const {
     AccountFact& fact = row.fact;
+    if (row.is_bookable()) find_row_owners(imported, books_, row);
     if (row.status != FactComparison::missing) return;
+    if (fact.kind == FactKind::broker_fee && !imported.trade) date_like_dividend(fact);
     if (is_distribution(fact.kind) && would_pay_twice(fact, imported.ex_date_unknown)) {
       row.status = FactComparison::differs;
       row.note =
@@ -257,13 +259,13 @@ class StatementComparer {
   }
 
   void match(ComparedFact& row, bool ex_date_unknown, bool same_day) {
-    if (row.status != FactComparison::missing) return;
+    if (row.status != FactComparison::missing || is_single_row(row.fact.kind)) return;
     std::optional<std::size_t> best;
     std::pair<bool, std::int64_t> best_rank;
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
       const RegisteredFact& known = books_.facts[i];
       const auto apart = matched_[i] ? std::nullopt : time_apart(known.fact, row.fact, ex_date_unknown);
-      if (!apart || (same_day && *apart >= ns_per_day / 2) || (known.reversed && terms_differ(known.fact, row.fact))) continue;
+      if (!apart || (same_day && *apart >= ns_per_day / 2) || (known.reversed && differs(known.fact, row.fact))) continue;
       if (best && std::pair(known.reversed, *apart) >= best_rank) continue;
       best = i;
       best_rank = {known.reversed, *apart};
@@ -273,12 +275,16 @@ class StatementComparer {
     compare_with(books_.facts[*best], row);
   }
 
-  static void compare_with(const RegisteredFact& known, ComparedFact& row) {
+  bool differs(const AccountFact& ours, const AccountFact& theirs) const {
+    return terms_differ(ours, theirs) || books_.currency_of(ours) != books_.currency_of(theirs);
+  }
+
+  void compare_with(const RegisteredFact& known, ComparedFact& row) const {
     const AccountFact& ours = known.fact;
     row.note.clear();
     if (known.reversed) {
       row.status = FactComparison::reversed;
-    } else if (terms_differ(ours, row.fact)) {
+    } else if (differs(ours, row.fact)) {
       row.status = FactComparison::differs;
       row.note = "the account has other terms or amounts. See `tally fact list`";
     } else if (row.fact.broker_amount && !ours.broker_amount) {
@@ -297,9 +303,9 @@ class StatementComparer {
   void list_own_facts() {
     const ComparedPeriod period = compared_period(statement_);
     for (std::size_t i = 0; i < books_.facts.size(); ++i) {
-      const auto& [fact, reversed, broker_cash, number] = books_.facts[i];
-      const bool has_row = fact.kind < FactKind::broker_fee && broker_cash != Money{};
-      if (!matched_[i] && !reversed && has_row && period.contains(fact.pay_at.value_or(fact.effective_at)))
+      const auto& [fact, reversed, broker_cash, number, from_broker] = books_.facts[i];
+      const bool has_row = (fact.kind < FactKind::broker_fee || is_holding_income(fact.kind)) && broker_cash != Money{};
+      if (!matched_[i] && !reversed && has_row && period.contains(paid_time_of(fact)))
         result_.facts.push_back({FactComparison::not_in_statement, fact, 0, std::string(fact.product.text())});
     }
   }
@@ -377,6 +383,16 @@ void TradeTotals::add(Quantity change, Money cost, Money fee) {
   amount -= cost;
   fees += fee;
   ++count;
+}
+
+std::int64_t fact_dates_apart(const AccountFact& a, const AccountFact& b) {
+  return std::min(std::abs(a.effective_at - b.effective_at), std::abs(paid_time_of(a) - paid_time_of(b)));
+}
+
+std::string ComparedBooks::currency_of(const AccountFact& fact) const {
+  if (!fact.currency.empty()) return fact.currency;
+  const auto product = products.find(fact.product);
+  return product == products.end() || product->second.currency.empty() ? currency : product->second.currency;
 }
 
 ComparedPeriod compared_period(const BrokerStatement& statement) {

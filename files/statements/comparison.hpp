@@ -23,6 +23,27 @@ struct RegisteredFact {
   bool reversed = false;
   Money broker_cash{};  // the sum of its events
   std::uint64_t number = 0;
+  bool from_broker = false;  // its adapter reported it
+};
+
+// A broker dates a fact in its own time zone, and may date it on the business day before or after.
+inline constexpr std::int64_t fact_dates_apart_max = 4 * ns_per_day;
+
+inline Time paid_time_of(const AccountFact& fact) { return fact.pay_at.value_or(fact.effective_at); }
+// Between the effective times or between the payments, whichever is less.
+std::int64_t fact_dates_apart(const AccountFact& a, const AccountFact& b);
+
+struct ComparedFill {
+  ExecutionId execution;
+  Time at;
+  Quantity change;
+};
+
+// One product's past in the account.
+struct ComparedHistory {
+  std::vector<ComparedFill> fills{};
+  std::map<Time, Quantity> changes{};  // of the net position
+  std::map<Time, Price> marks{};       // the last of each day
 };
 
 // The account at the end of the statement's period, and its activity within it.
@@ -34,6 +55,9 @@ struct ComparedBooks {
   std::map<std::string, Money> cash;  // by currency
   std::map<ProductId, TradeTotals> trades;
   std::vector<RegisteredFact> facts;  // of all time
+  std::map<ProductId, ComparedHistory> histories{};
+
+  std::string currency_of(const AccountFact& fact) const;  // never empty
 };
 
 struct ComparedPeriod {
@@ -54,9 +78,10 @@ enum class FactComparison : std::uint8_t {
   unknown_product,
   not_in_statement,  // only the account has it
   superseded,        // the broker reversed it, so it is to be reversed in the account
+  unknown_owner,     // an operator must book it
 };
 BOOST_DESCRIBE_ENUM(FactComparison, booked, missing, unconfirmed, differs, reversed, unknown_product, not_in_statement,
-                    superseded)
+                    superseded, unknown_owner)
 
 struct ComparedFact {
   FactComparison status = FactComparison::missing;
@@ -64,7 +89,8 @@ struct ComparedFact {
   std::size_t line = 0;
   std::string symbol{};
   std::string note{};
-  std::uint64_t number = 0;  // of a superseded fact
+  std::uint64_t number = 0;          // of a superseded fact
+  std::vector<AccountFact> parts{};  // if there are any, they are booked instead of `fact`
 
   bool is_bookable() const {
     return status == FactComparison::missing || status == FactComparison::unconfirmed || status == FactComparison::superseded;

@@ -1,9 +1,9 @@
-// Cash transactions. Rows that make up one fact are added: a dividend with its payment in lieu, its tax and its fee. A reversal
-// cancels its payment first.
+// Cash transactions. A dividend, its payment in lieu and its tax are added to one fact. A reversal cancels its payment first.
+// Every other row is a fact of its own.
 #include <algorithm>
 #include <tuple>
 
-#include "files/statements/ibkr.hpp"
+#include "files/statements/ibkr_row_kinds.hpp"
 #include "files/tables/column_names.hpp"
 #include "files/tables/number_text.hpp"
 #include "market/calendar/zone.hpp"
@@ -13,7 +13,7 @@ namespace {
 
 bool contains_text(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
 
-enum class CashPart : std::uint8_t { amount, tax, fee };
+enum class CashPart : std::uint8_t { amount, tax };
 
 struct CashMeaning {
   FactKind kind = FactKind::dividend;
@@ -21,14 +21,10 @@ struct CashMeaning {
 };
 
 std::optional<CashMeaning> cash_meaning(const std::string& type, const std::string& description, bool has_symbol) {
-  if (contains_text(type, "withholding")) return CashMeaning{has_symbol ? FactKind::dividend : FactKind::interest, CashPart::tax};
+  if (contains_text(type, "withholding") && has_symbol && !contains_text(description, "COUPON"))
+    return CashMeaning{FactKind::dividend, CashPart::tax};
   if (contains_text(type, "dividend"))
     return CashMeaning{contains_text(description, "RETURN OF CAPITAL") ? FactKind::return_of_capital : FactKind::dividend};
-  if (contains_text(description, "BORROW FEE")) return CashMeaning{FactKind::borrow_fee};
-  if (contains_text(type, "interest")) return CashMeaning{FactKind::interest};
-  if (has_symbol && contains_text(description, "PER SHARE - FEE")) return CashMeaning{FactKind::dividend, CashPart::fee};
-  if (contains_text(type, "fees") || type == "commissionadjustments" || type == "salestax")
-    return CashMeaning{FactKind::account_charge};
   return std::nullopt;
 }
 
@@ -45,24 +41,11 @@ std::optional<Money> described_rate(const ExportRow& row, const std::string& des
   return std::nullopt;
 }
 
-// "FOR NOV-2022" as its first day and the first day of the next month.
-std::optional<std::pair<Time, Time>> described_month(const ExportSource& source, const std::string& description) {
-  const std::size_t at = description.rfind(" FOR ");
-  const std::string text = at == std::string::npos ? "" : description.substr(at + 5, 8);
-  if (text.size() != 8 || text[3] != '-') return std::nullopt;
-  const auto first = written_time("01-" + text);
-  if (!first || !first->day) return std::nullopt;
-  constexpr std::int64_t into_next_month = 31;
-  const std::int64_t next = day_of(date_text(*first->day + into_next_month).substr(0, 8) + "01");
-  return std::pair(source.start_of_day(*first->day), source.start_of_day(next));
-}
-
 struct CashSum {
   const ExportRow* first = nullptr;
-  Money amount, tax, fee;
+  Money amount, tax;
   std::map<std::string, Money> rates, rates_in_lieu;  // by description
   std::optional<Time> ex_date;
-  std::optional<std::pair<Time, Time>> month;
 };
 
 using CashKey = std::tuple<std::string, std::string, std::string, Time, FactKind>;  // account, symbol, currency, pay date
@@ -78,10 +61,7 @@ struct CashEntry {
 
   CashKey key() const { return {account, symbol, currency, paid_at, meaning.kind}; }
   bool is_in_lieu() const { return contains_text(description, "IN LIEU"); }
-  bool is_payout() const {
-    return !cancelled && meaning.part == CashPart::amount &&
-           (meaning.kind == FactKind::dividend || meaning.kind == FactKind::return_of_capital);
-  }
+  bool is_payout() const { return !cancelled && meaning.part == CashPart::amount; }
 };
 
 std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& statement) {
@@ -96,13 +76,15 @@ std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& st
   if (symbol.empty()) symbol = row.text("isin");
   const auto meaning = cash_meaning(cash.type, description, !symbol.empty());
   const Money amount = row.amount(cash.type == "salestax" ? "salestax amount" : "amount").value;
+  if (!symbol.empty() && !row.text("isin").empty()) statement.isins[symbol] = row.text("isin");
+  const Time paid_at = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
   if (!meaning) {
-    statement.unread.push_back({row.line(), row.text("type") + " of " + amount.text() + ' ' + ibkr_currency(row), false});
+    auto fact = ibkr_row_fact(cash, symbol, paid_at, amount);
+    if (!fact)
+      statement.unread.push_back({row.line(), row.text("type") + " of " + amount.text() + ' ' + ibkr_currency(row), false});
+    if (fact && amount != Money{}) statement.facts.push_back(*std::move(fact));
     return std::nullopt;
   }
-  if (!symbol.empty() && !row.text("isin").empty()) statement.isins[symbol] = row.text("isin");
-  if (meaning->kind == FactKind::interest || meaning->kind == FactKind::account_charge) symbol.clear();
-  const Time paid_at = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
   return CashEntry{&row,
                    ibkr_account(row),
                    symbol,
@@ -116,11 +98,10 @@ std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& st
 
 void add_cash_entry(const CashEntry& entry, CashSum& sum) {
   const ExportRow& row = *entry.row;
-  const auto [kind, part] = entry.meaning;
+  const CashPart part = entry.meaning.part;
   if (sum.first == nullptr) sum.first = &row;
   if (!row.text("exdate").empty()) sum.ex_date = row.time("exdate");
-  if (!sum.month && kind != FactKind::account_charge) sum.month = described_month(row.source(), entry.description);
-  (part == CashPart::amount ? sum.amount : part == CashPart::tax ? sum.tax : sum.fee) += entry.amount;
+  (part == CashPart::amount ? sum.amount : sum.tax) += entry.amount;
   if (entry.rate && part == CashPart::amount)
     (entry.is_in_lieu() ? sum.rates_in_lieu : sum.rates)[entry.description] = *entry.rate;
 }
@@ -161,34 +142,18 @@ ImportedFact cash_fact(const IbkrSections& sections, const CashKey& key, const C
   fact.effective_at = paid_at;
   fact.currency = currency;
   fact.reference = sum.first->text("transactionid");
-  const bool per_share = kind == FactKind::dividend || kind == FactKind::return_of_capital;
-  if (per_share && sum.amount != Money{}) {
+  if (sum.amount != Money{}) {
     describe_dividend(sections, sum, added);
     fact.broker_amount = sum.amount;
     if (sum.tax != Money{}) fact.broker_tax = -sum.tax;
-    if (sum.fee != Money{}) fact.broker_fee = -sum.fee;
     return added;
   }
-  if (per_share) fact.kind = FactKind::withholding_tax;
-  fact.broker_amount = sum.amount + sum.tax + sum.fee;
-  if (sum.month && sum.month->second <= paid_at && sum.amount != Money{}) {
-    std::tie(fact.period_from, fact.effective_at) = *sum.month;
-    fact.pay_at = paid_at;
-  }
+  fact.kind = FactKind::withholding_tax;
+  fact.broker_amount = sum.tax;
+  if (sum.ex_date && *sum.ex_date <= paid_at) fact.period_from = sum.ex_date;
+  added.description = date_text(sum.first->source().day_of_time(paid_at)) + " tax";
+  added.section = "dividend " + symbol;
   return added;
-}
-
-// An account identifies a fact by product, kind, currency and effective time, so two payments for one month become one fact.
-void add_cash_fact(ImportedFact added, std::vector<ImportedFact>& facts) {
-  if (added.fact.kind != FactKind::interest && added.fact.kind != FactKind::borrow_fee) return facts.push_back(std::move(added));
-  const auto same = std::ranges::find_if(facts, [&](const ImportedFact& other) {
-    return other.fact.period_from && other.fact.effective_at == added.fact.effective_at && other.fact.kind == added.fact.kind &&
-           other.account == added.account && other.symbol == added.symbol && other.fact.currency == added.fact.currency;
-  });
-  if (same == facts.end())
-    facts.push_back(std::move(added));
-  else
-    *same->fact.broker_amount += *added.fact.broker_amount;
 }
 
 // The newest payment that `reversal` may take back. Without the broker's mark, a later debit may be a short's next dividend.
@@ -252,7 +217,7 @@ void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement) {
       if (!entry.cancelled) add_cash_entry(entry, sums[entry.key()]);
   }
   for (const auto& [key, sum] : sums)
-    if (sum.amount != Money{} || sum.tax + sum.fee != Money{}) add_cash_fact(cash_fact(sections, key, sum), statement.facts);
+    if (sum.amount != Money{} || sum.tax != Money{}) statement.facts.push_back(cash_fact(sections, key, sum));
 }
 
 }  // namespace tally

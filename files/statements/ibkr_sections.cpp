@@ -211,6 +211,7 @@ std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source) {
   FlexElementRows rows;
   std::vector<ExportRow> periods;
   std::set<std::string> accounts;
+  bool has_orders = false, has_executions = false;
   bool is_first_period = true;  // a query with daily breakout has one statement per account and day
   for (XmlElements element(source.file); element.next(); progress.reach(rows.count(), element.bytes())) {
     constexpr std::size_t row_depth = 4;  // response, statements, statement, section, row
@@ -218,6 +219,8 @@ std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source) {
     if (name == "flexstatement")
       is_first_period = accounts.insert(ibkr_account(periods.emplace_back(rows.row_of(element, source)))).second;
     if (periods.empty() || (name.starts_with("mtmperformance") && !is_first_period)) continue;
+    has_orders = has_orders || is_among("order symbolsummary", name);
+    has_executions = has_executions || is_among("trade tradeconfirm", name);
     if (name == "openpositions") collector.forget_positions(ibkr_account(periods.back()));
     if (!collector.declare(name) && name != "accountinformation") continue;
     ExportRow row = rows.row_of(element, source);
@@ -225,6 +228,7 @@ std::optional<BrokerStatement> read_ibkr_xml(ExportSource& source) {
   }
   if (periods.empty())
     throw InputError(InputProblem::no_header, source.file, 0, "the XML has no FlexStatement element. Run the Flex query again");
+  if (has_orders && !has_executions) throw InputError(InputProblem::no_value, source.file, 0, orders_without_executions_text);
   source.decide_formats(rows.evidence());
   for (const ExportRow& period : periods) collector.extend_period(period, period.text("fromdate"), period.text("todate"));
   return collector.finish();

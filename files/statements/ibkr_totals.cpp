@@ -48,10 +48,12 @@ void ActivityTotals::take_cash(const std::string& section, const ExportRow& row,
 void check_realized_summary(const IbkrSections& sections, BrokerStatement& statement) {
   if (sections.performance.empty()) return;
   std::map<std::string, std::pair<Money, Money>> sums;  // with their rounding
+  std::map<std::string, Money> turnovers;
   std::set<std::string> incomparable;
   for (const ImportedTrade& one : statement.trades) {
     if (!one.realized || one.other_method || one.trade.currency != sections.base_currency)
       incomparable.insert(one.trade.key.symbol);
+    turnovers[one.trade.key.symbol] += abs(one.paid());
     auto& [realized, rounding] = sums[one.trade.key.symbol];
     realized += one.realized.value_or(Money{});
     rounding += row_rounding;
@@ -65,9 +67,14 @@ void check_realized_summary(const IbkrSections& sections, BrokerStatement& state
     realized += row.amount_or_zero("realizedtotal");
     line = row.line();
   }
-  for (const auto& [symbol, total] : stated)
-    if (sums.contains(symbol) && !incomparable.contains(symbol))
-      statement.check(total.second, "the total realized P&L of " + symbol, total.first, sums[symbol].first, sums[symbol].second);
+  for (const auto& [symbol, total] : stated) {
+    if (!sums.contains(symbol) || incomparable.contains(symbol)) continue;
+    const auto& [realized, rounding] = sums[symbol];
+    const std::string subject = "the total realized P&L of " + symbol;
+    const Money difference = abs(total.first - realized);
+    const bool accepted = difference > rounding && statement.accepts(subject, difference, turnovers[symbol]);
+    statement.check(total.second, subject, total.first, realized, accepted ? difference : rounding);
+  }
 }
 
 }  // namespace tally

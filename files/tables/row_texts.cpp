@@ -72,7 +72,8 @@ bool RowTexts::hold(std::size_t bytes) {
     while (kept_.size() < bytes) {
       holds_all_ = holds_all_ || !read();
       if (holds_all_) break;
-      held_.push_back({kept_.size(), text_.size(), line_});
+      Place& place = held_.emplace_back();  // copying a temporary stalls the processor
+      place = {kept_.size(), text_.size(), line_};
       kept_ += text_;
     }
   } catch (const TextFileError&) {

@@ -18,8 +18,9 @@ BOOST_DESCRIBE_STRUCT(UserRole, (), (role, of, account))
 
 struct LoginReset {
   std::optional<bool> second_factor;  // whether the link also removes it
+  std::optional<bool> revoke_tokens;  // now, and again when the link is used
 };
-BOOST_DESCRIBE_STRUCT(LoginReset, (), (second_factor))
+BOOST_DESCRIBE_STRUCT(LoginReset, (), (second_factor, revoke_tokens))
 
 struct AccountAssignment {
   std::string account;
@@ -84,9 +85,11 @@ HttpAnswer grant_role(RequestContext& context) {
 }
 
 HttpAnswer reset_login(RequestContext& context) {
-  const bool both = parse_body<LoginReset>(context).second_factor.value_or(false);
+  using enum AccessChangeKind;
+  const auto body = parse_body<LoginReset>(context);
   return submit_access_change(context,
-                              {both ? AccessChangeKind::reset_password_and_second_factor : AccessChangeKind::reset_password});
+                              {.kind = body.second_factor.value_or(false) ? reset_password_and_second_factor : reset_password,
+                               .token = body.revoke_tokens.value_or(false) ? all_tokens : ""});
 }
 
 HttpAnswer remove_user(RequestContext& context) { return submit_access_change(context, {AccessChangeKind::remove}); }

@@ -68,6 +68,7 @@ std::vector<Action> run_actions();
 std::vector<Action> lifecycle_actions();
 std::vector<Action> report_actions();
 std::vector<Action> chart_actions();
+std::vector<Action> notifier_actions();
 
 struct Forbidden : Failure {  // authenticated but not authorized (HTTP 403)
   using Failure::Failure;

@@ -9,7 +9,8 @@
 #include "gateway/api/api_description.hpp"
 #include "gateway/api/refusal_audit.hpp"
 #include "gateway/api/session_cookie.hpp"
-#include "gateway/users/peer_address.hpp"
+#include "gateway/api/signal_deliveries.hpp"
+#include "gateway/reads/reader_text.hpp"
 #include "gateway/status/console_status.hpp"
 #include "gateway/status/readiness.hpp"
 #include "gateway/wire/problem.hpp"
@@ -19,6 +20,7 @@
 namespace tally {
 namespace {
 
+constexpr const char* login_needed = "log in, or send a token (Authorization: Bearer TOKEN)";
 constexpr std::string_view bearer = "Bearer ";
 constexpr std::string_view accounts_prefix = "/v1/accounts/";
 constexpr std::string_view webhook_prefix = "/v1/hooks/";
@@ -61,6 +63,12 @@ Problem problem_here(const std::exception& error) {
   return problem;
 }
 
+// Unlike the plain probe, it ignores the broker. One parked account does not take the others out of service.
+std::string why_not_for_proxy(const Mirrors& mirrors) {
+  const ConsoleStatus status = console_status(mirrors, Principal{});
+  return std::ranges::any_of(status.accounts, &AccountStatus::current) ? "" : "NO_LEADER";
+}
+
 }  // namespace
 
 ApiRouter::ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& users, Watches& watches, Runs& runs, Settings settings)
@@ -96,22 +104,44 @@ void ApiRouter::add_status_headers(const HttpRequest& request, HttpAnswer& answe
   }
 }
 
+void ApiRouter::admit(HttpRequest& request) const {
+  if (!settings_.proxy.admit(request))
+    throw Forbidden("this port serves only the proxy. Use the public address, or install the current output of `tally proxy`");
+}
+
+HttpAnswer ApiRouter::refusal(const HttpRequest& request, const std::exception& error) {
+  Problem problem = problem_here(error);
+  const bool is_temporary = problem.status > 500;
+  record_delivery(users_, mirrors_, request, problem.status >= 500 ? DeliveryOutcome::failed : DeliveryOutcome::refused,
+                  problem.detail);
+  if (is_temporary && request.relayed_at_ms != 0) return {HttpAnswer::hang_up, "", ""};  // Caddy retries only without a response
+  try {
+    if (const auto caller = who(request); caller && !sees_everything(*caller))
+      problem.detail = without_command_advice(problem.detail);
+  } catch (const std::exception& unreadable) {
+    spdlog::debug("console: the caller of a failed request is unknown: {}", unreadable.what());
+  }
+  return problem.answer();
+}
+
 void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
+  try {
+    admit(request);
+  } catch (const Failure& error) {
+    return respond(problem_here(error).answer());
+  }
   Lane& lane = lane_of(request);
-  if (lane.waiting >= waiting_max)
+  const bool webhook = request.path.starts_with(webhook_prefix);  // nobody resends it, so only the connections limit its queue
+  if (lane.waiting >= waiting_max && !webhook)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
   ++lane.waiting;
-  // Failed logins are throttled by address, so a reverse proxy on this machine must not make all users look alike.
-  if (!settings_.public_origin.empty() && request.from_loopback && is_ip_address(request.forwarded_for))
-    request.peer = request.forwarded_for;
-  const bool webhook = request.path.starts_with(webhook_prefix);
   auto handle = [this, &lane, request = std::move(request), respond = std::move(respond)] {
     const auto in_use = watches_.use();
     HttpAnswer answer;
     try {
       answer = answer_now(request);
     } catch (const std::exception& error) {
-      answer = problem_here(error).answer();
+      answer = refusal(request, error);
     }
     --lane.waiting;
     add_status_headers(request, answer);
@@ -126,8 +156,9 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
 
 // DNS rebinding protection: only the configured host names are served.
 void ApiRouter::refuse_strange_host(const HttpRequest& request) const {
+  if (request.on_second_address) return;
   const std::string host = without_port(request.host);
-  const std::string& origin = settings_.public_origin;
+  const std::string& origin = settings_.proxy.own_origin();
   if (!origin.empty() && host == without_port(origin.substr(origin.find("//") + 2))) return;
   if (std::ranges::find(settings_.hosts, host) == settings_.hosts.end())
     throw BadRequest("the console does not accept the host name '" + request.host.substr(0, 80) +
@@ -141,9 +172,9 @@ void ApiRouter::refuse_foreign_origin(const HttpRequest& request) const {
         "the request has no Origin header, which is required without a token. From a script, send a token (Authorization: "
         "Bearer TOKEN). To get one, run `tally user add`, then `tally user token NAME --description TEXT`");
   const std::string own = (request.secure ? "https://" : "http://") + request.host;
-  if (request.origin == own || request.origin == settings_.public_origin) return;
+  if (request.origin == own || request.origin == request.public_origin || request.origin == settings_.proxy.own_origin()) return;
   throw Forbidden("cross-origin requests from " + request.origin.substr(0, 120) + " are not allowed. Open the console at " +
-                  (settings_.public_origin.empty() ? own : settings_.public_origin) +
+                  (request.public_origin.empty() ? own : request.public_origin) +
                   ". If a reverse proxy serves the console, pass the proxy's address to tally console --public-origin");
 }
 
@@ -156,6 +187,7 @@ std::optional<Principal> ApiRouter::who(const HttpRequest& request) const {
 
 HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
   // A load balancer's probe often names no host.
+  if (request.path == "/readyz" && request.query == "for=proxy") return readiness_response(why_not_for_proxy(mirrors_));
   if (request.path == "/readyz") return readiness_response(console_not_ready(mirrors_, probed_account(request)));
   refuse_strange_host(request);
   if (request.path == "/healthz")
@@ -181,7 +213,9 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
     path_known = true;
     if (action.verb == request.method) return act(action, request, named, caller);
   }
-  if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
+  if (!caller && !path_known && request.path.starts_with("/v1/hook"))
+    throw NotLetIn("this is not a webhook's address. Use /v1/hooks/ACCOUNT");
+  if (!caller) throw NotLetIn(login_needed);
   if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
   if (!path_known)
     throw NotFound("no such endpoint: " + request.method + ' ' + as_utf8(request.path.substr(0, 120)) +
@@ -194,7 +228,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
 HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, const Named& named,
                           const std::optional<Principal>& who) {
   if (action.whom != Access::anybody) {
-    if (!who) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
+    if (!who) throw NotLetIn(login_needed);
     const Rights& rights = rights_of(who->role);
     if ((action.whom == Access::operators && rights.changes != Reach::all) ||
         (action.whom == Access::all_seeing && rights.sees != Reach::all) ||
@@ -235,13 +269,13 @@ HttpAnswer ApiRouter::read(const HttpRequest& request, const Principal& who) {
   return json_answer(out);
 }
 
-std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(const HttpRequest& request,
-                                                                               HttpServer::Wake wake) {
+std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> ApiRouter::upgrade(HttpRequest request, HttpServer::Wake wake) {
   try {
+    admit(request);
     refuse_strange_host(request);
     if (request.path != "/v1/stream") throw NotFound("no WebSocket at this path. Connect to /v1/stream");
     const std::optional<Principal> caller = who(request);
-    if (!caller) return Problem{401, "Unauthorized", "log in, or send a token (Authorization: Bearer TOKEN)"}.answer();
+    if (!caller) throw NotLetIn(login_needed);
     if (!request.authorization.starts_with(bearer)) refuse_foreign_origin(request);
     refuse_without_second_factor(caller, request.path);
     return watches_.begin(*caller, std::move(wake));

@@ -6,6 +6,7 @@
 #include <boost/asio/thread_pool.hpp>
 
 #include "gateway/api/action.hpp"
+#include "gateway/proxy/proxy_endpoint.hpp"
 #include "gateway/stream/watches.hpp"
 
 namespace tally {
@@ -17,14 +18,14 @@ class ApiRouter {
   struct Settings {
     std::vector<std::string> hosts;  // accepted Host names, in lower case and without a port
     std::function<std::optional<HttpAnswer>(const std::string& path)> page;  // serves the console's static files
-    std::string public_origin{};  // in canonical form; empty if there is no reverse proxy
+    ProxyEndpoint& proxy;
   };
 
   ApiRouter(const DataDirectory& data, Mirrors& mirrors, Users& users, Watches& watches, Runs& runs, Settings settings);
   ~ApiRouter();  // waits for the handlers that are running
 
   void answer(HttpRequest request, HttpServer::Respond respond);
-  std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> upgrade(const HttpRequest& request, HttpServer::Wake wake);
+  std::variant<std::shared_ptr<WebSocketHandler>, HttpAnswer> upgrade(HttpRequest request, HttpServer::Wake wake);
   void stop();  // drops queued requests and waits for running ones
 
  private:
@@ -36,6 +37,8 @@ class ApiRouter {
 
   Lane& lane_of(const HttpRequest& request);
   void add_status_headers(const HttpRequest& request, HttpAnswer& answer) const;
+  void admit(HttpRequest& request) const;
+  HttpAnswer refusal(const HttpRequest& request, const std::exception& error);
   HttpAnswer answer_now(const HttpRequest& request);
   HttpAnswer act(const Action& action, const HttpRequest& request, const Named& named, const std::optional<Principal>& who);
   HttpAnswer read(const HttpRequest& request, const Principal& who);

@@ -9,6 +9,7 @@
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 #include "gateway/api/user_policy.hpp"
+#include "gateway/reads/idle_cash.hpp"
 #include "node/admission/command_parties.hpp"
 #include "node/answers/account_trial.hpp"
 #include "node/answers/reconciliation_result.hpp"
@@ -36,11 +37,14 @@ struct FactToBook {
 BOOST_DESCRIBE_STRUCT(FactToBook, (), (fact, date, pay_date, from_date, zone))
 
 struct BookingToReverse {
+  static constexpr std::size_t required = 3;
   std::string kind;  // a BookingKind
   std::uint32_t number = 0;
   std::string reason;
+  std::optional<std::string> to{};  // this and the next book a deposit or a withdrawal again
+  std::optional<std::string> date{};
 };
-BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason))
+BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason, to, date))
 
 struct ReconciliationReport {
   bool clean = false;
@@ -80,7 +84,15 @@ bool withdraws_as_investor(const RequestContext& context, Symbol account) {
   return context.who.role == Role::investor && !(context.who.restricted && tracks_transfers(context.mirrors, account));
 }
 
-HttpAnswer submit(const RequestContext& context, Symbol account, Message command) {
+void release_idle_cash(const RequestContext& context, Symbol account, const WithdrawFunds& withdrawal) {
+  if (withdrawal.immediate || context.mirrors.require_loaded(account) != Freshness::current) return;
+  const std::vector<Message> releases =
+      context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return releases_before(mirror, withdrawal); });
+  for (const Message& release : releases) submit_command(context, account, release);
+}
+
+// An investor cannot release capital, so their withdrawal always takes idle cash.
+HttpAnswer submit(const RequestContext& context, Symbol account, Message command, bool takes_idle_cash = false) {
   if (auto* cancel = std::get_if<CancelTransfer>(&command);
       cancel && cancel->investor.empty() && context.who.role == Role::investor)
     cancel->investor = InvestorId(context.who.of);
@@ -97,8 +109,10 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
     if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
     if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
   }
-  if (auto* withdrawal = std::get_if<WithdrawFunds>(&command); withdrawal && withdraws_as_investor(context, account))
-    withdrawal->by = OperatorId(context.who.of);
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
+    if (withdraws_as_investor(context, account)) withdrawal->by = OperatorId(context.who.of);
+    if (takes_idle_cash || context.who.role == Role::investor) release_idle_cash(context, account, *withdrawal);
+  }
   return json_response(submit_command(context, account, command));
 }
 
@@ -128,6 +142,13 @@ HttpAnswer signal(RequestContext& context) {
   return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key));
 }
 
+HttpAnswer withdraw_with_idle_cash(RequestContext& context) {
+  json::object body = context.body.is_object() ? context.body.get_object() : json::object();
+  body["message"] = "WithdrawFunds";
+  const Symbol account = account_in(context);
+  return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key), true);
+}
+
 Time time_of_fact_date(const std::string& text, const char* field, FactKind kind, const std::string& zone) {
   try {
     return text.size() == 10 ? fact_time_on(day_of(text), kind, Zone(zone.empty() ? "UTC" : zone)) : time_of_iso(text);
@@ -154,9 +175,11 @@ Message dated_fact(const RequestContext& context, const std::string& key) {
 
 Message named_reversal(const RequestContext& context, const std::string& key) {
   const auto asked = parse_body<BookingToReverse>(context);
-  return command_in(
-      json::object{{"message", "ReverseBooking"}, {"kind", asked.kind}, {"number", asked.number}, {"reason", asked.reason}},
-      context.who.name, key);
+  json::object body{{"message", "ReverseBooking"}, {"kind", asked.kind}, {"number", asked.number}, {"reason", asked.reason}};
+  if (asked.to || asked.date) body["message"] = "AmendBooks";
+  if (asked.to) body["investor"] = *asked.to;
+  if (asked.date) body["date"] = *asked.date;
+  return command_in(std::move(body), context.who.name, key);
 }
 
 Message drift_assignment(const RequestContext& context, const std::string& key) {
@@ -200,7 +223,7 @@ HttpAnswer reconciliation_response(RequestContext& context) {
       ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, currency)});
 }
 
-// The funds are credited when an operator confirms the deposit. Without transfer workflows, this only raises an alert.
+// The funds are credited when an operator confirms the deposit.
 HttpAnswer announce_deposit(RequestContext& context) {
   if (context.who.role != Role::investor)
     throw Forbidden(
@@ -213,12 +236,15 @@ HttpAnswer announce_deposit(RequestContext& context) {
   } catch (const DecimalError& error) {
     throw BadRequest(std::string("$.amount: ") + error.what());
   }
-  if (tracks_transfers(context.mirrors, account)) {
-    const json::object body{{"message", "AnnounceDeposit"},
-                            {"investor", context.who.of},
-                            {"amount", announced.amount},
-                            {"reference", announced.reference.value_or("")}};
-    return submit(context, account, command_in(body, context.who.name, context.request.idempotency_key));
+  const json::object body{{"message", "AnnounceDeposit"},
+                          {"investor", context.who.of},
+                          {"amount", announced.amount},
+                          {"reference", announced.reference.value_or("")}};
+  const std::string& by = tracks_transfers(context.mirrors, account) ? context.who.name : context.who.of;
+  try {
+    return submit(context, account, command_in(body, by, context.request.idempotency_key));
+  } catch (const Denied& denial) {  // until every node is upgraded, there is only an alert
+    if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
   }
   context.mirrors.journal().ask({{"op", "note"},
                                  {"rule", "DEPOSIT_ANNOUNCED"},
@@ -244,6 +270,9 @@ std::vector<Action> command_actions() {
        type_of<CommandTold>(), signal},
       {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)", Access::some,
        type_of<DepositAnnounced>(), nullptr, announce_deposit},
+      {"POST", "/v1/accounts/{account}/withdrawals",
+       "Withdraw free cash, and then the idle cash of subscriptions (the body has the fields of WithdrawFunds)", Access::some,
+       any, type_of<CommandTold>(), withdraw_with_idle_cash},
       {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
        type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<dated_fact>},
       {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",

@@ -91,6 +91,8 @@ CommandTold submit_command(const RequestContext& context, Symbol account, const 
     response.said = said_by(command, own);
     std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });  // an operator's
     response.remarks = remarks_on(own);
+    for (auto* lines : {&response.said, &response.remarks})
+      for (std::string& line : *lines) line = without_command_advice(std::move(line));
     if (!waits_in(answer).empty())
       response.remarks.emplace_back("part of the request is queued until an operator resumes a stopped component of the server");
   } else {

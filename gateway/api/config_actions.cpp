@@ -4,8 +4,10 @@
 
 #include "files/yaml_section.hpp"
 #include "gateway/api/user_policy.hpp"
+#include "gateway/strategies/config_snapshot.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/bundle/config_views.hpp"
+#include "node/config/yaml_keys.hpp"
 
 namespace tally {
 namespace {
@@ -89,6 +91,20 @@ Action with_input_errors(Action action) {
   return action;
 }
 
+struct GuarantorChange {
+  std::string base{};                     // the version of the configuration that is in force
+  std::optional<std::string> investor{};  // none removes the guarantor
+};
+BOOST_DESCRIBE_STRUCT(GuarantorChange, (), (base, investor))
+
+HttpAnswer change_guarantor(RequestContext& context) {
+  const auto body = parse_body<GuarantorChange>(context);
+  const ConfigSnapshot config(context, body.base);
+  const auto value = body.investor ? std::optional(yaml_scalar(*body.investor)) : std::nullopt;
+  const std::string profile = with_yaml_value(config.profile_text(), {"account", "guarantor"}, value);
+  return json_response(config.apply({{{bundled_profile, profile}}, "change the guarantor"}));
+}
+
 }  // namespace
 
 std::string prepared_run_key(const RequestContext& context, const std::string& part) {
@@ -107,6 +123,8 @@ std::vector<Action> config_actions() {
        type_of<ConfigFileContent>(), config_file_content, std::vector{name, version}},
       {"GET", "/v1/accounts/{account}/config/history", "List the versions of the configuration, and who changed what",
        Access::all_seeing, nullptr, type_of<ConfigHistory>(), config_history},
+      {"POST", "/v1/accounts/{account}/guarantor", "Choose the investor who bears a shortfall first", Access::operators,
+       type_of<GuarantorChange>(), type_of<ConfigResult>(), change_guarantor},
       {"POST", "/v1/accounts/{account}/config",
        "Change files of the configuration, or roll back to a version. Programs, commands, paths and addresses cannot change",
        Access::operators, type_of<ConfigChangeRequest>(), type_of<ConfigResult>(), config_change},

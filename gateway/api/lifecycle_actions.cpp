@@ -9,7 +9,7 @@
 #include "node/answers/investor_closing.hpp"
 #include "node/answers/opening_preview.hpp"
 #include "node/bundle/upload_limits.hpp"
-#include "node/statements/period_ledger.hpp"
+#include "node/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {
@@ -34,14 +34,15 @@ M lifecycle_command(const RequestContext& context, boost::json::object fields) {
   return std::get<M>(command_in(std::move(fields), context.who.name, context.request.idempotency_key));
 }
 
-std::vector<OpeningRow> uploaded_opening_rows(const RequestContext& context, const std::string& csv) {
+OpeningFile uploaded_opening_file(const RequestContext& context, const std::string& csv) {
   const Symbol account = account_in(context);
   context.mirrors.require_loaded(account);
-  const Zone zone = context.mirrors.with(account, {}, [](AccountMirror& mirror) { return account_zone(mirror.books()); });
+  const OpeningAccount terms =
+      context.mirrors.with(account, {}, [](AccountMirror& mirror) { return opening_account_of(mirror.books()); });
   const TemporaryUpload file(csv);
   check_unpacked_size("the table", file.path());
   try {
-    return read_opening_file(file.path(), {}, zone);
+    return read_opening_file(file.path(), {}, terms);
   } catch (const InputError& error) {
     throw BadRequest((error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause);
   }
@@ -52,14 +53,17 @@ HttpAnswer opening_balances_response(RequestContext& context) {
   if (table.rows.has_value() == table.csv.has_value()) throw BadRequest("$: specify either rows or csv");
   auto command = lifecycle_command<ImportBalances>(
       context, {{"message", "ImportBalances"}, {"rows", table.rows.value_or(boost::json::array())}});
-  if (table.csv) command.rows = uploaded_opening_rows(context, *table.csv);
+  const OpeningFile file = table.csv ? uploaded_opening_file(context, *table.csv) : OpeningFile{command.rows};
+  command.rows = file.rows;
   command.allow_difference = table.allow_difference.value_or(false);
   const auto node = access_running_node(context.data, std::string(account_in(context).text()));
   const std::string producer = "console:" + context.who.name;
   OpeningPreview preview = preview_opening(*node, command, producer);
+  std::ranges::copy(file.questions, std::back_inserter(preview.questions));
   if (table.dry_run.value_or(false)) return json_response(preview);
   if (!command.allow_difference) require_agreement(preview, "allow_difference");
   book_opening(*node, command, producer, preview);
+  if (preview.booked) name_imported_investors(*node, command, file, producer);
   return json_response(preview);
 }
 

@@ -9,52 +9,10 @@
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 #include "node/answers/account_trial.hpp"
+#include "node/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {
-
-// Lower-case words without accents, joined by hyphens. Other scripts are kept.
-std::string normalized_person_name(std::string_view name) {
-  constexpr unsigned first_accented = 0xC0, first_combining = 0x300, last_combining = 0x36F;
-  constexpr std::string_view base_letters =  // of U+00C0 to U+017F
-      "aaaaaaaceeeeiiiidnooooo-ouuuuytsaaaaaaaceeeeiiiidnooooo-ouuuuytyaaaaaaccccccccddddeeeeeeeeeegggg"
-      "gggghhhhiiiiiiiiiiiijjkkkllllllllllnnnnnnnnnoooooooorrrrrrssssssssttttttuuuuuuuuuuuuwwyyyzzzzzzs";
-  std::string words;
-  for (std::size_t at = 0; at < name.size(); ++at) {
-    auto letter = static_cast<unsigned char>(name[at]);
-    if ((letter & 0xE0U) == 0xC0 && at + 1 < name.size()) {
-      const unsigned code = (letter & 0x1FU) << 6U | (static_cast<unsigned char>(name[at + 1]) & 0x3FU);
-      if (code >= first_combining && code <= last_combining) {
-        ++at;
-        continue;
-      }
-      if (code < first_accented + base_letters.size()) {
-        letter = code < first_accented ? ' ' : base_letters[code - first_accented];
-        ++at;
-      }
-    } else if (name.substr(at).starts_with("\xE2\x80")) {  // typographic spaces, dashes and apostrophes
-      letter = ' ';
-      at += 2;
-    }
-    if (letter >= 0x80 || std::isalnum(letter) != 0)
-      words += static_cast<char>(std::tolower(letter));
-    else if (!words.empty() && words.back() != '-')
-      words += '-';
-  }
-  if (words.ends_with('-')) words.pop_back();
-  return words;
-}
-
-// "ann-smith". If the name is long or in another script, digits stand for the rest.
-std::string derived_investor_id(const std::string& name) {
-  constexpr std::size_t length_max = 32;  // subscription names add a product
-  std::string words = normalized_person_name(name);
-  if (words.empty()) throw BadRequest("$.name: enter a name with at least one letter or digit");
-  const std::size_t usable = std::min(words.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-"), length_max);
-  if (usable >= words.size()) return words;
-  return normalized_person_name((usable == 0 ? "investor" : words.substr(0, usable)) + ' ' +
-                                std::to_string(fingerprint_of(words) % 1'000'000));
-}
 
 // The investor whom the request could be mistaken for. An explicit id allows a namesake, or a fee recipient's first deposit.
 std::optional<InvestorId> conflicting_investor(AccountMirror& mirror, const NewInvestor& request, InvestorId id) {
@@ -80,6 +38,7 @@ FirstDeposit checked_first_deposit(const RequestContext& context) {
   boost::trim(request.name);
   if (!is_display_text(request.name, display_name_bytes_max))
     throw BadRequest("$.name: " + display_text_rule("the name", display_name_bytes_max));
+  if (normalized_person_name(request.name).empty()) throw BadRequest("$.name: enter a name with at least one letter or digit");
   if (request.investor == "") throw BadRequest("$.investor: the id is empty. Omit it to derive it from the name");
   const boost::json::object fields{{"message", "DepositFunds"},
                                    {"investor", request.investor.value_or(derived_investor_id(request.name))},

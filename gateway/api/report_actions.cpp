@@ -8,6 +8,7 @@
 #include "gateway/api/action.hpp"
 #include "gateway/reads/target.hpp"
 #include "node/answers/command_result.hpp"
+#include "node/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/statements/closing.hpp"
 
@@ -18,8 +19,9 @@ struct PeriodToClose {
   std::string period;
   std::optional<std::string> note;
   std::optional<bool> allow_stale;
+  std::optional<std::string> reason;  // for closing over an open reconciliation break
 };
-BOOST_DESCRIBE_STRUCT(PeriodToClose, (), (period, note, allow_stale))
+BOOST_DESCRIBE_STRUCT(PeriodToClose, (), (period, note, allow_stale, reason))
 
 struct ClosedSeal {
   PeriodSeal seal;
@@ -148,14 +150,17 @@ HttpAnswer verifier_response(RequestContext& /*context*/) {
 HttpAnswer closing_response(RequestContext& context) {
   const auto asked = parse_body<PeriodToClose>(context);
   const RunningReport report(context);
-  const ReportSource& source = report.source();
+  ReportSource source = report.source();
   for (const PeriodClosed& closed : closed_periods(*source.journal, source.account))
     if (closed.seal.period == asked.period) return json_response(ClosedSeal{closed.seal, true});
-  ClosePeriod command = prepare_close(source, asked.period, {asked.note.value_or(""), asked.allow_stale.value_or(false)});
+  const auto node = access_running_node(context.data, std::string(source.account.text()));
+  const SealCheck check = reconcile_for_seal(*node, asked.reason.value_or(""), "console:" + context.who.name);
+  const auto journal = node->journal();
+  if (check != SealCheck{}) source.journal = journal.get();
+  ClosePeriod command = prepare_close(source, asked.period, {asked.note.value_or(""), asked.allow_stale.value_or(false), check});
   const std::string warning = open_periods_warning(source, asked.period);
   command.key = fresh_key();  // a period closes once, which makes a retry safe
   command.by = OperatorId(context.who.name);
-  const auto node = access_running_node(context.data, std::string(source.account.text()));
   require_booked(submit_once(*node, command, "console:" + context.who.name).answer, command);
   return json_response(ClosedSeal{command.seal, false, warning});
 }

@@ -1,6 +1,7 @@
 // Endpoints to edit, backtest, deploy and roll back an account's strategies.
 #include "gateway/api/config_actions.hpp"
 #include "gateway/api/refusal_audit.hpp"
+#include "gateway/strategies/common_start.hpp"
 #include "gateway/strategies/deployment.hpp"
 #include "gateway/strategies/live_comparison.hpp"
 #include "gateway/strategies/strategy_backtest.hpp"
@@ -142,6 +143,7 @@ HttpAnswer backtest_draft(RequestContext& context) {
   if (!body.draft.replaces) return json_response(DraftBacktests{start(draft, "draft")});
   const CompiledDraft running = compile_draft(config, {config.strategy(draft.name).text, draft.name});
   const bool differs = running.text != draft.text || running.setting.bind != draft.setting.bind;
+  if (differs) scope.from = common_start(config, context.data, scope, {&draft, &running});
   DraftBacktests runs{start(draft, differs ? "draft" : "running version")};
   try {
     if (differs) runs.running = start(running, "running version");

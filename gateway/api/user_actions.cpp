@@ -25,18 +25,20 @@ BOOST_DESCRIBE_STRUCT(FirstLogin, (), (token, name, password))
 struct NewPassword {
   std::string old;
   std::string fresh;
+  std::optional<bool> revoke_tokens;
 };
-BOOST_DESCRIBE_STRUCT(NewPassword, (), (old, fresh))
+BOOST_DESCRIBE_STRUCT(NewPassword, (), (old, fresh, revoke_tokens))
 
 struct Me {
   std::string name;
   std::string role;
   std::string of;  // the investor or signal source that the user represents
   Time expires;
-  std::string account;               // of an investor or provider; empty until an operator has chosen it
-  bool needs_second_factor = false;  // the session can do nothing else until one is set up
+  std::string account;                         // of an investor or provider; empty until an operator has chosen it
+  bool needs_second_factor = false;            // the session can do nothing else until one is set up
+  std::optional<std::string> public_origin{};  // for links and webhooks
 };
-BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires, account, needs_second_factor))
+BOOST_DESCRIBE_STRUCT(Me, (), (name, role, of, expires, account, needs_second_factor, public_origin))
 
 struct TokenRow {
   std::string id;
@@ -86,8 +88,9 @@ struct TokenAsked {
   std::optional<std::string> role;
   std::optional<std::string> of;
   std::optional<std::string> account;
+  std::optional<std::string> password;  // the caller's own, which the page always sends
 };
-BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of, account))
+BOOST_DESCRIBE_STRUCT(TokenAsked, (), (what, days, role, of, account, password))
 
 struct TokenMade {
   std::string secret;  // returned only once
@@ -100,8 +103,14 @@ HttpAnswer replicated_change(const RequestContext& context, int status = 200) {
   return json_response(UserChange{sync_user_log(context.data)}, status);
 }
 
-Me me_of(const Principal& who) {
-  return {who.name, std::string(text_of(who.role)), who.of, who.expires, who.account, who.needs_second_factor};
+Me me_of(const Principal& who, const HttpRequest& request) {
+  return {who.name,
+          std::string(text_of(who.role)),
+          who.of,
+          who.expires,
+          who.account,
+          who.needs_second_factor,
+          request.public_origin.empty() ? std::nullopt : std::optional(request.public_origin)};
 }
 
 TokenRow row_of(const Users::Token& token) {
@@ -120,7 +129,7 @@ void refuse_restricted_token(const Principal& who, const std::string& request) {
 }
 
 HttpAnswer let_in(const RequestContext& context, const Users::LetIn& in) {
-  HttpAnswer answer = json_response(me_of(in.who));
+  HttpAnswer answer = json_response(me_of(in.who, context.request));
   answer.headers.emplace_back("Set-Cookie", session_cookie(in.cookie, browser_uses_tls(context.request)));
   return answer;
 }
@@ -131,6 +140,9 @@ HttpAnswer log_in(RequestContext& context) {
 }
 
 HttpAnswer first(RequestContext& context) {
+  if (context.request.is_forwarded)
+    throw Denied(
+        "the first operator cannot be created through a proxy. Open the setup link on the machine that runs the console");
   const auto login = parse_body<FirstLogin>(context);
   return let_in(context, context.users.first(login.token, login.name, login.password, context.request.peer));
 }
@@ -146,6 +158,7 @@ HttpAnswer change_password(RequestContext& context) {
   refuse_restricted_token(context.who, "change a password");
   const auto change = parse_body<NewPassword>(context);
   context.users.change_password(context.who, change.old, change.fresh, context.request.peer);
+  if (change.revoke_tokens.value_or(false)) context.users.revoke_all_tokens(context.who.name, context.who.name);
   return replicated_change(context);
 }
 
@@ -195,6 +208,7 @@ HttpAnswer make_token(RequestContext& context) {
   refuse_others(context);
   refuse_restricted_token(context.who, "create tokens");
   const auto body = parse_body<TokenAsked>(context);
+  if (body.password) context.users.confirm_password(context.who, *body.password, context.request.peer);
   Users::TokenRequest token_request{body.what, body.days.value_or(90), {}, body.of.value_or("")};
   if (body.role) token_request.role = role_named(*body.role);
   const Users::Directory users = context.users.directory();
@@ -232,7 +246,7 @@ std::vector<Action> user_actions() {
       {"POST", "/v1/logout", "Log out of the current session", Access::everybody, nullptr, nullptr, log_out},
       {"POST", "/v1/password", "Change your password", Access::everybody, type_of<NewPassword>(), change, change_password},
       {"GET", "/v1/me", "Get the current user", Access::everybody, nullptr, type_of<Me>(),
-       [](RequestContext& context) { return json_response(me_of(context.who)); }},
+       [](RequestContext& context) { return json_response(me_of(context.who, context.request)); }},
       {"GET", "/v1/people", "List users (investors and providers see only themselves)", Access::everybody, nullptr,
        type_of<PeopleRow>(), list},
       {"POST", "/v1/people", "Add a user", Access::operators, type_of<NewPerson>(), change, add, {}, false, 201},

@@ -4,7 +4,9 @@
 
 #include "files/wall_time.hpp"
 #include "gateway/api/command_response.hpp"
+#include "gateway/api/signal_deliveries.hpp"
 #include "gateway/api/webhook_alert.hpp"
+#include "gateway/reads/reader_text.hpp"
 
 namespace tally {
 namespace {
@@ -22,6 +24,11 @@ struct ChartSignal {
   std::optional<std::string> stop_loss_ratio;
 };
 BOOST_DESCRIBE_STRUCT(ChartSignal, (), (token, product, action, market_position, key, stop_loss_ratio))
+
+struct SignalDeliveries {
+  std::vector<SignalDelivery> rows;
+};
+BOOST_DESCRIBE_STRUCT(SignalDeliveries, (), (rows))
 
 // An exact match wins. Otherwise letter case is ignored, if that leaves exactly one product.
 ProductId product_of_alert(const AccountBooks& books, const std::string& name) {
@@ -50,16 +57,45 @@ std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offse
 
 // A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror or the index
 // is behind or they are queued for a stopped entity, the alert is therefore sent as a new signal, even if it may be a duplicate.
-SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert) {
+SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert,
+                           std::int64_t relayed_at_ms) {
   const bool current = mirrors.synchronize(account) == Freshness::current;
   const auto [product, stopped, index, upto] = mirrors.with(account, {}, [&](AccountMirror& mirror) {
     const ProductId named = product_of_alert(mirror.books(), alert.product);
     return std::tuple(named, mirror.states().core().stopped.contains({EntityKind::signal, named.symbol()}), mirror.history(),
                       mirror.offset());
   });
-  const auto history = current && !stopped ? earlier_signals(*index, upto, source, product) : std::nullopt;
-  const IdempotencyKey key = history ? key_for_alert(alert, *history, wall_time()) : unique_key_for_alert(alert, wall_time());
+  const bool known = current && !stopped;
+  const auto history = known || relayed_at_ms != 0 ? earlier_signals(*index, upto, source, product) : std::nullopt;
+  const IdempotencyKey key = relayed_at_ms != 0
+                                 ? relayed_key_for_alert(alert, relayed_at_ms, history.value_or(std::vector<SignalRow>()), known)
+                             : history ? key_for_alert(alert, *history, wall_time())
+                                       : unique_key_for_alert(alert, wall_time());
   return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
+}
+
+// The node would wait for a leader, although the proxy may know a console that has one.
+void refuse_if_cut_off(const Mirrors& mirrors, Symbol account) {
+  constexpr std::int64_t election_ns = 3 * ns_per_s;
+  const NodeStatus node = mirrors.node().latest();
+  const AccountHealth* health = node.health->find(account.text());
+  if (!node.reachable) throw TryAgain("the console cannot reach its node");
+  if (health && health->leader_lost_at != 0 && wall_time().ns - health->leader_lost_at > election_ns)
+    throw TryAgain("the account has no leader");
+}
+
+HttpAnswer list_deliveries(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const bool all = sees_everything(context.who);
+  std::optional<std::string> source = context.named.text("source");
+  if (source->empty()) source = all ? std::nullopt : std::optional(context.who.of);
+  if (source && !may_see(context.who, {Role::provider, *source}))
+    throw NotFound("you can see the deliveries of your own signal source only. Ask an operator about others");
+  context.mirrors.require_loaded(account);
+  SignalDeliveries list{signal_deliveries(context.users, context.mirrors, account, source)};
+  for (SignalDelivery& row : list.rows)
+    if (!all && !row.reason.empty()) row.reason = without_command_advice(row.reason);
+  return json_response(list);
 }
 
 HttpAnswer receive_alert(RequestContext& context) {
@@ -72,9 +108,14 @@ HttpAnswer receive_alert(RequestContext& context) {
   const RequestContext as_provider{context.request, context.body,  context.named, *who,
                                    context.mirrors, context.users, context.data,  context.runs};
   const Symbol account = account_in(as_provider);
-  SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert);
+  if (context.request.relayed_at_ms != 0) refuse_if_cut_off(context.mirrors, account);
+  SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert, context.request.relayed_at_ms);
   try {
-    return json_response(submit_command(as_provider, account, signal));
+    const CommandTold response = submit_command(as_provider, account, signal);
+    if (response.repeated)
+      record_delivery(context.users, context.mirrors, context.request, DeliveryOutcome::duplicate,
+                      "it repeats an earlier signal. If it was meant as a new one, give each alert its own key");
+    return json_response(response);
   } catch (const Denied& denied) {
     if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;
   }
@@ -87,7 +128,10 @@ HttpAnswer receive_alert(RequestContext& context) {
 
 std::vector<Action> webhook_actions() {
   return {{"POST", "/v1/hooks/{account}", "Send a signal by webhook, with a signal provider's token in the body", Access::anybody,
-           api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert}};
+           api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert},
+          {"GET", "/v1/accounts/{account}/deliveries", "List the last 100 signal deliveries, with the reason for each refusal",
+           Access::everybody, nullptr, api::type_of<SignalDeliveries>(), list_deliveries,
+           std::vector{Parameter{"source", "Only this signal source. A provider sees only their own"}}}};
 }
 
 }  // namespace tally

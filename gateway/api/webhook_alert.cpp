@@ -7,7 +7,7 @@
 #include <cmath>
 #include <map>
 
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -102,6 +102,15 @@ IdempotencyKey derived_key(const WebhookAlert& alert, Time now, std::uint64_t nu
   return IdempotencyKey(alert_stem(alert, now) + direction + std::to_string(number));
 }
 
+// Zero for any other key. Offsets have fewer digits, and nanoseconds have more.
+std::int64_t relay_time_in(std::string_view key) {
+  constexpr std::size_t digits = 13;
+  std::int64_t at_ms = 0;
+  if (key.size() > digits + 2 && key[key.size() - digits - 2] == '~')
+    std::from_chars(key.data() + key.size() - digits, key.data() + key.size(), at_ms);
+  return at_ms;
+}
+
 }  // namespace
 
 std::string token_in_alert(const boost::json::value& body) {
@@ -140,6 +149,23 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
 
 IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now) {
   return derived_key(alert, now, static_cast<std::uint64_t>(now.ns));
+}
+
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms) {
+  return derived_key(alert, Time{at_ms * ns_per_ms}, static_cast<std::uint64_t>(at_ms));
+}
+
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
+                                     bool is_current) {
+  constexpr std::int64_t overtaking_ms_max = 120'000;  // beyond the proxy's retries, its clock must have been set back
+  const auto is_recorded = [&](const IdempotencyKey& key) { return std::ranges::count(history, key, &SignalRow::key) > 0; };
+  IdempotencyKey own = relayed_key_for_alert(alert, at_ms);
+  if (history.empty() || is_recorded(own)) return own;
+  if (IdempotencyKey usual = key_for_alert(alert, history, Time{at_ms * ns_per_ms}); is_current && is_recorded(usual))
+    return usual;
+  if (const std::int64_t lead = relay_time_in(history.front().key.text()) - at_ms; lead > 0 && lead <= overtaking_ms_max)
+    throw Denied("denied OVERTAKEN: a later signal for this product arrived first, and stays in force. Check the position");
+  return own;
 }
 
 }  // namespace tally

@@ -34,4 +34,10 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
 // A key that no earlier signal has, for use when the history is not known.
 IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now);
 
+// The key of an alert that the proxy received at `at_ms`. Every console derives the same one, so the proxy may repeat the alert.
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms);
+// That key, or for a duplicate the key of the signal that it repeats. Throws Denied if a later alert has overtaken this one.
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
+                                     bool is_current);
+
 }  // namespace tally

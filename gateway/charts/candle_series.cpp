@@ -7,9 +7,12 @@
 namespace tally {
 
 CandleSeries::CandleSeries(ProductId product, const std::optional<bars::Timeframe>& timeframe,
-                           std::optional<StrategyIndicators> indicators)
-    : product_(product), timeframe_(timeframe), indicators_(std::move(indicators)) {
-  if (timeframe) resampler_.emplace(*timeframe);
+                           std::optional<StrategyIndicators> indicators, std::shared_ptr<const ChartHistory> history)
+    : product_(product), timeframe_(timeframe), indicators_(std::move(indicators)), history_(std::move(history)) {
+  if (!timeframe) return;
+  resampler_.emplace(*timeframe);
+  const bars::Bucket bucket = timeframe->bucket_of(0);
+  is_finer_than_anchor_ = bucket.end - bucket.start < history_->anchor_ns;
 }
 
 void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
@@ -20,18 +23,43 @@ void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
   };
   const Offset end = tape.end().value_or(0);
   if (!still_holds(tape, last_)) next_ = 1;  // the bars that are known already are skipped by their time
-  while (next_ <= end && !(to && !candles_.empty() && candles_.back().bar.bucket.start > to->ns)) {
-    const BarTape::Piece piece = tape.read(next_);
-    if (piece.through < next_) return;
-    next_ = piece.through + 1;
-    if (!piece.entries.empty()) last_ = piece.entries.back();
-    for (const EntryPtr& entry : piece.entries)
-      for (const Event& event : entry->events)
-        if (const auto* bar = std::get_if<BarObserved>(&event.body)) {
-          if (bar->product == product_) take(*bar);
-          if (indicators_) indicators_->take(*bar, annotate);
-        }
+  const std::vector<BarObserved>& past = history_->bars;
+  while (!to || candles_.empty() || candles_.back().bar.bucket.start <= to->ns) {
+    if (ahead_.empty() && next_ <= end && read_piece(tape)) continue;
+    if (history_taken_ < past.size() && (ahead_.empty() || past[history_taken_].closed_at <= ahead_.front().closed_at))
+      take_history(annotate);
+    else if (!ahead_.empty())
+      take_recorded(annotate);
+    else
+      return;
   }
+}
+
+bool CandleSeries::read_piece(BarTape& tape) {
+  const BarTape::Piece piece = tape.read(next_);
+  if (piece.through < next_) return false;
+  next_ = piece.through + 1;
+  if (!piece.entries.empty()) last_ = piece.entries.back();
+  for (const EntryPtr& entry : piece.entries)
+    for (const Event& event : entry->events)
+      if (const auto* bar = std::get_if<BarObserved>(&event.body)) ahead_.push_back(*bar);
+  return true;
+}
+
+void CandleSeries::take_history(const StrategyIndicators::Visit& annotate) {
+  const BarObserved& bar = history_->bars[history_taken_++];
+  if (bar.product == product_ && (!is_finer_than_anchor_ || bar.opened_at >= last_close_)) take(bar);
+  indicators_->take(bar, annotate);
+  if (history_taken_ == history_->bars.size()) indicators_->end_history(history_->until, annotate);
+}
+
+// The warm-up replaces the recorded bars of its period, except as the candles of a shorter timeframe.
+void CandleSeries::take_recorded(const StrategyIndicators::Visit& annotate) {
+  const BarObserved& bar = ahead_.front();
+  const bool is_replaced = history_taken_ > 0 && bar.closed_at <= history_->bars.back().closed_at;
+  if (bar.product == product_ && (!is_replaced || is_finer_than_anchor_)) take(bar);
+  if (indicators_ && !is_replaced) indicators_->take(bar, annotate);
+  ahead_.pop_front();
 }
 
 void CandleSeries::take(const BarObserved& bar) {

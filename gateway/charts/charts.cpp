@@ -49,8 +49,9 @@ struct CandleRecipe {
   std::map<ProductId, SplitHistory> splits{};
   std::string key{};  // differs if any of these does
 
-  CandleSeries series() const {
-    return {product, timeframe, strategy ? std::optional(StrategyIndicators(*strategy, product, splits)) : std::nullopt};
+  CandleSeries series(std::shared_ptr<const ChartHistory> history = std::make_shared<ChartHistory>()) const {
+    return {product, timeframe, strategy ? std::optional(StrategyIndicators(*strategy, product, splits)) : std::nullopt,
+            std::move(history)};
   }
 };
 
@@ -59,6 +60,7 @@ struct CachedCandles {
 
   const CandleRecipe recipe;
   CandleSeries series;
+  std::optional<ChartWarmUp> warm_up;
   std::optional<Time> followed_to;
   BackgroundFold fold;
 };
@@ -108,7 +110,11 @@ class Charts::State {
         [this, account, to, count, own = cached.get()](const std::atomic<bool>& cancelled) {
           const ChartSource source(data_, account, cancelled);
           if (!source.report.bars) throw TapeUnavailable("the venue is down, or the profile has no venue.address");
-          if (!own->series.can_serve(to, count)) own->series = own->recipe.series();
+          if (own->recipe.strategy && !own->warm_up)
+            own->warm_up.emplace(data_, account, *own->recipe.strategy, own->recipe.splits);
+          const bool has_new_history = own->warm_up && own->warm_up->update(*source.report.bars, cancelled);
+          if (has_new_history || !own->series.can_serve(to, count))
+            own->series = own->warm_up ? own->recipe.series(own->warm_up->history()) : own->recipe.series();
           own->series.follow(*source.report.bars, to);
           own->followed_to = to;
         },

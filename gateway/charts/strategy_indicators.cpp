@@ -58,6 +58,13 @@ void StrategyIndicators::take(const BarObserved& bar, const Visit& visit) {
   for (const AnchorBar& anchor : anchors) take(anchor, visit);
 }
 
+void StrategyIndicators::end_history(Time until, const Visit& visit) {
+  std::vector<AnchorBar> anchors;
+  builder_.pass(until, anchors);
+  builder_.end_history();
+  for (const AnchorBar& anchor : anchors) take(anchor, visit);
+}
+
 void StrategyIndicators::take(const AnchorBar& bar, const Visit& visit) {
   const bool late = bar.closed_at < step_ || bar.closed_at <= last_bars_[bar.role];
   if (late) return;

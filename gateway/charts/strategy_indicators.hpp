@@ -19,6 +19,8 @@ class StrategyIndicators {
 
   // Takes every bar of the tape, in order.
   void take(const BarObserved& bar, const Visit& visit);
+  // Call it after the last bar of the warm-up, whose bars may have another length than the tape's.
+  void end_history(Time until, const Visit& visit);
   // The indicators that are numbers. Conditions, and those that depend on a position, are left out.
   const std::vector<std::string>& names() const { return names_; }
 

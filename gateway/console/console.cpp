@@ -8,9 +8,13 @@
 #include "gateway/api/refusal_audit.hpp"
 #include "gateway/console/page_files.hpp"
 #include "gateway/api/api_router.hpp"
+#include "files/wall_time.hpp"
+#include "gateway/api/signal_deliveries.hpp"
 #include "gateway/api/user_policy.hpp"
 #include "gateway/users/console_certificate.hpp"
 #include "node/control/line_socket.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/private_directory.hpp"
 
 namespace tally {
 namespace {
@@ -38,7 +42,9 @@ std::optional<TlsFiles> tls_of(const DataDirectory& data, const ConsoleSettings&
 class Console::Components {
  public:
   Components(const DataDirectory& data, const ConsoleSettings& settings)
-      : mirrors_(data.socket()),
+      : node_(cluster_node_name(data)),
+        proxy_(data, settings.public_origin),
+        mirrors_(data.socket()),
         users_(data,
                {.record = [this](const AlertTriggered& alert) { record(alert); },
                 .candidate_accounts =
@@ -46,17 +52,25 @@ class Console::Components {
         watches_(mirrors_, [this](const Principal& who) { return users_.still_in(who); }),
         runs_(data, {.data_files = settings.data_files,
                      .on_failure = [this](const Run& run) { audit_refusal(users_, run.by, "Run " + run.id, run.outcome); }}),
-        router_(data, mirrors_, users_, watches_, runs_, {names_of(settings), page_file, settings.public_origin}),
+        router_(data, mirrors_, users_, watches_, runs_, {names_of(settings), page_file, proxy_}),
         tls_(tls_of(data, settings)),
         server_(std::make_unique<HttpServer>(
             settings.listen, tls_, HttpServer::Bounds{},
             [this](HttpRequest request, HttpServer::Respond respond) { router_.answer(std::move(request), std::move(respond)); },
             [this](const HttpRequest& request, HttpServer::Wake wake) { return router_.upgrade(request, std::move(wake)); })) {
-    mirrors_.node().announce_console(url_for_other_nodes(settings));
+    own_url_ = url_for_other_nodes(settings);
+    mirrors_.node().announce_console(own_url_);
+    attempt([&] { save_url(data); });
+    attempt([this] { proxy_.update(*users_.directory(), *server_); });
+    users_.on_maintenance([this] {
+      attempt([this] { follow_proxy(); });
+      attempt([this] { report_refused_signals(); });
+    });
   }
 
   // Components that can still write to a socket stop before the server does.
   ~Components() {
+    users_.on_maintenance(nullptr);
     watches_.stop();
     router_.stop();
     server_.reset();
@@ -69,6 +83,40 @@ class Console::Components {
   }
 
  private:
+  // The node, its leader or the disk may be unavailable, which the status already reports.
+  static void attempt(const std::function<void()>& work) {
+    try {
+      work();
+    } catch (const std::exception& error) {
+      spdlog::debug("console: {}", error.what());
+    }
+  }
+
+  void save_url(const DataDirectory& data) const {
+    if (!std::filesystem::exists(data.path)) return;
+    const AsOwnerOf owner(data.path);
+    make_private_directory(console_url_file(data).parent_path());
+    write_private_file_atomically(console_url_file(data), own_url_);
+  }
+
+  void follow_proxy() {
+    const std::string problem = proxy_.update(*users_.directory(), *server_), origin = proxy_.origin();
+    mirrors_.node().announce_console(origin.empty() ? own_url_ : origin + '/');
+    if (!problem.empty() && problem != proxy_problem_)
+      record({RuleId("PROXY_LOST"),
+              Severity::warning,
+              node_.empty() ? "console" : node_,
+              fmt::format("{} does not lead to {}, so webhooks may be lost. {}", origin,
+                          node_.empty() ? "the console" : "node " + node_, problem),
+              {}});
+    proxy_problem_ = problem;
+  }
+
+  void report_refused_signals() {
+    const Users::Directory users = users_.directory();
+    if (users != settled_ && !raise_delivery_alerts(users_, mirrors_, node_, wall_time())) settled_ = users;
+  }
+
   // The address that the consoles of other nodes offer to their users.
   std::string url_for_other_nodes(const ConsoleSettings& settings) const {
     if (!settings.public_origin.empty()) return settings.public_origin + '/';
@@ -99,6 +147,11 @@ class Console::Components {
     }
   }
 
+  const std::string node_;
+  std::string own_url_;
+  std::string proxy_problem_;  // that has had its alert
+  Users::Directory settled_;   // it has no delivery that waits for an alert
+  ProxyEndpoint proxy_;
   Mirrors mirrors_;
   Users users_;
   Watches watches_;

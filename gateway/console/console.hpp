@@ -17,6 +17,9 @@ struct ConsoleSettings {
   std::string public_origin{};                    // the address behind a reverse proxy, from canonical_origin; empty: none
 };
 
+// Holds the address that the console last announced, for the links that commands print.
+inline std::filesystem::path console_url_file(const DataDirectory& data) { return data.path / "console" / "url"; }
+
 class Console {
  public:
   // Throws std::runtime_error where the address cannot be had.

@@ -16,6 +16,7 @@
 #include <boost/beast/core.hpp>
 #include <boost/beast/http.hpp>
 #include <boost/beast/websocket.hpp>
+#include <future>
 #include <thread>
 
 #include "gateway/http/server_stream.hpp"
@@ -55,8 +56,9 @@ std::string only(const Message& message, std::string_view name) {
   return std::distance(first, last) == 1 ? std::string(first->value()) : std::string();
 }
 
-HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure) {
+HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, bool on_second_address) {
   HttpRequest request;
+  request.on_second_address = on_second_address;
   request.method = message.method_string();
   const std::string target(message.target());
   const std::size_t mark = target.find('?');
@@ -76,6 +78,9 @@ HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure) 
     const std::string addresses(header->value());
     request.forwarded_for = addresses.substr(addresses.find_last_of(", ") + 1);
   }
+  request.proxy_secret = only(message, "Tally-Proxy");
+  for (const char* name : {"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Forwarded", "Via"})
+    request.is_forwarded = request.is_forwarded || message.count(name) > 0;
   request.body = std::move(message.body());
   return request;
 }
@@ -220,8 +225,12 @@ class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
 
 class HttpSession : public std::enable_shared_from_this<HttpSession> {
  public:
-  HttpSession(ServerStream stream, tcp::endpoint peer, Serving& serving)
-      : stream_(std::move(stream)), peer_(std::move(peer)), serving_(serving), counted_(std::make_shared<Counted>(serving)) {}
+  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, Serving& serving)
+      : stream_(std::move(stream)),
+        peer_(std::move(peer)),
+        on_second_address_(on_second_address),
+        serving_(serving),
+        counted_(std::make_shared<Counted>(serving)) {}
 
   void begin() {
     if (!stream_.secure()) return read();
@@ -266,10 +275,14 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     if (websocket::is_upgrade(message) && serving_.upgrade) return upgrade(message);
     const unsigned version = message.version();
     const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
-    HttpRequest request = request_of(std::move(message), peer_, stream_.secure());
+    HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
     const bool takes_gzip = request.takes_gzip;
     beast::get_lowest_layer(stream_).expires_never();  // whoever answers has bounds of his own
     auto respond = [self = shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
+      if (answer.status == HttpAnswer::hang_up) {
+        asio::post(self->stream_.get_executor(), [self] { self->finish(); });
+        return;
+      }
       // The caller's thread compresses the body, so that a large response does not delay other connections.
       auto response = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
       asio::post(self->stream_.get_executor(), [self, response = std::move(response)]() mutable {
@@ -287,7 +300,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   void upgrade(const Message& message) {
     const auto bell = std::make_shared<Bell>(Bell{stream_.get_executor()});
-    auto granted = serving_.upgrade(request_of(message, peer_, stream_.secure()), Bell::wake(bell));
+    auto granted = serving_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), Bell::wake(bell));
     if (auto* refused = std::get_if<HttpAnswer>(&granted))
       return write(std::move(*refused), message.version(), false, false, false);
     beast::get_lowest_layer(stream_).expires_never();
@@ -317,6 +330,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
 
   ServerStream stream_;
   const tcp::endpoint peer_;
+  const bool on_second_address_;
   Serving& serving_;
   std::shared_ptr<Counted> counted_;
   beast::flat_buffer buffer_;
@@ -333,24 +347,73 @@ tcp::endpoint endpoint_of(const std::string& address) {
   return {asio::ip::make_address(host), static_cast<std::uint16_t>(std::stoi(numeric.substr(colon + 1)))};
 }
 
+asio::ssl::context server_tls() {
+  asio::ssl::context tls(asio::ssl::context::tls_server);
+  tls.set_options(asio::ssl::context::default_workarounds | asio::ssl::context::no_tlsv1 | asio::ssl::context::no_tlsv1_1);
+  return tls;
+}
+
+// Its sessions may outlive it, because OpenSSL counts the references to a context.
+class HttpListener : public std::enable_shared_from_this<HttpListener> {
+ public:
+  HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_second,
+               Serving& serving)
+      : serving_(serving), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
+
+  tcp::endpoint local() const { return acceptor_.local_endpoint(); }
+  void close() { acceptor_.close(); }
+
+  void accept() {
+    acceptor_.async_accept([this, self = shared_from_this()](error_code error, tcp::socket socket) {
+      if (!acceptor_.is_open()) return;
+      if (error) {  // no descriptor is free: a moment later one may be
+        pause_.expires_after(std::chrono::milliseconds(100));
+        pause_.async_wait([self](error_code) { self->accept(); });
+        return;
+      }
+      error_code gone;
+      const tcp::endpoint peer = socket.remote_endpoint(gone);
+      if (!gone && serving_.connections < serving_.bounds.connections_max) {
+        socket.set_option(tcp::no_delay(true), gone);
+        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_second_, serving_)
+            ->begin();
+      }
+      accept();
+    });
+  }
+
+ private:
+  Serving& serving_;
+  const bool is_second_;
+  std::optional<asio::ssl::context> tls_;
+  tcp::acceptor acceptor_;
+  asio::steady_timer pause_;
+};
+
+void explain_listen_failure(const std::string& address, const std::function<void()>& listen) {
+  try {
+    listen();
+  } catch (const boost::system::system_error& error) {  // what() names a line of a library, too
+    throw std::runtime_error("cannot listen on " + address + ": " + error.code().message() + ". Choose another address or port");
+  } catch (const std::exception& error) {
+    throw std::runtime_error("cannot listen on " + address + " (" + error.what() + ")");
+  }
+}
+
 }  // namespace
 
 class HttpServer::Sockets {
  public:
-  Sockets(const std::string& address, const std::optional<TlsFiles>& tls, Bounds bounds, Answer answer, Upgrade upgrade)
-      : serving_{bounds, std::move(answer), std::move(upgrade)}, acceptor_(io_) {
-    if (tls) {
-      tls_.emplace(asio::ssl::context::tls_server);
-      tls_->set_options(asio::ssl::context::default_workarounds | asio::ssl::context::no_tlsv1 | asio::ssl::context::no_tlsv1_1);
-      tls_->use_certificate_chain_file(tls->certificate.string());
-      tls_->use_private_key_file(tls->key.string(), asio::ssl::context::pem);
+  Sockets(const std::string& address, const std::optional<TlsFiles>& files, Bounds bounds, Answer answer, Upgrade upgrade)
+      : serving_{bounds, std::move(answer), std::move(upgrade)} {
+    std::optional<asio::ssl::context> tls;
+    if (files) {
+      tls.emplace(server_tls());
+      tls->use_certificate_chain_file(files->certificate.string());
+      tls->use_private_key_file(files->key.string(), asio::ssl::context::pem);
     }
-    const tcp::endpoint at = endpoint_of(address);
-    acceptor_.open(at.protocol());
-    acceptor_.set_option(asio::socket_base::reuse_address(true));
-    acceptor_.bind(at);
-    acceptor_.listen(asio::socket_base::max_listen_connections);
-    accept();
+    first_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, serving_);
+    first_->accept();
     thread_ = std::thread([this] { run(); });
   }
 
@@ -359,7 +422,22 @@ class HttpServer::Sockets {
     thread_.join();
   }
 
-  tcp::endpoint local() const { return acceptor_.local_endpoint(); }
+  tcp::endpoint local() const { return first_->local(); }
+
+  void listen_also(const std::string& address, const std::string& pem) {
+    const auto replace = std::make_shared<std::packaged_task<void()>>([&] {
+      if (second_) std::exchange(second_, nullptr)->close();
+      if (address.empty()) return;
+      asio::ssl::context tls = server_tls();
+      tls.use_certificate(asio::buffer(pem), asio::ssl::context::pem);
+      tls.use_private_key(asio::buffer(pem), asio::ssl::context::pem);
+      second_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, serving_);
+      second_->accept();
+    });
+    std::future<void> done = replace->get_future();
+    asio::post(io_, [replace] { (*replace)(); });
+    done.get();
+  }
 
  private:
   void run() {
@@ -372,43 +450,20 @@ class HttpServer::Sockets {
     }
   }
 
-  void accept() {
-    acceptor_.async_accept([this](error_code error, tcp::socket socket) {
-      if (error == asio::error::operation_aborted) return;
-      if (error) {  // no descriptor is free: a moment later one may be
-        pause_.expires_after(std::chrono::milliseconds(100));
-        pause_.async_wait([this](error_code stopped) {
-          if (!stopped) accept();
-        });
-        return;
-      }
-      error_code gone;
-      const tcp::endpoint peer = socket.remote_endpoint(gone);
-      if (!gone && serving_.connections < serving_.bounds.connections_max) {
-        socket.set_option(tcp::no_delay(true), gone);
-        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, serving_)->begin();
-      }
-      accept();
-    });
-  }
-
   Serving serving_;
-  std::optional<asio::ssl::context> tls_;
   asio::io_context io_{1};
-  tcp::acceptor acceptor_;
-  asio::steady_timer pause_{io_};
+  std::shared_ptr<HttpListener> first_, second_;
   std::thread thread_;
 };
 
 HttpServer::HttpServer(const std::string& address, const std::optional<TlsFiles>& tls, Bounds bounds, Answer answer,
                        Upgrade upgrade) {
-  try {
-    sockets_ = std::make_unique<Sockets>(address, tls, bounds, std::move(answer), std::move(upgrade));
-  } catch (const boost::system::system_error& error) {  // what() names a line of a library, too
-    throw std::runtime_error("cannot listen on " + address + ": " + error.code().message() + ". Choose another address or port");
-  } catch (const std::exception& error) {
-    throw std::runtime_error("cannot listen on " + address + " (" + error.what() + ")");
-  }
+  explain_listen_failure(
+      address, [&] { sockets_ = std::make_unique<Sockets>(address, tls, bounds, std::move(answer), std::move(upgrade)); });
+}
+
+void HttpServer::listen_also(const std::string& address, const std::string& pem) {
+  explain_listen_failure(address, [&] { sockets_->listen_also(address, pem); });
 }
 
 HttpServer::~HttpServer() = default;

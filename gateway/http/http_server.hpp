@@ -28,10 +28,19 @@ struct HttpRequest {
 
   // Each is empty if the header is missing or repeated.
   std::string host, origin, cookie, authorization, content_type, idempotency_key;
-  std::string forwarded_for;  // the last address in X-Forwarded-For, which the nearest proxy added; not validated
+  std::string forwarded_for;   // the last address in X-Forwarded-For, which the nearest proxy added; not validated
+  std::string proxy_secret{};  // Tally-Proxy
+  bool is_forwarded = false;   // it has a header that proxies add
+  bool on_second_address = false;
+
+  // The API's router sets these.
+  std::string public_origin{};
+  std::int64_t relayed_at_ms = 0;  // when the proxy received this webhook, if the proxy can repeat it
 };
 
 struct HttpAnswer {
+  static constexpr int hang_up = 0;  // as the status, it closes the connection without a response
+
   int status = 200;
   std::string type = "application/json";
   std::string body;
@@ -80,6 +89,10 @@ class HttpServer {
 
   std::string address() const;  // HOST:PORT as bound
   int port() const;
+
+  // Also listens on `address`, in place of any earlier second address. `pem` has a certificate and its key. An empty address
+  // only ends the earlier one. Not for the server's own thread. Throws std::runtime_error.
+  void listen_also(const std::string& address, const std::string& pem);
 
  private:
   class Sockets;

@@ -149,7 +149,7 @@ Keyed<Overview> overview(QueryContext& query) {
   row.result = all.totals.result;
   row.investors = static_cast<std::uint32_t>(all.investors.size());
   row.cash = all.conservation.account_cash;
-  query.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_open(order) ? 1 : 0; });
+  query.account.orders().for_each([&](const OrderView& order) { row.working_orders += is_working(order) ? 1 : 0; });
   for (const PositionCheck& check : all.conservation.positions) row.open_positions += check.account == Quantity{} ? 0 : 1;
   row.open_drifts = static_cast<std::uint32_t>(all.drifts.size());
   row.stopped_entities = static_cast<std::uint32_t>(query.account.states().core().stopped.size());

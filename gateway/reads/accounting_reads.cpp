@@ -11,6 +11,7 @@
 #include "node/answers/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "node/views/position_mismatches.hpp"
+#include "node/views/protection.hpp"
 #include "node/views/recent_bookings.hpp"
 
 namespace tally {
@@ -118,6 +119,12 @@ Keyed<published::FeeBalance> listed_fee_balances(QueryContext& query) {
   return rows;
 }
 
+Keyed<ProtectionView> shown_protection(QueryContext& query) {
+  const std::string investor = investor_filter(query);
+  return {{"", protection_view(query.account.states(), query.account.books(),
+                               investor.empty() ? InvestorId{} : InvestorId(investor))}};
+}
+
 Keyed<ProviderShare> shown_provider_share(QueryContext& query) {
   return {{"", provider_share_of(query.account.states(), query.account.books(), query.source().value_or(""))}};
 }
@@ -214,6 +221,9 @@ std::vector<Read> accounting_reads() {
       read_of<TransferPolicy>("transfers/policy", "Whether transfers are workflows, and when a second operator must approve", own,
                               false, shown_policy),
       read_of<ClosedPeriodRow>("periods", "Closed statement periods and their root hashes", own, true, listed_periods),
+      read_of<ProtectionView>("protection", "Standing instructions, each open position's stop, and margin requirements", own,
+                              false, shown_protection, {investor})
+          .with_prices(),
       read_of<GroupRow>("groups", "Rotation groups with their slots and pools", own, true, listed_groups, {investor}),
       read_of<PositionMismatch>("mismatches", "Subscriptions whose position differs from their source's direction", own, true,
                                 listed_mismatches, {investor}),

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/subscription/subscription.hpp"
+#include "gateway/reads/idle_cash.hpp"
 #include "gateway/reads/read.hpp"
 #include "gateway/reads/reader_text.hpp"
 
@@ -34,8 +35,9 @@ BOOST_DESCRIBE_STRUCT(InvestorRow, (),
 
 struct StatementRow : InvestorStatement {
   std::string currency;
+  Money withdrawable_without_sales;  // with the idle cash of the subscriptions and groups
 };
-BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency))
+BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, withdrawable_without_sales))
 
 struct HeardRow {
   IdempotencyKey key;
@@ -113,7 +115,7 @@ Keyed<StatementRow> statement(QueryContext& query) {
   const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
   if (one == all.investors.end())
     throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
-  StatementRow row{*one, all.currency};
+  StatementRow row{*one, all.currency, withdrawable_without_sales(query.account, *one)};
   if (!row.withdrawal_hold.empty())
     row.withdrawal_hold_reason = reason_for_reader(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
   return {{"", std::move(row)}};

@@ -12,12 +12,13 @@ constexpr int performance_poll_ms = 700;
 std::optional<EquityQuery> performance_subject(QueryContext& query) {
   EquityQuery subject;
   if (!query.now) subject.to = query.account.at();
-  if (const auto investor = query.investor()) {
+  const auto source = query.followed_source();
+  if (const auto investor = query.investor(); investor && !source) {
     for (const InvestorStatement& one : query.account.statement().investors)
       if (one.investor.text() == *investor) subject.investor = one.investor;
     if (!subject.investor)
       throw NotFound("investor '" + *investor + "' not found. An investor exists from their first deposit on");
-  } else if (const auto source = query.source()) {
+  } else if (source) {
     for (const SourcePnl& one : query.account.statement().sources)
       if (one.source.text() == *source) subject.source = one.source;
     if (!subject.source) return std::nullopt;
@@ -71,8 +72,7 @@ std::vector<Read> performance_reads() {
       performance_read("performance", "The account's return and P&L: in total, today and by month", Visibility::by_nobody_else),
       performance_read("investors/{investor}/performance", "An investor's return and P&L: in total, today and by month",
                        Visibility::by_investors),
-      performance_read("sources/{source}/performance", "The track record of a strategy or signal provider",
-                       Visibility::by_providers),
+      performance_read("sources/{source}/performance", "The track record of a strategy or signal provider", Visibility::by_both),
       read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::by_nobody_else, true,
                               listed_investor_returns)
           .polled_each(performance_poll_ms),

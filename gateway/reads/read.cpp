@@ -48,6 +48,15 @@ std::optional<std::string> QueryContext::source() const {
   return who.of;
 }
 
+std::optional<std::string> QueryContext::followed_source() const {
+  auto name = source();
+  if (!name || who.role != Role::investor) return name;
+  for (const InvestorStatement& one : account.statement().investors)
+    for (const SubscriptionStatement& line : one.subscriptions)
+      if (one.investor.text() == who.of && line.source.text() == *name && line.source != delivery_source()) return name;
+  throw NotFound("signal source '" + *name + "' not found. You can see only the sources that you follow");
+}
+
 bool may_read(const Read& read, Role role) {
   const auto seen = static_cast<std::uint8_t>(read.seen);
   if (role == Role::investor) return (seen & static_cast<std::uint8_t>(Visibility::by_investors)) != 0;
@@ -59,7 +68,7 @@ const std::vector<Read>& reads() {
   static const std::vector<Read> all = [] {
     std::vector<Read> rows;
     for (auto part : {account_reads, money_reads, trade_reads, actor_reads, journal_reads, strategy_reads, accounting_reads,
-                      history_reads, actor_history_reads, chart_reads, tree_reads, performance_reads})
+                      history_reads, actor_history_reads, chart_reads, tree_reads, performance_reads, round_trip_reads})
       for (Read& read : part()) rows.push_back(std::move(read));
     return rows;
   }();

@@ -54,6 +54,8 @@ struct QueryContext {
   // investor names another investor, so that the response does not reveal who exists.
   std::optional<std::string> investor() const;
   std::optional<std::string> source() const;  // the same rule for signal providers
+  // The same, but an investor may name only a source that one of their subscriptions follows.
+  std::optional<std::string> followed_source() const;
   bool sees_all() const { return rights_of(who.role).sees == Reach::all; }
   std::size_t limit() const { return named.number("limit", page_rows_default, page_rows_max); }  // for Read::paged only
 };
@@ -132,6 +134,7 @@ std::vector<Read> tree_reads();
 std::vector<Read> history_reads();
 std::vector<Read> actor_history_reads();
 std::vector<Read> performance_reads();
+std::vector<Read> round_trip_reads();
 
 // Builds a Read from a function that returns typed (key, row) pairs.
 template <class Row>

@@ -44,6 +44,12 @@ constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NO
                                                                       "UNKNOWN_SUBSCRIPTION",
                                                                       "WITHDRAWAL_IN_PROGRESS"});
 
+bool names_command_line(std::string_view part) {
+  const std::string text = ' ' + std::string(part);
+  constexpr auto signs = std::to_array<std::string_view>({" tally ", " tallyd", "`tally", "(tally ", " --", "`--"});
+  return std::ranges::any_of(signs, [&](std::string_view sign) { return text.find(sign) != std::string::npos; });
+}
+
 template <class Field>
 void replace_free_text([[maybe_unused]] const Principal& who, [[maybe_unused]] RuleId rule, [[maybe_unused]] Field& field) {
   if constexpr (std::same_as<Field, std::string>)
@@ -95,9 +101,26 @@ EntityRef visible_actor(const Principal& who, AccountMirror& account, const std:
   throw NotFound("no actor (server component) is named '" + name + "'. Choose a name from the list of actors");
 }
 
+std::string without_command_advice(std::string text) {
+  if (!names_command_line(text)) return text;
+  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1)) {
+    const std::size_t close = text.find(')', open);
+    if (close != std::string::npos && names_command_line(text.substr(open, close - open))) text.erase(open, close + 1 - open);
+  }
+  std::string kept;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find(". ", begin), text.size());
+    const std::string sentence = text.substr(begin, end - begin);
+    if (!names_command_line(sentence)) kept.append(kept.empty() ? "" : ". ").append(sentence);
+    begin = end + 2;
+  }
+  return kept.empty() ? "ask the account's manager for help" : kept;
+}
+
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
   const bool own_data = std::ranges::find(rules_with_own_data, rule.text()) != rules_with_own_data.end();
-  return sees_everything(who) || own_data ? recorded : cause_of_rule(rule);
+  if (sees_everything(who)) return recorded;
+  return own_data ? without_command_advice(recorded) : cause_of_rule(rule);
 }
 
 Message for_reader(const Principal& who, Message message) {

@@ -28,6 +28,9 @@ EntityRef visible_actor(const Principal& who, AccountMirror& account, const std:
 // An investor sees their own deposits and withdrawals, but no change that waits for approval.
 bool may_see_transfer(const Principal& who, const Transfer& transfer);
 
+// Drops each sentence or parenthesis that names a command or a flag, for users who have no command line.
+std::string without_command_advice(std::string text);
+
 // `recorded` is the reason that was recorded under `rule`.
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
 

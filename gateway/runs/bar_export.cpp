@@ -20,12 +20,15 @@ constexpr std::size_t exported_bars_max = 2'000'000;  // of all products
 
 class LeaderHistoryTape final : public BarTape {
  public:
-  LeaderHistoryTape(std::shared_ptr<RemoteJournal> node, std::string account)
-      : node_(std::move(node)), account_(std::move(account)) {}
+  LeaderHistoryTape(std::shared_ptr<RemoteJournal> node, std::string account, std::string live_interval = {})
+      : node_(std::move(node)), account_(std::move(account)) {
+    progress_.interval = std::move(live_interval);
+  }
 
   Symbol shard() const override { return {}; }
   std::optional<Offset> end() override { return 0; }
   Piece read(Offset) override { return {}; }
+  BarProgress progress() const override { return progress_; }
   HistoryReply history(const BarQuery& query) override {
     try {
       return broker_history_page(*node_, account_, query);
@@ -37,6 +40,7 @@ class LeaderHistoryTape final : public BarTape {
  private:
   std::shared_ptr<RemoteJournal> node_;
   std::string account_;
+  BarProgress progress_;
 };
 
 // Extends the last bar of `series` or begins the next.
@@ -56,6 +60,24 @@ void combine_into(std::deque<BarObserved>& series, BarObserved bar, const bars::
   }
 }
 
+std::optional<Time> first_warm_bar(const std::deque<BarObserved>& series, const WarmUpNeeds& needs, const std::string& zone) {
+  std::optional<Time> first;
+  for (const auto& [name, needed] : needs) {
+    auto timeframe = bars::Timeframe::of_strategy(name, zone);
+    std::int64_t end = INT64_MIN;
+    auto bar = series.begin();
+    for (std::uint64_t complete = 0; bar != series.end(); ++bar) {
+      const std::int64_t middle = bar->opened_at.ns + (bar->closed_at - bar->opened_at) / 2;
+      if (middle < end) continue;
+      if (complete++ == needed) break;
+      end = timeframe.bucket_of(middle).end;
+    }
+    if (bar == series.end()) return std::nullopt;
+    first = std::max(first.value_or(bar->opened_at), bar->opened_at);
+  }
+  return first;
+}
+
 class BarExporter {
  public:
   BarExporter(const BarExport& plan, std::filesystem::path data, std::filesystem::path folder, std::function<bool()> cancelled)
@@ -69,9 +91,7 @@ class BarExporter {
   }
 
   void run() {
-    if (plan_.series.front().source.empty()) read_recording();
-    for (const ExportedSeries& one : plan_.series)
-      if (!one.source.empty()) read_source(one);
+    read(cancelled_);
     for (auto& [product, series] : series_)
       if (!series.empty() && series.back().closed_at > plan_.until) series.pop_back();  // unfinished
     if (plan_.from && plan_.warm_up_ns > 0 && !cancelled_()) add_warm_up();
@@ -79,8 +99,32 @@ class BarExporter {
       if (!cancelled_()) write(one);
   }
 
+  // Without `from`, a recording is tested from its first bar, if there is history before it.
+  std::optional<Time> warm_up_end(const WarmUpNeeds& needs) {
+    const auto earliest = [&](const WarmUpNeeds& after) {
+      std::optional<Time> first;
+      for (const auto& [product, series] : series_)
+        if (const auto own = first_warm_bar(series, after, plan_.zone)) first = std::min(first.value_or(*own), *own);
+      return first;
+    };
+    read([&] { return cancelled_() || earliest(needs).has_value(); });
+    if (!plan_.from) plan_.from = earliest({{plan_.timeframe, 0}});
+    std::optional<Time> end = earliest(needs);
+    if (plan_.from && plan_.warm_up_ns > 0 && (!end || end > plan_.from)) {
+      add_warm_up();
+      end = earliest(needs);
+    }
+    return end ? std::max(end, plan_.from) : end;
+  }
+
  private:
-  void read_recording() {
+  void read(const std::function<bool()>& has_enough) {
+    if (plan_.series.front().source.empty()) read_recording(has_enough);
+    for (const ExportedSeries& one : plan_.series)
+      if (!one.source.empty()) read_source(one);
+  }
+
+  void read_recording(const std::function<bool()>& has_enough) {
     node_->look();
     OpenedJournal opened{node_, Symbol(plan_.account), {}, true};
     for (const Symbol shard : node_->shards())
@@ -88,7 +132,7 @@ class BarExporter {
     const std::shared_ptr<BarTape> tape = report_source(opened, {data_, {}, plan_.account}).bars;
     if (!tape) throw Failure("The recorded bars cannot be read, because the venue is down. Try again later");
     const Offset end = tape->end().value_or(0);
-    for (Offset next = 1; next <= end && !cancelled_();) {
+    for (Offset next = 1; next <= end && !has_enough();) {
       const BarTape::Piece piece = tape->read(next);
       if (piece.through < next) return;
       next = piece.through + 1;
@@ -158,7 +202,7 @@ class BarExporter {
     write_private_file_atomically(folder_ / one.file, text);
   }
 
-  const BarExport& plan_;
+  BarExport plan_;
   const std::filesystem::path data_, folder_;
   const std::function<bool()> cancelled_;
   const bars::Timeframe timeframe_;
@@ -171,6 +215,17 @@ class BarExporter {
 void export_bars(const BarExport& plan, const std::filesystem::path& data, const std::filesystem::path& folder,
                  const std::function<bool()>& cancelled) {
   BarExporter(plan, data, folder, cancelled).run();
+}
+
+std::optional<Time> warm_up_end(const BarExport& plan, const WarmUpNeeds& needs, const std::filesystem::path& data,
+                                const std::function<bool()>& cancelled) {
+  return BarExporter(plan, data, {}, cancelled).warm_up_end(needs);
+}
+
+std::shared_ptr<BarTape> broker_history_tape(const std::filesystem::path& data, std::string account, std::string live_interval) {
+  return std::make_shared<LeaderHistoryTape>(
+      std::make_shared<RemoteJournal>(DataDirectory{data}.socket(), export_node_timeout_seconds), std::move(account),
+      std::move(live_interval));
 }
 
 HistoryReply broker_history_page(const RemoteJournal& node, const std::string& account, const BarQuery& query) {

@@ -3,12 +3,15 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
 
 #include "files/bar_rows.hpp"
 #include "node/storage/remote_journal.hpp"
 #include "venues/market_queries.hpp"
 
 namespace tally {
+
+class BarTape;
 
 struct ExportedSeries {
   ProductId product{};
@@ -42,6 +45,15 @@ BOOST_DESCRIBE_STRUCT(BarExport, (), (account, timeframe, zone, from, until, war
 // File names start at `folder`. It reads the whole recording, and returns early if cancelled. Throws with a reason for the user.
 void export_bars(const BarExport& plan, const std::filesystem::path& data, const std::filesystem::path& folder,
                  const std::function<bool()>& cancelled);
+
+// The number of bars that a strategy needs, by timeframe.
+using WarmUpNeeds = std::map<std::string, std::uint64_t>;
+// The first time at which a product of the plan has had those bars; none if none ever has. It writes no file.
+std::optional<Time> warm_up_end(const BarExport& plan, const WarmUpNeeds& needs, const std::filesystem::path& data,
+                                const std::function<bool()>& cancelled);
+
+// A tape without bars, whose history is the broker's. `live_interval` is the length of the venue's bars, if it is known.
+std::shared_ptr<BarTape> broker_history_tape(const std::filesystem::path& data, std::string account, std::string live_interval);
 
 // One page of the broker's history, through the account's leader. Throws Failure.
 HistoryReply broker_history_page(const RemoteJournal& node, const std::string& account, const BarQuery& query);

@@ -214,6 +214,8 @@ RecordedMarket recorded_market(const AccountBooks& books) {
     const AccountFact& fact = *recorded.fact;
     const bool is_per_unit = fact.kind == FactKind::split || (fact.kind == FactKind::dividend && fact.per_unit) ||
                              (fact.kind == FactKind::funding && (fact.per_unit || fact.rate));
+    const auto product = books.products.find(fact.product);
+    if (product != books.products.end() && product->second.currency != fact.currency) continue;  // a backtest has no rate for it
     if (is_per_unit && recorded.status != FactStatus::reversed) market.facts.push_back(fact);
   }
   return market;

@@ -7,6 +7,7 @@
 #include <charconv>
 
 #include "gateway/status/status_frames.hpp"
+#include "gateway/reads/reader_text.hpp"
 #include "gateway/wire/problem.hpp"
 #include "messages/json_text.hpp"
 
@@ -34,6 +35,12 @@ std::optional<WatchedRows::Place> place_of(std::string_view text) {
   };
   if (!read(text.substr(0, point), place.epoch) || !read(text.substr(point + 1), place.version)) return std::nullopt;
   return place;
+}
+
+json::object watch_problem(const Principal& who, const std::exception& error) {
+  Problem problem = problem_of(error);
+  if (!sees_everything(who)) problem.detail = without_command_advice(problem.detail);
+  return problem.json();
 }
 
 }  // namespace
@@ -170,7 +177,7 @@ class Watches::Viewer final : public WebSocketHandler {
       all_.present_reader_.wake();
     } catch (const Failure& failure) {
       std::lock_guard lock(all_.mutex_);
-      say(json::serialize(json::object{{"id", id}, {"problem", problem_of(failure).json()}}));
+      say(json::serialize(json::object{{"id", id}, {"problem", watch_problem(who_, failure)}}));
     }
   }
 
@@ -369,7 +376,7 @@ void Watches::read(Watch& watch) {
       watch.looked = Clock::now() + between_tries;
       return;
     }
-    watch.problem = json::serialize(problem_of(error).json());
+    watch.problem = json::serialize(watch_problem(watch.target.who, error));
     watches_.erase(watch.target.text());  // whoever asks again may be luckier
     for (Viewer* viewer : viewers_) viewer->look(watch);
   }

@@ -4,7 +4,7 @@
 // code, and the user needs both.
 #include <algorithm>
 
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "gateway/users/totp.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/users/users.hpp"
@@ -70,7 +70,9 @@ std::string draft_reset(const AccessDraft& draft, const StoredUser& user) {
   UserRecord& record = draft.record;
   const bool both = draft.change.kind == AccessChangeKind::reset_password_and_second_factor;
   std::string action = (both ? "reset the password and the second factor of user " : "reset the password of user ") + user.name;
+  if (draft.change.token == all_tokens) action += " and revoke their API tokens";
   record.event = AuditEvent::link_created;
+  record.target = draft.change.token;
   record.extension.link = StoredLink{.expires = record.at + (user.password ? reset_lifetime_ns : invitation_lifetime_ns),
                                      .removes_second_factor = both};
   record.text = "A link to " + action + " was created by " + draft.by + ".";
@@ -205,6 +207,8 @@ Users::ChangeResult Users::submit(const AccessChange& change, const Requester& b
     record.extension.request = AccessRequest{change, link_hash, *result.expires};
     record.text = "Operator " + by.name + " requested to " + action + ".";
   });
+  // Taking access away needs no approval.
+  if (!result.link.empty() && change.token == all_tokens) revoke_all_tokens(change.user, by.name);
   const Directory users = directory();
   for (const UserRecord* record : users->ordered()) {  // the log has chosen the request's id
     if (!record->extension.request || record->extension.request->link_hash != link_hash) continue;

@@ -6,7 +6,7 @@
 
 #include <stdexcept>
 
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "messages/hex.hpp"
 
 namespace tally {

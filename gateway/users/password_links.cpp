@@ -1,5 +1,5 @@
 // The use of invitation and reset links. access_changes.cpp creates them.
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "gateway/users/totp.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/users/users.hpp"
@@ -42,6 +42,10 @@ void Users::use_link(std::string_view link, std::string_view code, std::string_v
   // Another request may have used the link while the password was being hashed.
   commit(std::move(change), user.name,
          [&](const UserDirectory& users, UserRecord& record) { user_of_link(users, link, record.at); });
+  // Until now, an intruder could create more tokens with the old password.
+  for (const UserRecord* record : before->ordered())
+    if (record->target == all_tokens && record->extension.link && record->extension.link->hash == user.link->hash)
+      revoke_all_tokens(user.name, record->by);
 }
 
 }  // namespace tally

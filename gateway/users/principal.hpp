@@ -2,17 +2,13 @@
 // an auditor is.
 #pragma once
 
-#include <array>
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
 #include "messages/ids.hpp"
+#include "node/users/role.hpp"
 
 namespace tally {
-
-enum class Role : std::uint8_t { operator_, auditor, investor, provider };
 
 struct Principal {
   std::string name;
@@ -26,37 +22,9 @@ struct Principal {
   bool needs_second_factor = false;  // the session may do nothing but set one up
 };
 
-enum class Reach : std::uint8_t {
-  nothing,
-  own,  // what belongs to Principal::of
-  all
-};
-
-struct Rights {
-  std::string_view role;  // as it is written
-  Reach sees = Reach::nothing;
-  Reach changes = Reach::nothing;
-};
-
-constexpr std::array<Rights, 4> rights_by_role = {{
-    {"operator", Reach::all, Reach::all},
-    {"auditor", Reach::all, Reach::nothing},
-    {"investor", Reach::own, Reach::own},
-    {"provider", Reach::own, Reach::own},
-}};
-
-constexpr const Rights& rights_of(Role role) { return rights_by_role[static_cast<std::size_t>(role)]; }
 constexpr bool sees_everything(const Principal& who) { return rights_of(who.role).sees == Reach::all; }
-constexpr bool is_account_bound(Role role) { return rights_of(role).sees == Reach::own; }
 constexpr bool may_access(const Principal& who, std::string_view account) {
   return sees_everything(who) || who.account == account;
-}
-constexpr std::string_view text_of(Role role) { return rights_of(role).role; }
-
-constexpr std::optional<Role> role_of(std::string_view text) {
-  for (std::size_t i = 0; i < rights_by_role.size(); ++i)
-    if (rights_by_role[i].role == text) return static_cast<Role>(i);
-  return std::nullopt;
 }
 
 // "operator", "investor bea", "provider tv-btc".

@@ -52,7 +52,8 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
   if (failures >= code_attempts_before_pause)
     queue_alert("CODE_FAILED", name,
                 std::to_string(failures) + " logins of user " + name +
-                    " had the right password and an incorrect code. If that was someone else, reset the password");
+                    " had the right password and an incorrect code. If that was someone else, reset the password and revoke the "
+                    "user's API tokens");
   throw NotLetIn("the code is incorrect or was already used. Enter the next code from your app, or a recovery code");
 }
 

@@ -8,7 +8,7 @@
 #include <cctype>
 #include <vector>
 
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 

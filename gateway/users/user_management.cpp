@@ -3,7 +3,7 @@
 
 #include "files/time_text.hpp"
 #include "gateway/users/users.hpp"
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "messages/utf8.hpp"
 
@@ -33,6 +33,10 @@ void refuse_too_many_changes(const UserLogContents& log, const UserRecord& recor
   });
   if (static_cast<std::size_t>(today) >= Users::daily_changes_max)
     throw Denied("you have reached the limit of 200 changes to tokens and passwords in 24 hours. Try later, or ask an operator");
+}
+
+std::string revocation_text(const std::string& id, const std::string& name, const std::string& by) {
+  return "API token " + id + " of user " + name + " was revoked by " + by + ".";
 }
 
 Users::Token shown(const StoredToken& token, const std::string& account) {
@@ -65,6 +69,13 @@ void Users::commit(UserRecord record, const Requester& by, const Decide& decide)
     refuse_too_many_changes(*log, record, by);
     return std::vector{record};
   });
+}
+
+void Users::add_note(const char* kind, const std::string& content, const std::string& by, const std::string& sentence) {
+  UserRecord note = new_record(sentence.empty() ? AuditEvent::session_used : AuditEvent::imported, "", sentence);
+  note.role = kind;
+  note.target = content;
+  commit(std::move(note), by, [](const UserDirectory&, UserRecord&) {});
 }
 
 std::vector<Users::User> Users::list() {
@@ -150,11 +161,26 @@ Users::MadeToken Users::make_token(const std::string& name, const TokenRequest& 
 }
 
 void Users::revoke_token(const std::string& name, const std::string& id, const Requester& by) {
-  const std::string text = "API token " + id + " of user " + name + " was revoked by " + by.name + ".";
+  const std::string text = revocation_text(id, name, by.name);
   commit(new_record(AuditEvent::token_revoked, name, text), by, [&](const UserDirectory& users, UserRecord& record) {
     if (!existing_user(users, name).token(id))
       throw NotFound("user '" + name + "' has no token '" + id + "'. Run `tally user token " + name + "` to list the tokens");
     record.target = id;
+  });
+}
+
+// One write, so that no token can create another in between.
+void Users::revoke_all_tokens(const std::string& name, const std::string& by) {
+  log_.append(settings_.now(), [&](const UserLog::Contents& log) {
+    const Directory users = directory_of(log);
+    std::vector<UserRecord> records;
+    for (const StoredToken& token : existing_user(*users, name).tokens) {
+      const std::string id = id_of_secret(token.hash);
+      UserRecord& record = records.emplace_back(new_record(AuditEvent::token_revoked, name, revocation_text(id, name, by)));
+      record.by = by;
+      record.target = id;
+    }
+    return records;
   });
 }
 

@@ -1,6 +1,6 @@
 #include "gateway/users/user_rules.hpp"
 
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "gateway/users/users.hpp"
 
 namespace tally {

@@ -7,7 +7,7 @@
 
 #include "files/wall_time.hpp"
 #include "gateway/users/peer_address.hpp"
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 #include "gateway/users/user_rules.hpp"
 
 namespace tally {
@@ -84,7 +84,7 @@ Users::Users(const DataDirectory& data, UsersSettings settings)
                         .step = [this] { maintain(); },
                         .interval = users_maintenance_interval,
                         .silence_limit = std::chrono::minutes(10),
-                        .consequence = "failed logins raise no alert"});
+                        .consequence = "failed logins and refused signals raise no alert"});
 }
 
 Users::~Users() {
@@ -104,7 +104,13 @@ Users::Directory Users::directory_of(const UserLog::Contents& log) {
 
 // ---- Maintenance
 
+void Users::on_maintenance(std::function<void()> task) {
+  const std::scoped_lock lock(task_mutex_);
+  task_ = std::move(task);
+}
+
 void Users::maintain() {
+  if (const std::scoped_lock lock(task_mutex_); task_) task_();
   try {
     record_failed_logins();
     record_session_use(settings_.idle_ns / 4);

@@ -20,7 +20,8 @@
 #include "gateway/users/failed_logins.hpp"
 #include "gateway/users/login_pauses.hpp"
 #include "gateway/users/password.hpp"
-#include "gateway/users/user_directory.hpp"
+#include "gateway/users/principal.hpp"
+#include "node/users/user_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/worker.hpp"
 
@@ -85,6 +86,11 @@ class Users {
   using Directory = std::shared_ptr<const UserDirectory>;
   Directory directory();
 
+  // Appends a note (user_record.hpp). With a sentence for the audit log it stays in the log, and otherwise it counts as activity.
+  void add_note(const char* kind, const std::string& content, const std::string& by, const std::string& sentence = {});
+  // Runs `task` every two seconds on the worker that raises the alerts. Waits for a running call of the previous task.
+  void on_maintenance(std::function<void()> task);
+
   // ---- Authentication (users.cpp). `address` is the client's, without its port.
 
   struct LetIn {
@@ -104,6 +110,9 @@ class Users {
   bool still_in(const Principal& who);
 
   void log_out(const Principal& who, const std::string& address = {});
+  void confirm_password(const Principal& who, std::string_view password, const std::string& address) {
+    prove(who.name, password, address);
+  }
   // Ends the user's other sessions. Tokens stay valid.
   void change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address);
 
@@ -193,6 +202,7 @@ class Users {
   MadeToken make_token(const std::string& name, const TokenRequest& wish, const Requester& by);
   // Also revokes the tokens that were created with it, and theirs.
   void revoke_token(const std::string& name, const std::string& id, const Requester& by);
+  void revoke_all_tokens(const std::string& name, const std::string& by);
 
   // ---- Refused requests (refused_requests.cpp)
 
@@ -254,6 +264,8 @@ class Users {
   std::map<std::string, Time, std::less<>> used_;  // the last use of sessions, by hash
   std::string first_;                              // the hash of the setup token
   std::size_t left_unassigned_ = 0;                // by the last migration, which is repeated only if more logins have no account
+  std::mutex task_mutex_;                          // held while task_ runs
+  std::function<void()> task_;
   Worker maintenance_;
 };
 

@@ -48,10 +48,12 @@ class SessionGaps {
   }
 
   SessionGapsFound found() const;
+  bool operator==(const SessionGaps&) const = default;
 
  private:
   struct Stretch {
     std::int64_t from, until;
+    bool operator==(const Stretch&) const = default;
   };
   struct Votes {
     int seen = 0, present = 0;

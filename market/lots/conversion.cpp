@@ -114,13 +114,21 @@ void exercise_lots(Lots& lots, const PositionsConverted& event, const ConvertedR
 Money import_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier) {
   Lots imported;
   for (const OpeningLot& lot : event.lots) {
-    const ExecutionId name("opening:" + std::to_string(event.sequence) + '.' + std::to_string(imported.size() + 1));
-    imported.push_back({lot.quantity, {}, name, lot.opened_at});
+    imported.push_back({lot.quantity, {}, imported_lot_name(event, imported.size()), lot.opened_at});
     set_cost_basis(imported.back(), lot.cost, multiplier);
   }
   const Money realized = cost_basis(imported, multiplier) + cash_before_fee(row) + receive_lots(lots, imported, multiplier);
   std::ranges::stable_sort(lots, {}, &Lot::opened_at);
   return realized;
+}
+
+// Returns the change of the cost basis. The lot may have been split or partly sold since the import.
+Money correct_imported_lot(Lots& lots, const PositionsConverted& event, Multiplier multiplier) {
+  const Money before = cost_basis(lots, multiplier);
+  for (Lot& lot : lots)
+    if (lot.execution == *event.corrected_lot)
+      set_cost_basis(lot, corrected_cost(event, cost_basis(lot, multiplier), lot.quantity), multiplier);
+  return cost_basis(lots, multiplier) - before;
 }
 
 // Lots that were held at the ex-date take their share, down to a cost basis of zero.
@@ -155,6 +163,11 @@ Money reprice_fraction(Lots& lots, Time split_at, Money amount, Multiplier multi
 
 ExecutionId fact_execution(std::uint64_t fact) { return ExecutionId("fact:" + std::to_string(fact)); }
 
+Money corrected_cost(const PositionsConverted& correction, Money cost, Quantity quantity) {
+  const OpeningLot &was = correction.lots.at(0), &is = correction.lots.at(1);
+  return was.cost == Money{} ? prorated(is.cost, quantity, is.quantity) : prorated(is.cost, cost, -was.cost);
+}
+
 void rescale_lots(Lots& lots, Quantity position, Multiplier multiplier) {
   const Quantity before = position_of(lots);
   if (before == position) return;
@@ -188,7 +201,8 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier) {
 LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const ConvertedRow& row, Multiplier multiplier,
                            Multiplier delivered_multiplier) {
   LotConversion result;
-  if (event.kind == FactKind::broker_fee || event.kind == FactKind::cash_offer || event.reversal) {
+  if (event.kind == FactKind::broker_fee || event.kind == FactKind::cash_offer || event.kind == FactKind::cash_in_lieu ||
+      event.reversal) {
     trade_for_cash(lots, event, row, multiplier, result);
   } else if (event.kind == FactKind::split && has_later_trades(event, row, multiplier)) {
     split_older_lots(lots, event, row, multiplier, result);
@@ -202,7 +216,8 @@ LotConversion convert_lots(Lots& lots, const PositionsConverted& event, const Co
   } else if (event.kind == FactKind::exercise || event.kind == FactKind::assignment || event.kind == FactKind::share_exchange) {
     exercise_lots(lots, event, row, multiplier, delivered_multiplier, result);
   } else if (event.kind == FactKind::opening_balance) {
-    result.realized = import_lots(lots, event, row, multiplier);
+    result.realized =
+        event.corrected_lot ? correct_imported_lot(lots, event, multiplier) : import_lots(lots, event, row, multiplier);
   }
   return result;
 }

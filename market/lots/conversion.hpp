@@ -41,4 +41,11 @@ Lots remove_lots(Lots& lots, Quantity quantity, Multiplier multiplier);
 
 ExecutionId fact_execution(std::uint64_t fact);
 
+inline ExecutionId imported_lot_name(const PositionsConverted& opening, std::size_t index) {
+  return ExecutionId("opening:" + std::to_string(opening.sequence) + '.' + std::to_string(index + 1));
+}
+
+// The corrected cost of a part of PositionsConverted::corrected_lot.
+Money corrected_cost(const PositionsConverted& correction, Money cost, Quantity quantity);
+
 }  // namespace tally

@@ -18,8 +18,8 @@ using DecodedEvents = boost::mp11::mp_list<FillSplit, InternalNettingSettled, Fi
 using EventsThatMoveNothing =
     boost::mp11::mp_list<ApprovalRequested, ApprovedWithdrawalDenied, BufferAdjusted, CapitalAllotted, CapitalReleased,
                          CommandApproved, DayAccrued, FactRecorded, FeeTermsSet, FeesAssessed, GroupUpdated, InvestorCeilingSet,
-                         InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsTransferred, PayoutCleared,
-                         PayoutHeld, PayoutRequested, PeriodClosed, PnlUpdated, PositionUpdated, PriceConfirmed,
+                         InvestorNamed, LossLimitClosed, LossLimitReached, LotsReceived, LotsTransferred, MarginUpdated,
+                         PayoutCleared, PayoutHeld, PayoutRequested, PeriodClosed, PnlUpdated, PositionUpdated, PriceConfirmed,
                          ProductTermsApplied, ShortfallUpdated, SubscriptionUpdated, TransferPolicyApplied, TransferUpdated,
                          VenuePermissionsApplied, WithdrawalCancelled, WithdrawalRequested, WithdrawalSettled>;
 
@@ -169,7 +169,7 @@ void decode_changes(const InvestorLedgerUpdated& moved, const VisitChange& visit
          .investor = moved.investor,
          .at = moved.at,
          .cash = moved.amount,
-         .effective_at = moved.reverses.value_or(moved.at),
+         .effective_at = moved.value_at.value_or(moved.reverses.value_or(moved.at)),
          .reversal = moved.reverses.has_value()});
 }
 

@@ -42,6 +42,7 @@ struct Trade {
   std::string currency;
   Multiplier multiplier = 1;
   std::optional<Money> cost{};  // the amount paid (< 0: received), if it is not price x quantity x multiplier
+  std::string_view exit_reason{};  // a literal; set if a backtest's trade reduces the position
 };
 
 // fee x part / whole.

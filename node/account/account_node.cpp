@@ -296,6 +296,7 @@ void AccountNode::settle() {
 
 std::optional<Money> AccountNode::worth_of(const OrderCommanded& order) const {
   const auto mark = market_.mark(order.batch.product);
+  if (order.batch.kind == BatchKind::stop) return Money{};  // it must neither wait for a price nor use up the limit of exits
   if (!mark) return std::nullopt;
   for (const ProductDefined& known : profile_.products)
     if (known.product == order.batch.product) return abs(notional(mark->price, order.quantity, multiplier_of(known)));

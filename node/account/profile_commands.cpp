@@ -47,6 +47,7 @@ std::vector<Message> profile_commands(const Profile& profile, const StartingPoin
   if (auto budgets = budgets_command(profile, fresh_key(), by)) commands.emplace_back(*std::move(budgets));
   if (std::vector<FeeTerms> terms = changed_fee_terms(profile, point, format); !terms.empty())
     commands.emplace_back(SetFeeTerms{fresh_key(), by, std::move(terms)});
+  if (auto protection = protection_command(profile, fresh_key(), point.protection)) commands.emplace_back(*std::move(protection));
   if (profile.transfers && *profile.transfers != (point.transfers ? point.transfers->policy : TransferPolicy{}))
     commands.emplace_back(SetTransferPolicy{fresh_key(), by, *profile.transfers});
   return commands;

@@ -26,6 +26,17 @@ CommandParties parties_in(const SetFeeTerms& c) {
   return parties;
 }
 
+CommandParties parties_in(const SetInstructions& c) {
+  CommandParties parties;
+  for (const StopSetting& stop : c.stops)
+    if (stop.multiple != Ratio{}) parties.named_sources.push_back(stop.source);
+  return parties;
+}
+
+CommandParties parties_in(const AmendBooks& c) {
+  return c.investor.empty() ? parties_in(SetFeeTerms{{}, {}, c.terms}) : CommandParties{.named_investors = {c.investor}};
+}
+
 CommandParties parties_in(const ChangeBudgets& c) {
   CommandParties parties;
   for (const BudgetChange& budget : c.budgets)

@@ -3,11 +3,12 @@
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/netting_book/netting_book.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "actors/treasury/treasury.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "node/core/market_view.hpp"
 #include "actors/risk_authority/partial_limits.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "node/admission/cost_period.hpp"
 #include "node/admission/full_change.hpp"
 #include "node/admission/pro_rata.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -39,6 +40,7 @@ void complete_command(Message& command, AdmissionContext& context) {
   if (auto* add = std::get_if<AddSubscription>(&command)) add->name_taken = names.is_taken(journal, account, *add);
   if (auto* group = std::get_if<AddGroup>(&command)) complete_group(*group, journal, account, names);
   if (auto* group = std::get_if<ChangeGroup>(&command)) complete_group(*group, journal, account, names);
+  if (auto* amendment = std::get_if<AmendBooks>(&command)) write_fee_period(*amendment, context);
   if (auto* flatten = std::get_if<FlattenPositions>(&command)) {
     const RiskState& risk = context.reading().state<RiskAuthority>(account);
     flatten->subscriptions = subscriptions_in(risk, flatten->scope);
@@ -52,6 +54,7 @@ void complete_command(Message& command, AdmissionContext& context) {
     conversion->rate = context.market->rate(context.reading().state<Subscription>(conversion->subscription.symbol()).product);
 }
 
+// The treasury's gate decides on its own commands. These are refused earlier, because they are completed from the present books.
 std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& context) {
   const auto* change = std::get_if<ChangeSubscription>(&command);
   const auto* booking = std::get_if<BookFact>(&command);
@@ -59,7 +62,7 @@ std::string refusal_by_stopped_entity(const Message& command, AdmissionContext& 
   if (!booking && !imports && (!change || !change->product)) return "";
   const auto& stopped = context.reading().core().stopped;
   for (const auto& [entity, waiting] : stopped) {
-    const char* held = imports ? "a trade or a transfer" : nullptr;
+    const char* held = imports && must_wait_for(TreasuryCommand::other, entity.kind) ? "a trade or a transfer" : nullptr;
     if (change && entity.kind == EntityKind::netting_book) held = "a fill of this subscription";
     if (booking && entity.kind == EntityKind::treasury && !is_booked_key(*booking, context))
       held = "a fact on which this one depends";

@@ -9,4 +9,7 @@ namespace tally {
 // period includes the present instant.
 void write_cost_period(BookFact& command, bool undated, AdmissionContext& context);
 
+// For fee terms with a value date, writes the ledger that gives the equity of each day since.
+void write_fee_period(AmendBooks& command, AdmissionContext& context);
+
 }  // namespace tally

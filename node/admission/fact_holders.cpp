@@ -70,7 +70,7 @@ void complete_fact(BookFact& command, AdmissionContext& context) {
     return;
   }
   if (fact.effective_at > context.now || (!context.journal && !context.positions)) return;
-  if (fact.kind == FactKind::broker_fee && !fact.trade.empty() && context.journal) return write_trade_holders(command, context);
+  if (belongs_to_fill(fact) && context.journal) return write_trade_holders(command, context);
   if (const std::optional<Time> at = holding_time_of(fact); at && !(undated && *at == context.now))
     write_past_holders(command, *at, context);
 }

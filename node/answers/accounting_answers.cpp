@@ -183,9 +183,11 @@ std::vector<std::string> accounting_lines(const Message& command, const CommandA
       if (const auto* updated = std::get_if<TransferUpdated>(&body)) transfers[updated->transfer.number] = &updated->transfer;
       if (const auto* assessed = std::get_if<FeesAssessed>(&body)) add_charged_fees(*assessed, lines);
       if (const auto* reversed = std::get_if<BookingReversed>(&body)) add_reversal_lines(*reversed, lines);
+      if (const auto* amended = std::get_if<BooksAmended>(&body)) lines.push_back("Booked " + amended->title);
       if (const auto* group = std::get_if<GroupUpdated>(&body)) lines.push_back(group_line(*group));
       if (const auto* set = std::get_if<FeeTermsSet>(&body))
-        for (const FeeTerms& terms : set->terms) lines.push_back("From now on: " + fee_terms_text(terms));
+        for (const FeeTerms& terms : set->terms)
+          lines.push_back((set->value_at ? "From that date on: " : "From now on: ") + fee_terms_text(terms));
     }
   for (const auto& [number, recorded] : facts) add_fact_lines(*recorded, answer, lines);
   for (const std::uint64_t number : allocated)

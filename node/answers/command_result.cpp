@@ -5,6 +5,7 @@
 #include <set>
 
 #include "messages/catalog.hpp"
+#include "node/answers/await_event.hpp"
 #include "node/answers/state_after.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
@@ -126,6 +127,35 @@ std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const
   return undecided.size() > 1 ? undecided : std::vector<EntryPtr>();
 }
 
+// The broker usually confirms its cash within a moment, so the answer to a withdrawal still includes the payment.
+void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
+  constexpr std::chrono::seconds timeout{5};
+  std::optional<PayoutRequested> raised;
+  const auto has_ended = [&](const Message& event) {
+    if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !raised) raised = *request;
+    const auto is_its = [&](const auto* step) { return raised && step && step->investor == raised->investor; };
+    const auto* held = std::get_if<PayoutHeld>(&event);
+    return (is_its(held) && held->rule.text() != "RECONCILIATION_PENDING") || is_its(std::get_if<WithdrawalSettled>(&event)) ||
+           is_its(std::get_if<WithdrawalRequested>(&event));
+  };
+  if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !raised) return;
+  const Offset from = answer.back()->offset + 1;
+  if (!await_event(node, from, timeout, has_ended)) return;
+  // A tracked withdrawal is collected in the entry after its payment.
+  const auto is_transfer_step = [&](const Message& event) {
+    const auto* updated = std::get_if<TransferUpdated>(&event);
+    return updated && updated->transfer.key == raised->key;
+  };
+  if (any_event(answer, is_a<TransferUpdated>)) await_event(node, from, std::chrono::milliseconds(500), is_transfer_step);
+  WithdrawFunds withdrawal;
+  withdrawal.key = raised->key;
+  withdrawal.investor = raised->investor;
+  const auto journal = node.journal();
+  add_what_followed(answer, *journal, node.account(), withdrawal, journal->committed(node.account()) + 1);
+} catch (const Unreachable&) {
+  return;  // the answer says that the payout waits
+}
+
 }  // namespace
 
 std::vector<Waiting> waits_in(const CommandAnswer& answer) {
@@ -138,6 +168,8 @@ std::vector<Waiting> waits_in(const CommandAnswer& answer) {
 
 CommandResult submit_once(NodeAccess& node, const Message& message, const std::string& producer) {
   CommandResult result{node.submit(message, producer)};
+  if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
+    add_checked_payout(result.answer.cascade, node);
   const std::vector<EntryPtr>& cascade = result.answer.cascade;
   const bool repeats_request = cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>);
   if ((cascade.size() > 1 && !repeats_request) || !result.answer.waits.empty()) return result;
@@ -234,6 +266,12 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         waiting_payouts.erase(cleared->investor);
         held_back[cleared->investor] = cleared->held_back;
       }
+      if (const auto* released = std::get_if<ReserveReleased>(&event.body))
+        remarks.push_back("released a reserve of " + money_for_people(released->amount));
+      if (const auto* cash = std::get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)
+        for (const CashRow& row : cash->rows)
+          remarks.push_back(std::string(row.investor.text()) + (row.amount() < Money{} ? " bears " : " receives ") +
+                            money_for_people(abs(row.amount())));
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();

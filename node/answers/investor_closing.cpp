@@ -12,6 +12,7 @@ namespace {
 bool follow_closing(const Message& event, InvestorClosingResult& result) {
   const auto is_ours = [&](const auto* step) { return step && step->investor == result.investor; };
   if (is_ours(std::get_if<PayoutCleared>(&event))) result.pending = "foreign cash is being converted";
+  if (is_ours(std::get_if<InvestorClosingStarted>(&event))) result.pending = "positions are still open";
   if (const auto* held = std::get_if<PayoutHeld>(&event); is_ours(held)) result.pending = held->reason;
   if (const auto* cancelled = std::get_if<WithdrawalCancelled>(&event); is_ours(cancelled) && cancelled->withdrawal == result.key)
     throw Denied("the payout was cancelled, so the investor is not closed. Close them again with a new key");

@@ -6,6 +6,8 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/opening_balances.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "market/lots/lots.hpp"
+#include "messages/money_text.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/answers/reconciliation_result.hpp"
 #include "node/core/failure.hpp"
@@ -39,6 +41,20 @@ void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::strin
   if (preview.booked && !treasury.drifts.empty()) reconcile_for_opening(node, producer);
 }
 
+// A total in the column of unit costs, or a cost from before a split, is off by a large factor.
+void question_opening_costs(const OpeningBalance& balance, std::vector<std::string>& questions) {
+  constexpr Int128 factor_max = 5;
+  for (const OpeningHolding& holding : balance.holdings)
+    for (const OpeningLot& lot : holding.lots) {
+      const Money value = abs(prorated(holding.market_value, lot.quantity, opening_position(holding))), cost = abs(lot.cost);
+      if (std::max(value, cost).units() / factor_max < std::min(value, cost).units()) continue;
+      questions.push_back("the cost of " + std::string(balance.investor.text()) + "'s " + lot.quantity.text() + ' ' +
+                          std::string(holding.product.text()) + " is " + money_text(cost) + ", far from their value of " +
+                          money_text(value) + " at the price " + holding.price.text() +
+                          ". Check that `cost` is per unit and after any split");
+    }
+}
+
 }  // namespace
 
 OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, const std::string& producer,
@@ -56,6 +72,7 @@ OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, 
   OpeningPlan plan = plan_opening(treasury, command.rows, now);
   if (plan.refusal) throw Denied("denied " + std::string(plan.refusal->rule.text()) + ": " + plan.refusal->reason);
   preview.investors = std::move(plan.balances);
+  for (const OpeningBalance& balance : preview.investors) question_opening_costs(balance, preview.questions);
   const ReconciliationState& compared = reading.state<Reconciliation>(node.account());
   if (reported) {
     if (const std::string why = refusal_by_reference_price(compared, treasury, command.rows); !why.empty())
@@ -65,6 +82,20 @@ OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, 
   preview.comparison = compare_opening(compared, command.rows, std::move(broker));
   preview.differs = std::ranges::any_of(preview.comparison, &OpeningComparison::differs);
   return preview;
+}
+
+void name_imported_investors(NodeAccess& node, const ImportBalances& command, const OpeningFile& file,
+                             const std::string& producer) {
+  for (const auto& [investor, name] : file.names) {
+    const IdempotencyKey key("name-" + std::to_string(fingerprint_of(name + ' ' + std::string(command.key.text()))));
+    const Message naming = NameInvestor{key, command.by, investor, name};
+    try {
+      require_booked(node.submit(naming, producer), naming);
+    } catch (const Failure& error) {
+      throw OutcomeUnknown("the balances are imported, but a name may be missing: " + std::string(error.what()) +
+                           ". Retry with the same key: " + std::string(command.key.text()));
+    }
+  }
 }
 
 void require_agreement(const OpeningPreview& preview, const std::string& option) {

@@ -1,8 +1,12 @@
 #include "node/answers/reconciliation_result.hpp"
 
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "node/answers/await_event.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/answers/state_after.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/storage/shard_reading.hpp"
 
 namespace tally {
 
@@ -17,6 +21,21 @@ std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, cons
     return result.has_value();
   });
   return result;
+}
+
+// A request may join a reconciliation that began earlier, and a fill may disturb one.
+SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const std::string& producer) {
+  constexpr int attempts_max = 5;
+  SealCheck check{0, false, reason};
+  for (int attempt = 0; attempt < attempts_max && !check.unreachable; ++attempt) {
+    const auto journal = node.journal();
+    ShardReading reading(*journal, node.account());
+    const TreasuryState& treasury = reading.state<Treasury>(node.account());
+    if (!awaited_cash_check(treasury, attempt == 0 ? treasury.proof.requested : check.requested_after)) break;
+    if (attempt == 0) check.requested_after = treasury.proof.requested;
+    check.unreachable = !reconcile_and_wait(node, {fresh_key(), "period close"}, producer);
+  }
+  return check;
 }
 
 std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, const std::string& currency) {

@@ -11,4 +11,8 @@ std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, cons
 
 std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, const std::string& currency);
 
+// Compares the books with the broker's cash, if it reports any. Pass the result to prepare_close, with a journal that is opened
+// afterwards.
+SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const std::string& producer);
+
 }  // namespace tally

@@ -8,6 +8,7 @@
 #include "node/answers/accounting_answers.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/risk_text.hpp"
+#include "node/views/protection.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {
@@ -70,6 +71,12 @@ struct Sentence {
   }
   std::string operator()(const PriceConfirmed& confirmed) const {
     return "The price of " + name(confirmed.product) + " is confirmed at " + confirmed.price.text();
+  }
+  std::string operator()(const InstructionsApplied& applied) const {
+    if (applied.key.empty()) return "";
+    std::string text;
+    for (const std::string& one : instruction_sentences(applied.instructions)) text.append(text.empty() ? "" : ". ").append(one);
+    return text.empty() ? "No standing instruction is in force" : text;
   }
   std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
   std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
@@ -186,7 +193,7 @@ std::vector<std::string> state_after(const Message& message, const CommandAnswer
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
-          moved && (moved->reverses || std::holds_alternative<AdvanceTransfer>(message)))
+          moved && (moved->reverses || moved->value_at || std::holds_alternative<AdvanceTransfer>(message)))
         investor = moved->investor;
   if (investor)
     for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));

@@ -2,6 +2,8 @@
 
 #include <sstream>
 
+#include "messages/stop_order_id.hpp"
+
 namespace tally {
 namespace {
 
@@ -15,6 +17,7 @@ OrderCommanded order_of(const VenueHistoryLine& line) {
   OrderCommanded order;
   order.order = ClientOrderId(line.order);
   order.batch.product = ProductId(product);
+  if (is_stop_id(line.order)) order.batch.kind = BatchKind::stop;
   order.side = side == "sell" ? Side::sell : Side::buy;
   order.quantity = Quantity::parse(quantity);
   order.commanded_at = {line.at_ns};

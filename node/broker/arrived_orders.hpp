@@ -1,5 +1,4 @@
-// Orders as a door's history has them: each was written there before anything else was done with it, so that a kill cannot take
-// it.
+// The orders in a VenueServer's history. The server logs each one before it acts on it, so a killed process loses none.
 #pragma once
 
 #include <vector>
@@ -9,7 +8,7 @@
 
 namespace tally {
 
-// The newest that were handed in; commanded_at is when they arrived. The history says neither type nor limit nor batch.
+// The newest orders, with the time of arrival in commanded_at. The history has no order type, price or batch number.
 std::vector<OrderCommanded> arrived_orders(const std::vector<VenueHistoryLine>& history);
 
 }  // namespace tally

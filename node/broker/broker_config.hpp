@@ -1,5 +1,4 @@
-// What a broker's process is told before it starts: one YAML file. What all brokers share is read here; the section that is named
-// as the broker is its adapter's own, and read beside its line in adapters.cpp.
+// The YAML configuration of a broker process. This file reads the common keys. Each adapter reads the section of its own name.
 #pragma once
 
 #include <filesystem>
@@ -15,25 +14,25 @@ namespace tally {
 struct Profile;
 
 struct BrokerProduct {
-  ProductDefined defined;     // as the account calls it
-  std::string symbol;         // as the broker does
+  ProductDefined defined;     // the account's definition
+  std::string symbol;         // the broker's name for it
   bool lacks_margin = false;  // the account's profile is known, and defines the product without `margin`
 };
 
 struct BrokerConfig {
   std::string broker;  // "fix", "binance": the adapter, and its section
-  VenueId venue;       // as the profile's venue section calls it
-  AccountId account;   // the only one that is served
+  VenueId venue;       // must match the profile's venue section
+  AccountId account;   // the only one that may log in
   std::string listen;  // HOST:PORT of this machine, for the account's node
   std::vector<BrokerProduct> products;
-  std::uint64_t disk_reserve_mb = 512;   // below this, orders that open are refused
-  std::filesystem::path data_directory;  // this broker's own; empty: the file does not say it
-  std::filesystem::path folder;          // of the file: what else it names is relative to it
-  YamlSection settings;                  // of the adapter; whoever reads it ends with finish()
+  std::uint64_t disk_reserve_mb = 512;   // below this, entry orders are refused
+  std::filesystem::path data_directory;  // empty if the file does not specify one
+  std::filesystem::path folder;          // the base of the file's relative paths
+  YamlSection settings;                  // the adapter's section; its reader must call finish()
   VenueTraits traits{};                  // the keys simulated, allowShort and allowCredit
 };
 
-// Throws ProfileError: one line, file:line:column and what to do about it.
+// Throws ProfileError with the position in the file and the remedy.
 BrokerConfig read_broker_config(const std::filesystem::path& file);
 BrokerConfig read_broker_config_text(const std::string& text, const std::filesystem::path& file);
 // For the file that a profile names in service.broker. It may omit venue, account, listen and products.

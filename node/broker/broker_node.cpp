@@ -11,6 +11,7 @@
 #include "files/yaml_section.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/json_codec.hpp"
+#include "messages/order_obstacle.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/journal_extract.hpp"
@@ -250,6 +251,27 @@ Outcome BrokerNode::refuse(const ClientOrderId& order, const std::string& why) {
   return {false, why, record_note(desk_note::order_refused, Severity::warning, std::string(order.text()), why), {}};
 }
 
+// Under mutex_. The node then watches the level, so this is no warning.
+Outcome BrokerNode::refuse_stop(const ClientOrderId& stop) {
+  const std::string why = order_obstacle::text(order_obstacle::stops_unsupported,
+                                               live_ ? "the broker's adapter has no protective stops" : "this is a dry run");
+  return {false, why, record_note(desk_note::order_refused, Severity::info, std::string(stop.text()), why), {}};
+}
+
+// Under mutex_. Records a stop that only the broker knows, so that it is followed to its end like any other order.
+void BrokerNode::adopt_orphan(const ClientOrderId& stop, const std::string& producer) {
+  const auto listed = std::ranges::find(listed_orders_, stop, &ExecutionReported::order);
+  if (listed == listed_orders_.end() || record_.find(std::string(stop.text())) || !adapter_.takes_stops()) return;
+  const ExtractedOrder orphan{.order = stop,
+                              .batch = {listed->product, BatchKind::stop, 0},
+                              .side = listed->side,
+                              .type = OrderType::stop,
+                              .quantity = listed->cumulative_quantity + listed->leaves_quantity,
+                              .commanded_at = now() + -teller_repeats_ns,  // its fills are fetched from then on
+                              .venue_order = listed->venue_order};
+  record({JournalExtracted{options_.account, now(), {orphan}}}, producer);
+}
+
 Outcome BrokerNode::rehearse(const OrderCommanded& order) {
   const std::string words = adapter_.preview(order);
   if (options_.would_send) options_.would_send(order, words);
@@ -261,6 +283,7 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
   std::unique_lock lock(mutex_);
   if (record_.find(std::string(order.order.text())))
     return {true, {}, record(record_.story_of(order.order), broker_ + "/again", Filter::none), {}};
+  if (order.batch.kind == BatchKind::stop && !(live_ && adapter_.takes_stops())) return refuse_stop(order.order);
   if (!live_) {
     lock.unlock();
     return rehearse(order);
@@ -286,12 +309,16 @@ Outcome BrokerNode::answer(const OrderCommanded& order, const std::string& produ
 
 Outcome BrokerNode::answer(const OrderCancelCommanded& cancel, const std::string& producer) {
   std::unique_lock lock(mutex_);
+  const bool is_stop = is_stop_id(cancel.order.text());
+  if (is_stop && live_) adopt_orphan(cancel.order, producer);
   const DeskOrder* known = record_.find(std::string(cancel.order.text()));
   if (!known) {
     const std::string why = "the broker process has no record of this order";
     return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, why)}, broker_), {}};
   }
   if (known->closed) return {true, {}, record(record_.story_of(cancel.order), broker_ + "/again", Filter::none), {}};
+  if (is_stop && !live_)
+    return {true, {}, record({report_of(cancel.order, ExecutionType::cancel_rejected, dry_run_refusal)}, broker_), {}};
   const DeskOrder order = *known;
   const Offset offset = record({cancel}, producer);
   lock.unlock();
@@ -425,6 +452,9 @@ void BrokerNode::say(std::vector<Message> reports) {
     if (strange > 0)
       record_note(RuleId("ADAPTER_FAILED"), Severity::critical, broker_,
                   "the adapter emitted a message that is not a broker report");
+    for (const Message& report : reports)
+      if (const auto* state = std::get_if<VenueStateReported>(&report); state && state->complete)
+        listed_orders_ = state->open_orders;
     offset = record(std::move(reports), broker_);
   }
   journal_->wait_committed(shard_, offset);  // also of what was known: it may be on its way to the disk

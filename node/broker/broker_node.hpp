@@ -1,19 +1,18 @@
-// A broker's desk: where the account's node (through the venue's door) and the broker's adapter meet, around one record.
+// The core of a broker process. It passes requests from the account's node to the adapter, passes reports back, and records both.
 //
-// Laws
-//  - The record is a journal with one writer. What the account asks for and what the broker says are its inputs; nothing is
-//  decided
-//    in it.
-//  - An order is recorded and placed at once: no disk is waited for, since the account's own journal has it durably. What a kill
-//    takes from the end of this record is taken over from the door's history (`arrived`), and never placed again.
-//  - An order leaves only before its journaled deadline, and only if the journal names this process as its sender.
-//  - An order that is known is not placed: what became of it is told.
-//  - What does not leave is refused, on record: DRY_RUN, NOT_CONNECTED and, where it does not only close, DISK_RESERVE. Cancels
-//    and questions always reach the adapter: they only take back what left before, and there may be another way to ask.
-//  - What the broker says is durable before say() returns.
+// Invariants
+//  - The record is a journal with one writer. It holds only inputs, and no decisions.
+//  - An order is sent without waiting for the disk, because it is already durable in the account's journal. If a crash loses it
+//    from the record, it is recovered from the server's history (`arrived`) and is not sent again.
+//  - An order is sent only before its journaled deadline, and only if the journal names this process as its sender.
+//  - A repeated order is not sent. Its reports are repeated instead.
+//  - Each refusal is recorded, such as DRY_RUN, NOT_CONNECTED, or DISK_RESERVE for an entry. Cancels and state requests reach the
+//    adapter even without a connection, because it may have another way to send them.
+//  - A dry run cancels no protective stop, because it could neither sell the position nor place the stop again.
+//  - A report is durable before say() returns.
 //  - The record belongs to the account that sent its first order. Another account of the same name cannot log in.
-//  - When the broker is there again, accounts are asked to compare.
-//  - Before a question is passed on, the account is told what no list of executions can tell it, and it may have missed.
+//  - After each reconnection to the broker, the account is requested to reconcile.
+//  - If the account may have missed reports that a state cannot express, they are repeated before the state.
 #pragma once
 
 #include <atomic>
@@ -35,8 +34,8 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     VenueId venue;
     AccountId account;
     std::vector<ProductDefined> products;
-    std::vector<OrderCommanded> arrived;  // that came to the door about when the record ends: those it lacks are taken over
-    std::function<bool()> has_room;       // on the disk, for orders that open; none: always
+    std::vector<OrderCommanded> arrived;  // the last orders that the server received, which the record may lack
+    std::function<bool()> has_room;       // whether the disk has room for entry orders; null: always
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
     VenueTraits traits{};
     std::string sender{};                                                         // as in BrokerTermsReported
@@ -44,19 +43,19 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
     std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};  // used if the adapter has none
   };
 
-  // Folds the record. `adapter` outlives the desk and is started and stopped by others: see broker_process.hpp. Throws
-  // ProfileError where the journal is another venue's or account's.
+  // Reads the record. `adapter` must outlive this object, and the caller starts and stops it. Throws ProfileError if the journal
+  // belongs to another venue or account.
   BrokerNode(Options options, std::shared_ptr<Journal> journal, BrokerAdapter& adapter);
   ~BrokerNode() override;
   BrokerNode(const BrokerNode&) = delete;
   BrokerNode& operator=(const BrokerNode&) = delete;
 
-  // Orders leave from now on. Who says so, and why, goes on record; both may be empty where the record has such a word. Throws
-  // Denied where it has none.
+  // Ends the dry run, and records the operator and the reason. Both may be empty if the record has an earlier authorization.
+  // Otherwise that throws Denied.
   void go_live(const std::string& by, const std::string& reason);
   BrokerStatus standing_now() const;
 
-  // ---- the door's side ----
+  // ---- called by the VenueServer ----
   std::string refusal(AccountId account) const override;
   std::string log_in(AccountId account, Time created) override;
   void take(Message message, const std::string& producer, Done done) override;
@@ -80,7 +79,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   HoursReply hours() override { return adapter_.hours(); }
   BarProgress bar_progress() const override;
 
-  // ---- the adapter's side ----
+  // ---- called by the adapter ----
   void say(std::vector<Message> reports) override;
   std::optional<DeskOrder> find(const std::string& name) const override;
   std::vector<DeskOrder> open_orders() const override;
@@ -121,23 +120,26 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   Outcome answer(PlacementDecided decided, const std::string& producer);
   Outcome answer(const JournalExtracted& page, const std::string& producer);
   std::string objection_to(const Placement& placement) const;
+  Outcome refuse_stop(const ClientOrderId& stop);
+  void adopt_orphan(const ClientOrderId& stop, const std::string& producer);
   Outcome rehearse(const OrderCommanded& order);
   Outcome refuse(const ClientOrderId& order, const std::string& why);
   std::string away() const;
 
   const Options options_;
   const Symbol shard_;
-  const std::string broker_;  // producer of what it says
+  const std::string broker_;  // the producer name of its reports
   const std::shared_ptr<Journal> journal_;
   BrokerAdapter& adapter_;
   mutable TimeAuthority time_{TimeAuthority::Mode::live};
   std::atomic<bool> live_{false};
   std::atomic<Time> session_created_{};  // of the account that logged in last
 
-  mutable std::mutex mutex_;  // of the record, and of the members below; never held while the adapter or the door is called
+  mutable std::mutex mutex_;  // guards the members below; never held while the adapter or the server is called
   BrokerRecord record_;
   std::uint64_t term_ = 0;
   Time recorded_at_;
+  std::vector<ExecutionReported> listed_orders_;  // the open orders of the last complete state
   CatchUpStep catch_up_;
   std::string key_expires_;
   std::string low_margin_;  // not recovered, because the adapter reports it again after a start
@@ -155,7 +157,7 @@ class BrokerNode final : public ServedVenue, public BrokerDesk {
   std::mutex bell_mutex_;
   VenueListener bell_;
 
-  std::mutex asked_mutex_;  // of what waits for the threads
+  std::mutex asked_mutex_;  // guards the work queue below
   std::condition_variable wake_;
   std::deque<Asked> asked_;
   bool answering_ = false;

@@ -1,5 +1,5 @@
-// A broker as a process: its directory, its record, its adapter, and the door for the account's node. What lies in the directory
-// is what a venue's holds (node/venue/venue_process.hpp), so that `tally venue audit` judges it, too.
+// A broker process: its data directory, record, adapter, and the server for the account's node. The directory has the layout of a
+// simulated venue's (node/venue/venue_process.hpp), so `tally venue audit` can check it.
 #pragma once
 
 #include <functional>
@@ -17,17 +17,17 @@ namespace tally {
 class BrokerProcess {
  public:
   struct Options {
-    std::string listen;  // HOST:PORT of this machine; empty: as the configuration says
-    bool live = false;   // orders leave; false: a dry run
-    std::string by;      // who says so, needed once a directory
+    std::string listen;  // HOST:PORT of this machine; empty: the configured address
+    bool live = false;   // false: a dry run, which sends no orders
+    std::string by;      // the authorizing operator, needed once for each directory
     std::string reason;
     std::function<void(const OrderCommanded&, const std::string& words)> would_send;  // in a dry run
     std::function<void(std::span<const BarObserved>)> bars_shown{};                   // those that came from a feed
     std::function<std::optional<HistoryReply>(const BarQuery&)> other_history{};      // used if the adapter has none
   };
 
-  // Recovers, listens, and has the adapter connect. Throws Failure: busy, what the configuration or the record says, an address
-  // that cannot be listened on, nobody's word that orders may leave.
+  // Reads the record, listens, and starts the adapter. Throws Failure if the directory or the address is in use, if the
+  // configuration does not match the record, or if live trading is not authorized.
   BrokerProcess(const DataDirectory& data, const BrokerConfig& config, std::unique_ptr<BrokerAdapter> adapter,
                 const Options& options);
   ~BrokerProcess();
@@ -42,12 +42,11 @@ class BrokerProcess {
   std::unique_ptr<Parts> parts_;
 };
 
-// The desk alone, for a moment: neither door nor connection. For an operator's word that goes on record. Throws Failure: busy
-// where the broker's process runs.
+// Opens the record without a server or a connection, to record an operator's decision. Throws Failure if the process is running.
 void at_desk(const DataDirectory& data, const BrokerConfig& config, BrokerAdapter& adapter,
              const std::function<void(BrokerDesk&)>& act);
 
-// Asks the broker's process that runs on the directory, else reads what it left. Throws Failure where there is neither.
+// Queries the running process, or else reads its record. Throws Failure if there is neither.
 BrokerStatus standing_of(const DataDirectory& data);
 // Returns nothing if no process is serving the directory. Throws Unreachable if one does not respond.
 std::optional<BrokerStatus> standing_of_running(const DataDirectory& data);

@@ -12,7 +12,8 @@ namespace {
 
 bool same_bounds(const InstrumentReported& a, const InstrumentReported& b) {
   return a.lot == b.lot && a.tick == b.tick && a.quantity_min == b.quantity_min && a.quantity_max == b.quantity_max &&
-         a.notional_min == b.notional_min && a.notional_max == b.notional_max && a.trades == b.trades && a.status == b.status;
+         a.notional_min == b.notional_min && a.notional_max == b.notional_max && a.trades == b.trades && a.status == b.status &&
+         a.stop_lot == b.stop_lot && a.stop_blocks_opposite == b.stop_blocks_opposite;
 }
 
 bool same_trade(const ExecutionReported& a, const ExecutionReported& b) {
@@ -358,8 +359,15 @@ void BrokerRecord::take(const FactReported& reported, Time at) {
     Quantity& held = held_[split.product];
     held = split.broker_position.value_or(Quantity::from_units(held.units() * split.new_shares / split.old_shares / lot * lot));
   }
+  for (const ClientOrderId& id : open_) convert_stop(orders_.at(id).order, *reported.fact);
   booked_facts_.emplace_back(at, reported);
   if (booked_facts_.size() > facts_kept_max) booked_facts_.pop_front();
+}
+
+void BrokerRecord::convert_stop(DeskOrder& order, const AccountFact& split) {
+  OrderCommanded& stop = order.command;
+  if (stop.batch.kind == BatchKind::stop && stop.batch.product == split.product)
+    stop.quantity = stop_quantity_after(split, stop.commanded_at, stop.quantity, order.filled);
 }
 
 void BrokerRecord::remember(Time at, Message message) { beside_.emplace_back(at, std::move(message)); }

@@ -1,14 +1,14 @@
-// What a broker's journal says, folded: the account's orders and the names by which the broker knows them, trades, positions.
-// Pure: no clock, thread or file.
+// The state of a broker process's journal: the account's orders, their client ids, fills and positions. It uses no clock, thread
+// or file.
 //
-// Laws
-//  - An order is known once, by its id; a trade by its order and execution id, a revision and a fact by theirs; of what has no id
-//    the moment serves. What is known changes nothing. A trade that is told again with another quantity or price is news once, so
-//    that the account hears of it.
-//  - Positions are the sum of everything that was ever recorded: trades less what was kept of them, facts, busts.
-//  - Closed orders and trades are forgotten after kept_ns, later than accounts forget them (actors/dedupe_window.hpp); trades of
-//    a known order with it. Another trade that is older when it is told is no news: it would count twice.
-//  - An order that the broker's complete records do not have is closed, unless it may still have been on its way.
+// Invariants
+//  - Duplicates change nothing. Orders, revisions and facts are identified by their ids, and a fill by its order and execution
+//    id. A report without an id is identified by its time.
+//  - If a fill is repeated with another quantity or price, it counts as new once, so that the account sees the conflict.
+//  - A position is the sum of all recorded fills, fees in kind, facts and busts.
+//  - Closed orders and fills are dropped after kept_ns, which exceeds the account's window (actors/dedupe_window.hpp). A fill is
+//    kept as long as its order. An older fill of an unknown order is ignored, because it could count twice.
+//  - If a complete state omits an order, the order is closed, unless it may still be in flight or is left in doubt.
 //  - The record is a cache. An extract of the account's journal supplies the orders, placements and fills that it lacks.
 #pragma once
 
@@ -25,11 +25,11 @@
 
 namespace tally {
 
-// Rules of the AlertTriggered that are the desk's own notes.
+// The codes of the notes that a broker process records as AlertTriggered.
 namespace desk_note {
-inline const RuleId order_named{"ORDER_NAMED"};        // subject: the order; text: the name
-inline const RuleId order_refused{"ORDER_REFUSED"};    // subject: the order; text: why it never left
-inline const RuleId dry_run{"DRY_RUN"};                // subject: the order; text: what would have been sent
+inline const RuleId order_named{"ORDER_NAMED"};        // subject: the order; text: a client id
+inline const RuleId order_refused{"ORDER_REFUSED"};    // subject: the order; text: why it was not sent
+inline const RuleId dry_run{"DRY_RUN"};                // subject: the order; text: the request that was not sent
 inline const RuleId go_live{"GO_LIVE"};                // subject: the operator; text: the reason
 inline const RuleId account_bound{"ACCOUNT_BOUND"};    // subject: when the account was created
 inline const RuleId order_resolved{"ORDER_RESOLVED"};  // subject: the order; text: the operator and the reason
@@ -50,9 +50,9 @@ class BrokerRecord {
   void take(const Entry& entry);
   void take(const Message& message, Time recorded_at);
 
-  // Fills in what a report leaves to the desk: the order's own id, its account and product, quantities, the time.
+  // Adds the fields that an adapter may omit: the order id, account, product, quantities and time.
   void complete(Message& report, Time now) const;
-  // Whether it says what nobody said before.
+  // Returns false for a duplicate.
   bool is_news(const Message& report) const;
 
   const DeskOrder* find(const std::string& name) const;
@@ -60,13 +60,13 @@ class BrokerRecord {
   std::vector<DeskOrder> open_orders() const;
   std::vector<VenuePosition> positions() const;                // not zero
   std::vector<ExecutionReported> executions(Time from) const;  // by the broker's clock, in the order of the record
-  // What was said of an order, as reports: its acceptance, its trades, its end.
+  // The reports of an order's acceptance, fills and end.
   std::vector<Message> story_of(const ClientOrderId& order) const;
   std::optional<OrderChangeReported> answer_to(const OrderChangeCommanded& change) const;
-  // What an account that was not there cannot learn from executions alone: trades of which a part was kept, revisions, facts. As
-  // far back as accounts are sure to know what they have heard.
+  // The reports that a list of executions cannot express: fills with a fee in kind, revisions and facts. It omits those that are
+  // too old for the account to recognize as duplicates.
   std::vector<Message> told_beside_executions(Time recorded_from, Time now) const;
-  // Whether it takes from what the account holds, and no more than other orders leave of it.
+  // Whether the order can only reduce the position, even if the other open orders fill first.
   bool only_closes(const OrderCommanded& order) const { return flags(order).reduce_only; }
   Quantity expected_position(ProductId product) const;
   OrderFlags flags(const OrderCommanded& order) const;
@@ -80,7 +80,7 @@ class BrokerRecord {
   std::vector<StuckProduct> stuck_products() const;
 
   bool was_refused(const ClientOrderId& order) const;
-  AccountId account() const { return account_; }                       // whose record it is; empty: nobody's yet
+  AccountId account() const { return account_; }                       // empty in a new record
   const std::string& owner_created() const { return owner_created_; }  // subject of the ACCOUNT_BOUND note; empty: none yet
   Time last_order() const { return last_order_; }                      // when it was recorded; ns 0: there was none
   const std::optional<AlertTriggered>& go_live() const { return go_live_; }
@@ -94,10 +94,10 @@ class BrokerRecord {
   using TradeKey = std::pair<ClientOrderId, ExecutionId>;
   struct Trade {
     ExecutionReported report;
-    std::optional<TradeReported> whole;  // where the venue said more than that
+    std::optional<TradeReported> whole;  // set if a fee was paid in kind or in a third asset
     Quantity kept;
     bool busted = false;
-    bool told_otherwise = false;  // since: by a repetition or a revision
+    bool told_otherwise = false;  // a duplicate or a revision had other values
     bool restored = false;        // from an extract, which has neither its time nor its order at the broker
     BOOST_DESCRIBE_CLASS(Trade, (), (report, whole, kept, busted, told_otherwise, restored), (), ())
   };
@@ -105,10 +105,10 @@ class BrokerRecord {
     DeskOrder order;
     std::optional<ExecutionReported> acceptance;
     std::optional<ExecutionReported> end;
-    std::map<std::uint32_t, OrderChangeCommanded> changes;  // not answered
-    std::optional<OrderChangeReported> changed;             // the newest answer
+    std::map<std::uint32_t, OrderChangeCommanded> changes;  // pending
+    std::optional<OrderChangeReported> changed;             // the newest response
     std::vector<TradeKey> trades;
-    std::vector<TradeKey> old_trades;  // known as long as the order
+    std::vector<TradeKey> old_trades;  // older than kept_ns
     std::vector<VenueOrderId> venue_orders;
     std::uint64_t restored_after = 0;  // states up to this request cannot have looked for it
     std::string alert{};
@@ -130,6 +130,7 @@ class BrokerRecord {
   void take(const PlacementDecided& decided);
   void take(const JournalExtracted& extract, Time at);
   void restore(const ExtractedOrder& order, Time at);
+  static void convert_stop(DeskOrder& order, const AccountFact& split);
   void add_placement(Known& known, const Placement& placement);
   void add_name(Known& known, const std::string& name);
   std::vector<const Trade*> unbooked_trades(const ExtractedOrder& order) const;
@@ -139,7 +140,7 @@ class BrokerRecord {
   void fill_in(ExecutionReported& report) const;
   void add(const ExecutionReported& trade, Quantity kept, int sign);
   void move(ProductId product, Quantity change);
-  ClientOrderId id_of(const std::string& name) const;  // empty: none of ours
+  ClientOrderId id_of(const std::string& name) const;  // empty if the order is unknown
   void remember(Time at, Message message);
 
   std::string sender_;
@@ -149,17 +150,17 @@ class BrokerRecord {
   Time last_order_;
   std::map<ClientOrderId, Known> orders_;
   std::set<ClientOrderId> open_;                // so that sending or polling an order does not visit a week of closed ones
-  std::map<std::string, ClientOrderId> names_;  // the other ones
+  std::map<std::string, ClientOrderId> names_;  // client ids other than the order id
   std::map<std::pair<ProductId, VenueOrderId>, ClientOrderId> venue_orders_;
   RecordCoverage coverage_;
   std::map<TradeKey, Trade> trades_;
-  std::set<ExecutionId> revisions_;  // for ever, as the next: they are few
+  std::set<ExecutionId> revisions_;  // these two are small, and are never pruned
   std::set<IdempotencyKey> facts_;
   std::map<ProductId, Quantity> positions_;
-  std::map<ProductId, Quantity> held_;  // as the broker said when it was asked, and what came since
+  std::map<ProductId, Quantity> held_;  // the last complete state, plus later fills and facts
   std::map<ProductId, InstrumentReported> instruments_;
   std::map<ProductId, BarObserved> bars_;
-  std::deque<std::string> refused_;  // orders, the newest
+  std::deque<std::string> refused_;  // the newest order ids
   std::deque<AlertTriggered> notes_;
   std::optional<AlertTriggered> go_live_;
   Time last_report_;

@@ -10,7 +10,7 @@ BrokerRecord read_broker_record(const Journal& journal, Symbol shard, const std:
   BrokerRecord record(sender);
   // The result depends on the sender. Commands have none, and must not replace the row of the process.
   fold_on<BrokerRecord>(
-      journal, shard, (sender.empty() ? "resting-record/1/" : "broker-record/1/") + sender,
+      journal, shard, (sender.empty() ? "resting-record/2/" : "broker-record/2/") + sender,
       [&](BrokerRecord cached) { record = std::move(cached); }, [&](const Entry& entry) { record.take(entry); },
       [&]() -> const BrokerRecord& { return record; });
   return record;

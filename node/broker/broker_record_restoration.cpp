@@ -86,7 +86,8 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
   DeskOrder& order = known.order;
   // If another process has continued the order, the end that this record saw was only the end of one placement.
   const bool continued = !extracted.closed && extracted.placements.size() > std::max<std::size_t>(order.placements.size(), 1);
-  if (added || continued) {
+  const bool lacks_terms = order.command.batch.number == 0;  // see arrived_orders()
+  if (added || continued || lacks_terms)
     order.command = {id,
                      extracted.batch,
                      extracted.side,
@@ -97,6 +98,7 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
                      account_,
                      extracted.stop,
                      extracted.time_in_force};
+  if (added || continued) {
     order.restored = true;
     order.sent_elsewhere =
         order.sent_elsewhere || (added && extracted.commanded_at < coverage_.began);  // unless a placement tells
@@ -135,6 +137,8 @@ void BrokerRecord::restore(const ExtractedOrder& extracted, Time at) {
     traded_.emplace_back(at, trade->first);
     count(trade->first, trade->second);
   }
+  if (added && !extracted.closed)  // the account may lack these splits
+    for (const auto& [recorded_at, reported] : booked_facts_) convert_stop(order, *reported.fact);
   if ((added && extracted.closed) || order.leaves() <= Quantity{}) close(known, at);
 }
 

@@ -1,4 +1,4 @@
-// What can be seen of a broker's configuration without the broker: for `tally broker check`.
+// The checks of `tally broker check` that need no connection to the broker.
 #pragma once
 
 #include <optional>
@@ -17,7 +17,7 @@ struct StrategySetting;
 Profile profile_to_check(const DataDirectory& data, const std::optional<std::filesystem::path>& file,
                          const std::optional<std::string>& account);
 
-// This machine's clock and, where the data directory of the account's node is known, its profile: the way here, products, limits.
+// Checks this machine's clock. If the node's data directory is given, also checks its profile's venue, products and limits.
 std::vector<BrokerCheck> local_checks(const BrokerConfig& config, const std::optional<DataDirectory>& account);
 // The same for the profile in `file`, or else for that of the directory. Sets BrokerProduct::lacks_margin for the adapter's
 // checks.

@@ -10,8 +10,8 @@
 
 namespace tally {
 
-// `section`: the adapter's own; `folder`: what it names is relative to it. `products` as the venue calls them, and `defined` as
-// the account does. Throws ProfileError, also where the key's file is none that may be used.
+// Paths in `section` are relative to `folder`. `products` has the broker's symbols, and `defined` the account's definitions.
+// Throws ProfileError, also for an unusable key file.
 std::unique_ptr<BrokerAdapter> make_binance(YamlSection section, const std::filesystem::path& folder,
                                             std::vector<BinanceProduct> products, std::vector<ProductDefined> defined);
 

@@ -1,5 +1,5 @@
-// A trade that a broker made and does not tell again, entered by a person from the broker's statement: with it the record adds up
-// to what the broker says of the order, and the account's state is complete again.
+// A fill that the broker no longer reports, which an operator enters from its statement. The order's fills then add up to its
+// filled quantity, so that reconciliation can finish.
 #pragma once
 
 #include "venues/broker.hpp"
@@ -7,8 +7,8 @@
 namespace tally {
 
 struct MissedTrade {
-  std::string order;      // by any of its names
-  ExecutionId execution;  // the broker's id of the trade: should it still tell it, it is known
+  std::string order;      // the order id, or any of its client ids
+  ExecutionId execution;  // the broker's id, which makes a later report a duplicate
   Quantity quantity;
   Price price;
   Money fee;
@@ -17,7 +17,7 @@ struct MissedTrade {
   std::string reason;
 };
 
-// Nothing: it is on record, durably, with its author. Else why it cannot be.
+// Records the fill and its operator durably. Returns the reason if it is refused.
 std::optional<std::string> enter_missed_trade(const MissedTrade& trade, BrokerDesk& desk);
 
 }  // namespace tally

@@ -6,7 +6,7 @@
 
 namespace tally {
 
-// Every key of BinanceSettings but `products`, which all brokers have, and no other. Throws ProfileError.
+// Leaves `products` empty, because that key is common to all brokers. Throws ProfileError, also for an unknown key.
 BinanceSettings read_binance_settings(YamlSection section);
 
 }  // namespace tally

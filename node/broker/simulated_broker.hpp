@@ -35,6 +35,7 @@ class SimulatedBroker final : public BrokerAdapter {
   QuoteReply quote(ProductId product) override;
   std::vector<BrokerCheck> check() override { return {}; }
   VenueTraits traits() const override { return {.simulated = true}; }
+  bool takes_stops() const override { return true; }
 
  private:
   enum class Phase : std::uint8_t { empty, restored, reconciled };

@@ -215,7 +215,7 @@ std::string strategy_name_in(const BundleItem& item) {
 }
 
 bool needs_reload(const std::vector<BundleChange>& changes) {
-  static const std::set<std::string> commanded{"limits", "tradepicker", "budgets", "fees", "transfers"};
+  static const std::set<std::string> commanded{"limits", "tradepicker", "budgets", "fees", "transfers", "protection"};
   return std::ranges::any_of(changes, [](const BundleChange& change) {
     if (change.file != bundled_profile) return change.key == "strategy" || change.key == "damper" || change.key == "damper.model";
     if (change.key.starts_with("products[") && change.key.ends_with("].prices")) return false;

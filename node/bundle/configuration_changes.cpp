@@ -188,6 +188,12 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
   EffectiveSettings before;
   for (Message& command : profile_commands(profile, point, node_->format())) {
     if (is_configured(point, command)) continue;
+    if (const OperatorId named = profile.protection.by; std::holds_alternative<SetInstructions>(command) &&
+                                                        record.origin == BundleOrigin::api && !named.empty() &&
+                                                        named != record.by)
+      throw Denied(
+          fmt::format("OPERATOR_MISMATCH: you can give a standing instruction only in your own name. Set protection.by to {}",
+                      record.by.text()));
     if (!copy) before = effective_settings(copy.emplace(*ports_.journal, ports_.account), ports_.account);
     std::vector<Message> input;
     node_->market().capture(command, input);
@@ -203,11 +209,13 @@ AccountConfiguration::Trial AccountConfiguration::try_commands(const Profile& pr
           waits = step->transfer.status == TransferStatus::requested;
       }
     if (!waits) continue;
-    if (guarded) throw Denied("TWO_APPROVALS: the fees and the transfer policy each need an approval. Change them one at a time");
+    if (guarded)
+      throw Denied("TWO_APPROVALS: fees, protection and the transfer policy each need an approval. Change them one at a time");
     const auto sign = [&](auto* request) {
       if (request) std::tie(request->key, request->by) = std::tie(record.key, record.by);
     };
     sign(std::get_if<SetFeeTerms>(&command));
+    sign(std::get_if<SetInstructions>(&command));
     sign(std::get_if<SetTransferPolicy>(&command));
     guarded = std::move(command);
   }

@@ -4,6 +4,7 @@
 
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/instructions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/shape.hpp"
 #include "node/account/profile_commands.hpp"
@@ -38,6 +39,20 @@ void enter_transfer_policy(EffectiveSettings& settings, const TransferPolicy& po
   settings["transfers.approvalExpiryMs"] = std::to_string(policy.approval_expiry_ms);
 }
 
+// A default is no entry, like an omitted key.
+void enter_protection(EffectiveSettings& settings, const SetInstructions& change) {
+  const auto enter = [&](const std::string& key, const std::string& value, bool is_default) {
+    if (is_default) return void(settings.erase("protection." + key));
+    settings["protection." + key] = value;
+  };
+  const CloseOutInstruction defaults;
+  for (const auto& [source, multiple] : change.stops)
+    enter("stops." + std::string(source.text()), multiple.text(), multiple == Ratio{});
+  if (change.close_out) enter("closeOut", "true", !*change.close_out);
+  if (const auto& level = change.close_out_level) enter("closeOutLevel", level->text(), *level == defaults.level);
+  if (const auto& level = change.warning_level) enter("warningLevel", level->text(), *level == defaults.warning_level);
+}
+
 }  // namespace
 
 EffectiveSettings effective_settings(ShardReading& reading, Symbol account) {
@@ -47,6 +62,8 @@ EffectiveSettings effective_settings(ShardReading& reading, Symbol account) {
   for (const auto& [source, weight] : risk.budgets) enter_budget(settings, source, weight);
   for (const auto& [scope, terms] : reading.state<Treasury>(account).fees.terms) enter_fee(settings, terms);
   enter_transfer_policy(settings, reading.state<Transfers>(account).policy);
+  if (const auto all = instruction_change({}, reading.state<Treasury>(account).instructions.in_force))
+    enter_protection(settings, *all);
   return settings;
 }
 
@@ -68,6 +85,7 @@ void assume_command(EffectiveSettings& settings, const Message& command) {
   }
   if (const auto* fees = std::get_if<SetFeeTerms>(&command))
     for (const FeeTerms& terms : fees->terms) enter_fee(settings, terms);
+  if (const auto* change = std::get_if<SetInstructions>(&command)) enter_protection(settings, *change);
   if (const auto* transfers = std::get_if<SetTransferPolicy>(&command)) enter_transfer_policy(settings, transfers->policy);
 }
 

@@ -29,6 +29,7 @@ bool restore_recorded_settings(Profile& profile, Time written, const BundleLog& 
   profile.equity_limits = point.limits->equity_limits;
   profile.picker_key = point.limits->picker_key;
   profile.fees = point.fees ? point.fees->terms : std::vector<FeeTerms>{};
+  profile.protection = point.protection;
   profile.budgets.reset();  // these two stay as they are if a profile omits them
   profile.transfers.reset();
   return true;

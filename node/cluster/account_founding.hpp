@@ -1,5 +1,5 @@
-// How accounts come to this node: by the directory, which every node follows, and which the founding node begins with what
-// `tally cluster init` was given.
+// The creation of accounts on this node. Every node follows the account directory, which the founding node initializes with
+// the profiles given to `tally cluster init`.
 #pragma once
 
 #include <atomic>
@@ -21,7 +21,7 @@ class AccountFounding {
  public:
   using Host = std::function<std::shared_ptr<HostedAccount>(Symbol account)>;
 
-  // `host` makes what hosts an account here. All outlive it.
+  // `host` creates the object that runs an account here. The references must outlive this object.
   AccountFounding(DataDirectory data, RocksDbJournal& journal, AccountDirectory& directory, const Leaderships& leaderships,
                   ClusterAccounts& accounts, Host host)
       : data_(std::move(data)),
@@ -31,21 +31,21 @@ class AccountFounding {
         accounts_(accounts),
         host_(std::move(host)) {}
 
-  // One thread's: takes what is new in the directory.
+  // Applies the directory's new entries. Call follow() and found_given() from one thread.
   void follow();
-  // One thread's: writes what was given into the directory once its log is led, and again where that was cut short. `format`:
-  // what the cluster begins with.
-  // Where `given` names none, all that a profile is kept of, unless the directory had accounts before.
+  // Writes the initial accounts once this node leads the directory, and resumes an interrupted attempt. `format` is the
+  // cluster's first journal format. Without `given`, it adds every account that has a local profile, unless the directory
+  // already had accounts.
   void found_given(std::uint16_t format, const std::optional<std::vector<std::string>>& given);
 
-  // From any thread. Given to any node, the one that leads the directory writes it; returns when this node has the account, too.
-  // Throws Failure.
+  // add() is thread-safe and works on any node. The directory's leader writes the account, and the call returns when this
+  // node has it too. Throws Failure.
   struct Added {
     Symbol account;
-    bool anew = false;  // false: it was there, with the same profile
+    bool anew = false;  // false if the account already existed with the same profile
   };
   Added add(const std::string& profile, const LeaderCalls& leaders) const;
-  bool add_here(const std::string& profile) const;  // at the node that leads the directory
+  bool add_here(const std::string& profile) const;  // only on the directory's leader
 
  private:
   void take(const DirectoryRow& row);

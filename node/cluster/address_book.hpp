@@ -1,7 +1,7 @@
-// Who belongs to the cluster and how they are reached: kept in cluster.json, and passed on to whoever can be reached. The newest
-// row of a node is believed. Who votes on a log stands in the log (membership.hpp).
+// The cluster's nodes and their addresses, stored in cluster.json and sent to every reachable peer. The newest row of each
+// node wins. The voters of a log are recorded in that log instead (membership.hpp).
 //
-// Safe from any thread. Its mutex is held around the file, the transport and what `change` is given, so these must not ask it.
+// Thread-safe. It holds its mutex while it writes the file and calls the transport or `change`, so those must not call back.
 #pragma once
 
 #include <functional>
@@ -18,40 +18,40 @@ class NodeCalls;
 
 class AddressBook {
  public:
-  // `transport` outlives it, and learns of whoever comes and leaves. Writes nothing so far.
+  // `transport` must outlive this object, and is notified when nodes join or leave. The constructor writes no file.
   AddressBook(ClusterSettings settings, DataDirectory data, consensus::NodeId self, cluster::CafTransport& transport);
 
   const std::string& cluster() const { return settings_.cluster; }
   const std::string& name() const { return settings_.name; }  // this node's
   const std::vector<std::string>& via() const { return settings_.via; }
   consensus::NodeId self() const { return self_; }
-  bool certified() const { return !settings_.certificates.empty(); }  // else it takes part on loopback only
-  // Whether this node founds logs that are nowhere yet, and with which accounts; none: all that it keeps a profile of.
+  bool certified() const { return !settings_.certificates.empty(); }  // if false, the node is limited to loopback
+  // Whether this node creates the missing logs, and for which accounts. Without a list, it uses all local profiles.
   bool founds() const { return settings_.founder; }
   const std::optional<std::vector<std::string>>& given() const { return settings_.given; }
 
-  // Enters this node as it is now. Once nobody else can have its journal: another process that runs here has the file, too.
+  // Publishes this node's row. Lock the journal first, or another process in this directory could also write the file.
   void enter();
   // Whether this node announces whichever address its machine has.
   bool follows_machine() const { return follows_machine_; }
   void announce(const std::string& address);
 
-  std::vector<ClusterMember> members() const;  // also of who has left
+  std::vector<ClusterMember> members() const;  // including those that have left
   ClusterMember own() const;
-  ClusterMember named(const std::string& name_or_id) const;  // throws Failure where there is none
-  std::string name_of(consensus::NodeId node) const;         // its id where it is unknown
+  ClusterMember named(const std::string& name_or_id) const;  // throws Failure if there is no such node
+  std::string name_of(consensus::NodeId node) const;         // the id, if the node is unknown
   bool has_left(consensus::NodeId node) const;
   void dial(consensus::NodeId node, const std::optional<cluster::Address>& address);  // none: at its known address again
   void disconnect(consensus::NodeId node) { transport_.remove_peer(node); }
 
-  // Changes the row of one node, or of all. What `change` throws leaves all as it was.
+  // Changes one node's row, or every row. If `change` throws, nothing changes.
   void change(const std::string& name_or_id, const std::function<void(ClusterMember&)>& change);
   void change_all(const std::function<void(ClusterMember&)>& change);
-  // Of another node; this node's own address changes only while it is stopped. Throws Failure.
+  // Only for other nodes, because a node must be stopped to change its own address. Throws Failure.
   void set_address(const std::string& name_or_id, const std::string& address);
-  void take(const std::string& text);  // what another node passed on; throws Failure
+  void take(const std::string& text);  // merges a peer's address book; throws Failure
 
-  // One thread's: to everybody who can be reached, where anything changed since, or somebody came.
+  // Sends the book to all reachable peers if it has changed or a peer has connected. Call it from one thread.
   void pass_on(NodeCalls& calls);
   void somebody_came();
 
@@ -66,7 +66,7 @@ class AddressBook {
   const consensus::NodeId self_;
   cluster::CafTransport& transport_;
   mutable std::mutex mutex_;
-  ClusterSettings settings_;  // of it only the book and the addresses change
+  ClusterSettings settings_;  // only the book and the addresses change
   const bool follows_machine_;
   std::string announced_;
   bool changed_ = true;

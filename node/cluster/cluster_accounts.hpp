@@ -1,7 +1,7 @@
-// The accounts that this node has: all of the directory, as far as it has followed it. Each hosts itself while this node leads
-// it.
+// The accounts on this node, up to the last entry of the account directory that it has applied. An account runs here while
+// this node is its leader.
 //
-// Safe from any thread. Its mutex is held around nothing but the map.
+// Thread-safe. The mutex guards only the map.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -22,13 +22,13 @@ class ClusterAccounts {
 
   std::vector<Symbol> names() const;
   std::vector<Symbol> hosted() const;
-  Account find(Symbol account) const;                       // or none
+  Account find(Symbol account) const;                       // null if there is no such account
   Symbol chosen(const boost::json::object& request) const;  // throws Failure as chosen_account does
   void add(Symbol name, Account account);
 
-  void step_aside();  // all at once; bounded in time
+  void step_aside();  // transfers all leaderships in parallel, with a timeout
   void step_back();
-  void end();  // all at once, and waits for them; there are none then
+  void end();  // stops and removes all accounts in parallel, and waits for them
 
  private:
   std::vector<Account> all() const;

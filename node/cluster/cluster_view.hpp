@@ -1,4 +1,4 @@
-// What people and machines are shown of a cluster, as this node sees it. No state of its own; from any thread.
+// The cluster's status and metrics, as this node sees them. Stateless and thread-safe.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -32,7 +32,7 @@ struct ClusterView {
   const CertificateWatch* certificates = nullptr;
 
   boost::json::object status() const;
-  boost::json::object leaders() const;  // of each account: who leads it, as this node knows
+  boost::json::object leaders() const;  // the last known leader of each account
   std::vector<MetricFamilyOf> metrics() const;
 };
 

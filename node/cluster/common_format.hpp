@@ -1,6 +1,6 @@
-// In which format the accounts' logs are written: the newest that every node of the cluster knows. Raised when all have said so,
-// and never lowered, so a rolling upgrade needs no stop, and an older program cannot come back once something new may have been
-// written.
+// The journal format of the accounts, which is the newest one that every node supports. It rises when all nodes have reported
+// their support, so a rolling upgrade needs no downtime. It never falls, so an older program cannot rejoin once newer
+// entries may exist.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ std::uint16_t format_for_start(const Journal& journal, Symbol account, std::uint
 
 class CommonFormat {
  public:
-  // `knows`: the newest that this program does. All outlive it.
+  // `knows` is the newest format that this program supports. The references must outlive this object.
   CommonFormat(std::uint16_t knows, AccountDirectory& directory, const Leaderships& leaderships, const AddressBook& book,
                NodeCalls& calls)
       : knows_(knows), directory_(directory), leaderships_(leaderships), book_(book), calls_(calls) {}
@@ -28,9 +28,9 @@ class CommonFormat {
   std::uint16_t knows() const { return knows_; }
   std::uint16_t written() const { return directory_.format() == 0 ? knows_ : directory_.format(); }
 
-  // One thread's: asks the others, where this node leads the directory. Throws Failure where one does not answer.
+  // Queries the peers if this node leads the directory. Call it from one thread. Throws Failure if a peer does not respond.
   void raise();
-  void refuse_newer() const;  // throws Failure where this program is too old for the cluster
+  void refuse_newer() const;  // throws Failure if this program is too old for the cluster
 
  private:
   std::uint16_t known_by(consensus::NodeId node);

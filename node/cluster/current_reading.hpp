@@ -1,4 +1,4 @@
-// Reading what is committed anywhere: how far that goes is asked at the leader, and waited for here.
+// Linearizable reads (Raft's read index). A node gets the commit offset from the leader, and waits until it has reached it.
 #pragma once
 
 #include "messages/ids.hpp"
@@ -8,11 +8,11 @@ namespace tally {
 
 class RocksDbJournal;
 
-// At the node that leads: up to where all was committed when it was asked, which a majority confirms. Throws Failure:
-// no_leader, BUSY where too many ask at once, UNKNOWN.
+// Runs on the leader. Returns the commit offset at the time of the call, once a majority has confirmed the leadership.
+// Throws Failure: no_leader, BUSY if too many reads are waiting, or UNKNOWN.
 Offset committed_anywhere(RocksDbJournal& journal, Symbol shard);
 
-// Throws Failure (UNKNOWN) where this node does not catch up in time.
+// Throws Failure (UNKNOWN) if this node does not catch up in time.
 void await_committed_here(const RocksDbJournal& journal, Symbol shard, Offset wanted);
 
 }  // namespace tally

@@ -1,6 +1,6 @@
-// Which node leads an account, as long as all is well: leaderships spread by themselves, and a person may put one somewhere.
+// Leadership transfers in a healthy cluster: automatic rebalancing, and the transfers that an operator requests.
 //
-// Safe from any thread.
+// Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -17,15 +17,15 @@ class RocksDbJournal;
 
 class HandOvers {
  public:
-  // All outlive it.
+  // The references must outlive this object.
   HandOvers(const SpreadPace& pace, const RocksDbJournal& journal, const AddressBook& book, const ClusterAccounts& accounts,
             const Fitness& fitness, NodeCalls& calls);
 
-  // Hands on one account, where this node leads more than its share.
+  // Transfers one account if this node leads more than its share.
   void spread();
 
-  // By a person, at the node that leads it. Whoever comes to lead it is told first, so that it is not undone. Throws as
-  // HostedAccount::transfer does.
+  // An operator's transfer, called on the leader. The target is notified first, so that rebalancing does not undo it.
+  // Throws as HostedAccount::transfer does.
   void put(Symbol account, consensus::NodeId target);
   void was_put_here(Symbol account);
 

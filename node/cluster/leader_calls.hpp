@@ -1,5 +1,5 @@
-// Does what only the leader of a log can: here, where this node leads it; else at whoever does, as long as somebody may come to
-// lead. From any thread.
+// The routing of operations that only a log's leader can run. They run locally if this node is the leader, and are forwarded
+// otherwise. A call waits for an election, up to a timeout. Thread-safe.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -21,7 +21,7 @@ bool waits_for_leader(const boost::json::object& request);
 
 class LeaderCalls {
  public:
-  // What this node does as a leader. Throws Failure: no_leader where it does not lead the log.
+  // Runs an operation locally. Throws Failure, which is no_leader if this node does not lead the log.
   using Here = std::function<boost::json::object(Symbol shard, const std::string& name, const boost::json::object& request)>;
 
   // `journal` and `calls` outlive it. `require_member` throws if this node was removed.
@@ -29,7 +29,7 @@ class LeaderCalls {
       const RocksDbJournal& journal, NodeCalls& calls, Here here, std::function<void()> require_member = [] {})
       : journal_(journal), calls_(calls), here_(std::move(here)), require_member_(std::move(require_member)) {}
 
-  // Throws Failure: what the leader said, NO_LEADER where nobody came to lead in time, or UNKNOWN.
+  // Throws Failure: the leader's error, NO_LEADER if no leader was elected in time, or UNKNOWN.
   boost::json::object run(Symbol shard, const std::string& name, const boost::json::object& request) const;
 
   // One attempt with a short timeout, for callers that must not wait for an election.
@@ -38,11 +38,11 @@ class LeaderCalls {
   // A read for a client. If the request has "wait_for_leader": false, it fails at once without a leader.
   boost::json::object read(Symbol shard, const std::string& name, const boost::json::object& request) const;
 
-  // Waits until this node has committed what run() has had other nodes write.
+  // Waits until this node has committed the writes that run() has forwarded.
   void await_own_writes() const;
 
   consensus::NodeId self() const;
-  consensus::NodeId leader_of(Symbol shard) const;  // as this node knows; nobody where it is no member
+  consensus::NodeId leader_of(Symbol shard) const;  // the last known one, or nobody if this node is not a member
 
  private:
   boost::json::object run_at(consensus::NodeId leader, Symbol shard, const std::string& name, const boost::json::object& request,

@@ -1,5 +1,5 @@
-// Who votes on the logs: a leader makes members of those whom the address book names, one at a time. Who joined learns first, and
-// votes when it has caught up; who left is no member any more.
+// Raft membership changes. Each log's leader adds and removes one node at a time, until the members match the address book.
+// A new node starts as a learner, and becomes a voter when it has caught up.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ class NodeCalls;
 class RocksDbJournal;
 struct ClusterMember;
 
-// One step of each log that this node leads. Who cannot be reached is not made a member: a name in a book proves nothing.
+// Makes at most one change in each log that this node leads. An unreachable node is not added, because it may not exist.
 void keep_members(RocksDbJournal& journal, const AddressBook& book, const NodeCalls& calls);
 
 // Throws Refused if any log would be left without a majority of voters that this node can reach.
@@ -23,8 +23,8 @@ void require_majority_without(const std::string& node, const AddressBook& book, 
 // Throws Refused if any log would be left with too few voters.
 void require_voters_without(const ClusterMember& member, const RocksDbJournal& journal);
 
-// By a person. Throws Failure where the logs would refuse it, too: a node that is gone by the book and still votes would be
-// missed once it is stopped.
+// An operator's changes to the address book. They throw Failure if a log would refuse the change. Otherwise a node that appears
+// to be removed could still be needed for a majority.
 void let_leave(const std::string& node, AddressBook& book, const RocksDbJournal& journal);
 void give_duty(const std::string& node, consensus::Duty duty, AddressBook& book, const RocksDbJournal& journal);
 

@@ -1,5 +1,5 @@
-// The logs of the cluster itself, the directory of accounts and what the cluster says of itself: no account hosts them, so the
-// node hands them on.
+// The cluster's own logs, which are the account directory and the system log. They belong to no account, so the node itself
+// transfers their leadership.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ class RocksDbJournal;
 
 std::array<Symbol, 2> own_logs();
 
-// What this node leads of them: to anybody who can take it; to somebody who may lead.
+// Transfers those that this node leads. The first overload picks any available voter, and the second one a fit successor.
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships);
 void hand_on_own_logs(RocksDbJournal& journal, const Leaderships& leaderships, const Fitness& fitness);
 

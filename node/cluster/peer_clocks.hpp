@@ -1,5 +1,5 @@
-// This node's clock among the others': one of them is asked after the other, once a second. For the check of this
-// process's clock (process_clock.hpp), all are asked together.
+// The offset of this node's clock from its peers. One peer is queried each second, in turn. For a check of the process's clock
+// (process_clock.hpp), all peers are queried at once.
 #pragma once
 
 #include <atomic>
@@ -23,16 +23,16 @@ class PeerClocks {
   PeerClocks(const std::string& node, std::function<Time()> clock, NodeCalls& calls)
       : clock_(std::move(clock)), calls_(calls), watch_(node) {}
 
-  // One thread's: asks the next one, if it is time. What is to be told, where this node's clock left the others', or came back.
+  // Queries the next peer if that is due. Returns a report if the clock has diverged or recovered. Call it from one thread.
   std::optional<ClockReported> look();
-  // The same thread's. Call it before an account starts, and then with each look().
+  // Call it from the same thread, before an account starts and then with each look().
   void set_members(std::size_t members);
 
-  // From any thread.
+  // The rest is thread-safe.
   Time now() const { return clock_() + -clock_status().ahead_ms * ns_per_ms; }  // corrected
   boost::json::object response() const;                                         // to a peer's request
   bool apart() const { return apart_; }
-  std::int64_t ahead_ms() const { return ahead_ms_; }  // of the median of the nodes'
+  std::int64_t ahead_ms() const { return ahead_ms_; }  // relative to the median of all nodes
   std::string text() const;                            // "clock is 700 ms behind the others'"
 
  private:

@@ -1,4 +1,4 @@
-// The links to the other nodes of the address book, as this node sees them, and what there is to tell of them.
+// The state and statistics of this node's links to the other nodes in the address book.
 #pragma once
 
 #include <map>
@@ -17,15 +17,15 @@ class CafTransport;
 
 class PeerLinks {
  public:
-  // All outlive it.
+  // The references must outlive this object.
   PeerLinks(const AddressBook& book, const cluster::CafTransport& transport);
 
-  // One thread's: what is to be told since the last look.
+  // Returns the reports that have become due since the last call. Call it from one thread.
   std::vector<LinkReported> look(Time at);
 
-  // From any thread.
+  // These two are thread-safe.
   std::vector<LinkSeen> seen() const;
-  std::map<std::string, LinkReported> intervals() const;  // by peer: the last one summed up
+  std::map<std::string, LinkReported> intervals() const;  // the last completed interval of each peer
 
  private:
   const AddressBook& book_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/treasury/instructions.hpp"
 #include "market/bars/timeframe.hpp"
 #include "actors/dedupe_window.hpp"
 #include "actors/risk_authority/rules.hpp"
@@ -313,6 +314,11 @@ void read_cluster(YamlSection section, ClusterHabits& cluster) {
 void read_console(YamlSection section, ConsoleHabits& console) {
   section.fill_optional(console);
   section.optional("publicOrigin", console.public_origin);
+  section.optional("certificate", console.certificate);
+  section.optional("certificateKey", console.certificate_key);
+  if (console.certificate.empty() != console.certificate_key.empty())
+    section.refuse(console.certificate.empty() ? "certificateKey" : "certificate",
+                   "is incomplete. Set both console.certificate and console.certificateKey");
   try {
     if (!console.public_origin.empty()) console.public_origin = canonical_origin(console.public_origin);
   } catch (const std::invalid_argument& error) {
@@ -405,6 +411,7 @@ Profile profile_of(YamlSection top) {
   read_interest(top, profile.account);
   profile.fees = read_fees(top);
   profile.transfers = read_transfer_policy(top);
+  if (top.has("protection")) profile.protection = read_protection(top);
   top.finish();
   return profile;
 }
@@ -451,6 +458,14 @@ ChangeLimits limits_command(const Profile& profile, IdempotencyKey key, Operator
 std::optional<ChangeBudgets> budgets_command(const Profile& profile, IdempotencyKey key, OperatorId by) {
   if (!profile.budgets) return std::nullopt;
   return ChangeBudgets{key, by, profile.budgets->enforce, true, profile.budgets->sources};
+}
+
+std::optional<SetInstructions> protection_command(const Profile& profile, IdempotencyKey key, const SetInstructions& earlier) {
+  auto change = instruction_change(with_change({}, earlier), with_change({}, profile.protection));
+  if (!change) return std::nullopt;
+  change->key = key;
+  change->by = profile.protection.by.empty() ? OperatorId("profile") : profile.protection.by;  // the section was removed
+  return change;
 }
 
 bool changes_nothing_at_first(const ChangeBudgets& change) { return !change.on.value_or(false) && change.budgets.empty(); }

@@ -10,6 +10,7 @@
 
 #include "actors/host/live/node.hpp"
 #include "files/yaml_section.hpp"
+#include "messages/instructions.hpp"
 #include "messages/transfers.hpp"
 #include "messages/venue.hpp"
 #include "node/config/feed_setting.hpp"
@@ -65,6 +66,7 @@ struct ConsoleHabits {
   std::string listen;                   // HOST:PORT; empty: none
   std::vector<std::string> names;       // by which browsers call this machine, beside its own
   std::string public_origin{};          // the console's address behind a reverse proxy; empty: none
+  std::string certificate{}, certificate_key{};  // PEM files, relative to the data directory; empty: generated
 };
 BOOST_DESCRIBE_STRUCT(ConsoleHabits, (), (listen, names))
 
@@ -120,6 +122,7 @@ struct Profile {
   std::string bundled_models{};                  // the folder with the models of the account's bundle; empty: none
   std::map<ProductId, std::string> price_files{};  // for the console's backtests
   EquityLimits equity_limits{};
+  SetInstructions protection{};  // without a key. An instruction that it omits is off
 };
 
 // Throws ProfileError: one line, file:line:column and what to do about it.
@@ -133,6 +136,8 @@ std::vector<Message> venue_configuration(const Profile& profile);
 // The commands that set the profile's limits and budgets; of budgets only where the profile speaks of them.
 ChangeLimits limits_command(const Profile& profile, IdempotencyKey key, OperatorId by);
 std::optional<ChangeBudgets> budgets_command(const Profile& profile, IdempotencyKey key, OperatorId by);
+// The change of the standing instructions since the profile's `earlier` ones; none if they are the same.
+std::optional<SetInstructions> protection_command(const Profile& profile, IdempotencyKey key, const SetInstructions& earlier = {});
 // Whether an account that never heard of budgets stands as the command wants it to.
 bool changes_nothing_at_first(const ChangeBudgets& change);
 

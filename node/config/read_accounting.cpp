@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/treasury/instructions.hpp"
 #include "files/time_text.hpp"
 #include "market/calendar/zone.hpp"
 
@@ -231,6 +232,27 @@ std::vector<FeeTerms> read_fees(YamlSection& top) {
     top.refuse("fees",
                "must have at most " + std::to_string(fee_terms_per_command_max) + " rates. Set more with `tally fee set`");
   return terms;
+}
+
+SetInstructions read_protection(YamlSection& top, OperatorId default_by) {
+  YamlSection section = top.section("protection");
+  SetInstructions command{{}, default_by};
+  section.optional("by", command.by);
+  section.optional("closeOut", command.close_out);
+  section.optional("closeOutLevel", command.close_out_level);
+  section.optional("warningLevel", command.warning_level);
+  YamlSection stops = section.optional_section("stops");
+  for (const std::string& name : stops.keys()) try {
+      command.stops.push_back({SignalSourceId(name), stops.value<Ratio>(name)});
+      if (command.stops.back().multiple <= Ratio{}) stops.refuse(name, "must be above 0. To turn the stop off, remove the key");
+    } catch (const NameError& error) {
+      stops.refuse(name, error.what());
+    }
+  section.finish();
+  if (command.by.empty()) top.refuse("protection", "must name the operator who gives these instructions. Add `by: NAME`");
+  if (const std::string error = instruction_error(with_change({}, command)); !error.empty())
+    top.refuse("protection", "is invalid: " + error);
+  return command;
 }
 
 std::optional<TransferPolicy> read_transfer_policy(YamlSection& top) {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "files/yaml_section.hpp"
+#include "messages/instructions.hpp"
 #include "messages/transfers.hpp"
 #include "messages/venue.hpp"
 
@@ -49,6 +50,9 @@ void read_commission(YamlSection& section, VenueConfigured& venue);
 
 // The key `fees` of `top`. Empty if it is missing.
 std::vector<FeeTerms> read_fees(YamlSection& top);
+
+// The section `protection`, as a command without a key. `by` is required unless it has a default.
+SetInstructions read_protection(YamlSection& top, OperatorId default_by = {});
 
 // The key `transfers` of `top`.
 std::optional<TransferPolicy> read_transfer_policy(YamlSection& top);

@@ -19,6 +19,7 @@ inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
 inline constexpr std::size_t mismatches_listed_max = 20;
 inline constexpr std::size_t prices_listed_max = 20;
+inline constexpr std::size_t stops_listed_max = 20;
 inline constexpr std::size_t subscriptions_per_problem_max = 50;
 
 struct HealthProblem {
@@ -78,6 +79,20 @@ struct MismatchCounts {
 };
 BOOST_DESCRIBE_STRUCT(MismatchCounts, (), (working, pending, missed))
 
+// An open position and its protective stop (node/views/protection.hpp). Without a stop, level, distance and loss are empty.
+struct StopHealth {
+  std::string subscription{};
+  std::string product{};
+  std::string quantity{};
+  std::string level{};
+  std::string distance{};
+  std::string loss{};
+  std::string resting{};
+  std::string watched{};
+  std::string note{};
+};
+BOOST_DESCRIBE_STRUCT(StopHealth, (), (subscription, product, quantity, level, distance, loss, resting, watched, note))
+
 struct PriceHealth {
   std::string product{};
   std::string price{};  // empty: none has arrived
@@ -106,10 +121,14 @@ struct HostedHealth {
   std::vector<HealthProblem> tasks{};       // wait for an operator, but do not prevent trading
   std::int64_t alerts_checked_through = 0;  // the time of the newest alert that this check knew, on the account's clock
   std::vector<AlertCause> alert_causes{};
+  std::vector<std::string> instructions{};  // the standing ones, as sentences
+  std::vector<StopHealth> stops{};          // only if a source has a stop instruction; the least protected first
+  std::uint32_t more_stops = 0;             // that are not listed
 };
 BOOST_DESCRIBE_STRUCT(HostedHealth, (),
                       (broker, broker_detail, broker_lost_at, clock, stale_products, stale_since, checked_at, problems, catch_up,
-                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through, alert_causes))
+                       strategies, mismatches, mismatch_counts, venue, mode, prices, tasks, alerts_checked_through, alert_causes,
+                       instructions, stops, more_stops))
 
 struct ReplicaHealth {
   std::string node;

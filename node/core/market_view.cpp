@@ -168,7 +168,7 @@ MarkCaptured MarketView::with_rate(MarkCaptured mark, Time at) const {
 bool MarketView::needs_all_marks(const Message& input) const {
   if (const auto* trade = std::get_if<TradeReported>(&input)) return !trade->fee_product.empty();
   if (expects_fees_ && is_any_of<ReleaseCapital>(input)) return true;
-  if (is_any_of<ReverseBooking>(input)) return true;
+  if (is_any_of<WriteOffShortfall, ReleaseReserve, ReverseBooking, AmendBooks>(input)) return true;
   return is_any_of<RequestReconciliation, ConfirmRearm, ConfirmPrice, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod>(
       input);
 }

@@ -193,7 +193,7 @@ void LiveMarks::prepare(const Message& input) {
   } else if (holds_one_of<FactReported, DeadlineReached>(input)) {
     fetch_fact_prices(ports_, input);
   } else if (holds_one_of<WithdrawFunds, AdvanceTransfer, ReleaseCapital, ConvertCash, ChargeFees, SetFeeTerms, ConfirmRearm,
-                          CloseInvestor>(input)) {
+                          AmendBooks, CloseInvestor>(input)) {
     prepare_valuation(true);
   }
 }

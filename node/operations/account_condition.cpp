@@ -17,6 +17,7 @@
 #include "messages/shape.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/operations/operator_tasks.hpp"
+#include "node/operations/protection_health.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally {
@@ -146,6 +147,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_halts(reading.state<RiskAuthority>(account), condition);
   add_drift_problems(reading, account, now, condition);
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
+  add_protection(reading, account, market, condition);
   add_entry_obstacle(reading, account, market, condition);
   return condition;
 }

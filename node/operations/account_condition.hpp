@@ -8,6 +8,7 @@
 #include "node/operations/idle_subscriptions.hpp"
 #include "node/operations/position_gaps.hpp"
 #include "node/operations/status_fold.hpp"
+#include "node/views/protection.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -28,6 +29,9 @@ struct AccountCondition {
   std::vector<HealthProblem> tasks{};
   std::vector<AlertCause> alert_causes{};
   std::vector<PositionGap> gaps{};
+  ProtectionView protection{};  // its positions only if a source has a stop instruction
+  Money minimum_unit = one_cent;
+  std::set<ProductId> guarded{};  // a watched stop or the close-out depends on their prices
 };
 
 // Replays the journal from its last snapshot, and advances `fold`.

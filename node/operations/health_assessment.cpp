@@ -2,6 +2,7 @@
 
 #include "files/time_text.hpp"
 #include "market/bars/timeframe.hpp"
+#include "node/operations/protection_health.hpp"
 
 namespace tally {
 namespace {
@@ -249,6 +250,10 @@ HostedHealth assess_health(const HealthObservations& seen) {
                             0, "Include their bars in `tally play`."});
   health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
   if (seen.live_clock) add_position_problems(seen, health);  // after their causes, whose remedies must come first
+  const auto open_ns = [&](ProductId product, Time since) {
+    return open_time_between(since, seen.now, expected_closures(seen, product));
+  };
+  add_protection_health(seen.account, seen.market, open_ns, health);
   add_key_problem(seen, health);
   return health;
 }

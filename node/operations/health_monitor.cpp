@@ -6,6 +6,7 @@
 #include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/shifted_clock.hpp"
 #include "files/wall_time.hpp"
+#include "node/core/alert_causes.hpp"
 #include "node/marks/live_marks.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/storage/starting_point.hpp"
@@ -117,6 +118,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (facts.venue_unreachable) health.alert_causes.push_back({"VENUE_UNREACHABLE"});
   if (facts.fees_deferred) health.alert_causes.push_back({"FEES_DEFERRED"});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
+  if (users_) check_tokens(seen, health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, seen.now, health);
   add_alert_tasks(fold_.open_alerts(), health);
   return health;
@@ -132,6 +134,22 @@ void HealthMonitor::refresh_condition() {
   alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
+}
+
+void HealthMonitor::check_tokens(const HealthObservations& seen, HostedHealth& health) {
+  TokenWatch::Findings found;
+  try {
+    found = tokens_.check(users_->read(), node_.account().text(), condition_.followed, seen.strategies, wall_time());
+  } catch (const std::runtime_error&) {  // no token works while the users are unreadable
+    if (!is_cause_listed(health, "USERS_UNREADABLE", "")) add_user_tasks(*users_, wall_time(), health);
+  }
+  std::map<std::string, std::size_t> counts;
+  for (HealthProblem& task : found.tasks)
+    if (++counts[task.code] <= rows_per_code_max)
+      health.tasks.push_back(std::move(task));
+    else
+      ++health.tasks.back().more;
+  for (AlertTriggered& alert : found.alerts) record(std::move(alert));
 }
 
 // Their loss limits have no other prices.

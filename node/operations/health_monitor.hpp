@@ -9,6 +9,7 @@
 #include "node/operations/health_assessment.hpp"
 #include "node/operations/problem_tracker.hpp"
 #include "node/operations/status_fold.hpp"
+#include "node/operations/token_watch.hpp"
 #include "node/operations/usual_pauses.hpp"
 #include "node/users/user_log.hpp"
 
@@ -29,6 +30,7 @@ class HealthMonitor {
   HostedHealth check(const std::stop_token& stop);
   HealthObservations initial_observations() const;
   void refresh_condition();
+  void check_tokens(const HealthObservations& seen, HostedHealth& health);
   void quote_products_without_bars();
   void forward_broker_alerts(const std::vector<AlertTriggered>& alerts);
   void record(AlertTriggered alert);
@@ -47,6 +49,7 @@ class HealthMonitor {
   Time broker_alerts_until_ = wall_clock() + -60 * ns_per_s;  // the broker process's alerts up to this time are not forwarded
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
   std::optional<UserLog> users_;
+  TokenWatch tokens_;
   StatusFold fold_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;

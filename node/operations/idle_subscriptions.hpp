@@ -15,6 +15,7 @@ class ShardReading;
 struct FollowedSources {
   std::map<std::pair<SignalSourceId, ProductId>, SubscriptionId> followers{};  // one of the active ones
   std::set<ProductId> unheeded{};                                              // a source that nobody follows is invested there
+  std::map<SignalSourceId, std::vector<SubscriptionId>> holders{};             // the subscriptions that have a position
 };
 
 FollowedSources read_followed_sources(ShardReading& reading);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/leavers.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "market/calendar/zone.hpp"
@@ -48,20 +49,39 @@ void add_transfer_task(const Transfer& transfer, TaskList& tasks) {
     tasks.add("MONEY_TO_SEND", "info", number, name + ", has not been sent yet.",
               "Order the payment at your broker, and run `tally transfer sent " + number + "`.");
   else if (transfer.status != TransferStatus::approved)
-    tasks.add("TRANSFER_OPEN", "info", number, name + ", is not confirmed yet.",
-              "When the broker shows it, run `tally transfer confirm " + number + "`.");
+    tasks.add(
+        "TRANSFER_OPEN", "info", number, name + ", is not confirmed yet.",
+        "When the broker shows it, run `tally transfer confirm " + number + "`." +
+            (transfer.kind == TransferKind::deposit ? " If you have already recorded this deposit, cancel the transfer instead."
+                                                    : ""));
 }
 
 void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) {
   tasks.add("WITHDRAWAL_WAITING", "info", investor, "A withdrawal of " + investor + " is held: " + std::string(hold.text()) + '.',
-            "`tally alert list --all` shows the reason and how to release it.");
+            hold == payout_rule::reconciliation_pending ? "When the broker is reachable, run `tally reconcile`."
+                                                        : "`tally alert list --all` shows the reason and how to release it.");
 }
 
 void add_shortfall_task(const std::string& investor, Money shortfall, Money unit, TaskList& tasks) {
   const auto parts = whole_units(shortfall, unit);
   const Money amount = parts.whole == shortfall && shortfall > Money{} ? shortfall : parts.whole + unit;
   tasks.add("NEGATIVE_EQUITY", "critical", investor, "The equity of " + investor + " is below zero.",
-            "Collect the shortfall, and record it with `tally investor deposit " + investor + ' ' + amount.text() + "`.");
+            "Collect the shortfall, and record it with `tally investor deposit " + investor + ' ' + amount.text() +
+                "`. If it cannot be collected, see `tally investor write-off --help`.");
+}
+
+void add_leaver_task(const TreasuryState& treasury, InvestorId investor, const std::vector<InvestorSolvency>& solvency,
+                     TaskList& tasks) {
+  const InvestorIndex index = treasury.account_index.at(investor);
+  const std::string name(investor.text());
+  const auto shown = [&](Money amount) { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; };
+  if (const Money amount = payable_to_leaver(treasury, index, solvency[index].held_back()); amount > Money{})
+    tasks.add("LEAVER_TO_PAY", "info", name, name + " is closed, and " + shown(amount) + " can now be paid out.",
+              "Run `tally investor close " + name + "`.");
+  else if (solvency[index].reserve > Money{})
+    tasks.add("RESERVE_HELD", "info", name,
+              name + " is closed, and " + shown(solvency[index].reserve) + " is reserved for borrow fees and interest.",
+              "Book the broker's next posting. If none will come, run `tally investor release-reserve " + name + "`.");
 }
 
 // Only the operator knows whose money it is, if there are several investors and it concerns no product.
@@ -84,7 +104,10 @@ std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t numbe
 }
 
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
-  const auto solvency = treasury.insolvent.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
+  const auto solvency =
+      treasury.insolvent.empty() && treasury.leavers.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
+  for (const auto& [investor, closed] : treasury.leavers)
+    if (closed && !treasury.payouts.contains(investor)) add_leaver_task(treasury, investor, solvency, tasks);
   for (const InvestorIndex index : treasury.insolvent)
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
                        tasks);
@@ -132,7 +155,8 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
   for (const PositionMismatch& mismatch : mismatches) {
     const std::string_view rule = mismatch.rule.text();
     const bool has_left =
-        mismatch.position == Quantity{} && (rule == "INACTIVE" || rule == "INVESTOR_CLOSED" || rule == "LOSS_LIMIT_REACHED");
+        mismatch.position == Quantity{} && (rule == "INACTIVE" || rule == "INVESTOR_CLOSED" || rule == "LOSS_LIMIT_REACHED" ||
+                                            rule == "CLOSED_OUT" || rule == "PROTECTIVE_STOP");
     if (mismatch.status == MismatchStatus::missed && !has_left && rule != "ACCEPTED") add_mismatch_task(mismatch, tasks);
   }
   std::vector<HealthProblem> rows;

@@ -12,10 +12,10 @@ namespace {
 constexpr std::int64_t gap_tolerated_ns = 300 * ns_per_s;
 constexpr std::size_t gap_names_max = 3;
 
-constexpr std::string_view rules_of_choice[] = {"ACCEPTED",        "CONTRACT_LEFT",   "FLATTENED",           "INACTIVE",
-                                                "INVESTOR_CLOSED", "INVESTOR_HALTED", "JOINED_LATE",         "LOSS_LIMIT_REACHED",
-                                                "SOURCE_HALTED",   "STRATEGY_OFF",    "SUBSCRIPTION_HALTED", "TRADING_HALTED",
-                                                "WITHDRAWAL"};
+constexpr std::string_view rules_of_choice[] = {
+    "ACCEPTED",    "CONTRACT_LEFT",      "FLATTENED",       "INACTIVE",          "INVESTOR_CLOSED",     "INVESTOR_HALTED",
+    "JOINED_LATE", "LOSS_LIMIT_REACHED", "SOURCE_HALTED",   "STRATEGY_OFF",      "SUBSCRIPTION_HALTED", "TRADING_HALTED",
+    "WITHDRAWAL",  "CLOSED_OUT",         "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED"};
 constexpr std::string_view rules_of_design[] = {daily_loss_pause_code, "ENTRY_GIVEN_UP",   "MARGIN_INSUFFICIENT",
                                                 "NO_FREE_SLOT",        "NO_OPEN_POSITION", "SHORT_NOT_ALLOWED",
                                                 "SLOT_AWAITED",        "VC_EXHAUSTED"};

@@ -35,6 +35,7 @@ constexpr ProblemAlert problem_alerts[] = {
     {"EXIT_OVERDUE", "EXIT_COMPLETED", "The exit is no longer overdue."},
     {"ENTRY_MISSED", "ENTRY_RESOLVED", "The missed entry no longer needs a decision.", 0},
     {"ENTRY_DELAYED", "ENTRY_WAIT_ENDED", "The entry no longer waits."},
+    {"STOP_NOT_RESTING", "STOP_RESTORED", "The protective stop rests at the broker again, or is no longer needed."},
     {"KEY_EXPIRING", "KEY_RENEWED", "The broker's API key no longer expires soon."},
     {"ORDER_IN_DOUBT", "ORDER_RESOLVED", "The order's outcome is known now.", 30'000},
     {"ACCOUNT_CATCHING_UP", "CATCH_UP_ENDED", "The account is no longer catching up.", 600'000, true},
@@ -44,7 +45,7 @@ constexpr ProblemAlert problem_alerts[] = {
 // A normal start or wake can cause these.
 constexpr std::string_view settling_codes[] = {"ACCOUNT_CATCHING_UP", "BROKER_DISCONNECTED", "ENTRY_DELAYED",
                                                "EXIT_OVERDUE",        "ORDER_IN_DOUBT",      "PRODUCT_STUCK",
-                                               "STRATEGY_PAUSED",     "STRATEGY_STALLED"};
+                                               "STRATEGY_PAUSED",     "STRATEGY_STALLED",    "STOP_NOT_RESTING"};
 constexpr std::int64_t settling_ns_max = 120 * ns_per_s;
 constexpr std::int64_t settling_tail_ns = outage_alert_after_ms * ns_per_ms;  // after the catch-up
 
@@ -106,6 +107,13 @@ std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time no
       alerts.push_back({RuleId(problem.code), problem.is_critical() ? Severity::critical : Severity::warning, problem.subject,
                         text_with_remedy(problem), now});
   }
+  // With the close-out on, the treasury raises this alert as a warning. An equity near the level must not repeat it.
+  for (const auto& [key, tracked] : before)
+    if (key.first == "EQUITY_LOW" && now - tracked.since < ns_per_day) tracked_.emplace(key, tracked);
+  for (const HealthProblem& task : health.tasks)
+    if (task.code == "EQUITY_LOW" && task.severity == "info" &&
+        tracked_.insert_or_assign({task.code, task.subject}, Tracked{now}).second)
+      alerts.push_back({RuleId(task.code), Severity::info, task.subject, text_with_remedy(task), now});
   for (const auto& [key, tracked] : before)
     if (const ProblemAlert* alert = alert_of_problem(key.first);
         alert && (tracked.alerted || tracked.warned) && !tracked_.contains(key))

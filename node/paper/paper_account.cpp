@@ -19,7 +19,7 @@ constexpr std::size_t paper_moves_max = 8'192;  // of one product
 bool applies_per_share(const AccountFact& fact) {
   if (fact.kind == FactKind::dividend || fact.kind == FactKind::return_of_capital) return fact.per_unit.has_value();
   if (fact.kind == FactKind::funding) return fact.per_unit || fact.rate;
-  return fact.kind >= FactKind::split && !fact.quantity;
+  return is_position_fact(fact.kind) && !fact.quantity;
 }
 
 // Adds up the older half of the moves, so that the position stays right.
@@ -217,6 +217,10 @@ void PaperAccount::hear(const Entry& entry) {
 
 // Delivered shares count in the equity, but are no trade of the strategy.
 void PaperAccount::book(const Message& event, const LedgerChange& change, Time now) {
+  const auto* converted = std::get_if<PositionsConverted>(&event);
+  if (change.fact != 0 && change.kind != FactKind::borrow_fee &&
+      restate_paper_days(state_.days, converted ? converted->product : change.product, change))
+    state_.restated = true;
   if (!change.moves_position()) return;
   std::vector<Move>& moves = state_.moves[change.product];
   if (moves.size() >= paper_moves_max) merge_old_moves(moves);
@@ -245,6 +249,16 @@ Money PaperAccount::equity() const {
     if (auto rate = view_.rate(product)) books.rates[market.terms.currency] = *std::move(rate);
   }
   return books.accounts.empty() ? Money{} : equity_of(books, 0);
+}
+
+std::vector<PaperDay> PaperAccount::close_day(Time end, Money closing_equity) {
+  std::vector<PaperDay> restated = std::exchange(state_.restated, false) ? state_.days : std::vector<PaperDay>();
+  if (state_.days.size() == paper_days_max) state_.days.erase(state_.days.begin());
+  PaperDay& day = state_.days.emplace_back(PaperDay{end, state_.paid_in, closing_equity});
+  for (const auto& [product, moves] : state_.moves)
+    if (const auto bar = state_.bars.find(product); bar != state_.bars.end())
+      day.marks[product] = {product, bar->second.closed_at, bar->second.close, view_.rate(product).value_or(ExchangeRate{}).price};
+  return restated;
 }
 
 IdempotencyKey PaperAccount::next_key() { return IdempotencyKey("paper-" + std::to_string(++state_.keys)); }

@@ -15,6 +15,7 @@
 #include "messages/formats.hpp"
 #include "node/core/market_view.hpp"
 #include "node/config/paper_settings.hpp"
+#include "node/paper/paper_days.hpp"
 
 namespace tally {
 
@@ -56,6 +57,8 @@ class PaperAccount {
     std::map<ExecutionId, ClientOrderId> orders{};   // that opened the lots
     std::map<std::uint64_t, std::uint64_t> facts{};  // the newest live facts, each with its number here
     std::map<ProductId, std::vector<Move>> moves{};  // of positions, for the holders of a late fact
+    std::vector<PaperDay> days{};
+    bool restated = false;                           // one of them, since the last close
   };
   // Where it stands, when what was closed has been taken.
   struct Known {
@@ -88,6 +91,8 @@ class PaperAccount {
   Money fees() const { return state_.fees; }
   std::uint64_t fills() const { return state_.fills; }
   Money equity() const;             // cash, receivables and positions at the last closes
+  // Keeps the close of a day. If a fact has changed earlier ones since the last call, it returns all of those.
+  std::vector<PaperDay> close_day(Time end, Money closing_equity);
   // What was closed since this was called last, oldest first.
   std::vector<Closed> take_closed() { return std::exchange(closed_, {}); }
 
@@ -118,7 +123,7 @@ class PaperAccount {
 BOOST_DESCRIBE_STRUCT(PaperAccount::Market, (), (account, venue, venue_models, venue_started, products, rules))
 BOOST_DESCRIBE_STRUCT(PaperAccount::State, (),
                       (minimum_unit, bars, products, lots, opened, closings, half_spread_ticks, paid_in, fees, fills, keys, orders,
-                       facts, moves))
+                       facts, moves, days, restated))
 BOOST_DESCRIBE_STRUCT(PaperAccount::Move, (), (at, subscription, quantity))
 BOOST_DESCRIBE_STRUCT(PaperAccount::Known, (), (venue, marks, tops, state, pair))
 

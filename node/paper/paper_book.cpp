@@ -56,8 +56,10 @@ void PaperBook::pass(Time now, std::vector<tables::Change>& out) {
   }
   for (; day_end_ <= now.ns; day_end_ = zone_.day_end(day_end_)) {
     std::map<SignalSourceId, PaperClose> closes;
-    for (const auto& [strategy, account] : accounts_)
+    for (const auto& [strategy, account] : accounts_) {
       closes[strategy] = {account->account(), account->paid_in(), account->equity(), account->fees(), account->fills()};
+      if (market_.rules >= 8) scoreboard_.restate(strategy, account->close_day(Time{day_end_}, closes[strategy].equity));
+    }
     scoreboard_.close_day(Time{day_end_}, closes, out);
   }
 }

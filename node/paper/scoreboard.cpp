@@ -49,14 +49,34 @@ void Scoreboard::know(const std::map<SignalSourceId, Known>& records) {
   for (const auto& [strategy, known] : records) records_[strategy] = converted<Record>(known, number_of);
 }
 
-// Against what was there and what was paid in meanwhile. An account that has nothing left returns nothing more.
-void Scoreboard::add_day(Record& record, const PaperClose& close) const {
-  const double base = number_of_money(record.equity + (close.paid_in - record.paid_in));
-  const double change = base > 0 ? number_of_money(close.equity) / base - 1 : 0;
+void Scoreboard::add_return(Record& record, double change) {
   record.returns.push_back(change);
   record.index *= 1 + change;
   record.peak = std::max(record.peak, record.index);
   record.deepest = std::min(record.deepest, record.index / record.peak - 1);
+}
+
+// If there are older days, the first of `days` only gives the base of the second.
+void Scoreboard::restate(SignalSourceId strategy, const std::vector<PaperDay>& days) {
+  if (days.empty()) return;
+  Record& record = records_.at(strategy);
+  const std::size_t older = record.returns.size() - days.size(), skipped = older > 0 ? 1 : 0;
+  Record again;
+  again.weight = record.weight;
+  for (std::size_t i = 0; i < older + skipped; ++i) add_return(again, record.returns[i]);
+  for (std::size_t i = 0; i < days.size(); ++i) {
+    if (i >= skipped) add_day(again, {{}, days[i].paid_in, days[i].equity, {}});
+    again.paid_in = days[i].paid_in;
+    again.equity = days[i].equity;
+  }
+  record = std::move(again);
+}
+
+// Against what was there and what was paid in meanwhile. An account that has nothing left returns nothing more.
+void Scoreboard::add_day(Record& record, const PaperClose& close) const {
+  const double base = number_of_money(record.equity + (close.paid_in - record.paid_in));
+  const double change = base > 0 ? number_of_money(close.equity) / base - 1 : 0;
+  add_return(record, change);
   record.equity = close.equity;
   record.paid_in = close.paid_in;
 }

@@ -9,6 +9,7 @@
 
 #include "actors/tables/rows.hpp"
 #include "node/config/paper_settings.hpp"
+#include "node/paper/paper_days.hpp"
 
 namespace tally {
 
@@ -30,6 +31,9 @@ class Scoreboard {
   // A whole day is over at `end`; `closes` has every strategy that ever had an account. Appends the rows of all of them.
   void close_day(Time end, const std::map<SignalSourceId, PaperClose>& closes, std::vector<tables::Change>& out);
 
+  // Replaces a strategy's newest days. Past weights stay as they were published.
+  void restate(SignalSourceId strategy, const std::vector<PaperDay>& days);
+
   // Where it stands; numbers by their bits.
   struct Known {
     std::vector<std::uint64_t> returns;
@@ -48,6 +52,7 @@ class Scoreboard {
     std::optional<double> weight;
   };
 
+  static void add_return(Record& record, double change);
   void add_day(Record& record, const PaperClose& close) const;
   tables::StrategyPerfLatest perf_of(SignalSourceId strategy, const Record& record, const PaperClose& close, Time end) const;
   double score_of(const Record& record) const;

@@ -5,6 +5,8 @@
 
 #include <bit>
 
+#include "actors/treasury/seal_check.hpp"
+#include "actors/treasury/treasury.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
@@ -12,6 +14,7 @@
 #include "node/storage/closing_marks.hpp"
 #include "node/statements/merkle_tree.hpp"
 #include "node/statements/period_ledger.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/views/accounting_rows.hpp"
 
 namespace tally {
@@ -155,9 +158,10 @@ void require_closing_marks(const ReportSource& source, const PeriodLedger& ledge
 }
 
 // A seal must not depend on the node that makes it. Each node's broker process may have other bars.
-ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period) {
+ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period, bool unreachable) {
   if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
-  if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0)
+  if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
+      (unreachable && source.venue_down))
     source.bars = nullptr;
   else if (source.venue_down && !index.marks.empty())
     throw Refused("cannot close " + std::string(period) +
@@ -165,14 +169,15 @@ ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std
   return source;
 }
 
-// Every node of a cluster must be able to rebuild the files. All of them know layout 2 once rules 7 are in force.
+// Every node of a cluster must be able to rebuild the files. Layout 2 came with rules 7, and layout 3 with rules 8.
 std::uint16_t layout_for_seal(const ReportSource& source) {
   const auto rules =
       folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
         for (const Event& event : entry.events)
           if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
-  return seals_newest_layout(rules) ? statement_layout : std::uint16_t{1};
+  if (rules >= 8) return statement_layout;
+  return seals_newest_layout(rules) ? 2 : 1;
 }
 
 }  // namespace
@@ -189,8 +194,11 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
     throw Refused(
         "cannot close " + std::string(period) +
         ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
-  const ReportSource sealed = source_for_seal(source, index, period);
-  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, options.note, layout_for_seal(source)});
+  const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
+  const std::string remark =
+      seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check);
+  const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
+  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout_for_seal(source)});
   if (!options.allow_stale) {
     require_current_prices(index, ledger);
     require_closing_marks(source, ledger);
@@ -199,6 +207,7 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
     throw Denied("cannot close " + std::string(period) + ": its valuation needs more than " +
                  std::to_string(valuation_prices_max) + " prices. Keep fewer products in one account");
   ClosePeriod command{{}, {}, ledger.seal(), index.offset, fresh_secret(), ledger.used_bars()};
+  if (options.check != SealCheck{}) command.check = options.check;
   command.seal.root = SealedStatements(ledger, command.secret).root();
   return command;
 }

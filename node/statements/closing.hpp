@@ -15,6 +15,7 @@ std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account)
 struct CloseOptions {
   std::string note;
   bool allow_stale = false;  // close although a position's mark is older than the account allows
+  SealCheck check{};
 };
 
 // Computes and seals all statements. The caller sets `key` and `by`, and submits the command. Throws BadRequest if `period` is

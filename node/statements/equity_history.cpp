@@ -114,6 +114,7 @@ void EquityHistory::fold(const Message& event) {
     products_.push_back(product->product);
   books_.fold(event);
   late_.begin(event, books_.offset);
+  trades_.begin(event, books_);
   lots_.fold(event);
   late_.finish(all_.front().period);
   sources_.fold(event, now_, books_.account.minimum_unit);
@@ -151,6 +152,7 @@ void EquityHistory::fold_change(const LedgerChange& change) {
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);
   sources_.take(change, multiplier);
+  trades_.take(change, books_);
 }
 
 void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {

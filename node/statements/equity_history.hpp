@@ -13,6 +13,7 @@
 #include "node/statements/period_ledger.hpp"
 #include "node/statements/accrual_window.hpp"
 #include "node/statements/source_books.hpp"
+#include "node/views/trade_log.hpp"
 
 namespace tally {
 
@@ -76,6 +77,7 @@ class EquityHistory {
   std::vector<InvestorReturn> investor_returns(std::optional<Time> to) const;
   bool knows(const EquityQuery& query) const { return index_of(query).has_value(); }
   const AccountBooks& books() const { return books_; }
+  const TradeLog& trades() const { return trades_; }
   // The newest version of each strategy.
   const std::map<SignalSourceId, StrategyVersionAdopted>& strategies() const { return strategies_; }
 
@@ -118,6 +120,7 @@ class EquityHistory {
   LotLedger lots_;
   LateAmounts late_;
   SourceBooks sources_{prices_};
+  TradeLog trades_;
   std::vector<AccrualWindow> accruing_;
   BookingClock clock_{{}, {}};
   ClockHistory clock_history_;
@@ -141,7 +144,7 @@ class EquityHistory {
   // What the cache holds, besides the states of prices_, lots_ and late_.
   BOOST_DESCRIBE_CLASS(EquityHistory, (), (), (),
                        (books_, sources_, accruing_, clock_, all_, book_index_, products_, strategies_, now_, started_at_,
-                        samples_, sampled_through_))
+                        samples_, sampled_through_, trades_))
 };
 
 }  // namespace tally

@@ -111,6 +111,7 @@ void PeriodLedger::fold_flow(const InvestorLedgerUpdated& flow) {
   label = withdrawal ? "Withdrawal" : !import_key_.empty() && flow.key == import_key_ ? "Opening balance" : "Deposit";
   if (flow.reverses) label += " of " + zone_.date(flow.reverses->ns);
   if (withdrawal == (flow.amount > Money{})) label += " reversed";
+  if (flow.value_at && !flow.reverses) label += ", value date " + zone_.date(flow.value_at->ns);
 }
 
 void PeriodLedger::fold_change(const LedgerChange& change) {
@@ -164,6 +165,7 @@ void PeriodLedger::add_details(PeriodBook& book, const LedgerChange& change) {
       const bool keeps_date = payment && posting.at != Time{};
       posting = posting_of(keeps_date ? posting.at : at + (covers_day ? -1 : 0), line, change.product, currency,
                            posting.amount + amount);
+      if (is_holding_income(change.kind)) posting.label = change.kind == FactKind::coupon ? "Bond interest" : "Lending income";
     });
   } else if (change.quantity != Quantity{} || change.cash != Money{}) {
     book.trades.push_back({reversal ? now_ : at, change.subscription, change.product, change_type(change) + suffix,

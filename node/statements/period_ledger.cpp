@@ -10,6 +10,8 @@
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
 #include "node/core/failure.hpp"
+#include "node/core/trade_origins.hpp"
+#include "node/storage/cached_fold.hpp"
 #include "node/statements/fee_steps.hpp"
 #include "persistence/sha256.hpp"
 #include "node/statements/accrual_window.hpp"
@@ -48,6 +50,19 @@ std::vector<ValuationPrice> recorded_prices(const ReportSource& source, const st
     read_through[command.seal.to] = command.read_through;
   }
   return prices;
+}
+
+// An account that has used only the node's own exchange has no record of a connection. Later entries must not change a seal.
+bool is_paper_through(const ReportSource& source, Offset last) {
+  using History = std::pair<TradeOrigins, std::vector<Offset>>;  // with the entries that changed the answer
+  const auto history =
+      folded<History>(*source.journal, source.account, "paper-history/1", [](History& state, const Entry& entry) {
+        auto& [origins, changes] = state;
+        for (const Event& event : entry.events) origins.fold(event.body);
+        const bool paper = !origins.real && (origins.connection ? origins.connection->simulated : !origins.unclassified_fills);
+        if (paper != (changes.size() % 2 == 0)) changes.push_back(entry.offset);
+      });
+  return std::ranges::count_if(history.second, [&](Offset change) { return change <= last; }) % 2 == 0;
 }
 
 PeriodSeal open_seal(const AccountBooks& index, const PeriodRequest& request) {
@@ -125,6 +140,7 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   if (is_first_layout()) return;
   share_shortfalls();
   read_later_bookings();
+  if (seal_.layout >= 3 && request.purpose != LedgerPurpose::returns) paper_ = is_paper_through(source, through_);
 }
 
 // Returns since inception need no valuation but those at cash flows, which the state at a close has.
@@ -175,6 +191,7 @@ void PeriodLedger::read_journal() {
     for (std::size_t i = 0; i < entry.events.size(); ++i)
       if (pulled_.empty() || pulled_.erase({entry.offset, i}) == 0) fold(entry.events[i].body);
     revalue_flows();
+    if (opened_ && request_.purpose != LedgerPurpose::returns) corrections_.take(entry, at);
     if (corrected_time(index_.clock.corrections, entry) != entry.at) books_.date_prices_by(at);
     next_entry_ = entry.offset + 1;
     return true;

@@ -7,6 +7,7 @@
 
 #include <set>
 
+#include "node/statements/corrections.hpp"
 #include "node/statements/late_amounts.hpp"
 #include "node/statements/period.hpp"
 #include "node/statements/reports.hpp"
@@ -132,6 +133,8 @@ class PeriodLedger {
   OpenShortfalls shortfalls_;
   std::map<InvestorId, Money> held_back_;  // at the end
   IdempotencyKey import_key_;              // of the newest opening balances
+  CorrectionLog corrections_;
+  bool paper_ = false;
 
   std::size_t settled_ = 0;       // how many of `earlier_` the report needs no details of
   Time settled_end_{INT64_MIN};   // the end of the last of them

@@ -204,6 +204,8 @@ PeriodStatement PeriodLedger::statement(InvestorId investor) const {
   add_fees(statement, book);
   statement.held_back = rounded_to_unit(held_back_.at(investor), statement.minimum_unit);
   statement.investor_closed_at = book.closed_at;
+  statement.paper = paper_;
+  if (seal_.layout >= 3) statement.corrections = corrections_.of(investor);
   return statement;
 }
 

@@ -83,10 +83,19 @@ struct StatementFee {
 };
 BOOST_DESCRIBE_STRUCT(StatementFee, (), (kind, source, recipient, rate, step, amount, base, days, high_water_mark, at))
 
+struct StatementCorrection {
+  Time at;
+  std::string description;
+  std::string reason;
+  bool operator==(const StatementCorrection&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(StatementCorrection, (), (at, description, reason))
+
 // Closed periods are sealed with the bytes of their files. A change of the output needs a new layout, and the old ones must stay.
 //   1  the first
 //   2  late amounts count when they were earned; the manager, the fee calculation, money held back, and cash flows in the chart
-inline constexpr std::uint16_t statement_layout = 2;
+//   3  the reasons of corrections, reversed flows in the chart, paper accounts, and the status "final"
+inline constexpr std::uint16_t statement_layout = 3;
 
 struct PeriodStatement {
   AccountId account;
@@ -123,12 +132,15 @@ struct PeriodStatement {
   Money held_back;  // of the closing equity, for other investors' negative equity
   std::vector<StatementFee> fees;
   std::optional<Time> investor_closed_at;
+
+  bool paper = false;  // these two are empty before layout 3
+  std::vector<StatementCorrection> corrections{};
 };
 BOOST_DESCRIBE_STRUCT(PeriodStatement, (),
                       (account, investor, name, currency, minimum_unit, period, time_zone, from, to, closed, last_entry,
                        entry_hash, note, opening, lines, closing, holdings, high_water_mark, period_return, year_return,
-                       inception_return, positions, trades, postings, curve, layout, manager, held_back, fees,
-                       investor_closed_at))
+                       inception_return, positions, trades, postings, curve, layout, manager, held_back, fees, investor_closed_at,
+                       paper, corrections))
 
 enum class StatementFormat : std::uint8_t { text, csv, html };
 BOOST_DESCRIBE_ENUM(StatementFormat, text, csv, html)

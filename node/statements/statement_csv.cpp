@@ -88,7 +88,8 @@ class StatementCsv {
     add({"statement", "period", statement_.period});
     add({"statement", "from", statement_.time_zone, local_time_text(statement_.from, zone_)});
     add({"statement", "to", statement_.time_zone, local_time_text(statement_.to, zone_)});
-    add({"statement", "status", statement_.closed ? "closed" : "provisional"});
+    add({"statement", "status", statement_status(statement_)});
+    if (statement_.paper) add({"statement", "paper", paper_statement_notice});
     add({"statement", "note", kept_as_text(statement_.note)});
     add({"statement", "last_entry", std::to_string(statement_.last_entry)});
     add({"statement", "entry_hash", "sha256:" + statement_.entry_hash});
@@ -134,6 +135,8 @@ class StatementCsv {
     for (const StatementPosting& one : statement_.postings)
       add({"cash", one.key, one.label, local_time_text(one.at, zone_), "", one.product.text(), one.currency, "", "",
            amount_in(one.amount, one.currency)});
+    for (const StatementCorrection& one : statement_.corrections)
+      add({"correction", one.description, kept_as_text(one.reason), local_time_text(one.at, zone_)});
     for (const DayEquity& day : statement_.curve) add_amount("equity", "equity", "", day.equity, local_time_text(day.at, zone_));
   }
 

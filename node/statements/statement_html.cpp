@@ -80,7 +80,7 @@ void add_html_header(std::string& page, const PeriodStatement& statement, const 
   add_term("Investor", statement.investor.text());
   add_term("Account", statement.account.text());
   if (!statement.manager.empty()) add_term("Manager", statement.manager);
-  add_term("Status", statement.closed ? "Closed" : "Provisional");
+  add_term("Status", statement.closed ? "Closed" : statement_status(statement) == "final" ? "Final" : "Provisional");
   page += "</dl></header>\n<div class=\"figures\">";
   const auto add_figure = [&](const std::string& label, const std::string& text) {
     page += "<div>" + escaped(label) + html_element("b", text) + "</div>";
@@ -93,6 +93,7 @@ void add_html_header(std::string& page, const PeriodStatement& statement, const 
   add_figure("Net P&L", money_text(statement.closing - statement.opening - flows, statement.minimum_unit));
   add_figure("Time-weighted return", time_weighted_text(statement.period_return));
   page += "</div>\n";
+  if (statement.paper) page += R"(<p class="note">)" + html_element("b", paper_statement_notice) + "</p>\n";
   if (!statement.note.empty()) page += html_element("p", statement.note, R"( class="note" dir="auto")") + '\n';
 }
 
@@ -118,21 +119,47 @@ std::string svg_label(int x, int y, std::string_view anchor, std::string_view te
       " x=\"" + std::to_string(x) + "\" y=\"" + std::to_string(y) + "\" text-anchor=\"" + std::string(anchor) + '"');
 }
 
-std::string flow_marker(int x, int y, bool inflow, const std::string& title) {
-  return std::string(R"(<path stroke="#fff" fill=")") + (inflow ? "#1a7f4b" : "#b4451f") + R"(" d="M)" + std::to_string(x) + ' ' +
-         std::to_string(y) + (inflow ? "m0-7l7 12h-14z" : "m0 7l7-12h-14z") + "\">" + html_element("title", title) + "</path>\n";
+struct FlowMarker {
+  const char *name, *title, *colour, *outline, *symbol;
+};
+constexpr FlowMarker flow_markers[] = {{"Withdrawal", ": withdrawal of ", "#b4451f", "m0 7l7-12h-14z", "&#9660;"},
+                                       {"Deposit", ": deposit of ", "#1a7f4b", "m0-7l7 12h-14z", "&#9650;"},
+                                       {"Correction", ": correction of ", "#566273", "m0-7l7 7l-7 7l-7-7z", "&#9670;"}};
+constexpr std::size_t withdrawal_marker = 0, deposit_marker = 1, correction_marker = 2;
+
+std::string flow_marker(int x, int y, const FlowMarker& marker, const std::string& title) {
+  return std::string(R"(<path stroke="#fff" fill=")") + marker.colour + R"(" d="M)" + std::to_string(x) + ' ' +
+         std::to_string(y) + marker.outline + "\">" + html_element("title", title) + "</path>\n";
 }
 
-// The sums by the point of the curve that first includes them, and by whether they are inflows.
-std::map<std::pair<std::size_t, bool>, Money> flows_by_day(const PeriodStatement& statement) {
-  std::map<std::pair<std::size_t, bool>, Money> sums;
+// By the point of the curve that first includes them, and by their marker.
+using DailyFlows = std::map<std::pair<std::size_t, std::size_t>, Money>;
+
+DailyFlows flows_by_day(const PeriodStatement& statement) {
+  DailyFlows sums;
   if (statement.layout == 1) return sums;
   for (const StatementPosting& one : statement.postings) {
-    if (one.key != key_of(LineKind::deposits) && one.key != key_of(LineKind::withdrawals)) continue;
+    const bool is_deposit = one.key == key_of(LineKind::deposits), inflow = one.amount > Money{};
+    if (!is_deposit && one.key != key_of(LineKind::withdrawals)) continue;
+    const std::size_t marker = statement.layout >= 3 && is_deposit != inflow ? correction_marker
+                               : inflow                                      ? deposit_marker
+                                                                             : withdrawal_marker;
     const auto day = std::ranges::upper_bound(statement.curve, one.at, {}, &DayEquity::at) - statement.curve.begin();
-    sums[{std::min(static_cast<std::size_t>(day), statement.curve.size() - 1), one.amount > Money{}}] += one.amount;
+    sums[{std::min(static_cast<std::size_t>(day), statement.curve.size() - 1), marker}] += one.amount;
   }
   return sums;
+}
+
+std::string flow_legend(const DailyFlows& flows, std::uint16_t layout) {
+  std::string legend;
+  for (const std::size_t index : {deposit_marker, withdrawal_marker, correction_marker}) {
+    const FlowMarker& marker = flow_markers[index];
+    const bool drawn = std::ranges::any_of(flows, [&](const auto& flow) { return flow.first.second == index; });
+    if (drawn || (layout < 3 && index != correction_marker))
+      legend += std::string(legend.empty() ? "" : " ") + R"(<span style="color:)" + marker.colour + "\">" + marker.symbol +
+                "</span> " + marker.name;
+  }
+  return R"(<p class="none n">)" + legend + "</p>";
 }
 
 // Coordinates are integers, so every machine draws the same bytes.
@@ -166,14 +193,12 @@ void add_equity_chart(std::string& page, const PeriodStatement& statement) {
   const auto flows = flows_by_day(statement);
   for (const auto& [key, amount] : flows) {
     const DayEquity& day = curve[key.first];
-    page += flow_marker(x_of(day.at), y_of(day.equity), key.second,
-                        zone.date(day.at.ns - 1) + (key.second ? ": deposit of " : ": withdrawal of ") +
-                            money_text(abs(amount), statement.minimum_unit));
+    page += flow_marker(x_of(day.at), y_of(day.equity), flow_markers[key.second],
+                        zone.date(day.at.ns - 1) + flow_markers[key.second].title +
+                            money_text(key.second == correction_marker ? amount : abs(amount), statement.minimum_unit));
   }
   page += "</svg>\n";
-  if (!flows.empty())
-    page += R"(<p class="none n"><span style="color:#1a7f4b">&#9650;</span> Deposit )"
-            R"(<span style="color:#b4451f">&#9660;</span> Withdrawal</p>)";
+  if (!flows.empty()) page += flow_legend(flows, statement.layout);
 }
 
 }  // namespace

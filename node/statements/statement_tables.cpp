@@ -128,6 +128,13 @@ StatementTable fees_table(const PeriodStatement& statement, const Zone& zone) {
   return table;
 }
 
+StatementTable corrections_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Corrections", {{"Date"}, {"Correction"}, {"Reason"}}, {}};
+  for (const StatementCorrection& one : statement.corrections)
+    table.rows.push_back({{zone.date(one.at.ns), one.description, one.reason}});
+  return table;
+}
+
 std::vector<std::string> statement_footnotes(const PeriodStatement& statement, const Zone& zone) {
   std::vector<std::string> notes;
   const auto add_amount = [&](const char* before, Money amount, const char* after) {
@@ -151,8 +158,9 @@ std::vector<std::string> statement_footnotes(const PeriodStatement& statement, c
                     ' ' + statement.currency + '.');
   notes.push_back("Times are in " + statement.time_zone +
                   ". An internal cross is a trade with another investor of this account, at the mid price.");
-  notes.emplace_back(statement.closed ? "This period is closed. Anything that is booked later appears in a later statement."
-                                      : "This statement is provisional. It can change until its period is closed.");
+  if (statement_status(statement) != "final")
+    notes.emplace_back(statement.closed ? "This period is closed. Anything that is booked later appears in a later statement."
+                                        : "This statement is provisional. It can change until its period is closed.");
   notes.push_back("Last journal entry: " + std::to_string(statement.last_entry) + ", SHA-256 " + statement.entry_hash);
   return notes;
 }
@@ -171,8 +179,9 @@ void print_statement_table(std::ostream& out, const StatementTable& source, bool
 std::string statement_plain_text(const PeriodStatement& statement) {
   const StatementTables tables = statement_tables(statement);
   std::ostringstream out;
-  out << "Statement " << statement.period << (statement.closed ? " (closed)" : " (provisional)") << '\n'
-      << "Investor  " << statement.investor.text() << (statement.name.empty() ? "" : ", " + statement.name) << '\n'
+  out << "Statement " << statement.period << " (" << statement_status(statement) << ")\n";
+  if (statement.paper) out << paper_statement_notice << '\n';
+  out << "Investor  " << statement.investor.text() << (statement.name.empty() ? "" : ", " + statement.name) << '\n'
       << "Account   " << statement.account.text() << '\n'
       << "Period    " << tables.dates << '\n';
   if (!statement.manager.empty()) out << "Manager   " << statement.manager << '\n';
@@ -197,7 +206,12 @@ StatementTables statement_tables(const PeriodStatement& statement) {
                          {positions_table(statement, zone), trades_table(statement, zone), postings_table(statement, zone)},
                          statement_footnotes(statement, zone)};
   if (!statement.fees.empty()) tables.details.insert(tables.details.begin(), fees_table(statement, zone));
+  if (!statement.corrections.empty()) tables.details.push_back(corrections_table(statement, zone));
   return tables;
+}
+
+std::string statement_status(const PeriodStatement& statement) {
+  return statement.closed ? "closed" : statement.investor_closed_at ? "final" : "provisional";
 }
 
 std::string return_text(const std::optional<Ratio>& rate, std::string_view otherwise) {

@@ -30,6 +30,12 @@ struct StatementTables {
   std::vector<std::string> footnotes;
 };
 
+inline constexpr std::string_view paper_statement_notice =
+    "Paper account: all trades are simulated, and no amount is real money.";
+
+// "closed", "provisional", or "final" for an investor who has left.
+std::string statement_status(const PeriodStatement& statement);
+
 StatementTables statement_tables(const PeriodStatement& statement);
 
 // "-1.25%", or `otherwise` if there is no rate.

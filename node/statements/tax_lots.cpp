@@ -38,6 +38,7 @@ class TaxYear {
  private:
   // A fill counts at its corrected price, and a busted one not at all. Of a correction, only the change of the fee remains.
   void fold_as_corrected(const Message& event) {
+    if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_sold_parts(*lot);
     if (const auto* correction = std::get_if<FillCorrected>(&event)) {
       if (!index_.corrections.at({correction->order, correction->execution})) return;
       FillCorrected fees = *correction;
@@ -66,6 +67,7 @@ class TaxYear {
     for (const TradeMatch& match : change.matches) {
       if (change.fact != 0) settled_[{change.investor, change.fact}].push_back(gains_.size());
       if (change.cause == ChangeCause::drift) assigned_[change.execution].push_back(gains_.size());
+      sold_[match.opening].push_back(gains_.size());
       add_gain(change, match, at);
       unmatched -= match.realized;
     }
@@ -81,6 +83,17 @@ class TaxYear {
     if (change.kind == FactKind::opening_balance || change.kind == FactKind::conversion) return false;
     const auto fact = index_.facts.find(change.fact);
     return fact == index_.facts.end() || fact->second.status != FactStatus::reversed;
+  }
+
+  void correct_sold_parts(const PositionsConverted& correction) {
+    for (const std::size_t row : sold_[*correction.corrected_lot]) {
+      RealizedGain& gain = gains_[row];
+      const bool is_short = gain.quantity < Quantity{};
+      const Money cost = is_short ? -gain.proceeds : gain.cost, change = corrected_cost(correction, cost, gain.quantity) - cost;
+      (is_short ? gain.proceeds : gain.cost) += is_short ? -change : change;
+      gain.gain -= change;
+      gain.account_gain -= in_account_currency(change, gain.open_rate);
+    }
   }
 
   // result() removes them, so that the indices stay valid.
@@ -166,6 +179,7 @@ class TaxYear {
   std::vector<RealizedGain> gains_;
   std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
   std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // the same by drift
+  std::map<ExecutionId, std::vector<std::size_t>> sold_;                              // and by lot
   std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
 };
 

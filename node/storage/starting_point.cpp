@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/treasury/instructions.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
@@ -41,6 +42,7 @@ std::string to_row(const StartingPoint& point, const std::string& mark) {
   if (point.budgets) messages.push_back(to_json(Message(*point.budgets)));
   if (point.fees) messages.push_back(to_json(Message(*point.fees)));
   if (point.transfers) messages.push_back(to_json(Message(*point.transfers)));
+  if (!point.protection.by.empty()) messages.push_back(to_json(Message(point.protection)));
   for (const Message& event : point.outlook.events()) messages.push_back(to_json(event));
   add_values(messages, point.products);
   add_values(messages, point.marks);
@@ -140,6 +142,10 @@ void StartingPoint::fold(const Entry& entry, Time machine) {
             if (is_profiles(body.by)) budgets = body;
           } else if constexpr (std::same_as<M, SetFeeTerms>) {
             if (is_profiles(body.by)) fees = with_earlier_terms(body, fees);
+          } else if constexpr (std::same_as<M, SetInstructions>) {
+            if (!is_profiles(body.by)) return;
+            protection = instruction_change({}, with_change(with_change({}, protection), body)).value_or(SetInstructions{});
+            std::tie(protection.key, protection.by) = std::tie(body.key, body.by);
           } else if constexpr (std::same_as<M, SetTransferPolicy>) {
             if (is_profiles(body.by)) transfers = body;
           }

@@ -37,6 +37,7 @@ struct StartingPoint {
   std::optional<SetTransferPolicy> transfers{};
   AccountingOutlook outlook{};
   std::map<ProductId, PositionsConverted> splits{};  // the newest, without its rows
+  SetInstructions protection{};                      // as a profile last requested
 
   void fold(const Entry& entry, Time machine = {});  // machine: its own clock
 };

@@ -104,6 +104,14 @@ enum class AccessChangeKind : std::uint8_t {
 BOOST_DESCRIBE_ENUM(AccessChangeKind, invite, reset_password, reset_password_and_second_factor, change_role, remove,
                     assign_account, require_second_factor, waive_second_factor)
 
+inline constexpr const char* all_tokens = "all";
+
+// The kinds of notes. A note changes no user, and is in the log because that reaches every node without a quorum. Its kind is
+// stored in `role` and its content in `target`, under an event that earlier releases replicate and ignore.
+inline constexpr const char* proxy_note = "proxy";
+inline constexpr const char* delivery_note = "delivery";
+inline constexpr const char* delivery_settled_note = "delivery-settled";
+
 // An operator's change to a user, or to an account's login policy.
 struct AccessChange {
   AccessChangeKind kind = AccessChangeKind::invite;
@@ -111,7 +119,8 @@ struct AccessChange {
   std::string role{};
   std::string of{};
   std::string account{};
-  std::string token{};  // assign_account: the id of an operator's restricted token, or empty for the user
+  // assign_account: the id of an operator's restricted token, or empty for the user. A reset: all_tokens, to revoke them.
+  std::string token{};
 };
 BOOST_DESCRIBE_STRUCT(AccessChange, (), (kind, user, role, of, account, token))
 

@@ -28,6 +28,7 @@ struct RemoteVenueLink::Connection {
   std::uint64_t reported = 0;                    // the request of the newest state
   bool has_state = false;                        // a complete one has ended the first gap; the reader's own
   bool has_terms = false;                        // set before `welcome`
+  bool reads_stops = false;                      // likewise
   bool extracted = false;                        // these three belong to the writer
   Clock::time_point extracted_at{};
   bool extract_is_whole = false;

@@ -98,6 +98,8 @@ void RemoteVenueLink::take_line(Connection& connection, const std::string& line)
     check_venue(traits_in(*welcome));
     take_terms(connection, *welcome->terms);
   }
+  if (const auto* welcome = std::get_if<protocol::Welcome>(&said); welcome && !connection.welcome)
+    connection.reads_stops = welcome->reads_stops;
   if (auto* report = std::get_if<protocol::Report>(&said)) return take_report(connection, std::move(*report));
   if (const auto* progress = std::get_if<BarProgress>(&said); progress && options_.tape)
     return options_.tape->take_progress(*progress);

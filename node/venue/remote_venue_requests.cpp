@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <future>
 
+#include "messages/order_obstacle.hpp"
 #include "node/venue/remote_venue_connection.hpp"
 
 namespace tally {
@@ -138,6 +139,8 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
     if (const auto* order = std::get_if<OrderCommanded>(&message))
       std::erase_if(extract.whole.orders, [&](const ExtractedOrder& listed) { return listed.order == order->order; });
   };
+  if (!connection.reads_stops)
+    std::erase_if(extract.whole.orders, [](const ExtractedOrder& order) { return order.batch.kind == BatchKind::stop; });
   omit_unsent(next);
   for (const Hop& hop : waiting_) omit_unsent(hop.message);
   if (std::exchange(connection.extracted, true)) extract.whole.positions.reset();
@@ -158,6 +161,9 @@ std::string RemoteVenueLink::send_extract(Connection& connection, const Message&
 std::string RemoteVenueLink::prepare_broker(Connection& connection, const Hop& hop) {
   const bool is_placement = std::holds_alternative<PlacementDecided>(hop.message);
   const bool is_question = std::holds_alternative<VenueStateRequested>(hop.message);
+  if (const auto* order = std::get_if<OrderCommanded>(&hop.message);
+      order && order->batch.kind == BatchKind::stop && !connection.reads_stops)
+    return order_obstacle::text(order_obstacle::stops_unsupported, "the broker process is of an earlier release. Upgrade it");
   if (!connection.has_terms) return is_placement ? "the venue does not accept placements" : "";
   if (options_.extract && (!connection.extracted || (is_question && !connection.extract_is_whole)))
     if (std::string why = send_extract(connection, hop.message); !why.empty() && (is_question || is_placement)) return why;

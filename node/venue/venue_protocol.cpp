@@ -201,6 +201,7 @@ struct ObjectOf {
                       {"simulated", welcome.simulated}};
     if (!welcome.allows_short) line["allows_short"] = false;
     if (!welcome.allows_credit) line["allows_credit"] = false;
+    if (welcome.reads_stops) line["reads_stops"] = true;
     if (welcome.terms) line["terms"] = to_json(Message(*welcome.terms));
     return line;
   }
@@ -259,7 +260,7 @@ FromVenue from_venue_of(const json::object& line) {
   if (op == "welcome")
     return Welcome{number_in(line, "session"), text_in(line, "venue"), number_in(line, "end"),
                    flag_in(line, "simulated", false), flag_in(line, "allows_short", true), flag_in(line, "allows_credit", true),
-                   terms_in(line)};
+                   terms_in(line), flag_in(line, "reads_stops", false)};
   if (op == "taken") {
     const std::string refusal = text_in(line, "refusal");
     return Taken{number_in(line, "number"), flag_in(line, "accepted"), refusal, refusal_code_in(line, refusal)};
@@ -299,7 +300,11 @@ auto read_line(Parse parse, Read read) {
 
 Message report_in_format(Message report, std::uint64_t format) {
   if (format >= 8) return report;
-  if (auto* instrument = std::get_if<InstrumentReported>(&report)) instrument->notional_max = {};
+  if (auto* instrument = std::get_if<InstrumentReported>(&report)) {
+    instrument->notional_max = {};
+    instrument->stop_lot = {};
+    instrument->stop_blocks_opposite = false;
+  }
   if (auto* state = std::get_if<VenueStateReported>(&report)) state->notes = {};
   return report;
 }

@@ -85,6 +85,7 @@ struct Welcome {
   bool allows_short = true;          // these two are sent only if they are false
   bool allows_credit = true;
   std::optional<BrokerTermsReported> terms{};  // only from a process that accepts PlacementDecided and JournalExtracted
+  bool reads_stops = false;          // it can read an order of the kind `stop`, although it may refuse it
 };
 // A line of the session was taken; every report that it led to at once came before.
 struct Taken {

@@ -247,6 +247,7 @@ void VenueServer::leave(const SessionPtr& session) {
   }
   if (!session->login.cancel_on_disconnect || stopping_) return;
   for (const OrderCommanded& order : node_.working_orders(session->login.account)) {
+    if (order.batch.kind == BatchKind::stop) continue;
     OrderCancelCommanded cancel;
     cancel.order = order.order;
     cancel.product = order.batch.product;
@@ -321,7 +322,8 @@ void VenueServer::write_all(const SessionPtr& session) {
     const auto welcome = [&](Offset end) {
       const VenueTraits traits = node_.traits();
       session->socket.write_line(said(protocol::Welcome{session->number, std::string(node_.shard().text()), end, traits.simulated,
-                                                        traits.allows_short, traits.allows_credit, node_.terms()}));
+                                                        traits.allows_short, traits.allows_credit, node_.terms(),
+                                                        session->login.format >= 8}));
     };
     welcome(session->end_at_login);
     for (;;) {

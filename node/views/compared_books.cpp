@@ -1,6 +1,8 @@
 #include "node/views/compared_books.hpp"
 
 #include "actors/accounting/drift_dates.hpp"
+#include "actors/venue_operator.hpp"
+#include "node/admission/ledger_summary.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally {
@@ -8,7 +10,8 @@ namespace {
 
 // The time at which the broker saw an event. A fact that is booked today may belong to a past period.
 Time broker_time_of(const Message& event, const Entry& entry, const AccountBooks& present) {
-  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event)) return moved->reverses.value_or(entry.at);
+  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event))
+    return moved->value_at.value_or(moved->reverses.value_or(entry.at));
   if (const auto* converted = std::get_if<PositionsConverted>(&event)) return converted->effective_at;
   if (const auto* settled = std::get_if<PositionsSettled>(&event)) return settled->effective_at;
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
@@ -43,6 +46,7 @@ class BrokerTrades {
       books.trades[product].add(quantity, notional(price, quantity, multiplier_of(present_.products.at(product))), fee);
     };
     for (const auto& [id, fill] : fills_) {
+      books.histories[fill.batch.product].fills.push_back({fill.execution, fill.at, fill.change()});
       if (fill.at < period.to) then.fold(Message(fill));
       if (period.contains(fill.at)) add(fill.batch.product, fill.change(), fill.last_price, fill.fee);
     }
@@ -78,6 +82,17 @@ class BrokerTrades {
   std::multimap<std::uint64_t, DriftResolved> drifts_;
 };
 
+LedgerVisitor history_recorder(ComparedBooks& books) {
+  const auto add = [&books](const accounting::DatedChange& change, Time) {
+    if (change.quantity != Quantity{}) books.histories[change.product].changes[change.at] += change.quantity;
+  };
+  const auto see = [&books](const PeriodMark& mark) {
+    if (mark.price != Price{})
+      books.histories[mark.product].marks[Time{(mark.at.ns + ns_per_day - 1) / ns_per_day * ns_per_day}] = mark.price;
+  };
+  return {add, see};
+}
+
 }  // namespace
 
 ComparedBooks books_for_period(const Journal& journal, Symbol account, const ComparedPeriod& period) {
@@ -88,7 +103,10 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   then.products = present.products;
   std::map<std::uint64_t, Money> broker_cash;
   BrokerTrades trades(present);
+  DatedLedger ledger;
+  const LedgerVisitor record = history_recorder(books);
   for_each_entry(journal, account, 1, present.offset, [&](const Entry& entry) {
+    ledger.take(entry, record);
     for (const Event& event : entry.events) {
       if (!trades.take(event.body) && broker_time_of(event.body, entry, present) < period.to) then.fold(event.body);
       if (const auto* cash = std::get_if<CashAttributed>(&event.body)) broker_cash[cash->fact] += cash->broker_cash;
@@ -100,7 +118,8 @@ ComparedBooks books_for_period(const Journal& journal, Symbol account, const Com
   books.cash = then.foreign_cash;
   books.cash[books.currency] = then.cash;
   for (const auto& [number, recorded] : present.facts)
-    books.facts.push_back({*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number], number});
+    books.facts.push_back(
+        {*recorded.fact, recorded.status == FactStatus::reversed, broker_cash[number], number, recorded.by == venue_as_operator});
   return books;
 }
 

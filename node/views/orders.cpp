@@ -50,6 +50,7 @@ class OrderFold::Taking {
     order.quantity = command.quantity;
     order.leaves = command.quantity;
     order.status = "commanded";
+    if (command.batch.kind == BatchKind::stop) order.reason = "protective stop at " + command.stop.text();
     order.commanded_at = command.commanded_at;
     order.offset = offset_;
     fold_.forget();
@@ -69,6 +70,7 @@ class OrderFold::Taking {
     OrderView& order = known->view;
     known->paid += notional(fill.last_price, fill.last_quantity);
     order.cumulative = fill.cumulative_quantity;
+    if (fill.batch.kind == BatchKind::stop) order.quantity = fill.cumulative_quantity + fill.leaves_quantity;  // after a split
     order.fees += fill.fee;
     const bool whole = fill.leaves_quantity == Quantity{};
     if (whole || is_open(order)) {  // one that is told late leaves an ended order as it ended

@@ -33,6 +33,8 @@ BOOST_DESCRIBE_STRUCT(OrderView, (),
 bool rejected_by_venue(const OrderRejected& rejected);
 
 inline bool is_open(const OrderView& order) { return order.leaves > Quantity{}; }
+// A resting protective stop is open, but nothing waits for it.
+inline bool is_working(const OrderView& order) { return is_open(order) && order.batch.kind != BatchKind::stop; }
 
 // What becomes of the orders while entries come.
 class OrderFold {

@@ -136,7 +136,9 @@ void add_solvency(InvestorStatement& investor, const Investor::State& state, con
   investor.shortfall = solvency.shortfall();
   investor.held_back = solvency.held_back();
   investor.shortfall_share = solvency.shortfall_share;
-  investor.held_for_costs = investor.held_back - investor.shortfall_share;
+  investor.held_for_costs = investor.held_back - investor.shortfall_share - solvency.reserve - solvency.unconfirmed;
+  investor.reserve = solvency.reserve;
+  investor.unconfirmed_income = solvency.unconfirmed;
   if (state.withdrawal) investor.pending_withdrawal = state.withdrawal->asked + (state.queued ? state.queued->asked : Money{});
   const bool only_delays = hold && hold->doubt && hold->rule != payout_rule::cash_missing;
   if (!hold || only_delays)
@@ -168,7 +170,9 @@ std::map<InvestorId, InvestorStatement> investors_of(ShardReading& reading, cons
     if (!state.investor.empty()) add(investors[state.investor], line_of(key, state, books), state.conversion_fees);
   });
   const TreasuryState treasury = treasury_at_marks(reading, books);
-  const std::vector<InvestorSolvency> solvency = solvency_of(treasury);
+  Time now = books.at;
+  for (const auto& [product, mark] : books.marks) now = std::max(now, mark.at);
+  const std::vector<InvestorSolvency> solvency = solvency_of(treasury, now);
   reading.for_each<Investor>([&](Symbol key, const Investor::State& state) {
     InvestorStatement& investor = investors[InvestorId(key)];
     add_ceilings(investor, state);
@@ -263,6 +267,7 @@ AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) 
   for (const auto& [id, investor] : investors) statement.investors.push_back(investor);
   for (const InvestorStatement& investor : statement.investors) statement.shortfall += investor.shortfall;
   statement.cash_missing = reading.state<Treasury>(statement.account.symbol()).cash_check.missing;
+  statement.instructions = reading.state<Treasury>(statement.account.symbol()).instructions.in_force;
   statement.guarantor = books.account.guarantor;
   statement.conservation = conservation_of(investors, books);
   for (const auto& [number, drift] : books.drifts)

@@ -7,6 +7,7 @@
 #include <functional>
 #include <set>
 
+#include "messages/instructions.hpp"
 #include "node/access/node_access.hpp"
 #include "node/views/account_books.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -105,14 +106,17 @@ struct InvestorStatement {
   std::vector<CurrencyAmount> foreign_cash{};
   std::optional<Money> high_water_mark{};
   Money pooled{};                             // the part of `unallotted` that is reserved for groups
-  Money held_for_costs{};                     // held_back less shortfall_share
+  Money held_for_costs{};                     // held_back less shortfall_share, reserve and unconfirmed_income
   std::vector<AllocationLine> allocation{};   // adds up to the equity
+  Money reserve{};                            // the part of held_back for borrow fees and interest that are not posted yet
+  Money unconfirmed_income{};                 // the part that the broker's balance has not confirmed
 };
 BOOST_DESCRIBE_STRUCT(InvestorStatement, (),
                       (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
                        withdrawable, result, subscriptions, shortfall, held_back, shortfall_share, pending_withdrawal,
                        withdrawal_hold, withdrawal_hold_reason, leverage_ceiling, risk_ceiling, name, income, fx_effect,
-                       receivable, payable, foreign_cash, high_water_mark, pooled, held_for_costs, allocation))
+                       receivable, payable, foreign_cash, high_water_mark, pooled, held_for_costs, allocation, reserve,
+                       unconfirmed_income))
 
 // The sum over the investors' places against the account's own track.
 struct PositionCheck {
@@ -195,10 +199,11 @@ struct AccountStatement {
   StatementTotals totals{};
   std::vector<ProductPosition> positions{};
   std::vector<SourcePnl> sources{};
+  StandingInstructions instructions{};
 };
 BOOST_DESCRIBE_STRUCT(AccountStatement, (),
                       (account, currency, offset, at, investors, conservation, drifts, shortfall, cash_missing, guarantor,
-                       totals, positions, sources))
+                       totals, positions, sources, instructions))
 
 // `prices` answers with newer ones than the journal's, of what the account held (present_prices.hpp).
 using PricesOf = std::function<std::vector<MarkCaptured>(const std::set<ProductId>& held)>;

@@ -3,6 +3,7 @@
 #include "files/table.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
+#include "node/views/protection.hpp"
 
 namespace tally {
 namespace {
@@ -61,6 +62,8 @@ void print_investor(std::ostream& out, const InvestorStatement& investor, const 
   sums.row({"rounding buffer", investor.buffer.text()});   // a residual, so it is exact
   if (investor.shortfall > Money{}) sums.row({"shortfall (owed)", shown(investor.shortfall)});
   if (investor.shortfall_share > Money{}) sums.row({"held back for others' shortfall", shown(investor.shortfall_share)});
+  if (investor.reserve > Money{}) sums.row({"reserve for unposted costs", shown(investor.reserve)});
+  if (investor.unconfirmed_income > Money{}) sums.row({"held back as unconfirmed income", shown(investor.unconfirmed_income)});
   if (investor.held_for_costs > Money{}) sums.row({"held back for costs and transfers", shown(investor.held_for_costs)});
   if (investor.pending_withdrawal) sums.row({"pending withdrawal", shown(*investor.pending_withdrawal)});
   sums.row({"available to withdraw", shown(investor.withdrawable)});
@@ -126,6 +129,7 @@ void print_statement(std::ostream& out, const AccountStatement& statement, const
       << statement.offset << '\n';
   for (const InvestorStatement& investor : statement.investors)
     if (!only || *only == investor.investor) print_investor(out, investor, statement.currency, statement.minimum_unit, bold);
+  for (const std::string& sentence : instruction_sentences(statement.instructions)) out << sentence << '\n';
   print_conservation(out, statement);
   print_solvency(out, statement);
   print_drift(out, statement.drifts, statement.currency);

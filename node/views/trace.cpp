@@ -5,6 +5,7 @@
 #include <set>
 
 #include "actors/given_back.hpp"
+#include "actors/tables/exit_reason.hpp"
 #include "messages/json_codec.hpp"
 #include "node/views/orders.hpp"
 
@@ -19,14 +20,16 @@ enum Stage : std::size_t { intent_stage, desired, risk, command, provider, recon
 
 const char* side_words(Side side) { return side == Side::buy ? "buy " : "sell "; }
 
-const char* intent_cause_words(IntentReason reason) {
-  switch (reason) {
+const char* intent_cause_words(const IntentCreated& intent) {
+  if (exit_reason_of(intent) == "close_out") return "caused by a close-out";
+  switch (intent.reason) {
     case IntentReason::signal: return "caused by a signal";
     case IntentReason::forced_flat: return "caused by a request to go flat";
     case IntentReason::late_fill: return "caused by a late fill";
     case IntentReason::withdrawal: return "caused by a withdrawal";
     case IntentReason::operator_command: return "caused by an operator's command";
     case IntentReason::conversion: return "a currency conversion";
+    case IntentReason::protective_stop: return "caused by a protective stop";
   }
   return "";
 }
@@ -41,6 +44,8 @@ RedactableText::Piece words(const T& word) {
   else
     return std::string(word.text());
 }
+
+RedactableText::Piece operator_name(OperatorId by) { return RedactableText::Name{"operator", std::string(by.text())}; }
 
 template <class... Parts>
 RedactableText said(const Parts&... parts) {
@@ -135,9 +140,10 @@ class TraceFold {
     trace.provider_callback = "none";
     trace.operator_flag = "working";
     RedactableText wish = said("trade ", with_sign(trace.wanted), " ", created.product, " (exit ", with_sign(created.close),
-                               ", entry ", with_sign(created.open), "), ", intent_cause_words(created.reason), ", sized at ",
+                               ", entry ", with_sign(created.open), "), ", intent_cause_words(created), ", sized at ",
                                created.price, ", virtual capital ", created.virtual_capital);
     if (created.stop_loss_ratio) wish << ", stop ratio " << *created.stop_loss_ratio;
+    if (!created.by.empty()) wish << ", on the instruction of " << operator_name(created.by);
     record(trace, intent_stage, "IntentCreated", wish, created.price_source);
     record(trace, desired, "IntentCreated",
            said("target ", with_sign(created.target), " from ", with_sign(trace.confirmed_position)));
@@ -221,8 +227,28 @@ class TraceFold {
     }
   }
 
+  // A resting stop has no intent, so it is shown with each owner's latest one.
+  void take(const StopOrderPlanned& stop) {
+    for (const BatchRow& row : stop.rows)
+      of_fact(row.intent.subscription, "StopOrderPlanned",
+              said("protective stop ", stop.batch, " for ", with_sign(row.close), " at ", stop.level, ", on the instruction of ",
+                   operator_name(stop.by)),
+              command);
+  }
+
+  void take(const StopTriggered& stop) {
+    for (const SubscriptionId subscription : stop.subscriptions)
+      of_fact(subscription, "StopTriggered",
+              said("protective stop at ", stop.level, stop.batch ? " filled at " : " triggered by the node at ", stop.price,
+                   ", on the instruction of ", operator_name(stop.by)));
+  }
+
   void take(const FillSplit& split) {
     for (const SplitRow& row : split.rows) {
+      if (split.batch.kind == BatchKind::stop)
+        of_fact(row.intent.subscription, "FillSplit",
+                said("protective stop ", split.order, " filled ", with_sign(row.quantity), " of ", with_sign(split.quantity),
+                     " at ", split.price, ", cash ", row.cash, ", fee ", row.fee));
       IntentTrace* trace = find(row.intent);
       if (!trace) continue;
       share(*trace, row);
@@ -248,10 +274,10 @@ class TraceFold {
                 said(words(event.kind), ": position ", with_sign(-row.quantity), " was settled at ", event.price));
   }
 
-  void of_fact(SubscriptionId subscription, const char* what, const RedactableText& text) {
+  void of_fact(SubscriptionId subscription, const char* what, const RedactableText& text, Stage stage = reconciliation) {
     const auto latest = latest_of_subscription_.find(subscription);
     if (IntentTrace* trace = latest == latest_of_subscription_.end() ? nullptr : find(latest->second))
-      record(*trace, reconciliation, what, text);
+      record(*trace, stage, what, text);
   }
 
   void take(const FillCorrected& corrected) {

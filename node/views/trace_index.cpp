@@ -34,7 +34,7 @@ class BlockFold {
  private:
   void name(const IntentId& intent) {
     std::uint64_t& oldest = state_.block.subscriptions[intent.subscription].oldest_named;
-    oldest = std::min(oldest, intent.number);
+    if (intent.number != 0) oldest = std::min(oldest, intent.number);  // a stop's rows have no intent
   }
   void name(const BatchId& batch) {
     std::uint64_t& oldest =
@@ -80,6 +80,9 @@ class BlockFold {
   }
   void take(const PositionsSettled& settled) {
     for (const SettledRow& row : settled.rows) name(row.subscription);
+  }
+  void take(const StopTriggered& stop) {
+    for (const SubscriptionId subscription : stop.subscriptions) name(subscription);
   }
   void take(const AlertTriggered& alert) {
     const auto at = std::ranges::lower_bound(state_.block.alert_subjects, alert.subject);

@@ -3,17 +3,23 @@
 import csv
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 from dataclasses import dataclass
+from datetime import datetime, time, timezone
 from pathlib import Path
-from typing import Any, Mapping, Optional, Union
+from typing import Any, Iterable, Mapping, Optional, Union
+
+from . import frames
 
 PathLike = Union[str, "os.PathLike[str]"]
 
 READERS = {".parquet": "read_parquet", ".pq": "read_parquet", ".feather": "read_feather", ".xlsx": "read_excel"}
+LOOKBACK_DEFAULT = 250
+PARAMETER_MAX = 9_000_000_000
 
 
 class BacktestError(Exception):
@@ -42,9 +48,10 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     """Runs one backtest.
 
     strategy    a strategy file, a bundled example's name, or a Python file with `decide`
-    bars        a DataFrame or a file, or a dict of them by product. Parquet, Feather and Excel files are read with pandas
-    signals     instead of a strategy: a Series of directions with the bars' index, each of which acts after its bar, or a
-                DataFrame or a file, whose times are those at which the signals are known
+    bars        a DataFrame, a Series of closes or a file, or a dict of them by product, or a frame of yfinance with several
+                tickers. Parquet, Feather and Excel files are read with pandas
+    signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
+                with a column for each product. Or a signal file or its DataFrame, whose times are when the signals are known
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
@@ -53,42 +60,77 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     options     further options of the command, such as {"from": "2020-01-01"}
     tally       the program. The default is $TALLY, then `tally` on the PATH, then the build of this checkout
     """
-    if strategy is not None and not isinstance(strategy, (str, os.PathLike)):
-        raise TypeError(f"the first argument is a strategy's file or name, not a {type(strategy).__name__}. Pass prices as bars=")
-    bars = _by_product(bars)
-    if hasattr(signals, "to_frame"):
-        if signals.index.dtype.kind in "iu" and signals.index.name is None:
-            raise ValueError("the Series of signals has row numbers as its index. Use set_axis() to give it the bars' times")
-        signals = signals.astype(object).replace({True: "1", False: "0"}).to_frame("direction")
-        options = {"signal-stamp": "open", **{name.replace("_", "-"): value for name, value in (options or {}).items()}}
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
         work = Path(temporary)
         output = Path(out) if out is not None else work / "out"
-        command = [_find_tally(tally), "backtest", "--json", "--out", str(output)]
-        for number, (product, table) in enumerate(bars.items()):
-            command += ["--bars", f"{product}={_as_file(table, work / f'bars-{number}.csv')}"]
-        if signals is not None:
-            command += ["--signals", _as_file(signals, work / "signals.csv")]
-        if config is not None:
-            command += ["--config", os.fspath(config)]
-        if strategy is not None and Path(strategy).suffix == ".py":
-            strategy = _write_strategy(Path(strategy), list(bars), parameters or {}, lookback, timeframe, work)
-        if strategy is not None:
-            command += ["--strategy", os.fspath(strategy)]
-        for name, value in (parameters or {}).items():
-            command += ["--param", f"{name}={_decimal(value)}"]
-        finished = subprocess.run(command + _arguments_of(options or {}), capture_output=True, text=True, errors="replace")
+        request = _Request(strategy, bars, signals, config, parameters or {}, lookback, timeframe, options or {})
+        command = [_find_tally(tally), "backtest", "--json", "--out", str(output), *request.arguments(work, [sys.executable])]
+        finished = subprocess.run(command, capture_output=True, text=True, errors="replace")
         if finished.returncode != 0:
-            raise BacktestError(finished.stderr.strip() or f"tally ended with code {finished.returncode}")
-        sys.stderr.write(finished.stderr)
+            raise BacktestError(_without_folder(finished.stderr, work).strip() or f"tally ended with code {finished.returncode}")
         result = _read_result(output)
-        for warning in result.run.get("warnings", ()):
-            print(f"warning: {warning}", file=sys.stderr)
+        _print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", ())), work)
         return result
 
 
-def _by_product(bars: Any) -> Mapping[str, Any]:
-    return {} if bars is None else bars if isinstance(bars, Mapping) else {"main": bars}
+@dataclass(frozen=True)
+class _Request:
+    """The inputs that backtest() and sweep() share."""
+
+    strategy: Optional[PathLike]
+    bars: Any
+    signals: Any
+    config: Optional[PathLike]
+    parameters: Mapping[str, object]
+    lookback: Optional[int]
+    timeframe: str
+    options: Mapping[str, object]
+
+    def python_file(self) -> Optional[Path]:
+        if self.strategy is not None and not isinstance(self.strategy, (str, os.PathLike)):
+            raise TypeError(f"the first argument is a strategy's file or name, not a {type(self.strategy).__name__}. "
+                            "Pass prices as bars=")
+        return Path(self.strategy).resolve() if self.strategy is not None and Path(self.strategy).suffix == ".py" else None
+
+    def arguments(self, work: Path, interpreter: list[str], swept: Optional[Mapping[str, object]] = None) -> list[str]:
+        """Writes the tables and the strategy file to `work`. `swept` has one value of each parameter of a sweep."""
+        source, bars = self.python_file(), frames.by_product(self.bars)
+        options = {name.replace("_", "-"): value for name, value in self.options.items()}
+        if any(map(frames.has_daily_rows, bars.values())):  # their local midnights are dates
+            options.update({name: value.date() for name, value in options.items()
+                            if isinstance(value, datetime) and value.time() == time()})
+        inputs: dict[str, object] = {
+            "strategy": self.strategy,
+            "config": self.config,
+            "bars": [f"{product}={_as_file(table, work / f'bars-{number}.csv')}"
+                     for number, (product, table) in enumerate(bars.items())],
+            "param": [f"{name}={_text(value)}" for name, value in self.parameters.items()]}
+        if series := frames.signals_by_product(self.signals, bars):
+            options.setdefault("signal-stamp", "open")
+        if self.signals is not None:
+            inputs["signals"] = _as_file(frames.signal_table(series) if series else self.signals, work / "signals.csv")
+        if source:
+            file = os.path.relpath(source, work.resolve())  # a worker has both under another root
+            lookback = options.pop("lookback", LOOKBACK_DEFAULT if self.lookback is None else self.lookback)
+            (work / "strategy.yaml").write_text(json.dumps({
+                "strategy": "python",
+                "universe": list(map(frames.role_of, bars)) if len(bars) > 1 else ["main"],
+                "timeframes": {"anchor": self.timeframe},
+                "parameters": {name: {"default": _text(value), "min": -PARAMETER_MAX, "max": PARAMETER_MAX}
+                               for name, value in {**(swept or {}), **self.parameters}.items()},
+                "program": {"run": [*interpreter, "-m", "tallystick", file], "files": [file], "lookback": _text(lookback)}}))
+            inputs["strategy"] = work.resolve() / "strategy.yaml"
+        return _arguments_of(inputs) + _arguments_of(options)
+
+
+def _without_folder(text: str, work: Path) -> str:
+    return re.sub(rf"[^\s'\"=]*{re.escape(work.name)}/", "", text)
+
+
+def _print_messages(printed: str, notices: Iterable[str], work: Path) -> None:
+    """Prints what the command wrote to standard error, and then the notices that were not among it."""
+    others = [notice + "\n" for notice in dict.fromkeys(notices) if notice.removeprefix("warning: ") not in printed]
+    sys.stderr.write(_without_folder(printed + "".join(others), work))
 
 
 def _pandas() -> Any:
@@ -108,8 +150,15 @@ def _find_tally(given: Optional[PathLike]) -> str:
     return found
 
 
-def _decimal(value: object) -> str:
-    return f"{value:.9f}".rstrip("0").rstrip(".") if isinstance(value, float) else str(value)
+def _text(value: Any) -> str:
+    """A number, a boolean or a time of Python, numpy or pandas, as the command line takes it."""
+    if hasattr(value, "dtype") and value.dtype.kind in "Mb":
+        value = (value.astype("datetime64[us]") if value.dtype.kind == "M" else value).item()
+    if isinstance(value, datetime):
+        return (value.astimezone(timezone.utc) if value.tzinfo else value).replace(tzinfo=None).isoformat() + "Z"
+    if isinstance(value, float):
+        return f"{value:.9f}".rstrip("0").rstrip(".")
+    return os.fsdecode(value) if isinstance(value, os.PathLike) else str(int(value) if isinstance(value, bool) else value)
 
 
 def _arguments_of(options: Mapping[str, object]) -> list[str]:
@@ -120,7 +169,7 @@ def _arguments_of(options: Mapping[str, object]) -> list[str]:
         flag = "--" + name.replace("_", "-")
         for item in value if isinstance(value, list) else [value]:
             if item is not False and item is not None:
-                arguments.append(flag if item is True else f"{flag}={_decimal(item)}")
+                arguments.append(flag if item is True else f"{flag}={_text(item)}")
     return arguments
 
 
@@ -131,34 +180,15 @@ def _as_file(table: Any, file: Path) -> str:
             return os.fspath(table)
         if not _pandas():
             raise BacktestError(f"reading {table} needs pandas. Install it, or save the file as CSV")
-        table = getattr(_pandas(), reader)(table)
+        table = frames.single_product(getattr(_pandas(), reader)(table))
     if not hasattr(table, "to_csv"):
         raise TypeError(f"expected a DataFrame or a file name, not {type(table).__name__}")
-    if table.columns.nlevels > 1:  # such as (field, ticker)
-        table = table.droplevel(list(range(1, table.columns.nlevels)), axis=1)
     if table.columns.has_duplicates:
         raise ValueError("the DataFrame has several products. Pass one DataFrame for each")
     # An index of row numbers is dropped, and any other index holds the times.
-    timed = table.index.dtype.kind not in "iu" or table.index.name is not None
+    timed = not frames.has_row_numbers(table)
     table.to_csv(file, index=timed, index_label=(table.index.name or "time") if table.index.nlevels == 1 else None)
     return str(file)
-
-
-def _write_strategy(file: Path, products: list[str], parameters: Mapping[str, object], lookback: Optional[int], timeframe: str,
-                    work: Path) -> Path:
-    if lookback is None:
-        raise ValueError("a Python file needs lookback=N, the number of time steps that decide() sees")
-    source = str(file.resolve())
-    values = {name: _decimal(value) for name, value in parameters.items()}
-    definition = {
-        "strategy": "python",
-        "universe": products if len(products) > 1 else ["main"],
-        "timeframes": {"anchor": timeframe},
-        "parameters": {name: {"default": value, "min": value, "max": value} for name, value in values.items()},
-        "program": {"run": [sys.executable, "-m", "tallystick", source], "files": [source], "lookback": lookback},
-    }
-    (work / "strategy.yaml").write_text(json.dumps(definition))
-    return work / "strategy.yaml"
 
 
 def _read_table(file: Path) -> Any:

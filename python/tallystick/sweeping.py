@@ -1,6 +1,7 @@
 """Parameter sweeps, on this machine or on the workers of an executor. `tally backtest` computes every figure."""
 
 import io
+import itertools
 import json
 import math
 import os
@@ -12,16 +13,19 @@ import tempfile
 import time
 import warnings
 from concurrent.futures import Executor, Future
+from decimal import Decimal, InvalidOperation
 from functools import partial
 from pathlib import Path
-from typing import Any, Iterable, Mapping, Optional, Union
+from typing import Any, Callable, Iterable, Mapping, Optional, Union
 
-from .backtesting import BacktestError, PathLike, _arguments_of, _as_file, _by_product, _decimal, _find_tally, _pandas
+from .backtesting import BacktestError, PathLike, _Request, _find_tally, _pandas, _print_messages, _text, _without_folder
 
-Range = Union[range, tuple[float, float, float]]
+Range = Union[range, tuple[float, float, float], Iterable[float]]
+Constraint = Union[str, Callable[[Any], object]]
 Outcome = Union["subprocess.CompletedProcess[bytes]", BaseException]
 
 BATCHES_DEFAULT = 32
+COMBINATIONS_MAX = 20_000
 EXIT_INCOMPLETE = 8
 PROGRESS_INTERVAL_S = 10
 
@@ -38,46 +42,85 @@ cd "$root$1"
 shift 2
 "$tally" "$@"
 """
+# A worker on another machine may lack the caller's interpreter.
+INTERPRETER_SCRIPT = 'if [ -x "$0" ]; then exec "$0" "$@"; else exec python3 "$@"; fi'
 
 
 def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optional[Mapping[str, Range]] = None, *,
           config: Optional[PathLike] = None, parameters: Optional[Mapping[str, object]] = None, lookback: Optional[int] = None,
           options: Optional[Mapping[str, object]] = None, executor: Optional[Executor] = None, batches: int = BATCHES_DEFAULT,
-          files: Iterable[PathLike] = (), tally: Optional[PathLike] = None) -> Any:
+          files: Iterable[PathLike] = (), tally: Optional[PathLike] = None, constraint: Optional[Constraint] = None,
+          timeframe: str = "1m", out: Optional[PathLike] = None) -> Any:
     """Runs a backtest for each combination of parameter values, and returns the rows of sweep.csv with a column `error`.
 
-    ranges    for each parameter, a `range` or (low, high, step), which includes both ends
-    executor  runs the batches, for example `client.get_executor()` of Dask. The default is all cores of this machine
-    batches   into how many parts the runs are divided for the executor
-    files     further files or folders that the workers need: those that a configuration or a strategy program names
+    ranges      for each parameter, a `range`, a list or an array, or the tuple (low, high, step), which includes both ends
+    constraint  selects the combinations: a Python expression such as "fast < slow", or `lambda p: p.fast < p.slow`
+    executor    runs the batches, for example `client.get_executor()` of Dask. The default is all cores of this machine
+    batches     into how many parts the runs are divided for the executor
+    files       further files or folders that the workers need: those that a configuration or a strategy program names
 
     The other arguments are those of backtest(). The result is a DataFrame if pandas is installed, or else a list of dicts.
     """
-    bounds = {name: _bounds(name, values) for name, values in (ranges or {}).items()}
-    if not bounds or batches < 1:
+    axes = {name: _values(name, values) for name, values in (ranges or {}).items()}
+    if not axes or batches < 1:
         raise ValueError('pass at least one batch and one range, such as ranges={"fast": range(10, 60, 10)}')
-    program = os.path.abspath(_find_tally(tally))
+    combinations = math.prod(map(len, axes.values()))
+    if combinations > COMBINATIONS_MAX:
+        raise BacktestError(f"the sweep has more than {COMBINATIONS_MAX} combinations. Use narrower ranges or larger steps")
+    omitted = [] if constraint is None else _violations(constraint, axes, parameters or {})
+    if len(omitted) == combinations:
+        raise ValueError("no combination satisfies the constraint. Change it or the ranges")
+    request = _Request(strategy, bars, None, config, parameters or {}, lookback, timeframe, options or {})
+    source, program = request.python_file(), os.path.abspath(_find_tally(tally))
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
-        work, inputs = Path(temporary), _Inputs(files)
-        named: dict[str, object] = {"strategy": strategy, "config": config, "lookback": lookback, **(options or {})}
-        named["bars"] = [f"{product}={_as_file(table, work / f'bars-{number}.csv')}"
-                         for number, (product, table) in enumerate(_by_product(bars).items())]
-        named["param"] = [f"{name}={_decimal(value)}" for name, value in (parameters or {}).items()]
-        command = ["backtest", "--json", *map(inputs.portable, _arguments_of(named)),
-                   *(f"--sweep={name}={':'.join(map(_decimal, values))}" for name, values in bounds.items())]
+        work, inputs = Path(temporary), _Inputs([*files, source] if source else files)
+        interpreter = [sys.executable] if executor is None else ["sh", "-c", INTERPRETER_SCRIPT, sys.executable]
+        arguments = request.arguments(work, interpreter, {name: f"{values[0]:f}" for name, values in axes.items()})
+        command = ["backtest", "--json", *map(inputs.portable, arguments),
+                   *(f"--sweep={name}={''.join(f'{value:f},' for value in values)}" for name, values in axes.items())]
+        if omitted:
+            command.append("--omit=" + ",".join(map(str, omitted)))
         if executor is None:
             outcomes: list[Outcome] = [_run_locally([program, *command])]
         else:
-            runs = math.prod(int((high - low) / step) + 1 for low, high, step in bounds.values())
-            outcomes = _distribute(executor, program, command, inputs.archive(), min(batches, runs))
-        return _table(_merge([program, *command], outcomes, work))
+            outcomes = _distribute(executor, program, command, inputs.archive(), min(batches, combinations - len(omitted)))
+        return _table(_merge([program, *command, f"--out={out or work / 'out'}"], outcomes, work))
 
 
-def _bounds(name: str, values: Range) -> tuple[float, float, float]:
-    bounds = (min(values), max(values), abs(values.step)) if isinstance(values, range) and values else values
-    if not isinstance(bounds, tuple) or len(bounds) != 3 or bounds[0] > bounds[1] or bounds[2] <= 0:
-        raise ValueError(f"the range of {name} must be a range that is not empty, or the tuple (low, high, step)")
-    return bounds
+def _values(name: str, given: Range) -> list[Decimal]:
+    """The distinct values in ascending order, which is the order of the command's runs."""
+    try:
+        values = [Decimal(_text(value)) for value in itertools.islice(given, COMBINATIONS_MAX + 1)]
+    except (TypeError, InvalidOperation):
+        values = []
+    if isinstance(given, str) or not all(value.is_finite() for value in values):
+        values = []
+    if isinstance(given, tuple):
+        low, high, step = values if len(values) == 3 else [Decimal()] * 3
+        count = int((high - low) / step) + 1 if step > 0 and high >= low else 0
+        values = [low + step * index for index in range(min(count, COMBINATIONS_MAX + 1))]
+    if not values:
+        raise ValueError(f"the range of {name} must be a range, list or array of numbers that is not empty, "
+                         "or the tuple (low, high, step)")
+    return sorted(set(values))
+
+
+class _Combination(dict[str, object]):
+    """Parameter values that can also be read as attributes."""
+
+    def __getattr__(self, name: str) -> object:
+        return self[name]
+
+
+def _violations(constraint: Constraint, axes: Mapping[str, list[Decimal]], fixed: Mapping[str, object]) -> list[int]:
+    """The numbers, from 1, of the combinations for which the constraint is false."""
+    holds: Any = partial(eval, compile(constraint, "constraint", "eval"), {}) if isinstance(constraint, str) else constraint
+    numbers = ([int(value) if value == int(value) else float(value) for value in values] for values in axes.values())
+    try:
+        return [number for number, values in enumerate(itertools.product(*numbers), 1)
+                if not holds(_Combination({**fixed, **dict(zip(axes, values))}))]
+    except (NameError, KeyError) as error:
+        raise ValueError(f"the constraint uses an unknown parameter ({error}). Use {', '.join([*axes, *fixed])}") from None
 
 
 class _Inputs:
@@ -89,7 +132,9 @@ class _Inputs:
     def portable(self, argument: str) -> str:
         """Notes the file of --OPTION=FILE or --OPTION=PRODUCT=FILE, and makes its path relative."""
         option, _, value = argument.partition("=")
-        path = value if os.path.exists(value) else value.partition("=")[2]
+        path = value
+        while path and not os.path.exists(path):  # a ticker may have an equals sign
+            path = path.partition("=")[2]
         if option not in ("--strategy", "--config", "--bars", "--facts") or not os.path.exists(path):
             return argument
         self.paths.add(os.path.abspath(path))
@@ -159,12 +204,12 @@ def _failure(outcome: Outcome) -> str:
 def _merge(command: list[str], outcomes: list[Outcome], work: Path) -> list[dict[str, str]]:
     results = [one.stdout for one in outcomes if not isinstance(one, BaseException) and one.returncode == 0]
     if not results:
-        raise BacktestError(_failure(outcomes[0]))
+        raise BacktestError(_without_folder(_failure(outcomes[0]), work))
     (work / "batches").write_bytes(b"".join(results))
-    merged = subprocess.run([*command, f"--merge={work / 'batches'}", f"--out={work / 'out'}"], capture_output=True)
+    merged = subprocess.run([*command, f"--merge={work / 'batches'}"], capture_output=True)
     if merged.returncode not in (0, EXIT_INCOMPLETE):
         raise BacktestError(_failure(merged))
-    sys.stderr.write(merged.stderr.decode(errors="replace"))
+    _print_messages("", merged.stderr.decode(errors="replace").splitlines(), work)
     errors = {run["run"] - 1: run["error"] for result in results for run in json.loads(result)["runs"]}
     rows = [{**row, "error": errors[index] if index in errors else _failure(outcomes[index % len(outcomes)])}
             for index, row in enumerate(json.loads(merged.stdout)["rows"])]

@@ -142,6 +142,8 @@ TEST_CASE(
                  "fees checked",
                  "opening balances checked",
                  "closed investor checked",
+                 "ReserveReleased",
+                 "ShortfallWrittenOff",
                  "entry retried",
                  "withdrawal approved by a second operator",
                  "NO_FREE_SLOT",

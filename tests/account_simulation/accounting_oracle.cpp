@@ -216,6 +216,15 @@ void AccountingOracle::take_conversion(const PositionsConverted& converted, Time
     const ConvertedRow& row = converted.rows.at(0);
     return move(row.subscription, converted.product, row.after - row.before, row.cash, at);
   }
+  if (converted.kind == FactKind::cash_in_lieu) {
+    for (const ConvertedRow& row : converted.rows) {
+      const Money cash = traded_value(converted.product, converted.price, row.before - row.after);
+      if (abs(row.before) >= accounting_universe().definition(converted.product).lot || cash != row.cash + row.residual)
+        violate("only fractions of a lot are pooled, at one price", row.subscription, "gets", row.cash, "for", row.before);
+      move(row.subscription, converted.product, row.after - row.before, cash, at);
+    }
+    return;
+  }
   const bool is_fee = converted.kind == FactKind::broker_fee;
   const AccountFact fact = is_fee ? AccountFact{converted.kind, at} : fact_of(converted.product, converted.effective_at);
   auto& [mark, marked_at] = marks_.at(converted.product);

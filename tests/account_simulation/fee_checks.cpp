@@ -41,8 +41,9 @@ struct FeeChecks::Expected {
     management -= unassessed;
     const long double fee = accrued(value), left = net(value) - fee + value.amount;
     const long double part = left < 0.01L ? 1 : -value.amount / (net(value) - fee);
+    const bool keeps_loss = value.leaves && high_water_mark > net(value);
     performance += part * fee;
-    high_water_mark = part == 1 ? left : high_water_mark * (1 - part);
+    high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? left : high_water_mark * (1 - part);
     last_day = unassessed * (1 - part);
     management += last_day;
     ++roundings;
@@ -81,6 +82,9 @@ void FeeChecks::take(const Message& event) {
   if (const auto* set = std::get_if<FeeTermsSet>(&event)) take_terms(*set);
   if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_ = awaited->day_end;
   if (std::holds_alternative<DayAccrued>(event)) awaited_ = {};
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
+    insolvent_since_[shortfall->investor] = shortfall->at;
+  if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
   if (!has_terms()) return;
   if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
@@ -111,6 +115,12 @@ void FeeChecks::take_change(const LedgerChange& change) {
   const long double amount = approximately(change.cash + change.unpaid);
   if (change.kind == FactKind::management_fee) return void(payer.management_booked -= amount);
   if (change.kind == FactKind::performance_fee) return void(payer.performance_booked -= amount);
+  if (change.kind == FactKind::write_off) {  // no gain for the debtor, and a loss for the others since the shortfall began
+    if (change.investor == written_off_.investor) return value(change.investor, Occasion::deposit, change.at, change.cash);
+    for (Valuation& later : payer.valuations)
+      if (later.at > insolvent_since_.at(written_off_.investor)) later.equity += amount;
+    return;
+  }
   for (Valuation& later : payer.valuations) {
     const bool is_accrual = change.row && change.fact == 0;
     if (is_accrual ? later.occasion != Occasion::day_end || later.at != change.effective_at : later.at <= change.effective_at)
@@ -124,6 +134,12 @@ void FeeChecks::take_change(const LedgerChange& change) {
 
 void FeeChecks::take_restated(const FeeBasisRecorded& basis) {
   assessed_at_ = basis.at;
+  // Whether an investor has taken all that can be paid depends on their reserve, which tests/accounting checks.
+  for (const FeeBasis& row : basis.rows)
+    for (Valuation& flow :
+         payers_.contains(row.investor) ? std::span(payers_.at(row.investor).valuations) : std::span<Valuation>())
+      if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves && flow.at == basis.effective_at)
+        flow.leaves = true;
   restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {
     if (row.kind != FactKind::provider_share || row.investor == recipient()) return;
     for (Valuation& later : payers_[row.investor].valuations)

@@ -38,6 +38,7 @@ class FeeChecks {
     bool day_waits = false;  // the last day still waits for its closing marks
     long double euro_rate = 0;
     std::map<ProductId, long double> unit_values{};
+    bool leaves = false;
   };
   struct Payer {
     long double performance_booked = 0;
@@ -56,6 +57,8 @@ class FeeChecks {
   const AccountingOracle& oracle_;
   std::map<InvestorId, Payer> payers_;
   std::map<InvestorId, Terms> terms_;  // the empty name has the default
+  std::map<InvestorId, Time> insolvent_since_;
+  ShortfallWrittenOff written_off_;  // the newest
   RestatedFeeCosts restated_;
   Time assessed_at_;
   Time day_end_;

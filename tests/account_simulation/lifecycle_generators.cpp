@@ -106,14 +106,42 @@ void close_some_investor(AccountingWorld& world, Random& random) {
       for (const Event& event : entry->events)
         if (const auto* done = std::get_if<InvestorClosed>(&event.body)) closed = closed || done->investor == investor;
   }
-  if (closed) check_closed(world, investor);
+  if (!closed) return;
+  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor})) {
+    world.command(CloseInvestor{world.next_key(), universe().operator_name, investor});
+    for (int round = 0; round < 4; ++round) world.fill_and_deliver();
+  }
+  check_closed(world, investor);
+}
+
+// A newcomer is charged more than they have.
+void write_off_debtor(AccountingWorld& world, Random& random) {
+  world.fill_and_deliver();
+  world.show_all_prices();
+  if (!world.is_quiet() || !world.begin_fact(FactKind::account_charge, {}, ns_per_day)) return;
+  const InvestorId debtor("d" + word(world.next_key()));
+  world.command(DepositFunds{world.next_key(), debtor, Money::whole(10)});
+  AccountFact charge{.kind = FactKind::account_charge, .effective_at = world.now() + 1, .investor = debtor};
+  charge.broker_amount = -Money::whole(5 + random.below(900));
+  world.broker().book({}, {}, *charge.broker_amount);
+  world.book(charge, true);
+  const Money total = world.oracle().total_equity(), owed = -world.oracle().equity(debtor);
+  const WriteOffShortfall command{world.next_key(), universe().operator_name, debtor, "cannot be collected"};
+  if (!world.command(command)) return;
+  if (!world.transfers().empty() && world.transfers().rbegin()->second.key == command.key)
+    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.transfers().rbegin()->first});
+  world.command(command);
+  if (owed <= Money{} || world.oracle().total_equity() != total || (total > owed && world.oracle().equity(debtor) != Money{}))
+    violate("a write-off moves exactly the shortfall to the other investors", debtor, "owed", owed, "and has",
+            world.oracle().equity(debtor));
 }
 
 }  // namespace
 
 std::vector<AccountingGenerator> lifecycle_generators() {
   return {{"import opening balances", 2, {"ImportBalances"}, import_newcomer},
-          {"close an investor", 2, {"CloseInvestor"}, close_some_investor}};
+          {"close an investor", 2, {"CloseInvestor", "ReleaseReserve"}, close_some_investor},
+          {"write off a shortfall", 1, {"WriteOffShortfall"}, write_off_debtor}};
 }
 
 }  // namespace tally::account_simulation

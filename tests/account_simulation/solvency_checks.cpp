@@ -14,16 +14,25 @@ void SolvencyChecks::take(const Message& event) {
   if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
     if (transfer->amount < Money{}) return check_payout(transfer->investor, -transfer->amount);
     unconfirmed_deposits_ += transfer->amount;
+    request_before_booking_ = last_request_;
   }
+  if (const auto* payout = std::get_if<PayoutRequested>(&event))
+    request_before_payout_.try_emplace(payout->investor, last_request_);
+  if (const auto* settled = std::get_if<WithdrawalSettled>(&event)) request_before_payout_.erase(settled->investor);
+  if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
+    request_before_payout_.erase(held->investor);
   if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
   if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_request_ = request->request;
   if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
   if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
     std::erase_if(jumps_, [&](const auto& jump) { return jump.second.last_request < completed->request; });
+    reported_request_ = completed->request;
+    cash_compared_ = cash_compared_ || completed->cash;
     if (completed->cash) cash_missing_ = false;
   }
   if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->resolution == DriftResolution::assigned) {
     books_unverified_ = true;
+    request_before_booking_ = last_request_;
     if (resolved->kind == DriftKind::cash && resolved->product.empty()) cash_missing_ = false;
     if (resolved->kind == DriftKind::cash)
       std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.product == resolved->product; });
@@ -97,6 +106,8 @@ void SolvencyChecks::check_payout(InvestorId investor, Money amount) const {
   if (account_equity() < -tolerance)
     violate("nobody is paid more than the account's equity at the broker", investor, "was paid", amount, "which leaves",
             account_equity());
+  if (cash_compared_ && reported_request_ <= std::max(request_before_booking_, request_before_payout_.at(investor)))
+    violate("a payout follows a reconciliation that began after its request and the last booking", investor, "was paid", amount);
   if (cash_missing_) violate("nobody is paid while cash is missing", investor, "was paid", amount);
   for (const ProductDefined& definition : universe().products)
     if (oracle_.has_position_drift(definition.product) && oracle_.holds(investor, definition.product))

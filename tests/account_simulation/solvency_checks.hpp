@@ -45,6 +45,10 @@ class SolvencyChecks {
   std::vector<UnassignedShare> unassigned_;
   std::set<InvestorId> alerted_;  // of negative equity
   std::uint64_t last_request_ = 0;
+  std::uint64_t reported_request_ = 0;  // the newest that the broker has answered
+  std::uint64_t request_before_booking_ = 0;
+  std::map<InvestorId, std::uint64_t> request_before_payout_;
+  bool cash_compared_ = false;
   Money unconfirmed_deposits_;
   std::set<std::uint64_t> unpriced_drifts_;
   bool comparing_ = false;  // the current input is an account state

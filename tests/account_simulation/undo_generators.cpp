@@ -39,6 +39,8 @@ class AccountCopy {
         for (const Event& event : entries_.emplace_back(std::move(entry)).events) {
           costs_.take(event.body);
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
+          if (const auto* check = std::get_if<VenueStateRequested>(&event.body); check && check->cause == "withdrawal")
+            inputs.emplace_back(ReconciliationCompleted{check->request, true});  // a copy has no broker
           if (const auto* failed = std::get_if<EntityStopped>(&event.body))
             violate(undo_invariant, text_of(failed->entity), failed->cause);
           if (const auto* step = std::get_if<TransferUpdated>(&event.body);

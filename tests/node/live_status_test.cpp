@@ -168,6 +168,50 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(110, 1'000).size() == 20);
 }
 
+TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
+  const std::pair<const char*, const char*> cases[] = {{"PRICES_STALE", "PRICES_CURRENT"},
+                                                       {"LIMIT_MISSING", "LIMITS_SET"},
+                                                       {"ENTRIES_DENIED", "ENTRIES_ALLOWED"},
+                                                       {"RATE_STALE", "RATE_CURRENT"},
+                                                       {"MARGIN_LOW", "MARGIN_RESTORED"},
+                                                       {"POSITION_UNPROTECTED", "POSITION_RESOLVED"},
+                                                       {"SUBSCRIPTION_IDLE", "SUBSCRIPTION_RESOLVED"},
+                                                       {"EXIT_OVERDUE", "EXIT_COMPLETED"},
+                                                       {"ENTRY_MISSED", "ENTRY_RESOLVED"},
+                                                       {"ENTRY_DELAYED", "ENTRY_WAIT_ENDED"},
+                                                       {"STOP_NOT_RESTING", "STOP_RESTORED"},
+                                                       {"KEY_EXPIRING", "KEY_RENEWED"},
+                                                       {"ORDER_IN_DOUBT", "ORDER_RESOLVED"},
+                                                       {"ACCOUNT_CATCHING_UP", "CATCH_UP_ENDED"},
+                                                       {"STATUS_UNKNOWN", "STATUS_KNOWN"}};
+  for (const auto& [problem, recovery] : cases) {
+    ProblemTracker tracker;
+    std::vector<std::string> raised;
+    for (int hour = 0; hour < 5; ++hour) {
+      HostedHealth health;
+      if (hour < 3) health.problems.push_back({problem, "warning"});
+      for (const AlertTriggered& alert : tracker.update(health, moment(0, hour))) raised.emplace_back(alert.rule.text());
+    }
+    CHECK(raised == std::vector<std::string>{problem, recovery});
+  }
+}
+
+TEST_CASE("A stop that does not rest is a problem after a minute of open market") {
+  WatchedAccount a;
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  a.market.set(MarketHoursReported{spy, night_after(0), {}});
+  PositionStop stop{{}, {}, SignalSourceId("trend"), spy, Quantity::whole(-3), {}, {}, Price::whole(104)};
+  stop.unrested_since = moment(0, 21) + -20 * ns_per_s;
+  a.account.protection.positions = {stop, stop};
+  a.seen.now = moment(1, 14, 30) + 39 * ns_per_s;
+  CHECK(a.codes().empty());
+  const HostedHealth health = assess_health(a.seen);
+  CHECK(health.stops.at(0).distance == "0.04");
+  CHECK(health.alert_causes.at(0).rule == "STOP_REFUSED");
+  a.seen.now = a.seen.now + ns_per_s;
+  CHECK(a.codes() == "STOP_NOT_RESTING");
+}
+
 TEST_CASE("An order is overdue after five minutes of open market, or one bar later at the simulated exchange") {
   for (const auto& [kind, code] :
        {std::pair(GapKind::exit, "EXIT_OVERDUE"), std::pair(GapKind::waiting_entry, "ENTRY_DELAYED")}) {

@@ -12,7 +12,7 @@ from decimal import Decimal
 from unittest import mock
 
 from fix_test import FixBroker
-from setup_support import Terminal, await_status
+from setup_support import NO_PROTECTION, Terminal, await_status
 from support import ROOT, TALLY, ProgramTest, contents, main
 from tallystick.drills.exchange import ENTRY_PRICE, Exchange
 from tallystick.drills.inputs import INIT_OPTIONS, served
@@ -61,7 +61,8 @@ class WithoutBroker(InitTest):
         for killed in (True, False):
             terminal = Terminal(self, "init")
             terminal.answer(("Broker", "alpacca"), ("unknown broker", ""), ("Products", "A, B"), ("Strategy", "crossing"),
-                            ("First investor", "ann"), ("deposit", "-1"), ("not negative", "3000"))
+                            ("First investor", "ann"), ("Protective stop", "0"), ("above 0", "2"), ("Close-out", "yes"),
+                            ("Guarantor", "ann"), ("deposit", "-1"), ("not negative", "3000"))
             terminal.expect("[1500]")  # the deposit is booked by now
             if killed:
                 self.assertEqual(self.run_tally("init", "--yes").returncode, 4)
@@ -69,19 +70,23 @@ class WithoutBroker(InitTest):
         terminal.answer(("", "1000"))
         terminal.expect("ann follows crossing on B with 500 USD")
         self.assertEqual(self.investors()["ann"]["virtual_capital"], "3000")
+        self.assertRegex(self.tally("protection", "show"), r"crossing are closed at 2 x.*\nClose-out \(by ")
+        self.assertEqual(json.loads(self.tally("protection", "show", "--json"))["guarantor"], "ann")
         self.assertRegex(self.tally("risk", "show"), r"dailyLossFractionMax +0.03\b")
 
     def test_a_terminal_user_chooses_the_size_and_a_rotation_gets_a_group(self):
         terminal = Terminal(self, "init", "--broker=none", "--product=A", "--strategy=trend", "--investor=me", "--data=trend")
+        terminal.answer(*NO_PROTECTION)
         terminal.answer(("deposit", ""), ("How much to invest", "all"), ("each entry invests", "200%"), ("at most 1", ""))
         terminal.expect("with 100000 USD")
         terminal.expect("invests all of it")
         terminal = Terminal(self, "init", "--broker=none", "--deposit=1000", "--capital=all", "--data=grouped")
         terminal.answer(("Products", "SPY"), ("Strategy", "rotation"), ("needs 3 products", "SPY,QQQ,EEM"),
-                        ("First investor", "a" * 60), ("First investor", ""))
+                        ("First investor", "a" * 60), ("First investor", ""), *NO_PROTECTION)
         terminal.expect("The group me-rotation has 2 slots of 500 USD")
         self.assertIn("me-rotation.QQQ", self.tally("subscription", "list", "--data=grouped"))
         scripted = self.init("--product=SPY,QQQ,EEM", "--strategy=rotation", "--json")
+        self.assertEqual(self.tally("protection", "show"), "No source has a protective stop.\nThe close-out is off.\n")
         self.assertCountEqual(json.loads(scripted)["subscriptions"], ["me-SPY", "me-QQQ", "me-EEM"])
 
     def test_an_old_node_js_is_reported_before_the_first_question(self):
@@ -245,7 +250,7 @@ class WithBroker(InitTest):
             terminal.answer(("Money", "real"), ("Products", "CCC"), ("Private file", "typed.yaml"))
             terminal.expect("invalid key")
         terminal.answer(("Private file", "typed.yaml"), ("does not list 'CCC'", "BBB"), ("reports a paper account", "paper"),
-                        ("First investor", "ann"), ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"),
+                        ("First investor", "ann"), *NO_PROTECTION, ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"),
                         ("yes", "yes"))
         terminal.expect("ann follows rules on BBB with 100000 USD")
 

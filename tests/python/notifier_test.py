@@ -7,7 +7,7 @@ import threading
 import time
 
 from service_rig import ServiceTest
-from setup_support import Terminal
+from setup_support import NO_PROTECTION, Terminal
 from support import ROOT, ProgramTest, contents, free_port, main
 
 
@@ -168,6 +168,7 @@ class NotifierTest(ProgramTest):
         terminal.answer(("Phone", f"http://127.0.0.1:{free_port()}/t0ken"))
         terminal.expect("FAILED")
         terminal.answer(("Phone", url.replace("http", "json") if shutil.which("apprise") else url), ("Dead man's switch", url))
+        terminal.answer(*NO_PROTECTION)
         terminal.expect("Created the account")
         self.assertEqual((len(self.receiver.bodies), self.receiver.pings), (1, 1))
         self.assertRegex(self.tally("config", "show", "notify.yaml"), "(?s)switch.key.*phone.key")

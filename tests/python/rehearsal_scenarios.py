@@ -49,7 +49,8 @@ class Scenario:
     Three of four run an account from `tally init` as one service. The others have a separate broker process.
     """
 
-    def __init__(self, seed, facade=None, always_faults=False):
+    def __init__(self, seed, facade=None, always_faults=False, protected=False):
+        self.stop_multiple = protected and (1 if seed % 2 else 0.5)
         self.random = random = Random(seed)
         names = [name for name, recipe in RECIPES.items()
                  if not facade or (recipe.daily and (facade == "alpaca" or recipe.long_only))]
@@ -167,6 +168,7 @@ class Scenario:
             "strategies": [{"file": str(ROOT / f"cfg/strategies/{self.strategy}.yaml"), "name": name, "anchor": timeframe,
                             "bind": bind, "parameters": self.recipe.parameters} for name, bind in bindings.items()],
             "costs": {"takerFee": 0, "makerFee": 0, "perUnit": 0.01, "halfSpreadTicks": 1},
+            **({"protection": {"stops": dict.fromkeys(bindings, self.stop_multiple)}} if self.stop_multiple else {}),
             **self.followers(bindings)}
         (directory / "scenario.yaml").write_text(json.dumps(config, indent=1))
         return directory / "scenario.yaml"
@@ -182,6 +184,7 @@ class Scenario:
                                      buying_power=Decimal(1 if is_cash_account else 2))
         strategy = plan.strategies[0]
         init_account(directory, plan, self.adapter, "--strategy", strategy_setting(strategy, directory / "strategy")["file"],
+                     *(["--stop-multiple", self.stop_multiple] if self.stop_multiple else []),
                      *(FULLY_INVESTED if random.random() < 0.6 else []))
         profile = directory / "data/profile.yaml"
         profile.write_text(profile.read_text().replace(" bind:", f" parameters: {json.dumps(self.recipe.parameters)}, bind:"))

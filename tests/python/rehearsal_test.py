@@ -11,6 +11,7 @@ from unittest import mock
 from rehearsal_accounts import FULLY_INVESTED, init_account
 from rehearsal_parts import run_parts
 from rehearsal_scenarios import RECIPES
+from rehearsal_stops import run_episodes
 from rehearse import run_seed
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import MockAdapter
@@ -36,6 +37,9 @@ class SeedsTest(ProgramTest):
         for seed in SEEDS[first:first + SEEDS_PER_TURN]:
             with self.subTest(seed=seed):
                 self.assertTrue(*run_seed(seed, always_faults=True))
+
+    def test_protective_stops_survive_races_and_outages(self):
+        self.assertTrue(*run_episodes(TURN % 10))
 
     def test_exits_go_on_while_a_worker_or_a_child_process_fails(self):
         self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))
@@ -97,6 +101,19 @@ class DrillTest(ProgramTest):
             with self.assertRaisesRegex(BrokerError, reason):
                 broker.place("A", "ABC", Decimal(quantity))
         self.assertEqual(broker.place("A", "ABC", Decimal(9)).filled, 9)
+
+    def test_a_stop_fills_as_in_the_backtest_while_the_machine_is_off(self):
+        init_account(self.folder, self.prepare(), MockAdapter(), "--strategy", self.write("s.yaml", json.dumps({
+            "strategy": "s", "universe": ["a"], "timeframes": {"anchor": "1d"},
+            "rules": {"a": {"long": "close > 103", "exit": "close < 50", "stop_loss_ratio": 0.05}}})), "--stop-multiple", 1)
+        self.tally("drill", "rehearse", "--data", "data", "--bars", "ABC=prices.csv", "--from", "2024-01-09", "--prepare-only",
+                   "--out", "protected")
+        plan = Plan(self.folder / "protected")
+        with mock.patch("tallystick.rehearsal.run.FAULT_FREE_STEPS", 1), mock.patch(
+                "tallystick.rehearsal.run.with_outage_across_stop",
+                return_value=[Fault(stay_off, plan.steps[2] - 60 * SECOND, "", plan.steps[3] + 60 * SECOND)]):
+            report = self.run_plan(plan)
+        self.assertEqual((report.fills, len(report.outages), report.violations, report.differences), (2, 1, {}, []))
 
     def test_a_fault_does_not_excuse_a_later_difference(self):
         plan = self.prepare()

@@ -16,6 +16,7 @@ from pathlib import Path
 from rehearsal_accounts import YEARS
 from rehearsal_parts import run_parts
 from rehearsal_scenarios import Scenario
+from rehearsal_stops import run_episodes
 from support import TALLY
 from tallystick.rehearsal.comparison import SIZE_LIMITS
 from tallystick.rehearsal.invariants import Violation
@@ -84,15 +85,15 @@ def run_year(product, options):
                     f"{report['days_out_of_position']}, calls {causes}. See {directory / 'report.json'}")
 
 
-def run_seed(seed, facade=None, keep=False, always_faults=False):
+def run_seed(seed, facade=None, keep=False, always_faults=False, protected=False):
     """Returns whether the seed passed, and its report. The directory of a failed seed is kept."""
-    scenario = Scenario(seed, facade, always_faults)
+    scenario = Scenario(seed, facade, always_faults, protected)
     adapter = scenario.adapter
     if facade:
         from rehearsal_facades import FACADES
         adapter = FACADES[facade]()
     repeat = f"tests/python/rehearse.py --seed {seed}" + (f" --adapter {facade}" if facade else "")
-    repeat += " --faults" * always_faults
+    repeat += " --faults" * always_faults + " --protected" * protected
     directory = Path(tempfile.mkdtemp(prefix=f"tally-rehearsal-{seed}-"))
     try:
         record = prepare(scenario, directory)
@@ -114,6 +115,8 @@ def main():
     parser.add_argument("--adapter", choices=["alpaca", "ccxt"], help="reach the mock broker through this real adapter")
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed seeds, and print their reports")
     parser.add_argument("--faults", action="store_true", help="inject faults into every run")
+    parser.add_argument("--protected", action="store_true", help="give the strategies protective stops")
+    parser.add_argument("--stops", action="store_true", help="run the episodes for protective stops instead")
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
     options = parser.parse_args()
@@ -121,10 +124,12 @@ def main():
         from rehearsal_facades import isolate
         isolate()
     seeds, failed = range(options.seed, options.seed + options.seeds), []
-    run = partial(run_seed, facade=options.adapter, keep=options.keep, always_faults=options.faults)
+    run = partial(run_seed, facade=options.adapter, keep=options.keep, always_faults=options.faults, protected=options.protected)
     if options.years is not None:
         seeds = options.years or list(YEARS)
         run = partial(run_year, options=["--seed", str(options.seed), "--faults", str(6 * options.faults)])
+    if options.stops:
+        run = run_episodes
     if options.parts:
         seeds, run = range(options.parts), partial(run_parts, shares=options.parts)
     with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:

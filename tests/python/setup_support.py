@@ -8,6 +8,8 @@ import subprocess
 
 from support import TALLY
 
+NO_PROTECTION = (("Protective stop", ""), ("Close-out", ""), ("Guarantor", ""))
+
 
 class Terminal:
     def __init__(self, test, *arguments):

@@ -74,6 +74,8 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - CashAttributed, PositionsConverted, PositionsSettled, FactMismatched: book a fact once, or correct it once for a late fill.
   //    Fees are assessed once per flow of capital, and a second assessment at the same prices changes nothing.
   //  - BalancesImported, SubscriptionExited: follow once from one command.
+  //  - MarginUpdated: follows only from a price, which is a new input.
+  //  - InstructionsApplied: follows once from a command, a new product or a new subscription.
   //  - BookingReversed: a booking is reversed once.
   //  - TransferUpdated: the treasury acts on it only for a held booking, which that releases.
   //  - LotsTransferred: hands over one delivery, which is only folded afterwards.
@@ -87,7 +89,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
       "CancelRequested", "OrderCanceled",         "OrderFilled",     "PayoutCleared",     "PayoutHeld",
-      "BalancesImported", "SubscriptionExited", "BookingReversed", "TransferUpdated",
+      "BalancesImported", "SubscriptionExited", "BookingReversed", "TransferUpdated", "MarginUpdated", "InstructionsApplied",
       "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",

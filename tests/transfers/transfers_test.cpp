@@ -83,11 +83,29 @@ TEST_CASE("A large withdrawal is requested, approved, collected, sent and confir
   CHECK(account.newest().status == Status::collected);
   CHECK(account.cash("ann") == Money::whole(75'000));
   CHECK(account.submit(CancelTransfer{account.key(), OperatorId("ada"), account.newest().number}) == "TRANSFER_STATE");
+  other = account.step(Action::send);
+  other.amount = Money::whole(24'990);
+  CHECK(account.submit(other) == "AMOUNT_MISMATCH");
+  CHECK(account.set_limit(-1) == "POLICY_OUT_OF_RANGE");
   CHECK(account.advance(Action::send).empty());
   CHECK(account.advance(Action::confirm).empty());
   CHECK(account.newest().status == Status::confirmed);
   CHECK(account.transfers().open.empty());
   account.check_replay();
+}
+
+TEST_CASE("A reversal that arrives after its withdrawal was sent raises an alert") {
+  GuardedAccount account;
+  account.request(6'000);
+  account.advance(Action::send);
+  BookingReversed late;
+  late.key = account.key();
+  late.booking = {BookingKind::withdrawal, 1};
+  late.investor = InvestorId("ann");
+  late.amount = Money::whole(6'000);
+  late.transfer = account.newest().number;
+  account.submit(late);
+  CHECK(account.alerts("REVERSAL_CONFLICT") == 1);
 }
 
 TEST_CASE("An investor's requests of the last 24 hours are added together") {

@@ -287,7 +287,8 @@ void AccountPair::to_venue(Message message, Time now) {
     if (exchange_->settings && exchange_->settings->fills == FillModel::same_close) show_last_bar(command->batch.product);
     sent = OrderSendReported{command->order, SendOutcome::sent, ""};
   }
-  if (exchange_->settings && exchange_->settings->fills == FillModel::same_close) same_close_.delay(message);
+  const bool is_stop = command && command->batch.kind == BatchKind::stop;  // it may meet the closed bar, too
+  if (is_stop || (exchange_->settings && exchange_->settings->fills == FillModel::same_close)) same_close_.delay(message);
   venue_.submit(std::move(message), now);
   if (sent) hops_.emplace_back(false, std::move(*sent));
 }

@@ -13,8 +13,8 @@ namespace {
 
 // The first multiple of `every` at or after `at`.
 Time boundary_from(Time at, std::int64_t every) {
-  const std::int64_t rest = ((at.ns % every) + every) % every;
-  return rest == 0 ? at : at + (every - rest);
+  const std::int64_t rest = every == ns_per_day ? at.ns % ns_per_day : at.ns % every;  // a constant needs no division
+  return at + (rest > 0 ? every - rest : -rest);
 }
 
 // At a broker, such intents follow within seconds of the open, and not a bar later.
@@ -28,7 +28,8 @@ bool has_intents_behind_order(AccountPair& pair, std::span<const ProductId> prod
 constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none beyond the page that it reads
 
 // The first bar from `from` on that closes after `time`. It is near, mostly: steps are foreseen, halvings are not.
-std::size_t first_after(std::span<const BarObserved> bars, std::size_t from, Time time) {
+[[gnu::always_inline]] inline std::size_t first_after(std::span<const BarObserved> bars, std::size_t from, Time time) {
+  if (from + 1 < bars.size() && bars[from + 1].closed_at > time) return from + (bars[from].closed_at <= time);
   const auto past = [&](std::size_t ahead) { return std::size_t{bars[from + ahead].closed_at <= time}; };
   for (const std::size_t near = std::min(from + 256, bars.size()); from + 4 <= near; from += 4)
     if (!past(3)) return from + past(0) + past(1) + past(2);
@@ -137,7 +138,7 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
 }
 
 // If events have the same time, deadlines come first and roll checks last.
-Engine::Timed Engine::next_timed(Time to) const {
+[[gnu::always_inline]] inline Engine::Timed Engine::next_timed(Time to) const {
   const Time deadline = pair_.next_deadline_at();
   Timed first = deadline <= to ? Timed{Timed::Kind::deadline, deadline} : Timed{Timed::Kind::none, to};
   const auto consider = [&](Timed::Kind kind, const std::function<std::optional<Time>()>& next) {
@@ -149,7 +150,7 @@ Engine::Timed Engine::next_timed(Time to) const {
   return first;
 }
 
-void Engine::take(const Timed& timed) {
+[[gnu::always_inline]] inline void Engine::take(const Timed& timed) {
   now_ = std::max(now_, timed.at);
   switch (timed.kind) {
     case Timed::Kind::none: return;
@@ -187,7 +188,7 @@ bool Engine::open_bars(const MarketChunk& chunk, Time before) {
 }
 
 // Steps 1 to 4 of engine.hpp, for the bars that were passed last.
-void Engine::close_bars(const MarketChunk& chunk, bool trades) {
+[[gnu::always_inline]] inline void Engine::close_bars(const MarketChunk& chunk, bool trades) {
   std::size_t first = at_;
   while (first > 0 && chunk.bars[first - 1].closed_at == now_) --first;
   opened_ = false;
@@ -205,7 +206,7 @@ void Engine::close_bars(const MarketChunk& chunk, bool trades) {
   pair_.call_in(now_);
 }
 
-void Engine::pass(const MarketChunk& chunk, Time to) {
+[[gnu::always_inline]] inline void Engine::pass(const MarketChunk& chunk, Time to) {
   const auto begin = chunk.bars.begin() + static_cast<std::ptrdiff_t>(at_);
   if (begin == chunk.bars.end() || to < begin->closed_at) return;
   const bool looked_so_far = looked_ > at_ && chunk.bars[looked_ - 1].closed_at <= to;

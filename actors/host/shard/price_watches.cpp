@@ -116,7 +116,18 @@ PriceWatches::Quiet quiet_around(Price price, Quantity quantity, const Room& roo
   return {Price::from_units(moved(down, -1)), Price::from_units(moved(up, 1))};
 }
 
+PriceWatches::Quiet band_around(Price price, Ratio move_most) {
+  const Int128 part = move_most.units() * whole / Ratio::whole(1).units();
+  return quiet_around(price, {}, {part, part});
+}
+
+bool moved_beyond(const Watched& held, const MarkCaptured* mark, Ratio move_most) {
+  return !band_around(held.mark, move_most).holds(price_with(held, mark)) ||
+         !band_around(held.rate, move_most).holds(rate_with(held, mark));
+}
+
 bool same_but_for_marks(const PriceWatch& a, const PriceWatch& b) {
+  if (a.move_most || b.move_most) return a == b;  // these bounds depend on the marks
   const auto same_holding = [](const Watched& x, const Watched& y) {
     return x.quantity == y.quantity && x.product == y.product && x.multiplier == y.multiplier && x.rate == y.rate &&
            x.foreign_cash == y.foreign_cash;
@@ -313,6 +324,7 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
   Room room;
   bool told_already = false;
   try {
+    bool moved = false;
     Worth worth;
     for (std::size_t i = 0; i < watcher.places.size(); ++i) {
       Product& product = products_[watcher.places[i].product];
@@ -320,9 +332,11 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
       const Worth one = worth_with(watcher.watch.held[i], pointer_to(product.mark));
       worth.net += one.net;
       worth.gross += one.gross;
+      if (const auto& most = watcher.watch.move_most)
+        moved = moved || moved_beyond(watcher.watch.held[i], pointer_to(product.mark), *most);
     }
     told_already = watcher.told == worth.net;
-    if (!within(watcher.watch, worth) && !told_already) {
+    if ((moved || !within(watcher.watch, worth)) && !told_already) {
       watcher.beyond = true;
       watcher.by = by;
       watcher.told = worth.net;
@@ -340,6 +354,8 @@ void PriceWatches::ask(std::uint32_t index, ProductId by) {
     // A price says nothing about the exchange rate that comes with it.
     product.holdings[watcher.places[i].index].quiet =
         held.rate != Price{} ? never_quiet : quiet_around(price_with(held, pointer_to(product.mark)), held.quantity, room);
+    if (const auto& most = watcher.watch.move_most)
+      narrow(product.holdings[watcher.places[i].index].quiet, band_around(held.mark, *most));
     product.loose = true;
   }
   ++changes_;

@@ -2,7 +2,7 @@
 import type { Server } from "node:http";
 import { trading } from "@alpacahq/alpaca-trade-api";
 import { abs, add, compare, isMultiple, multiply, round, sign, subtract } from "../../kit/decimal.js";
-import { MockAccount, type MockOrder } from "../../kit/mock_account.js";
+import { MockAccount, type MockOrder, triggersAt } from "../../kit/mock_account.js";
 import type { MockBroker, MockRequest, MockResponse, RefusalKind } from "../../kit/mock_server.js";
 import { MockMarket } from "./market.js";
 import { credentials, MockStreams } from "./streams.js";
@@ -13,6 +13,21 @@ const orderValueMax = "10000000";
 /** The regulatory fee, as a fraction of the proceeds of a sale. */
 const saleFeeRate = "0.0000278";
 const dataHost = "/data.alpaca.markets";
+
+function refusalByStops(open: MockOrder[], side: MockOrder["side"], stop_price?: string): MockResponse | undefined {
+  if (open.some((order) => order.side !== side && (order.stop_price || stop_price)))
+    return failure(403, 40310000, "potential wash trade detected. use complex orders");
+  if (stop_price && !isMultiple(stop_price, "0.01")) return failure(422, 42210000, "invalid stop_price: sub-penny increment");
+  if (!triggersAt({ side, stop_price }, price)) return undefined;
+  return failure(422, 42210000, `stop price must be ${side === "buy" ? "greater" : "less"} than current price`);
+}
+
+/** Alpaca converts a buy stop to a stop-limit order. */
+function collar(order: MockOrder): void {
+  if (order.type !== "stop" || order.side !== "buy" || !order.stop_price) return;
+  order.type = "stop_limit";
+  order.limit_price = round(multiply(order.stop_price, compare(order.stop_price, "50") < 0 ? "1.04" : "1.025"), "0.01");
+}
 
 export class MockAlpaca implements MockBroker {
   readonly account: MockAccount;
@@ -28,6 +43,8 @@ export class MockAlpaca implements MockBroker {
   remaining = 199;
   /** The regulatory fees that have left the cash, but are no activity yet. They accrue only if this is set. */
   accruedFees?: string;
+  /** Alpaca does not document whether a stop holds its shares. */
+  stopsHoldShares = true;
   tradingHost = "/paper-api.alpaca.markets";
   private readonly shortSales = new Set<string>();
 
@@ -197,9 +214,10 @@ export class MockAlpaca implements MockBroker {
     const intent = `${side}_to_${closes ? "close" : "open"}`;
     if (positionIntent && positionIntent !== intent)
       return failure(422, 42210000, `position intent mismatch, inferred: ${intent}, specified: ${positionIntent}`);
-    const rivals = this.account.orders.filter(
-      (order) => order.status === "open" && order.symbol === symbol && order.side === side,
-    );
+    const open = this.account.orders.filter((order) => order.status === "open" && order.symbol === symbol);
+    const stopRefusal = refusalByStops(open, side, request.stopPrice);
+    if (stopRefusal) return stopRefusal;
+    const rivals = open.filter((order) => order.side === side && (this.stopsHoldShares || !order.stop_price));
     const available = rivals.reduce((left, order) => subtract(left, subtract(order.quantity, order.filled_quantity)), abs(held));
     if (closes && compare(qty, available) > 0)
       return failure(403, 40310000, `insufficient qty available for order (requested: ${qty}, available: ${available})`);
@@ -219,6 +237,7 @@ export class MockAlpaca implements MockBroker {
       time_in_force: timeInForce,
       reduce_only: positionIntent !== undefined && closes,
     });
+    collar(order);
     if (shortSale) this.shortSales.add(order.order_id);
     if (!silent) this.streams.update("new", wireOrder(order));
     return { body: wireOrder(order) };

@@ -1,5 +1,5 @@
 // The mock's control methods: those of the conformance command, and those that post what Alpaca posts after hours.
-import { divide, multiply, negate, subtract } from "../../kit/decimal.js";
+import { divide, multiply, negate, round, subtract } from "../../kit/decimal.js";
 import { MockServer } from "../../kit/mock_server.js";
 import { newYorkDate } from "../src/calendar.js";
 import { MockAlpaca } from "./broker.js";
@@ -96,12 +96,25 @@ export function createMock() {
       const { quantity, entry } = account.position(symbol);
       const after = divide(multiply(quantity, new_rate), old_rate);
       account.setPosition(symbol, after, divide(multiply(entry, old_rate), new_rate));
+      // A reverse split cancels every stop. A forward split adjusts only the sell stops.
+      for (const stop of account.orders) {
+        if (stop.symbol !== symbol || stop.status !== "open" || !stop.stop_price) continue;
+        if (Number(new_rate) < Number(old_rate)) account.cancel(stop);
+        else if (stop.side === "sell") {
+          stop.quantity = divide(multiply(stop.quantity, new_rate), old_rate);
+          stop.stop_price = round(divide(multiply(stop.stop_price, old_rate), new_rate), "0.01");
+        }
+      }
       for (const qty of [negate(quantity), after]) post({ activityType: "SPLIT", symbol, qty, netAmount: "0" });
     },
 
     /** Opens or closes the market, which changes back after `for_ms`. */
     market({ open, for_ms = "3600000" }: { open: boolean; for_ms?: string }) {
       Object.assign(server.broker.market, { open, nextChange: Date.now() + Number(for_ms) });
+    },
+
+    stops_hold_shares({ hold }: { hold: boolean }) {
+      server.broker.stopsHoldShares = hold;
     },
 
     hard_to_borrow: ({ symbol }: { symbol: string }) => void server.broker.hardToBorrow.add(symbol),

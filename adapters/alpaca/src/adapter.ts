@@ -25,6 +25,8 @@ import { Streams } from "./streams.js";
 const ordersPerPage = 500;
 /** Alpaca charges no commission, and its regulatory fee for a purchase is a small fraction of a cent per share. */
 const stockTerms = { lot: "1", tick: "0.01", currency: "USD", fee_rate: "0" };
+/** A fractional stop could only be a day order. An order opposite to an open stop is refused as a wash trade. */
+const stopTerms = { stop_lot: "1", stop_blocks_opposite: true };
 
 function assetBlock(asset: trading.Assets): string | undefined {
   if (asset._class !== "us_equity") return "the Alpaca adapter trades only US stocks and ETFs";
@@ -47,7 +49,7 @@ async function instruments(client: Client, symbols: string[]): Promise<Instrumen
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
-    return [{ symbol: asset.symbol, ...stockTerms, tradable: !status, status, ...hours, shortable }];
+    return [{ symbol: asset.symbol, ...stockTerms, ...stopTerms, tradable: !status, status, ...hours, shortable }];
   });
 }
 
@@ -98,6 +100,7 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       late_orders: "unique_id",
       standby_check: "always",
       grace_ms: client.options.graceMs,
+      protective_stops: true,
       clock: true,
       quotes: true,
       adjusted_history: true,

@@ -1,7 +1,7 @@
 // Binance's spot and USD-M REST APIs, after binance/binance-spot-api-docs and the types of Binance's USD-M connector.
 import { createHmac } from "node:crypto";
 import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
-import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
+import { type MockFill, type MockOrder, type MockOrderTerms, triggersAt } from "../../kit/mock_account.js";
 import type { MockRequest } from "../../kit/mock_server.js";
 import type { OrderType, TimeInForce } from "../../kit/protocol.js";
 import {
@@ -27,6 +27,11 @@ const orderTypes: Record<string, OrderType> = {
 };
 const intervals: Record<string, number> = { "1s": 1000, "1m": 60_000, "15m": 900_000, "1h": 3_600_000, "1d": dayMs };
 
+const spotStopsMax = 5;
+
+/** One MockOrder stands for an algo order and, from its first fill on, for the successor too. */
+const hasTriggered = (order: MockOrder): boolean => sign(order.filled_quantity) > 0;
+
 function refuse(code: number, msg: string, status = 400): never {
   throw new Refusal({ status, body: { code, msg } });
 }
@@ -36,7 +41,7 @@ export class MockBinance extends MockExchange {
   protected override readonly maximums = ["quantity" as const];
 
   isNewOrder({ method, path }: MockRequest) {
-    return method === "POST" && path.endsWith("/order");
+    return method === "POST" && /\/(order|algoOrder)$/.test(path);
   }
 
   refusal(fault: Objection) {
@@ -119,6 +124,25 @@ export class MockBinance extends MockExchange {
       maintMarginRatio: Number(maintenanceRate),
     };
     return {
+      "POST /fapi/v1/algoOrder": () => this.algoOrder(this.placeAlgo(params)),
+      "GET /fapi/v1/algoOrder": () => {
+        const order = this.findAlgo(params);
+        const keptDays = order && (order.status === "open" || hasTriggered(order)) ? 90 : 3;
+        return order && this.now() - order.created <= keptDays * dayMs
+          ? this.algoOrder(order)
+          : refuse(-2013, "Order does not exist.");
+      },
+      "DELETE /fapi/v1/algoOrder": () => {
+        const order = this.findAlgo(params);
+        if (!order || this.algoStatus(order) !== "NEW") refuse(-2011, "Unknown order sent.");
+        this.account.cancel(order);
+        return { algoId: this.algoOrder(order).algoId, clientAlgoId: order.client_id, code: "200", msg: "success" };
+      },
+      "GET /fapi/v1/openAlgoOrders": () =>
+        this.algoOrders()
+          .filter((order) => order.status === "open" && (this.conditions.listsTriggered || !hasTriggered(order)))
+          .map((order) => this.algoOrder(order))
+          .filter((row) => row.symbol === this.market(params).id),
       "GET /fapi/v1/userTrades": () => this.trades(params, 7 * dayMs),
       "GET /fapi/v1/commissionRate": () => ({ symbol: this.market(params).id, takerCommissionRate: this.feeRate }),
       "GET /fapi/v1/income": () => this.income(params),
@@ -169,7 +193,8 @@ export class MockBinance extends MockExchange {
       filters,
     };
     const precisions = { baseAssetPrecision: 8, quotePrecision: 8 };
-    if (!this.perpetual) return { ...common, ...precisions, orderTypes: Object.keys(orderTypes), isSpotTradingAllowed: true };
+    const spotTypes = Object.keys(orderTypes).filter((name) => name !== "STOP_LOSS" || this.conditions.stopMarkets);
+    if (!this.perpetual) return { ...common, ...precisions, orderTypes: spotTypes, isSpotTradingAllowed: true };
     const contract = {
       pair: id,
       contractType: "PERPETUAL",
@@ -202,6 +227,7 @@ export class MockBinance extends MockExchange {
   }
 
   private place(params: Params): MockOrder {
+    if (this.perpetual && params.type?.startsWith("STOP")) refuse(-4120, "Use the Algo Order API for this order type.");
     const type = orderTypes[params.type ?? ""] ?? refuse(-1116, "Invalid orderType.");
     const limited = type.endsWith("limit");
     if (!/^[\w.:/-]{1,36}$/.test(params.newClientOrderId ?? "")) refuse(-1100, "Illegal characters found in a parameter.");
@@ -221,7 +247,64 @@ export class MockBinance extends MockExchange {
       reduce_only: params.reduceOnly === "true",
     };
     if (this.reducesNothing(terms)) refuse(-2022, "ReduceOnly Order is rejected.");
+    if (triggersAt(terms, this.conditions.price)) refuse(-2010, "Stop price would trigger immediately.");
+    const stops = this.ordersOf(params).filter((order) => order.stop_price && order.status === "open");
+    if (terms.stop_price && stops.length >= spotStopsMax) refuse(-2010, "Filter failure: MAX_NUM_ALGO_ORDERS");
     return this.admit(terms);
+  }
+
+  private placeAlgo(params: Params): MockOrder {
+    const { algoType, type, quantity, triggerPrice, clientAlgoId } = params;
+    if (algoType !== "CONDITIONAL" || type !== "STOP_MARKET" || !quantity || !triggerPrice || !clientAlgoId)
+      refuse(-1102, "A mandatory parameter was not sent, was empty/null, or malformed.");
+    const terms: MockOrderTerms = {
+      client_id: clientAlgoId,
+      symbol: this.market(params).symbol,
+      side: params.side === "BUY" ? "buy" : "sell",
+      type: "stop",
+      quantity,
+      stop_price: triggerPrice,
+      time_in_force: "gtc",
+      reduce_only: params.reduceOnly === "true",
+    };
+    if (triggersAt(terms, this.conditions.price)) refuse(-2021, "Order would immediately trigger.");
+    return this.admit(terms);
+  }
+
+  private isAlgo(order: MockOrder): boolean {
+    return this.perpetual && order.type === "stop";
+  }
+
+  private algoOrders(): MockOrder[] {
+    return this.conditions.algoFault === "missing" ? [] : this.account.orders.filter((order) => this.isAlgo(order));
+  }
+
+  private findAlgo(params: Params): MockOrder | undefined {
+    return this.algoOrders().findLast((order) => order.client_id === params.clientAlgoId);
+  }
+
+  private algoStatus(order: MockOrder): string {
+    if (this.conditions.algoFault === "triggering") return "TRIGGERING";
+    if (hasTriggered(order)) return order.status === "open" ? "TRIGGERED" : "FINISHED";
+    return order.status === "open" ? "NEW" : order.status.toUpperCase();
+  }
+
+  /** Its id equals that of an earlier ordinary order, because the two kinds are numbered separately. */
+  private algoOrder(order: MockOrder) {
+    return {
+      algoId: Number(order.order_id) - 1,
+      clientAlgoId: order.client_id,
+      algoType: "CONDITIONAL",
+      orderType: "STOP_MARKET",
+      symbol: this.listing(order.symbol).id,
+      side: order.side.toUpperCase(),
+      quantity: order.quantity,
+      algoStatus: this.algoStatus(order),
+      actualOrderId: hasTriggered(order) && !this.conditions.algoFault ? order.order_id : "",
+      triggerPrice: order.stop_price,
+      reduceOnly: order.reduce_only,
+      createTime: order.created,
+    };
   }
 
   private isForced(order: MockOrder): boolean {
@@ -230,13 +313,14 @@ export class MockBinance extends MockExchange {
 
   /** On spot, a cancel replaces the order's client id with its own. */
   private clientId(order: MockOrder): string {
+    if (this.isAlgo(order) && !this.conditions.successorKeepsId) return `triggered${order.order_id}`;
     if (!order.client_id) return `${this.isForced(order) ? "autoclose-" : "web_"}${order.order_id}`;
     return order.status === "canceled" && !this.perpetual ? `cancel${order.order_id}` : order.client_id;
   }
 
   private ordersOf(params: Params): MockOrder[] {
     const { symbol } = this.market(params);
-    return this.account.orders.filter((order) => order.symbol === symbol);
+    return this.account.orders.filter((order) => order.symbol === symbol && (!this.isAlgo(order) || hasTriggered(order)));
   }
 
   private find(params: Params): MockOrder | undefined {
@@ -263,7 +347,7 @@ export class MockBinance extends MockExchange {
       executedQty: order.filled_quantity,
       status: order.status === "open" ? open : order.status.toUpperCase(),
       timeInForce: order.time_in_force.toUpperCase(),
-      type: Object.keys(orderTypes).find((name) => orderTypes[name] === order.type),
+      type: this.isAlgo(order) ? "MARKET" : Object.keys(orderTypes).find((name) => orderTypes[name] === order.type),
       side: order.side.toUpperCase(),
       time: order.created,
       updateTime: order.updated,

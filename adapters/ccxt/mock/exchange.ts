@@ -33,6 +33,13 @@ export interface Conditions {
   rateLimits: boolean;
   /** Binance takes its fees in BNB. */
   feesInBnb: boolean;
+  /** Binance spot lists STOP_LOSS among a symbol's order types. */
+  stopMarkets: boolean;
+  /** Binance does not document these two: a triggered algo order passes on its client id, and stays in the list of open ones. */
+  successorKeepsId: boolean;
+  listsTriggered: boolean;
+  /** Binance's algo orders are missing from every response, or stay in the status TRIGGERING. */
+  algoFault?: "missing" | "triggering";
   /** Bybit has restarted, and its real-time list has lost the closed orders. */
   restarted: boolean;
   /** OKX has issued the key for demo trading. */
@@ -84,6 +91,9 @@ export abstract class MockExchange implements MockBroker {
     clockOffsetMs: -1300,
     rateLimits: false,
     feesInBnb: false,
+    stopMarkets: true,
+    successorKeepsId: false,
+    listsTriggered: false,
     restarted: false,
     demoKey: false,
     keyExpires: "1970-01-01T00:00:00Z",

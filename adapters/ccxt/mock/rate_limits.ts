@@ -25,7 +25,7 @@ function chargeFor(path: string): Charge {
   if (path.includes("/brokerage/market/")) return bucket("Coinbase public", 10, 1000);
   if (path.includes("/brokerage/")) return bucket("Coinbase private", 30, 1000);
   if (path.startsWith("/fapi/"))
-    return bucket("Binance USD-M", 2400, 60_000, lookUp({ dual: 30, income: 30, forceOrders: 20 }, path) ?? 5);
+    return bucket("Binance USD-M", 2400, 60_000, lookUp({ dual: 30, income: 30, forceOrders: 20, openAlgoOrders: 1 }, path) ?? 5);
   return bucket("Binance spot", 6000, 60_000, lookUp({ klines: 2, order: 4, openOrders: 6 }, path) ?? 20);
 }
 

@@ -17,11 +17,12 @@ import {
   type ListQuery,
   type NewOrder,
   type Order,
+  type OrderQuery,
   type OrderReference,
 } from "../../kit/protocol.js";
 import { AccountTerms } from "./account_terms.js";
 import { barSource, findTimeframe, historyPage } from "./bars.js";
-import type { Dialect } from "./dialect.js";
+import { type Dialect, eachSymbol } from "./dialect.js";
 import { listPage } from "./paging.js";
 import { fetchQuote } from "./quote.js";
 import { optional, required, toOrder } from "./translate.js";
@@ -94,6 +95,7 @@ export class CcxtAdapter implements Adapter {
   place(order: NewOrder): Promise<string> {
     const send = async () => {
       this.validate(order);
+      if (this.dialect.separateStops?.owns(order)) return this.dialect.separateStops.place(order);
       const { buysAtLimit, sellsAtLimit } = this.dialect.form;
       const atLimit = order.type === "market" && (order.side === "buy" ? buysAtLimit : sellsAtLimit);
       return required(await this.dialect.createOrder(atLimit ? await this.marketableLimit(order) : order), "order id");
@@ -102,12 +104,17 @@ export class CcxtAdapter implements Adapter {
   }
 
   /** Never by client id: Binance replaces it with the cancel's own, and the order could then not be found. */
-  async cancel({ symbol, order_id }: OrderReference): Promise<void> {
+  async cancel(reference: OrderReference): Promise<void> {
+    const { symbol, order_id } = reference;
+    const stops = this.dialect.separateStops;
+    if (stops?.owns(reference)) return this.transport.run(() => stops.cancel(reference), { urgent: true });
     if (!order_id) throw new AdapterError("unavailable", "a cancel needs the exchange's order id");
     await this.transport.run(() => this.exchange.cancelOrder(order_id, symbol), { urgent: true });
   }
 
-  order(reference: OrderReference & { since: string }): Promise<Order | null> {
+  order(reference: OrderQuery): Promise<Order | null> {
+    const stops = this.dialect.separateStops;
+    if (stops?.owns(reference)) return this.transport.run(() => stops.lookUp(reference));
     return this.transport.run(() => this.lookUp(reference, this.dialect.clock.earliest(reference.since)));
   }
 
@@ -115,7 +122,8 @@ export class CcxtAdapter implements Adapter {
     return this.transport.run(async () => {
       const symbols = this.knownSymbols();
       const orders = (await this.dialect.openOrders(symbols)).filter((order) => symbols.includes(order.symbol ?? ""));
-      return orders.map((order) => toOrder(order, this.dialect.clientIdOf(order)));
+      const stops = await eachSymbol(symbols, async (symbol) => this.dialect.separateStops?.resting(symbol) ?? []);
+      return [...orders.map((order) => toOrder(order, this.dialect.clientIdOf(order))), ...stops];
     });
   }
 
@@ -277,7 +285,8 @@ export class CcxtAdapter implements Adapter {
     const refuse = (reason: string): never => {
       throw new AdapterError("rejected", reason);
     };
-    const { order_types, time_in_force } = this.capabilities;
+    const { protective_stops, time_in_force } = this.capabilities;
+    const order_types: string[] = order.protective && protective_stops ? ["stop"] : this.capabilities.order_types;
     if (!this.knownSymbols().includes(order.symbol)) refuse(`${this.exchange.id} has no market ${order.symbol}`);
     if (!order_types.includes(order.type)) refuse(`${order.type} orders are not supported here. Use ${order_types.join(" or ")}`);
     if (!time_in_force.includes(order.time_in_force))

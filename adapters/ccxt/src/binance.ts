@@ -3,6 +3,7 @@ import type * as ccxt from "ccxt";
 import { add, plain } from "../../kit/decimal.js";
 import type { Check, Fact, Fill, NewOrder, OrderType } from "../../kit/protocol.js";
 import { Balances } from "./balances.js";
+import { BinanceAlgoStops } from "./binance_algo_stops.js";
 import { Dialect, eachSymbol, type FeeRate, permissionChecks, type Wallet } from "./dialect.js";
 import { unlessNotFound } from "./errors.js";
 import { dayMs, halvedIfFull, type Listing, listAll, newestWindow, type Range, type Slice } from "./paging.js";
@@ -23,12 +24,13 @@ export class BinanceDialect extends Dialect {
   override readonly clientIdLengthMax = 36;
   /** Binance counts by the minute. A burst lets thirty pairs be queried without a pause. */
   override readonly burstMs = this.perpetual ? 30_000 : 12_000;
-  override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001" } as const;
+  override readonly guarantees = { late_orders: "deadline", balance_rounding: "0.00000001", protective_stops: true } as const;
   override readonly lateErrors = /"code":\s*-(1021|5028)\b/;
   override readonly uncertainErrors = /"code":\s*-100[01678]\b|Duplicate order/;
   override readonly certainErrors = /"code":\s*-(11\d\d|20\d\d|4\d{3}|502[12])\b/;
   override readonly tooLargeErrors = /"code":\s*-4005\b|MARKET_LOT_SIZE/;
   private readonly binance = this.exchange as ccxt.binance;
+  override readonly separateStops = this.perpetual ? new BinanceAlgoStops(this.binance) : undefined;
   /** Whether an order is a liquidation, by symbol and id. The query for it is too heavy to repeat at each poll. */
   private readonly forced = new Map<string, boolean>();
 
@@ -39,7 +41,7 @@ export class BinanceDialect extends Dialect {
     Object.assign(this.exchange.options, { fetchMargins: false, fetchMarkets: { types: [this.perpetual ? "linear" : "spot"] } });
   }
 
-  /** On USD-M a stop is an algo order, whose fills belong to a second order with another id. */
+  /** On USD-M a stop is an algo order, which this adapter uses only for protective stops. */
   override orderTypes(): OrderType[] {
     return this.perpetual ? super.orderTypes() : ["market", "limit", "stop", "stop_limit"];
   }
@@ -50,7 +52,8 @@ export class BinanceDialect extends Dialect {
 
   override rules(market: ccxt.MarketInterface) {
     const exempt = market.info.filters?.some((filter: { applyMaxToMarket?: boolean }) => filter.applyMaxToMarket === false);
-    return { ...super.rules(market), ...(exempt && { max_notional: undefined }) };
+    const takesStops = this.perpetual || market.info.orderTypes?.includes("STOP_LOSS");
+    return { ...super.rules(market), ...(exempt && { max_notional: undefined }), ...(!takesStops && { stop_lot: "0" }) };
   }
 
   /** ccxt's spot endpoint omits taxes, and the test networks do not have it. The discount for BNB ends with that balance. */

@@ -11,6 +11,9 @@ import {
   type Instrument,
   type Margin,
   type NewOrder,
+  type Order,
+  type OrderQuery,
+  type OrderReference,
   type OrderType,
   type Position,
   type TimeInForce,
@@ -38,6 +41,16 @@ export interface OrderForm {
   sellsAtLimit?: boolean;
 }
 
+/** Protective stops that an exchange keeps apart from its other orders. */
+export interface SeparateStops {
+  owns(reference: OrderReference): boolean;
+  place(stop: NewOrder): Promise<string>;
+  cancel(stop: OrderReference): Promise<void>;
+  lookUp(query: OrderQuery): Promise<Order | null>;
+  /** Those that have not triggered. */
+  resting(symbol: string): Promise<Order[]>;
+}
+
 interface Features {
   limit?: number;
   untilDays?: number;
@@ -51,7 +64,8 @@ const iocOrderTypes: Record<string, string> = { bittrade: "ioc" };
 export class Dialect {
   readonly clientIdLengthMax: number = 16;
   /** The optional capabilities that the exchange's documentation supports. */
-  readonly guarantees: Pick<Capabilities, "late_orders" | "balance_rounding"> = {};
+  readonly guarantees: Pick<Capabilities, "late_orders" | "balance_rounding" | "protective_stops"> = {};
+  readonly separateStops?: SeparateStops;
   /** The part of the rate limit that queries may use at once. */
   readonly burstMs: number = 2000;
   /** The same for public requests, if they have a rate limit of their own. */
@@ -149,7 +163,7 @@ export class Dialect {
     return {};
   }
 
-  rules(market: ccxt.MarketInterface): Pick<Instrument, "lot" | "tick" | "max_quantity" | "max_notional"> {
+  rules(market: ccxt.MarketInterface): Pick<Instrument, "lot" | "tick" | "max_quantity" | "max_notional" | "stop_lot"> {
     const { precision, limits } = market;
     return {
       lot: plain(precision.amount),

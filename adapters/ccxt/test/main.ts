@@ -4,5 +4,6 @@ import "./books.js";
 import "./mishaps.js";
 import "./orders.js";
 import "./setup.js";
+import "./stops.js";
 import "./untested.js";
 import "./catch_up.js";

@@ -3,7 +3,8 @@ import type { CandleChart } from '../api';
 import { grouped, price } from '../decimal';
 import { moment, ms_of, zone_name } from '../time';
 import { tick_label, time_ticks } from '../time_axis';
-import type { MarkKind, TradeMark } from '../trade_marks';
+import { candle_index, type MarkKind, type TradeMark } from '../trade_marks';
+import type { Level } from '../trade_text';
 import { figure_text, line, value_axis, type Colours, type Drawing, type Options, type Series } from './chart_canvas';
 
 export type PlacedMark = TradeMark & { index: number };
@@ -70,7 +71,14 @@ function candle_tooltip({ candles, indicators }: CandleChart, marks: PlacedMark[
   };
 }
 
-export function draw_candles(chart: CandleChart, marks: PlacedMark[], colour: Colours): Drawing {
+/** A line runs from the entry's candle to the right edge. */
+function level_series({ candles }: CandleChart, { name, price: level, since }: Level, colour: Colours): Series {
+  const data = [Math.max(0, candle_index(candles, since)), Math.max(candles.length, 20)].map((x) => ({ x, y: Number(level) }));
+  const style = { borderDash: name === 'Stop' ? [] : [5, 4], pointHoverRadius: 0, order: 1, yAxisID: 'y' };
+  return line(`${name} ${price(level)}`, colour(name === 'Entry' ? 'ink' : 'danger'), data, style);
+}
+
+export function draw_candles(chart: CandleChart, marks: PlacedMark[], levels: Level[], colour: Colours): Drawing {
   const { candles, indicators } = chart;
   const panes = separate_indicators(chart);
   const opens = candles.map(({ opened_at }) => ms_of(opened_at));
@@ -129,7 +137,12 @@ export function draw_candles(chart: CandleChart, marks: PlacedMark[], colour: Co
       ticks: { color: colour('faint'), maxTicksLimit: 4, callback: (value: number) => figure_text(value) },
     });
   return {
-    datasets: [...candle_series(chart, colour), ...lines, ...points],
+    datasets: [
+      ...candle_series(chart, colour),
+      ...lines,
+      ...points,
+      ...levels.map((level) => level_series(chart, level, colour)),
+    ],
     options: { scales, plugins: candle_tooltip(chart, marks) },
   };
 }

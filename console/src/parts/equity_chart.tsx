@@ -125,15 +125,11 @@ function Plot({ points, view, benchmark, name }: PlotProps): JSX.Element {
       <div className="chart-foot">
         <p className="muted">
           Time-weighted return since {day(first.at)}:{' '}
-          {last.time_weighted === undefined ? (
-            'undefined, because equity was not positive'
-          ) : (
-            <Share of={last.time_weighted} places={2} />
-          )}
+          {last.time_weighted === undefined ? 'undefined, because equity was not positive' : <Share of={last.time_weighted} />}
           {benchmark && (
             <>
               {' '}
-              ({benchmark}: <Share of={last.benchmark} places={2} />)
+              ({benchmark}: <Share of={last.benchmark} />)
             </>
           )}
         </p>

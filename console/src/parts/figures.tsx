@@ -1,6 +1,6 @@
 // How amounts stand on the page: tabular, exact in `value` and on hover, gains and losses with a sign and a colour.
 import { createContext, useContext, type ReactNode } from 'react';
-import { grouped, money, percent, price, sign, signed } from '../decimal';
+import { fixed_percent, grouped, money, price, sign, signed } from '../decimal';
 
 type Of = { of: string | undefined };
 type Foreign = { currency?: string };
@@ -71,14 +71,13 @@ export function Quantity({ of, way = false }: Of & { way?: boolean }): JSX.Eleme
   );
 }
 
-/** A part of something won or lost: "-0.0618" as −6.2 %. */
-export const Share = ({ of, places }: Of & { places?: number }): JSX.Element =>
+/** A return: "-0.0618" as −6.18 %. A `plain` share is no gain, and gets no plus sign. */
+export const Share = ({ of, plain = false }: Of & { plain?: boolean }): JSX.Element =>
   of === undefined ? (
     none
   ) : (
     <data className="figure muted" value={of}>
-      {sign(of) > 0 && '+'}
-      {percent(of, places)}
+      {fixed_percent(of, !plain)}
     </data>
   );
 

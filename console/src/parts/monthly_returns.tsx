@@ -24,7 +24,7 @@ export function MonthlyReturns({ months, href }: Props): JSX.Element {
               return (
                 <li key={name} className={tone} title={period_title(period)}>
                   {month && href ? <a href={href(period)}>{name}</a> : <span>{name}</span>}
-                  <Share of={month?.time_weighted} places={2} />
+                  <Share of={month?.time_weighted} />
                 </li>
               );
             })}

@@ -62,10 +62,12 @@ export function usePaged<Path extends keyof Reads>(path: Path, named: Named, siz
 export function Paged<Row>({
   of: { watch, pager, all },
   empty,
+  by_name,
   children,
 }: {
   of: Page<Row>;
   empty: ReactNode;
+  by_name?: boolean; // the rows are not in order of time
   children: (page: { rows: Row[]; all: () => Promise<Row[]> }) => ReactNode;
 }): JSX.Element {
   return (
@@ -76,12 +78,18 @@ export function Paged<Row>({
       >
         {({ rows }) => children({ rows, all })}
       </Shown>
-      <PageButtons of={pager} />
+      <PageButtons of={pager} by_name={by_name} />
     </div>
   );
 }
 
-export function PageButtons({ of: { number, newer, older, newest } }: { of: Pager }): JSX.Element | null {
+export function PageButtons({
+  of: { number, newer, older, newest },
+  by_name,
+}: {
+  of: Pager;
+  by_name?: boolean;
+}): JSX.Element | null {
   if (!newer && !older) return null;
   const turn = (to: (() => void) | undefined) => (event: { currentTarget: HTMLElement }) => {
     const list = event.currentTarget.closest('.pages')?.parentElement;
@@ -91,13 +99,13 @@ export function PageButtons({ of: { number, newer, older, newest } }: { of: Page
   return (
     <div className="pages">
       <button disabled={!newer} onClick={turn(newest)}>
-        Newest
+        {by_name ? 'First' : 'Newest'}
       </button>
       <button disabled={!newer} onClick={turn(newer)}>
-        Newer
+        {by_name ? 'Previous' : 'Newer'}
       </button>
       <button disabled={!older} onClick={turn(older)}>
-        Older
+        {by_name ? 'Next' : 'Older'}
       </button>
       <span className="muted" role="status">
         Page {number}

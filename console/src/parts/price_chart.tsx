@@ -4,9 +4,11 @@ import type { CandleChart, ChartCandle, FillRow, IntentRow, SignalRow } from '..
 import { useChartData } from '../chart_data';
 import { download_csv, type Field } from '../csv';
 import { price } from '../decimal';
+import { operates, useMe } from '../me';
 import { useRoute } from '../route';
 import { at_ms, moment, ms_of } from '../time';
 import { candle_index, marks_of_fills, marks_of_signals } from '../trade_marks';
+import { levels_of, type Level } from '../trade_text';
 import { useWatch } from '../watch';
 import { draw_candles, separate_indicators, type PlacedMark } from './candle_drawing';
 import { ChartCanvas, Charted, Segments, type Colours } from './chart_canvas';
@@ -37,9 +39,13 @@ function Candles({ product, subscription, source, strategy }: Props): JSX.Elemen
   });
   const candles = chart.data?.candles;
   const marks = useMarks({ product, subscription, source }, candles, to !== undefined);
+  const me = useMe();
+  const open = useWatch(!!(subscription ?? source) && 'trades/open', { product, subscription, source }).rows;
+  const end = to && candles?.[candles.length - 1]?.closed_at;
+  const levels = useMemo(() => levels_of(open).filter(({ since }) => !end || ms_of(since) <= ms_of(end)), [open, end]);
   const earlier = (): void => {
-    const end = candles?.[Math.floor(candles.length / 4)]?.closed_at;
-    if (end && end !== to) set_paged({ at, ends: [...ends, end] });
+    const next = candles?.[Math.floor(candles.length / 4)]?.closed_at;
+    if (next && next !== to) set_paged({ at, ends: [...ends, next] });
   };
   return (
     <div className="chart">
@@ -70,9 +76,11 @@ function Candles({ product, subscription, source, strategy }: Props): JSX.Elemen
       <Charted of={chart}>
         {(data) =>
           data.candles.length === 0 ? (
-            <Empty>No bars of {product} were recorded by this time. Start a feed, or run tally play.</Empty>
+            <Empty>
+              No bars of {product} were recorded by this time.{operates(me) && ' Start a feed, or play a price file.'}
+            </Empty>
           ) : (
-            <Plot product={product} chart={data} marks={marks} />
+            <Plot product={product} chart={data} marks={marks} levels={levels} />
           )
         }
       </Charted>
@@ -105,15 +113,18 @@ function useMarks({ product, subscription, source }: Props, candles: ChartCandle
   }, [fills, intents, signals, candles, past, last]);
 }
 
-function Plot({ product, chart, marks }: { product: string; chart: CandleChart; marks: PlacedMark[] }): JSX.Element {
+type PlotProps = { product: string; chart: CandleChart; marks: PlacedMark[]; levels: Level[] };
+
+function Plot({ product, chart, marks, levels }: PlotProps): JSX.Element {
   const { candles, indicators } = chart;
-  const draw = useCallback((colour: Colours) => draw_candles(chart, marks, colour), [chart, marks]);
+  const draw = useCallback((colour: Colours) => draw_candles(chart, marks, levels, colour), [chart, marks, levels]);
   const [first, last] = [candles[0]!, candles[candles.length - 1]!];
   const exits = marks.filter(({ kind }) => kind === 'Exit').length;
   const entries = marks.filter(({ kind }) => kind.endsWith('entry')).length;
   const period = `${moment(first.opened_at).slice(0, -3)} to ${moment(last.closed_at).slice(0, -3)}`;
   const description =
     `${candles.length} candles of ${product}, last close ${price(last.close)}. Entries: ${entries}. Exits: ${exits}.` +
+    levels.map((level) => ` ${level.name} at ${price(level.price)}.`).join('') +
     (indicators.length ? ` Indicators: ${indicators.join(', ')}.` : '');
   const rows = (): Field[][] => [
     ['Opened', 'Closed', 'Open', 'High', 'Low', 'Close', 'Volume', ...indicators],

@@ -9,7 +9,7 @@ import { Loading, Refused } from '../parts/shown';
 import { PlainTable, Table } from '../parts/table';
 import { go, here, useRoute, write } from '../route';
 import { capitalized, sentence } from '../rules';
-import { utc_day } from '../time';
+import { month_names, utc_day } from '../time';
 import { Files, Progress, RunHead, Said, Whole, file_of, over, useRuns, plainly } from './run_parts';
 
 export const Backtest = ({ id }: { id: string }): JSX.Element => <Whole id={id}>{(detail) => <One of={detail} />}</Whole>;
@@ -120,11 +120,8 @@ export function Earned({ of: detail, result }: { of: RunDetail; result: Result }
     <>
       <dl className="figures">
         <div className="first">
-          <dt>Net return</dt>
-          <dd className={tone(gained)}>
-            {typeof gained === 'number' && gained > 0 && '+'}
-            {figure_text(gained, 'share')}
-          </dd>
+          <dt>Total return</dt>
+          <dd className={tone(gained)}>{figure_text(gained, 'return')}</dd>
         </div>
         <div>
           <dt>
@@ -143,6 +140,7 @@ export function Earned({ of: detail, result }: { of: RunDetail; result: Result }
         })}
       </dl>
       {curve && <EquityLines curves={[curve]} />}
+      <Months of={result} />
       {result.no_statistics && <p className="lead">No statistics are available: {result.no_statistics}.</p>}
       <div className="two">
         <section>
@@ -159,8 +157,6 @@ export function Earned({ of: detail, result }: { of: RunDetail; result: Result }
           </PlainTable>
         </section>
         <section>
-          <h2>{result.first_bar_opened && `${utc_day(result.first_bar_opened)} to ${utc_day(result.last_bar_closed)}`}</h2>
-          <Months of={result.months} />
           <h2>Activity</h2>
           <PlainTable label="Backtest activity" className="sum">
             <tbody>
@@ -180,23 +176,43 @@ export function Earned({ of: detail, result }: { of: RunDetail; result: Result }
   );
 }
 
-const names = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+const period_of = ({ first_bar_opened, last_bar_closed }: Result): string =>
+  first_bar_opened ? `${utc_day(first_bar_opened)} to ${utc_day(last_bar_closed)}` : 'no bars';
 
-const Months = ({ of }: { of: Result['months'] }): JSX.Element => (
-  <ul className="months">
-    {of.map(({ year, month, return: gained }) => (
-      <li key={`${year}-${month}`}>
-        <span className="muted">
-          {names[month - 1]} {year}
-        </span>
-        <span className={`figure ${tone(gained)}`}>
-          {typeof gained === 'number' && gained > 0 && '+'}
-          {figure_text(gained, 'share')}
-        </span>
-      </li>
-    ))}
-  </ul>
-);
+/** One row for each year, also on a phone, because a backtest may have decades. */
+function Months({ of: result }: { of: Result }): JSX.Element {
+  const returns = new Map(result.months.map((one) => [`${one.year} ${month_names[one.month - 1]}`, one.return]));
+  const years = [...new Set(result.months.map(({ year }) => year))].reverse();
+  return (
+    <section className="months">
+      <h2>Monthly returns, {period_of(result)}</h2>
+      <PlainTable label="Monthly returns">
+        <thead>
+          <tr>
+            <th scope="col">Year</th>
+            {month_names.map((name) => (
+              <th key={name} scope="col" className="right">
+                {name}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {years.map((year) => (
+            <tr key={year}>
+              <th scope="row">{year}</th>
+              {month_names.map((name) => (
+                <td key={name} className={`right figure ${tone(returns.get(`${year} ${name}`))}`}>
+                  {figure_text(returns.get(`${year} ${name}`), 'return')}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </PlainTable>
+    </section>
+  );
+}
 
 function CompareWith({ id, other }: { id: string; other: string | null }): JSX.Element | null {
   const { runs } = useRuns('backtest');
@@ -237,9 +253,13 @@ export function Comparison({
   if (!is_result(first.result) || !is_result(second.result))
     return <p className="empty">Run {second.run.id} has no statistics to compare. Choose another run.</p>;
   const { differ, same } = differences(first.result.statistics, second.result.statistics);
+  const [period, other_period] = [period_of(first.result), period_of(second.result)];
   const lines = compared(inputs_of(first), inputs_of(second));
   return (
     <>
+      <p className={period === other_period ? 'lead muted' : 'lead loss'}>
+        {period === other_period ? `Both cover ${period}.` : `The periods differ: ${period}, and ${other_period}.`}
+      </p>
       <EquityLines curves={curves} />
       <div className="two">
         <section>

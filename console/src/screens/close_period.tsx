@@ -12,11 +12,13 @@ export function ClosePeriod({ period: proposed, close }: { period?: string; clos
   const [typed, set_period] = useState(proposed);
   const period = typed ?? offered[0] ?? '';
   const [note, set_note] = useState('');
+  const [reason, set_reason] = useState('');
   const [allow_stale, set_allow_stale] = useState(false);
   const request = useRequest(async (key, body: PeriodToClose): Promise<Outcome> => {
     const { seal, repeated } = await below<ClosedSeal>('/periods', body, key);
     const closed = repeated ? `${seal.period} was already closed` : `${seal.period} is closed`;
-    return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks: [] };
+    const remarks = seal.note === body.note ? [] : [`Every statement has this note: ${seal.note}`];
+    return { said: [closed, `Send this root hash to all investors in one message: ${seal.root}`], remarks };
   });
   return (
     <CommandDialog
@@ -24,7 +26,7 @@ export function ClosePeriod({ period: proposed, close }: { period?: string; clos
       summary={is_period(period) && `Close ${period}? This cannot be undone, and its statements will never change.`}
       confirm="Confirm closing"
       request={request}
-      send={() => void request.run({ period, note, allow_stale })}
+      send={() => void request.run({ period, note, allow_stale, reason })}
       close={close}
     >
       <TextField value={period} set={(text) => set_period(text.trim())} known={offered}>
@@ -32,6 +34,9 @@ export function ClosePeriod({ period: proposed, close }: { period?: string; clos
       </TextField>
       <TextField value={note} set={set_note}>
         Note on every statement (optional)
+      </TextField>
+      <TextField value={reason} set={set_reason}>
+        Reason for closing over an open break (only if there is one)
       </TextField>
       <CheckField on={allow_stale} set={set_allow_stale}>
         Close even if the last price of a held product is old

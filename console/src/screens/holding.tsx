@@ -1,4 +1,4 @@
-// One thing that an investor follows: what is held, why in one sentence; opened, all that is behind it.
+// One subscription of an investor. When it is opened, it shows its chart, P&L, terms and the record of its source.
 import type { HoldingRow as Holding, SubscriptionStatement } from '../api';
 import { negative, sign, size } from '../decimal';
 import { useMe } from '../me';
@@ -7,18 +7,20 @@ import { Gain, Money, Price, Quantity } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
 import { Shown } from '../parts/shown';
 import { PlainTable } from '../parts/table';
+import { ClosedTrades } from '../parts/trades';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
-import { entered, why_held } from '../why_held';
+import { why_held } from '../why_held';
 import { ClosePosition } from './close_position';
 import { TermsOf } from './terms';
+import { SourceRecord } from './track_record';
 
 type Props = { line: SubscriptionStatement; holding: Holding | undefined; investor: string; open: boolean };
 
 export function HoldingRow({ line, holding, investor, open }: Props): JSX.Element {
   const why = holding && why_held(holding);
-  const held = sign(line.position);
+  const explains = open || why?.worry || sign(line.position) === 0; // the table of open positions shows the rest
   return (
     <article className={`holding${open ? ' open' : ''}`}>
       <div>
@@ -33,18 +35,8 @@ export function HoldingRow({ line, holding, investor, open }: Props): JSX.Elemen
             {!line.active && line.source !== 'delivered' && ', disabled'}
           </span>
         </h3>
-        <p className={why?.worry ? 'loss' : ''}>{why?.sentence ?? ' '}</p>
-        {why?.more && <p className="muted">{why.more}</p>}
-      </div>
-      <div className="prices muted">
-        {held !== 0 && (
-          <>
-            <span>{entered(line.position, line.average_price)}</span>
-            <span>
-              last price <Price of={line.mark} /> {line.currency}
-            </span>
-          </>
-        )}
+        {explains && <p className={why?.worry ? 'loss' : 'muted'}>{why?.sentence}</p>}
+        {open && why?.more && <p className="muted">{why.more}</p>}
       </div>
       <div className="right">
         <Money of={line.virtual_capital} />
@@ -166,6 +158,12 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
       </section>
       <ClosePosition line={line} />
       {!at && (me.role === 'operator' || me.role === 'investor') && <TermsOf line={line} holding={holding} />}
+      {line.source !== 'delivered' && (
+        <div className="whole-row">
+          <SourceRecord source={line.source} title={`Record of ${line.source}`} />
+          <ClosedTrades source={line.source} label={`Trades of ${line.source}`} />
+        </div>
+      )}
       {involved.length > 0 && (
         <section className="actors">
           <h4>Server components involved{at && ' at the selected time'}</h4>

@@ -7,16 +7,18 @@ import { Breadcrumb } from '../parts/breadcrumb';
 import { Money } from '../parts/figures';
 import { ActorPanel } from '../parts/actor';
 import { Shown } from '../parts/shown';
+import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { Bookings } from './bookings';
 import { Follow, PutToWork } from './capital';
 import { InvestorFees } from './fees';
+import { StandingInstructions } from './instructions';
 import { AddGroup, Groups } from './groups';
 import { HoldingRow } from './holding';
 import { NameInvestor } from './name_investor';
 import { Payments } from './payments';
-import { PayIn, TakeOut } from './pay';
+import { AnnouncedDeposits, PayIn, TakeOut } from './pay';
 import { EquityBreakdown, PortfolioSummary } from './portfolio';
 import { Ceiling, WithdrawalNotices } from './solvency';
 import { InvestorTransfers } from './transfers';
@@ -69,17 +71,18 @@ export function Investor({ name }: { name: string }): JSX.Element {
           have && (
             <>
               <WithdrawalNotices of={have} />
+              <AnnouncedDeposits investor={name} />
               <PortfolioSummary of={have} as_of={at && statement.at} />
+              <OpenPositions investor={name} />
               <section>
-                <h2>Subscriptions (strategies followed) and positions</h2>
+                <h2>Subscriptions (strategies followed)</h2>
                 {have.subscriptions.length === 0 && (
                   <p className="empty">{name} follows no strategy or signal provider yet, so all funds are held as cash.</p>
                 )}
                 <div className="holdings">
                   <div className="holding heads muted" aria-hidden>
                     <span />
-                    <span>Price</span>
-                    <span className="right">Equity and P&amp;L</span>
+                    <span className="right">Equity and net P&amp;L</span>
                   </div>
                   {have.subscriptions.filter(listed).map((line) => (
                     <HoldingRow
@@ -94,7 +97,8 @@ export function Investor({ name }: { name: string }): JSX.Element {
                     <div>
                       <h3>Free cash</h3>
                       <p className="muted">
-                        In total, <Money of={have.withdrawable} /> is available to withdraw without closing positions.
+                        In total, <Money of={have.withdrawable_without_sales} /> is available to withdraw without closing
+                        positions.
                       </p>
                       {operates(me) && !at && (
                         <div className="row">
@@ -106,7 +110,6 @@ export function Investor({ name }: { name: string }): JSX.Element {
                         </div>
                       )}
                     </div>
-                    <div />
                     <div className="right">
                       <Money of={have.unallotted} />
                     </div>
@@ -114,9 +117,11 @@ export function Investor({ name }: { name: string }): JSX.Element {
                 </div>
               </section>
               <Ceiling of={have} />
+              <ClosedTrades investor={name} />
               <EquityBreakdown of={have} />
               <Groups investor={name} />
               <InvestorTransfers investor={name} />
+              <StandingInstructions investor={name} />
               <InvestorFees investor={name} />
               <section>
                 <h2>Income, costs and corporate actions</h2>

@@ -7,6 +7,7 @@ import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { CloseInvestor } from './close_investor';
+import { StandingInstructions } from './instructions';
 import { Investor } from './investor';
 import { NewInvestor } from './new_investor';
 import { OpeningBalances } from './opening_balances';
@@ -75,11 +76,12 @@ function Everybody(): JSX.Element {
                 figure: true,
                 wide: true,
               },
-              { head: 'Withdrawable', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
+              { head: 'Withdrawable free cash', cell: (row) => <Money of={row.withdrawable} />, figure: true, wide: true },
             ]}
           />
         )}
       </Shown>
+      {investors.rows.length > 0 && <StandingInstructions />}
     </>
   );
 }

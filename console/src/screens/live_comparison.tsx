@@ -18,7 +18,7 @@ export function LiveAndBacktest({ strategy }: { strategy: string }): JSX.Element
   useEffect(() => set_waits(is_busy || !!answer?.updating), [answer, is_busy]);
   return (
     <section className="live-comparison" aria-label="Live and backtest">
-      <h2>Live and backtest</h2>
+      <h2>The running version, live and in a backtest</h2>
       <Asked of={{ answer, problem: is_busy && answer ? undefined : problem }}>
         {(comparison) => (
           <>
@@ -50,7 +50,7 @@ function Results({ of: { backtest, difference, run }, period }: { of: LiveCompar
         </thead>
         <tbody>
           <tr>
-            <th scope="row">Net P&L</th>
+            <th scope="row">P&L in this period</th>
             <td className="right">
               <Gain of={live.pnl} />
             </td>

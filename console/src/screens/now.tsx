@@ -7,6 +7,7 @@ import { Ended } from '../parts/alert_ended';
 import { Gain, Money, Price, Quantity, Share } from '../parts/figures';
 import { Shown } from '../parts/shown';
 import { Table } from '../parts/table';
+import { OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
 import { to, useRoute } from '../route';
@@ -52,7 +53,7 @@ export function Now(): JSX.Element {
               <div>
                 <dt>P&amp;L</dt>
                 <dd>
-                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} places={2} />
+                  <Gain of={row.result} /> <Share of={performance?.total.time_weighted} />
                 </dd>
               </div>
               <div>
@@ -84,6 +85,7 @@ export function Now(): JSX.Element {
             {!at && <FirstSteps of={row} />}
             {at ? <OpenAlerts /> : <TaskList />}
             <Mismatches />
+            <OpenPositions />
             <div className="two">
               <div>
                 <section aria-label="Equity curve">
@@ -189,8 +191,8 @@ function Positions(): JSX.Element {
   const positions = useWatch('positions');
   return (
     <section>
-      <h2>Positions</h2>
-      <Shown watch={positions} empty="No open positions.">
+      <h2>Net positions</h2>
+      <Shown watch={positions} empty="The account holds nothing at the broker.">
         {({ rows }) => (
           <Table
             label="Positions"

@@ -53,6 +53,11 @@ export function OpeningBalances({ close }: { close: () => void }): JSX.Element {
           </label>
           {preview.busy && <p role="status">Comparing with the broker…</p>}
           {preview.answer && <Comparison of={preview.answer} />}
+          {preview.answer?.questions.map((question) => (
+            <p key={question} role="alert">
+              Warning: {question}.
+            </p>
+          ))}
           {preview.answer?.differs && (
             <CheckField on={allow_difference} set={set_allow_difference}>
               Import anyway, and leave the difference as a reconciliation break

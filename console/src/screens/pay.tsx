@@ -1,16 +1,34 @@
 // Dialogs for deposits and withdrawals, and the amount dialog that they share with capital.tsx.
 import { useState, type ReactNode } from 'react';
-import type { StatementRow } from '../api';
+import type { CommandTold, StatementRow } from '../api';
+import { compare, sign } from '../decimal';
 import { below, command, useRequest, type Doing } from '../request';
 import { operates, useMe } from '../me';
-import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
+import { to } from '../route';
 import { useWatch } from '../watch';
+
+/** Nothing if the investor has announced none. */
+export function AnnouncedDeposits({ investor, children }: { investor: string; children?: ReactNode }): JSX.Element {
+  const { rows } = useWatch('transfers', { investor, open: 'true' });
+  return (
+    <>
+      {rows
+        .filter(({ kind }) => kind === 'deposit')
+        .map(({ number, amount }) => (
+          <p key={number} className="lead announced">
+            A deposit of <Amount of={amount} /> is announced.{' '}
+            {children ?? 'It is credited when the manager sees it at the broker.'}
+          </p>
+        ))}
+    </>
+  );
+}
 
 export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
   const me = useMe();
-  const tracked = useWatch('transfers/policy').row?.enabled;
   const [reference, set_reference] = useState('');
   const pay = useRequest((key, amount: string): Promise<Outcome> =>
     operates(me)
@@ -30,6 +48,9 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       pay={pay}
       close={close}
     >
+      <AnnouncedDeposits investor={investor}>
+        If this is the same money, <a href={to('transfers')}>confirm that transfer</a> instead, so that it is credited only once.
+      </AnnouncedDeposits>
       <p className="muted">
         Record a deposit only after the money has arrived at the broker. Deposited money is not traded until you allocate the
         money to a strategy that the investor follows.
@@ -47,49 +68,61 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       <p className="muted">
         Enter the amount that you are sending to the brokerage account. An operator credits your deposit when the money arrives.
       </p>
-      {tracked && (
-        <TextField value={reference} set={set_reference}>
-          Reference of your bank transfer (optional)
-        </TextField>
-      )}
+      <TextField value={reference} set={set_reference}>
+        Reference of your bank transfer (optional)
+      </TextField>
     </Pay>
   );
 }
 
 export function TakeOut({ of: statement, close }: { of: StatementRow; close: () => void }): JSX.Element {
   const me = useMe();
-  const { investor, withdrawable } = statement;
-  const [immediate, set_immediate] = useState(false);
+  const { investor, withdrawable, withdrawable_without_sales: available } = statement;
+  const [consents, set_consents] = useState(false);
+  const needs_consent = (amount?: string): boolean => amount !== undefined && compare(amount, available) > 0;
+  const has_positions = statement.subscriptions.some(({ position }) => sign(position) !== 0);
   const tracked = useWatch('transfers/policy').row?.enabled;
   const [typed_payee, set_payee] = useState('');
   const payee = typed_payee.trim();
-  const pay = useRequest((key, amount: string) => command({ message: 'WithdrawFunds', investor, amount, immediate, payee }, key));
+  const pay = useRequest((key, amount: string) =>
+    below<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key),
+  );
   return (
     <Pay
       title="Withdraw funds"
-      summary={(amount) => (
+      summary={(amount, value) => (
         <>
           Withdraw {amount} from the funds of {investor}
-          {payee && ` to ${payee}`}?{immediate && ' If the cash is not enough, positions are reduced at the market price.'}
+          {payee && ` to ${payee}`}?
+          {consents
+            ? ' If the cash is not enough, positions are reduced at the market price.'
+            : !needs_consent(value) &&
+              compare(value, withdrawable) > 0 &&
+              ' It includes idle cash of the subscriptions, so their next positions are smaller. If the withdrawal is cancelled, the manager must allocate that cash again.'}
         </>
       )}
       confirm="Confirm withdrawal"
       done={operates(me) ? 'Withdrawal requested.' : 'Withdrawal requested. An operator is notified, and will send the money.'}
       pay={pay}
       close={close}
+      option={(value) =>
+        (consents || needs_consent(value)) && (
+          <CheckField on={consents} set={set_consents}>
+            {has_positions
+              ? 'Reduce positions at the market price to raise the rest (trading costs apply)'
+              : 'Also take the cash that is reserved for open orders, loss limits or other currencies'}
+          </CheckField>
+        )
+      }
     >
       <p className="muted">
-        <Money of={withdrawable} /> is available to withdraw without closing positions.
+        <Money of={available} /> is available to withdraw without closing positions.
       </p>
       {tracked && (
         <TextField value={typed_payee} set={set_payee}>
           Payee (empty: the usual bank account)
         </TextField>
       )}
-      <label className="check">
-        <input type="checkbox" checked={immediate} onChange={(event) => set_immediate(event.target.checked)} />
-        If needed, reduce positions at the market price to raise the cash (trading costs apply)
-      </label>
     </Pay>
   );
 }
@@ -101,14 +134,16 @@ export function Pay({
   done,
   pay,
   close,
+  option,
   children,
 }: {
   title: string;
-  summary: (amount: JSX.Element) => ReactNode; // the question of the second step; nothing while another field is incomplete
+  summary: (amount: JSX.Element, value: string) => ReactNode; // the question of the second step; nothing while another field is incomplete
   confirm: string;
   done: string; // shown above the server's own description of the outcome
   pay: Doing<Outcome, [string]>;
   close: () => void;
+  option?: (value?: string) => ReactNode; // a last field, which depends on the amount
   children: ReactNode;
 }): JSX.Element {
   const amount = useAmount();
@@ -116,7 +151,7 @@ export function Pay({
   return (
     <CommandDialog
       title={title}
-      summary={value && summary(<Amount of={value} />)}
+      summary={value && summary(<Amount of={value} />, value)}
       confirm={confirm}
       done={done}
       request={pay}
@@ -125,6 +160,7 @@ export function Pay({
     >
       <NumberField of={amount}>Amount</NumberField>
       {children}
+      {option?.(value)}
     </CommandDialog>
   );
 }

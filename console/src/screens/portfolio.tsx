@@ -25,7 +25,7 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
           <div>
             <dt title="The percentage is time-weighted, so deposits and withdrawals do not change it">Total return</dt>
             <dd>
-              <Gain of={have.result} /> <Share of={total?.time_weighted} places={2} />
+              <Gain of={have.result} /> <Share of={total?.time_weighted} />
             </dd>
           </div>
           <div>
@@ -33,7 +33,7 @@ export function PortfolioSummary({ of: have, as_of }: { of: StatementRow; as_of?
               <ChangeLabel date={today?.period} />
             </dt>
             <dd>
-              <Gain of={today?.profit} /> <Share of={today?.time_weighted} places={2} />
+              <Gain of={today?.profit} /> <Share of={today?.time_weighted} />
             </dd>
           </div>
         </dl>

@@ -8,6 +8,7 @@ import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { limit_of } from './budget';
+import { StandingInstructions } from './instructions';
 import { ChangeLimits } from './limits';
 import { SourcePnl } from './source_pnl';
 
@@ -30,6 +31,7 @@ export function Risk(): JSX.Element {
               </section>
               <Profit />
             </div>
+            <StandingInstructions />
             <SourcePnl />
           </>
         )

@@ -10,6 +10,7 @@ import { NumberField, useNumber, usePercentage } from '../parts/number_field';
 import { Refused } from '../parts/shown';
 import { useRoute } from '../route';
 import { sentence } from '../rules';
+import { SettleInvestor } from './settle_investor';
 
 type Props = { of: StatementRow };
 
@@ -43,6 +44,17 @@ export function WithdrawalNotices({ of: statement }: Props): JSX.Element {
           investor, or because a deposit has not yet reached the broker.
         </p>
       )}
+      {sign(statement.reserve) > 0 && (
+        <p className="muted">
+          <Money of={statement.reserve} /> is reserved for borrow fees and interest that the broker has not posted yet.
+        </p>
+      )}
+      {sign(statement.unconfirmed_income) > 0 && (
+        <p className="refused">
+          Income of <Money of={statement.unconfirmed_income} /> cannot be withdrawn until the broker’s balance confirms it.
+        </p>
+      )}
+      {operates(me) && !at && <SettleInvestor of={statement} />}
       {(withdrawal_hold || pending_withdrawal) && (
         <div className="refused">
           {pending_withdrawal && (

@@ -151,8 +151,8 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             Withdrawals: <Money of={total.withdrawals} />,
             [own ? 'P&L after fees' : 'P&L']: <Gain of={total.profit} />,
             'Closing equity': <Money of={total.closing} />,
-            'Time-weighted return': <Share of={total.time_weighted} places={2} />,
-            'Money-weighted return': <Share of={total.money_weighted} places={2} />,
+            'Time-weighted return': <Share of={total.time_weighted} />,
+            'Money-weighted return': <Share of={total.money_weighted} />,
           }}
         />
       )}
@@ -175,13 +175,13 @@ function Report({ period, sealed }: { period: string; sealed: boolean }): JSX.El
             {
               head: 'TWR',
               title: 'Time-weighted return, which deposits and withdrawals do not change',
-              cell: (row) => <Share of={row.returns.time_weighted} places={2} />,
+              cell: (row) => <Share of={row.returns.time_weighted} />,
               figure: true,
             },
             {
               head: 'MWR',
               title: 'Money-weighted return for the period',
-              cell: (row) => <Share of={row.returns.money_weighted} places={2} />,
+              cell: (row) => <Share of={row.returns.money_weighted} />,
               figure: true,
               wide: true,
             },

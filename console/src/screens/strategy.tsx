@@ -6,10 +6,11 @@ import { Flatten } from '../flatten';
 import { operates, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
 import { EntryLink } from '../parts/entry_link';
-import { Gain, Money, Quantity } from '../parts/figures';
+import { Gain, Money } from '../parts/figures';
 import { PriceChart } from '../parts/price_chart';
 import { Refused, Shown } from '../parts/shown';
 import { Table } from '../parts/table';
+import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { When } from '../parts/when';
 import { to, useRoute } from '../route';
 import { at_ns } from '../time';
@@ -18,6 +19,7 @@ import { Budget, useBudgets } from './budget';
 import { LiveAndBacktest } from './live_comparison';
 import { held_back, OfNow, Switched, wants, WarmUp } from './strategy_parts';
 import { StrategyVersions } from './strategy_versions';
+import { SourceFigures } from './track_record';
 
 export function StrategyPage({ name }: { name: string }): JSX.Element {
   const { at } = useRoute();
@@ -35,7 +37,7 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
       </header>
       {at && <OfNow />}
       {row && <Standing of={row} />}
-      {row && !at && <LiveAndBacktest key={row.version} strategy={name} />}
+      <OpenPositions source={name} />
       {row?.roles[0] && (
         <section className="strategy-chart">
           <div className="section-head">
@@ -49,6 +51,8 @@ export function StrategyPage({ name }: { name: string }): JSX.Element {
           <PriceChart product={row.roles[0].product} source={name} strategy={name} />
         </section>
       )}
+      <ClosedTrades source={name} />
+      {row && !at && <LiveAndBacktest key={row.version} strategy={name} />}
       <div className="two">
         <section>
           <h2>Rules and latest decisions</h2>
@@ -103,13 +107,18 @@ function Standing({ of: row }: { of: Strategy }): JSX.Element {
   ];
   return (
     <>
-      <dl className="figures">
-        <div className="first" title="Realized and unrealized, over all subscriptions and versions">
-          <dt>Net P&L</dt>
-          <dd>
-            <Gain of={pnl?.net} />
-          </dd>
-        </div>
+      <SourceFigures
+        source={row.strategy}
+        first={
+          <div className="first" title="Realized and unrealized, over all subscriptions and versions">
+            <dt>Net P&L</dt>
+            <dd>
+              <Gain of={pnl?.net} />
+            </dd>
+          </div>
+        }
+      />
+      <dl className="figures minor">
         <div>
           <dt>Warm-up</dt>
           <dd>
@@ -262,7 +271,6 @@ function Around({ name }: { name: string }): JSX.Element {
               columns={[
                 { head: 'Subscription', cell: ({ subscription }) => subscription },
                 { head: 'Product', cell: ({ product }) => product },
-                { head: 'Position', cell: ({ position }) => <Quantity of={position} way />, figure: true },
                 { head: '', cell: ({ active }) => (active ? '' : <span className="muted">disabled</span>), grow: true },
               ]}
             />

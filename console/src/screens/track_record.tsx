@@ -1,44 +1,70 @@
-// A signal provider's returns, and their share of the followers' profit.
-import { percent } from '../decimal';
+// The live record of a strategy or a signal provider, and a provider's share of the followers' profit.
+import type { ReactNode } from 'react';
+import { money, percent } from '../decimal';
 import { ChangeLabel } from '../parts/calendar';
 import { Amount, Figures, Money, Share } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
 import { Shown } from '../parts/shown';
+import { ClosedTrades, OpenPositions } from '../parts/trades';
 import { useWatch } from '../watch';
 
-export function TrackRecord({ source }: { source: string }): JSX.Element {
+const Figure = ({ name, title, children }: { name: ReactNode; title?: string; children: ReactNode }): JSX.Element => (
+  <div title={title}>
+    <dt>{name}</dt>
+    <dd>{children}</dd>
+  </div>
+);
+
+/** The figures have no amounts. `first` is an amount that precedes them. */
+export function SourceFigures({ source, first }: { source: string; first?: ReactNode }): JSX.Element {
+  const { total, today } = useWatch('sources/{source}/performance', { source }).row ?? {};
+  const { trades, win_rate, profit_factor, max_drawdown } = useWatch('sources/{source}/statistics', { source }).row ?? {};
+  return (
+    <dl className="figures">
+      {first}
+      <div className={first ? undefined : 'first'} title="Time-weighted, of all the capital that follows this source">
+        <dt>Followers’ return</dt>
+        <dd>
+          <Share of={total?.time_weighted} />
+        </dd>
+      </div>
+      <Figure name={<ChangeLabel date={today?.period} />}>
+        <Share of={today?.time_weighted} />
+      </Figure>
+      <Figure name="Trades">{trades ?? '–'}</Figure>
+      <Figure name="Win rate">
+        <Share of={win_rate} plain />
+      </Figure>
+      <Figure name="Profit factor" title="Gross profit divided by gross loss">
+        {profit_factor ? money(profit_factor) : win_rate === '1' ? 'no loss' : '–'}
+      </Figure>
+      <Figure name="Max drawdown" title="Largest decline of the followers’ return from a peak">
+        <Share of={max_drawdown} />
+      </Figure>
+    </dl>
+  );
+}
+
+export function SourceRecord({ source, title }: { source: string; title: string }): JSX.Element {
   const performance = useWatch('sources/{source}/performance', { source });
   return (
-    <section aria-label="Track record">
-      <h2>Track record</h2>
+    <section aria-label={title}>
+      <h2>{title}</h2>
+      <SourceFigures source={source} />
       <Shown watch={performance} empty="There are no returns yet.">
-        {({ row }) =>
-          row && (
-            <>
-              <dl className="figures">
-                <div className="first">
-                  <dt>Time-weighted return of the capital that follows you</dt>
-                  <dd>
-                    <Share of={row.total.time_weighted} places={2} />
-                  </dd>
-                </div>
-                <div>
-                  <dt>
-                    <ChangeLabel date={row.today?.period} />
-                  </dt>
-                  <dd>
-                    <Share of={row.today?.time_weighted} places={2} />
-                  </dd>
-                </div>
-              </dl>
-              <MonthlyReturns months={row.months} />
-            </>
-          )
-        }
+        {({ row }) => row && <MonthlyReturns months={row.months} />}
       </Shown>
     </section>
   );
 }
+
+export const TrackRecord = ({ source }: { source: string }): JSX.Element => (
+  <>
+    <SourceRecord source={source} title="Track record" />
+    <OpenPositions source={source} />
+    <ClosedTrades source={source} />
+  </>
+);
 
 export function EarnedShare({ source }: { source: string }): JSX.Element {
   const share = useWatch('sources/{source}/share', { source });

@@ -55,7 +55,8 @@ export function InvestorTransfers({ investor }: { investor: string }): JSX.Eleme
 }
 
 function PolicyText({ of: { enabled, approval_above } }: { of: Omit<TransferPolicy, 'approval_expiry_ms'> }): JSX.Element {
-  if (!enabled) return <>Operators’ bookings take effect at once. Only withdrawals by investors and loss limits are tracked.</>;
+  if (!enabled)
+    return <>Operators’ bookings take effect at once. Only investors’ own requests and loss limits’ withdrawals are tracked.</>;
   return (
     <>
       Deposits and withdrawals are tracked until an operator has seen them at the broker.{' '}
@@ -163,7 +164,10 @@ export function TakeStep({ transfer, step, close }: { transfer: TransferRow; ste
       <TextField value={note} set={set_note}>
         Note (optional)
       </TextField>
-      <p className="muted">{explanations[step]}</p>
+      <p className="muted">
+        {explanations[step]}
+        {credits && ' If you have already recorded this deposit, cancel the transfer instead.'}
+      </p>
     </CommandDialog>
   );
 }

@@ -100,11 +100,7 @@ function Wishes({ filters }: { filters: Filters }): JSX.Element {
 
 function Signals({ filters }: { filters: Filters }): JSX.Element {
   const signals = usePaged('signals', filters.named);
-  const none = (
-    <>
-      No trading signals yet. To send a signal, run <code>tally signal send</code>.
-    </>
-  );
+  const none = 'No trading signals yet.';
   return (
     <Paged of={signals} empty={filters.active ? no_match : none}>
       {(page) => <SignalTable {...page} />}

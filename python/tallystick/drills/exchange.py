@@ -53,7 +53,7 @@ class Exchange(MockBroker):
     def move(self, price: Decimal, *products: str) -> None:
         """Sets the price from the current bar on."""
         with self.lock:
-            opened = self.clock.now() // SECOND * SECOND
+            opened = self.clock.now() // self.plan.bar_length * self.plan.bar_length
             for product in products:
                 bars = self.markets[product].bars
                 bars[:] = [bar if bar.time < opened else flat_bar(bar.time, price) for bar in bars]

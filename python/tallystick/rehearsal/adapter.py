@@ -72,7 +72,8 @@ def capabilities(rules: BrokerRules, features: frozenset[str]) -> Json:
     return {"protocol": "1", "name": "rehearsal", "simulated": True, "allows_short": rules.allows_short,
             "allows_credit": rules.allows_credit,
             "grace_ms": str(GRACE_TIME // MILLISECOND) if rules.has_grace_time else None,
-            "client_id_max_length": "32", "order_types": ["market"], "time_in_force": ["gtc", "day"],
+            "client_id_max_length": "32", "time_in_force": ["gtc", "day"],
+            "order_types": ["market", "stop"] if rules.rests_stops else ["market"], "protective_stops": rules.rests_stops,
             "splits_reversals": rules.refuses_reversals, "late_orders": rules.late_orders or None,
             "cash_rounding": "0.01" if rules.rounds_to_cents else None,
             **dict.fromkeys(features - {"market_hours", "events"}, True)}
@@ -207,6 +208,8 @@ class Connection:
                "tradable": is_open or self.broker.rules.queues_while_closed,
                "status": "open" if is_open else "the market is closed", "next_change": to_iso(change) if change else None}
         row["fee_rate"] = str(self.broker.plan.backtest["venue"]["taker_fee"])
+        if self.broker.rules.stop_blocks_opposite:
+            row["stop_blocks_opposite"] = True
         if self.broker.rules.has_coin_fees:
             row["base"] = product
         sizes = self.broker.rules.sizes.get(product, SizeLimits())
@@ -230,7 +233,8 @@ class Connection:
         if self.broker.clock.now() > deadline:
             raise BrokerError("expired", "the order's deadline has passed")
         quantity = Decimal(params["quantity"]) * (1 if params["side"] == "buy" else -1)
-        return {"order_id": self.broker.place(params["client_id"], params["symbol"], quantity, deadline).id}
+        stop = Decimal(params["stop_price"]) if params["type"] == "stop" else None
+        return {"order_id": self.broker.place(params["client_id"], params["symbol"], quantity, deadline, stop).id}
 
     def on_cancel(self, params: Json) -> Json:
         order = self.broker.find(params.get("order_id"), params["client_id"])

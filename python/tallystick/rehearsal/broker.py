@@ -46,6 +46,9 @@ class BrokerRules:
     has_odd_amounts: bool = False  # in its balance and its fees
     has_flawed_bars: bool = False
     has_coin_fees: bool = False  # it takes the fee of a purchase from the quantity
+    rests_stops: bool = True
+    stop_blocks_opposite: bool = False  # a wash-trade rule, as at Alpaca
+    adjusts_stops: bool = False  # a forward split adjusts a sell stop instead of cancelling it
 
     def with_terms_of(self, plan: Plan) -> BrokerRules:
         leverage = max([Decimal(1), *(Decimal(command["terms"]["leverage_max"]) for command in plan.commands)])
@@ -65,10 +68,12 @@ class Order:
     product: str
     quantity: Decimal  # negative for a sale
     time: int
-    status: str = "open"  # open, filled, canceled, or rejected for lack of funds
+    status: str = "open"  # open, filled, canceled, expired, or rejected for lack of funds
     filled: Decimal = Decimal(0)
     listed_at: int = 0
     matches_at: int = 0
+    stop: Decimal | None = None  # the level of a protective stop. It is not reduce-only, so a stale one does its damage
+    triggered_at: Decimal | None = None  # the price
 
 
 class OrderName(NamedTuple):
@@ -137,6 +142,7 @@ class MockBroker:
         self.postings: list[Posting] = []
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
+        self.oversold: list[Order] = []  # stops that traded more than the account held
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
         self.unstreamed_closes: set[int] = set()  # an outage has swallowed the event of a bar
 
@@ -147,6 +153,8 @@ class MockBroker:
         self.held_order = OrderName("", "")
         self.unknown_order: OrderName | None = None  # every lookup of it fails
         self.halt = ""  # of all trading: orders are "refused", or they "rest" without a fill
+        self.before_stop_cancel: Callable[[], None] | None = None  # runs once, while the request is on its way
+        self.stop_remainder = ""  # the next stop fills in part, and is then "canceled" or stays "open"
         self._held_message_is_lost = False
         self._held_order_delay = self._held_order_lag = 0
 
@@ -167,22 +175,25 @@ class MockBroker:
         if self._rate_counts[category] > REQUESTS_PER_SECOND[category]:
             raise BrokerError("rate_limited", "429 Too Many Requests")
 
-    def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None) -> Order:
-        """Places a market order. A fault may block this call, which then releases the lock."""
+    def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None,
+              stop: Decimal | None = None) -> Order:
+        """Places a market or stop order. A fault may block this call, which then releases the lock."""
         was_held = self._pass_network("request", OrderName(client_id, product))
         now = self.clock.now()
         if self.rules.late_orders == "deadline" and deadline is not None and now + self.rules.clock_offset > deadline:
             raise BrokerError("expired", "the order arrived after its deadline")
         if was_held and (self._held_order_delay or self._held_order_lag):
-            accept = partial(self._accept, client_id, product, quantity, self._held_order_lag)
+            accept = partial(self._accept, client_id, product, quantity, self._held_order_lag, stop)
             self._timers.append((now + self._held_order_delay, accept))
             raise BrokerError("lost", "504 Gateway Timeout")
-        order = self._accept(client_id, product, quantity)
+        order = self._accept(client_id, product, quantity, stop=stop)
         self._pass_network("response", OrderName(client_id, product))
         return order
 
     def trade_by_hand(self, product: str, quantity: Decimal) -> None:
         with self.lock, suppress(BrokerError):
+            for stop in self.resting_stops(product):  # they lock the position
+                self.end(stop, "canceled")
             self._accept("", product, quantity)
 
     def transfer(self, amount: Decimal) -> None:
@@ -229,10 +240,18 @@ class MockBroker:
         return bool(self._timers)
 
     def cancel(self, order: Order) -> None:
+        if order.stop and self.before_stop_cancel:
+            action, self.before_stop_cancel = self.before_stop_cancel, None
+            action()
+            self._match(order)
         if order.status != "open":
             raise BrokerError("rejected", "the order is not open")
-        order.status = "canceled"
-        self._emit(order)
+        self.end(order, "canceled")
+
+    def end(self, order: Order, status: str) -> None:
+        with self.lock:
+            order.status = status
+            self._emit(order)
 
     def find(self, order_id: str | None = None, client_id: str | None = None) -> Order | None:
         if self.unknown_order and client_id == self.unknown_order.client_id:
@@ -246,6 +265,12 @@ class MockBroker:
 
     def open_orders(self) -> list[Order]:
         return [order for order in self.orders if order.status == "open"]
+
+    def working_orders(self) -> list[Order]:
+        return [order for order in self.open_orders() if not order.stop or order.triggered_at]
+
+    def resting_stops(self, product: str | None = None) -> list[Order]:
+        return [order for order in self.open_orders() if order.stop and product in (None, order.product)]
 
     def history(self, product: str, start: int, end: int, adjusted: bool = False) -> list[Bar]:
         bars = self.markets[product].bars_between(start, min(end, self.published_until[product]))
@@ -308,7 +333,7 @@ class MockBroker:
             raise BrokerError("lost", "the connection was reset")
         return True
 
-    def _accept(self, client_id: str, product: str, quantity: Decimal, lag: int = 0) -> Order:
+    def _accept(self, client_id: str, product: str, quantity: Decimal, lag: int = 0, stop: Decimal | None = None) -> Order:
         now, held, sizes = self.clock.now(), self.positions[product], self.rules.sizes.get(product, SizeLimits())
         if self.rules.late_orders == "unique_id" and client_id and any(order.client_id == client_id for order in self.orders):
             raise BrokerError("duplicate", "the client id has been used before")
@@ -320,6 +345,7 @@ class MockBroker:
             raise BrokerError("rejected", "an order cannot reverse a position")
         if not self.rules.allows_short and held + quantity < 0:
             raise BrokerError("rejected", "the account cannot sell short")
+        self._check_against_stops(product, quantity, stop)
         if not quantity or quantity % self.plan.products[product].lot:
             raise BrokerError("rejected", "the quantity is not a whole number of lots")
         if self.is_too_small(product, quantity):
@@ -329,9 +355,26 @@ class MockBroker:
         if not self._can_afford(product, quantity):
             raise BrokerError("insufficient_funds", "the order exceeds the buying power")
         order = Order(str(len(self.orders) + 1), client_id, product, quantity, now, listed_at=now + (lag or self.rules.list_lag))
+        order.stop = stop
         self.orders.append(order)
         self._match(order)
         return order
+
+    def _check_against_stops(self, product: str, quantity: Decimal, stop: Decimal | None) -> None:
+        if stop and stop % self.plan.products[product].tick:
+            raise BrokerError("rejected", "the stop price is not a whole number of ticks")
+        if self.rules.stop_blocks_opposite and any((stop or other.stop) and other.quantity * quantity < 0
+                                                   for other in self.open_orders() if other.product == product):
+            raise BrokerError("rejected", "a stop and an opposite order may be a wash trade")
+
+    def _trigger_price(self, order: Order, bar: Bar) -> Decimal | None:
+        """After a gap it is the open."""
+        assert order.stop
+        if (bar.open - order.stop) * order.quantity >= 0:
+            return bar.open
+        worst = bar.high if order.quantity > 0 else bar.low
+        was_there = order.time <= self.markets[order.product].time_of_extremes(bar) <= self.clock.now()
+        return order.stop if was_there and (worst - order.stop) * order.quantity >= 0 else None
 
     def _can_afford(self, product: str, quantity: Decimal) -> bool:
         after = {**self.positions, product: self.positions[product] + quantity}
@@ -364,21 +407,30 @@ class MockBroker:
         return min(fee, abs(notional) * Decimal(costs["per_order_share_max"]) or fee)
 
     def _match(self, order: Order) -> None:
-        """Fills at the open of the current bar, with the backtest's costs."""
+        """Fills at the open of the current bar or at a stop's trigger, with the backtest's costs."""
         now = self.clock.now()
         bar = self.markets[order.product].trading_bar(now)
         if not bar or self.halt or order.status != "open" or now < order.matches_at:
             return
+        if order.stop:
+            order.triggered_at = order.triggered_at or self._trigger_price(order, bar)
+            if not order.triggered_at:
+                return
         if not order.filled and not self._can_afford(order.product, order.quantity):
             order.status = "rejected"
             self._emit(order)
             return
         costs, product = self.plan.backtest["venue"], self.plan.products[order.product]
-        slippage = (abs(bar.open) * Decimal(costs["slippage"]) / product.tick).to_integral_value(ROUND_CEILING)
+        price = order.triggered_at or bar.open
+        slippage = (abs(price) * Decimal(costs["slippage"]) / product.tick).to_integral_value(ROUND_CEILING)
         ticks = slippage + costs["half_spread_ticks"] + costs["slippage_ticks"]
-        price = bar.open + (ticks * product.tick).copy_sign(order.quantity)
+        price += (ticks * product.tick).copy_sign(order.quantity)
         quantity, unit_value = order.quantity - order.filled, price * product.multiplier
-        if self.rules.fills_in_parts and order.client_id and not order.filled and abs(quantity) >= 3 * product.lot:
+        remainder = ""
+        if order.stop and self.stop_remainder and abs(quantity) >= 3 * product.lot:
+            remainder, self.stop_remainder = self.stop_remainder, ""
+            quantity, order.matches_at = quantity / 3 // product.lot * product.lot, self.plan.end
+        elif self.rules.fills_in_parts and order.client_id and not order.filled and abs(quantity) >= 3 * product.lot:
             quantity = quantity / 3 // product.lot * product.lot
             order.matches_at = now + SECOND
             self._timers.append((order.matches_at, partial(self._match, order)))
@@ -392,10 +444,19 @@ class MockBroker:
             fee, coin_fee = Decimal(0), round(fee / unit_value, 8)
         self.cash -= paid + fee
         self.positions[order.product] += quantity - coin_fee
-        order.status = "filled" if order.filled == order.quantity else "open"
+        if order.stop and self.positions[order.product] * quantity > 0:
+            self.oversold.append(order)
+        order.status = "filled" if order.filled == order.quantity else remainder or "open"
         self.fills.append(Fill(str(len(self.fills) + 1), order, price, fee, now, paid - notional + odd_fee, quantity, coin_fee))
         self._emit(self.fills[-1])
         self._emit(order)
+
+    def _split_order(self, order: Order, ratio: Decimal) -> None:
+        if order.stop and self.rules.adjusts_stops and order.quantity < 0 and ratio > 1 and not order.filled:
+            lot, tick, _ = self.plan.products[order.product]
+            order.quantity, order.stop = order.quantity * ratio // lot * lot, order.stop / ratio // tick * tick
+        else:
+            self.end(order, "canceled")
 
     def _post(self, fact: Json) -> None:
         product, time = fact["product"], self.posting_time(fact)
@@ -406,7 +467,7 @@ class MockBroker:
         else:
             for order in self.open_orders():
                 if order.product == product:
-                    self.cancel(order)
+                    self._split_order(order, split_ratio(fact))
             exact = held * fact["new_shares"] / fact["old_shares"]
             fraction = exact % self.plan.products[product].lot
             self.positions[product] = exact - fraction

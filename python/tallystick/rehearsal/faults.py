@@ -185,7 +185,7 @@ def exit_by_hand(stack: Stack, random: Random) -> Durations:
     held = {name: lots for name, position in stack.positions().items()
             if (lots := position - position % stack.broker.plan.products[stack.subscriptions[name].product].lot)}
     fills, postings = len(stack.broker.fills), len(stack.broker.postings)
-    is_settled = not stack.broker.open_orders() and not stack.request("health")["accounts"][0]["hosted"]["problems"]
+    is_settled = not stack.broker.working_orders() and not stack.request("health")["accounts"][0]["hosted"]["problems"]
     stack.kill()
     yield 20 * SECOND
     if held and is_settled:
@@ -197,6 +197,12 @@ def exit_by_hand(stack: Stack, random: Random) -> Durations:
             stack.broker.trade_by_hand(product, -held[name])
             yield 5 * SECOND
     stack.start()
+
+
+def expire_stops(stack: Stack, random: Random) -> Durations:
+    for stop in stack.broker.resting_stops():
+        stack.broker.end(stop, "expired")
+    yield SECOND
 
 
 class Fault(NamedTuple):
@@ -237,6 +243,17 @@ def with_part_failures(faults: list[Fault], random: Random, exits: list[int]) ->
     """Replaces some faults by the failure of a worker or a child process, just before an exit."""
     return sorted((Fault(fail_a_part, random.choice(exits) - SECOND, "") if exits and random.random() < 0.2 else fault
                    for fault in faults), key=lambda fault: fault.time)
+
+
+def with_outage_across_stop(faults: list[Fault], random: Random, stopped_bars: list[int], bar_length: int) -> list[Fault]:
+    """Replaces two faults: the stops expire, and later the machine is off while one of them fills."""
+    if not faults or not stopped_bars:
+        return faults
+    opens = random.choice(stopped_bars)
+    own = [Fault(stay_off, opens + bar_length * 2 // 3, "", opens + bar_length * random.randint(1, 2) + 20 * SECOND),
+           Fault(expire_stops, opens - bar_length // 3, "")][:len(faults)]
+    others = [fault for fault in faults[2:] if fault.time > opens or (fault.time < opens - 6 * bar_length and not fault.trigger)]
+    return sorted(own + others, key=lambda fault: fault.time)
 
 
 def with_outage_across_split(faults: list[Fault], random: Random, broker: MockBroker, end: int) -> list[Fault]:

@@ -15,7 +15,8 @@ TOLERATED_TIME = 6 * MINUTE  # the status has five
 # The smallest size, as a share of the backtest's. A fault may change an entry's price, or delay a deposit that doubles it.
 SIZE_MIN, SIZE_MIN_AFTER_FAULT = Decimal("0.9"), Decimal("0.4")
 # Flat by somebody's choice, or by the design of the strategy or the limits.
-INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT"}
+INTENDED = {"JOINED_LATE", "FLATTENED", "WITHDRAWAL", "DRIFT_ASSIGNED", "ACCEPTED", "DAILY_LOSS_PAUSE", "NO_FREE_SLOT",
+            "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED", "CLOSED_OUT"}
 
 
 class PositionWatch:

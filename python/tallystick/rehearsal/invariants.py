@@ -43,6 +43,8 @@ class Observation:
         self.problems: list[Json] = health["accounts"][0]["hosted"]["problems"]
         self.tasks: list[Json] = health["accounts"][0]["hosted"].get("tasks", [])
         self.alarms = alarms_in(health)
+        hosted = health["accounts"][0]["hosted"]
+        self.stops: list[Json] | None = None if hosted.get("more_stops") else hosted.get("stops", [])
         self.strategies: list[Json] = stack.request("strategies")["strategies"]
         self.mismatches: dict[str, Json]
         self.positions: dict[str, Decimal]
@@ -60,7 +62,7 @@ class Observation:
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
                          *(DELAYS if awaits_open else ["ENTRY_DELAYED"] if awaits_bar else []),
-                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", *DELAYS] if stack.broker.unknown_order else [])}
+                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "STOP_NOT_RESTING", *DELAYS] if stack.broker.unknown_order else [])}
 
     @property
     def has_caught_up(self) -> bool:
@@ -88,7 +90,44 @@ def check_running_account(seen: Observation, stack: Stack, backtest: AccountReco
         return
     yield from check_strategies(seen, broker, backtest)
     yield from check_positions(seen, stack, backtest)
+    yield from check_holdings(seen, stack)
+    if not broker.unknown_order:
+        yield from check_resting_stops(seen, broker)
+
+
+def check_resting_stops(seen: Observation, broker: MockBroker) -> Iterator[Violation]:
     for product, held in broker.positions.items():
+        if not broker.can_fill(product):
+            continue
+        left = [order.quantity - order.filled for order in broker.resting_stops(product)]
+        resting = sum(map(Decimal.copy_abs, left), Decimal(0))
+        if resting > abs(held) or any(quantity * held > 0 for quantity in left):
+            yield Violation("orphan stop", f"stops for {plain(resting)} {product} rest, but the account holds {plain(held)}")
+        shown = sum((Decimal(row["resting"]) for row in seen.stops or [] if row["product"] == product), Decimal(0))
+        if seen.stops is not None and shown != resting:
+            yield Violation("orphan stop" if shown < resting else "green status",
+                            f"stops for {plain(resting)} {product} rest, but the status shows {plain(shown)}")
+
+
+def check_stop_fills(live: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
+    for order in broker.oversold:
+        yield Violation("oversold", f"stop {order.client_id} traded more {order.product} than the account held")
+    held: defaultdict[str, Decimal] = defaultdict(Decimal)
+    for _, body in live.events("FillSplit", "InternalNettingSettled", "PositionsConverted", "DriftResolved"):
+        if body["message"] == "DriftResolved" and body.get("subscription"):
+            held[body["subscription"]] += Decimal(body["quantity"])
+        for row in body.get("rows", []):
+            if body["message"] == "PositionsConverted":
+                held[row["subscription"]] = Decimal(row["after"])
+                continue
+            name, quantity = row["intent"].rpartition("#")[0], Decimal(row["quantity"])
+            held[name] += quantity
+            if body["batch"] in live.stop_orders and held[name] * quantity > 0:
+                yield Violation("oversold", f"stop {body['batch']} traded {plain(abs(held[name]))} more than {name} held")
+
+
+def check_holdings(seen: Observation, stack: Stack) -> Iterator[Violation]:
+    for product, held in stack.broker.positions.items():
         booked = sum((seen.positions[name] for name, row in stack.subscriptions.items() if row.product == product),
                      Decimal(0))
         if booked != held:
@@ -144,7 +183,7 @@ def check_positions(seen: Observation, stack: Stack, backtest: AccountRecord) ->
             continue
         elif not listed.get("reason"):
             yield Violation("position", f"{text}, and it is not listed with a reason")
-        elif listed["status"] == "working" and is_open and not broker.open_orders():
+        elif listed["status"] == "working" and is_open and not broker.working_orders():
             yield Violation("position", f"{text}, and it is listed as working without an order at the broker")
         elif listed["status"] == "missed" and listed["rule"] in TEMPORARY_OBSTACLES:
             yield Violation("lost entry", f"{text}, and the entry is not tried again", listed["reason"])
@@ -196,6 +235,7 @@ def check_entry_costs(live: AccountRecord, plan: Plan, outages: list[tuple[int, 
 
 def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: MockBroker) -> Iterator[Violation]:
     yield from check_halts(live)
+    yield from check_stop_fills(live, broker)
     for client_id, count in Counter(order.client_id for order in broker.orders if order.client_id).items():
         if count > 1:
             yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")
@@ -204,6 +244,9 @@ def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: Mock
         traded[trade.intent] += trade.quantity
     for intent, quantity in traded.items():
         wanted = Decimal(live.intents[intent]["close"]) + Decimal(live.intents[intent]["open"])
+        if "#stop-" in intent and broker.rules.adjusts_stops:
+            stop = live.intents[intent]
+            wanted = max(abs(wanted), broker.in_current_shares(stop["product"], abs(wanted), stop["at"]))
         if abs(quantity) > abs(wanted):
             yield Violation("doubled order", f"intent {intent} asked for {plain(wanted)}, but traded {plain(quantity)}")
     executed = Counter((fill.order.product, fill.quantity - fill.coin_fee, fill.price)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import zlib
 from decimal import Decimal
 
 from .clock import SECOND
@@ -10,6 +11,8 @@ from .plan import Json
 from .stack import Stack
 
 COMMAND_DELAY = 10 * SECOND  # after a close, so that its signals come first, as in the backtest
+# The backtest keeps no reserve, so the operator releases it and pays out the rest.
+LEAVER_REMEDIES = {"RESERVE_HELD": "ReleaseReserve", "LEAVER_TO_PAY": "CloseInvestor"}
 
 
 def submit_with_money(stack: Stack, command: Json) -> None:
@@ -30,6 +33,10 @@ class Life:
         """Call it only while the account works. A command that falls into an outage waits for the recovery."""
         while self.due and self.due[0][0] <= self.stack.broker.clock.now():
             submit_with_money(self.stack, self.due.pop(0)[1])
+        for task in tasks:
+            if message := LEAVER_REMEDIES.get(task["code"]):  # the key makes it a retry if the task is still listed
+                key = f"leaver-{zlib.crc32(task['text'].encode())}"
+                self.stack.submit({"message": message, "key": key, "by": "rehearsal", "investor": task["subject"]})
         if any(task["code"] == "MONEY_TO_SEND" for task in tasks):
             self._pay_out()
 

@@ -42,6 +42,11 @@ class Market:
     def hours_of(self, bar_time: int) -> Session:
         return Session(bar_time + self._hours.opens, bar_time + self._hours.closes)
 
+    def time_of_extremes(self, bar: Bar) -> int:
+        """At this instant the bar touches its high and its low, which only resting stops notice."""
+        opens, closes = self.hours_of(bar.time)
+        return closes - (closes - opens) // 4
+
     def is_open(self, now: int) -> bool:
         return any(now < session.closes for session in self.latest_sessions(now))
 

@@ -72,6 +72,7 @@ class Plan:
         self.has_quotes: bool = plan["has_quotes"]
         self.sizes = {product: SizeLimits(*map(Decimal, sizes)) for product, sizes in plan["sizes"].items()}
         self.settings: list[Json] = plan["settings"]  # commands
+        self.has_stops = any(command.get("stops") for command in self.settings)
         self.life: list[tuple[int, Json]] = plan["life"]  # commands, each after a bar's close
         self.start: int = plan["start"]
         self.bar_length: int = plan["bar_length"]

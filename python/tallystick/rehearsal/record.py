@@ -36,6 +36,12 @@ class Trade(NamedTuple):
         return self.intent.rpartition("#")[0]
 
 
+def intent_of(row: Json, batch: str) -> str:
+    """An owner's share of a resting stop has no intent, so it is named after its order."""
+    subscription, _, number = row["intent"].rpartition("#")
+    return f"{subscription}#{'stop-' + batch.rpartition('#')[2] if number == '0' else number}"
+
+
 def run_tally(programs: Path, arguments: list[str], data: Path, environment: dict[str, str] | None = None) -> str:
     finished = subprocess.run([str(programs / "tally"), *arguments, "--json", "--data", data.name], cwd=data.parent,
                               env=environment, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
@@ -52,11 +58,15 @@ class AccountRecord:
         # A strategy's key ends with its bar's close.
         self.signals = [Signal(int(body["key"].rpartition("-")[2]), body["source"], body["product"], body["direction"],
                                body.get("stop_loss_ratio")) for _, body in self.events("SignalReceived")]
-        self.trades = [Trade(body.get("at", at), row["intent"], Decimal(row["quantity"]),
+        self.trades = [Trade(body.get("at", at), intent_of(row, body["batch"]), Decimal(row["quantity"]),
                              Decimal(body.get("mid") or body["price"]))
                        for at, body in self.events("FillSplit", "InternalNettingSettled") for row in body["rows"]]
         self.filled_orders = len({body["batch"] for _, body in self.events("FillSplit")})
         self.intents = {body["intent"]: body for _, body in self.events("IntentCreated")}
+        self.stop_orders = {body["batch"]: body for _, body in self.events("StopOrderPlanned")}
+        for batch, stop in self.stop_orders.items():
+            terms = {"signal": "", "product": batch.rpartition("#")[0], "at": stop["at"]}
+            self.intents.update({intent_of(row, batch): {**row, **terms} for row in stop["rows"]})
 
     def events(self, *messages: str) -> Iterator[tuple[int, Json]]:
         return ((event["at"], event["body"]) for event in self._events if event["body"]["message"] in messages)

@@ -15,7 +15,7 @@ from .adapter import Adapter
 from .broker import MockBroker
 from .clock import MILLISECOND, MINUTE, SECOND, ShiftedClock
 from .comparison import RECOVERY_TIME, Comparison, Outage
-from .faults import Durations, Fault, draw_faults, with_outage_across_split
+from .faults import Durations, Fault, draw_faults, with_outage_across_split, with_outage_across_stop
 from .green_status import PositionWatch
 from .invariants import Observation, Violation, check_assignments, check_entry_costs, check_final_books, check_running_account
 from .life import Life, submit_with_money
@@ -94,6 +94,9 @@ class Run:
                  if (previous := backtest.latest_signal(signal.source, signal.product, signal.time - 1)) and previous.direction]
         self._faults = draw_faults(self.random, faults, closes, [signal.time for signal in signals], exits)
         self._faults = with_outage_across_split(self._faults, Random(f"split {report.seed}"), self.broker, self._faults_end)
+        stopped = [step for step in self.plan.steps[1:-FAULT_FREE_STEPS] for trade in backtest.trades
+                   if "#stop-" in trade.intent and step < trade.time < step + self.plan.bar_length]
+        self._faults = with_outage_across_stop(self._faults, Random(f"stop {report.seed}"), stopped, self.plan.bar_length)
         self._armed: Fault | None = None
         self._recovered_by: int | None = 0  # None while a fault lasts
         self._schedule_next_fault()
@@ -125,6 +128,8 @@ class Run:
             self._schedule(arrival, partial(self.broker.publish, product))
             for moment in self.broker.markets[product].hours_of(bar.time):
                 self._schedule(moment + BAR_DELAYS[0])
+            if self.plan.has_stops:
+                self._schedule(self.broker.markets[product].time_of_extremes(bar))
         for close in self.plan.incomplete_closes:
             self._schedule(close + self.plan.late_bar_wait)
         for end in sorted({end for ends in self.plan.period_ends.values() for end in ends}):

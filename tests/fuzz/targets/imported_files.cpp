@@ -73,7 +73,7 @@ bool check_signals(std::string_view input) {
 bool check_opening_balances(std::string_view input) {
   const InMemory file(input);
   return accepts<InputError>([&] {
-    for (const OpeningRow& row : read_opening_file(file.path(), import_options(input), Zone("Asia/Tokyo"))) {
+    for (const OpeningRow& row : read_opening_file(file.path(), import_options(input), {Zone("Asia/Tokyo"), "USD"}).rows) {
       expect(!row.investor.empty(), "a balance has an investor");
       expect(!row.total_cost || (!row.product.empty() && row.cost == Price{}), "only a lot has a cost, and in one form");
     }

@@ -71,9 +71,12 @@ const Worth& Account::priced() const {
   return priced_.emplace(sum);
 }
 
-static Money gross_max_at(const auto& rules, Money equity) {
-  const auto& fraction = rules.equity_limits.gross_notional_fraction_max;
-  return fraction ? *lower_limit(rules.limits.gross_notional_max, fraction, equity) : *rules.limits.gross_notional_max;
+static Money limit_at(const std::optional<Money>& amount, const std::optional<Ratio>& fraction, Money equity) {
+  return fraction ? *lower_limit(amount, fraction, equity) : *amount;
+}
+
+static Money gross_max_at(const Rules& rules, Money equity) {
+  return limit_at(rules.limits.gross_notional_max, rules.equity_limits.gross_notional_fraction_max, equity);
 }
 
 void Account::renew_bounds() {
@@ -83,8 +86,8 @@ void Account::renew_bounds() {
 }
 
 void Account::renew_least() {
-  const auto loss_max = lower_limit(rules_.limits.daily_loss_max, rules_.equity_limits.daily_loss_fraction_max, risk_.day_start);
-  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - *loss_max);
+  const Money loss_max = limit_at(rules_.limits.daily_loss_max, rules_.equity_limits.daily_loss_fraction_max, risk_.day_start);
+  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - loss_max);
   if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.drawdown_floor;
 }
 
@@ -191,7 +194,7 @@ std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction d
   if (stop && (*stop <= Ratio{} || *stop > one)) return std::nullopt;
   const Quantity size =
       size_of({wished.capital, stop.value_or(one), place.price, place.product.lot, place.product.multiplier}, place.terms);
-  if (size == Quantity{}) return std::nullopt;
+  wished.below_lot = size == Quantity{};
   wished.opens = direction.value > 0 ? size : -size;
   return wished;
 }
@@ -203,8 +206,14 @@ std::optional<SizedIntent> Account::signal(std::size_t which, Direction directio
     std::optional<SizedIntent> wished = wish(place, direction, stop);
     if (!wished) return std::nullopt;
     mark(place);
-    if (day_of(now) > risk_.day) begin_day(now);
+    if (wished->trades() && day_of(now) > risk_.day) begin_day(now);
     if (!within_limits()) return std::nullopt;
+    ++place.intents;
+    place.heard = place.price;
+    if (!wished->trades()) {
+      ++place.returns;
+      return wished;
+    }
     raise_peak();  // with the batch
     const Quantity net = wished->closes + wished->opens;
     const bool opens = wished->opens != Quantity{};
@@ -216,13 +225,11 @@ std::optional<SizedIntent> Account::signal(std::size_t which, Direction directio
       if (wished->sets_sweep) risk_.sweep_at = wished->expires_at;
       if (wished->sets_day) risk_.day_at = Time{(day_of(now) + 1) * ns_per_day};
     }
-    ++place.intents;
     ++place.batches;
     ++risk_.orders;
     place.order = Order{net > Quantity{} ? Side::buy : Side::sell, abs(net), wished->opens, std::nullopt,
                         now + rules_.venue.latency_ms * ns_per_ms};
     if (opens) place.order->stop = stop.value_or(one);
-    place.heard = place.price;
     return wished;
   });
 }
@@ -277,7 +284,7 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
 
 // ---- deadlines ----
 // All marks come with it. A sweep finds no approval without its order.
-std::optional<bool> Account::deadline(bool prices_held) {
+[[gnu::flatten]] std::optional<bool> Account::deadline(bool prices_held) {
   before_.resize(places_.size());
   std::ranges::transform(places_, before_.begin(), &TradedProduct::mark);
   const Risk risk = risk_;
@@ -306,7 +313,7 @@ std::optional<bool> Account::deadline(bool prices_held) {
 }
 
 // ---- prices ----
-std::optional<Reached> Account::reached(bool all, std::size_t which) const {
+[[gnu::flatten]] std::optional<Reached> Account::reached(bool all, std::size_t which) const {
   Reached reached;
   if (risk_.held == 0) return reached;
   const Money equity = risk_.cash + priced().net, gross = priced().gross;
@@ -401,7 +408,8 @@ bool Account::same_as(const Account& other) const {
                     a.sweep_at == b.sweep_at && a.day_at == b.day_at;
   return same && std::ranges::equal(places_, other.places_, [](const TradedProduct& x, const TradedProduct& y) {
            return x.subscription == y.subscription && x.cash == y.cash && x.position == y.position && x.guard == y.guard &&
-                  x.intents == y.intents && x.batches == y.batches && x.mark == y.mark && x.heard == y.heard;
+                  x.intents == y.intents && x.batches == y.batches && x.returns == y.returns && x.mark == y.mark &&
+                  x.heard == y.heard;
          });
 }
 

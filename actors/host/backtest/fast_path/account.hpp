@@ -2,7 +2,7 @@
 //
 // In that cascade one subscription follows one source in a product. Its signal is sized, nets with nothing, is approved and
 // becomes one market order, which the next bar fills completely. Deadlines have nothing to do. Prices can only cross a stop
-// distance or set a new equity peak.
+// distance or set a new equity peak. The only refusal is that of an entry of less than one lot.
 //
 // Invariants
 //  - An input is evaluated before anything is emitted. If it could lead to anything else, it is refused and the account is
@@ -47,6 +47,7 @@ struct Standing {
   double guard_price = 0;  // where there is a guard; both follow from the rest, and serve `quiet` alone
 
   mutable PriceWatches::Quiet solvent{};  // highs and lows within these cause no liquidation
+  std::uint64_t returns = 0;              // intents that the book has returned
 
   bool holds() const { return position != Quantity{}; }
 };
@@ -108,6 +109,9 @@ struct SizedIntent {
   Money capital;
   Time expires_at;  // of the approval; ns 0: never
   bool sets_sweep = false, sets_day = false;
+  bool below_lot = false;  // its entry is refused, because it is less than one lot
+
+  bool trades() const { return closes + opens != Quantity{}; }
 };
 struct Traded {
   Price price;

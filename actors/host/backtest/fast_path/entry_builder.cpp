@@ -2,6 +2,7 @@
 
 #include "actors/host/backtest/fast_path/order_names.hpp"
 #include "actors/risk_authority/deadlines.hpp"
+#include "actors/subscription/rules.hpp"
 #include "messages/formats.hpp"
 
 namespace tally::backtest::fast_path {
@@ -53,6 +54,11 @@ VenueOrderId venue_order(const ClientOrderId& order) { return VenueOrderId("v-" 
 
 }  // namespace
 
+IntentReleased released_below_lot(const TradedProduct& place, std::uint64_t intent) {
+  return {
+      {place.subscription, intent}, place.product.product, {}, rules::below_min_lot, "the position size is less than one lot"};
+}
+
 ExecutionReported EntryBuilder::report(const ClientOrderId& order, char which, Side side) const {
   ExecutionReported report;
   report.order = order;
@@ -91,7 +97,7 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) 
   const BatchId batch{id, BatchKind::shared, said.batch};
   const IntentId intent{place_.subscription, said.intent};
   const Direction direction{static_cast<std::int8_t>(kind.direction)};
-  const bool opens = kind.direction != 0;
+  const bool flat = kind.direction == 0, opens = !flat && !kind.below_lot;
   const std::optional<Ratio> stop = kind.has_stop ? std::optional(said.stop) : std::nullopt;
   const IdempotencyKey key(key_ + std::to_string(said.now.ns));
 
@@ -129,7 +135,7 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) 
   wish.investor = place_.investor;
   wish.source = place_.source;
   wish.product = id;
-  wish.reason = opens ? IntentReason::signal : IntentReason::forced_flat;
+  wish.reason = flat ? IntentReason::forced_flat : IntentReason::signal;
   wish.close = said.closes;
   if (opens) wish.open = wish.target = said.opens;
   wish.price = said.mark;
@@ -139,10 +145,16 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) 
   if (opens) wish.stop_loss_ratio = stop.value_or(Ratio::whole(1));
   wish.signal = key;
   log.step();
-  if (!opens)
+  if (flat)
     log.say(EntityKind::subscription, subscription, said.of_subscription + 1,
             SignalForcedFlatHandled{place_.subscription, key, said.position, intent});
-  log.say(EntityKind::subscription, subscription, said.of_subscription + (opens ? 1 : 2), std::move(wish));
+  log.say(EntityKind::subscription, subscription, said.of_subscription + (flat ? 2 : 1), std::move(wish));
+  if (kind.below_lot)
+    log.say(EntityKind::subscription, subscription, said.of_subscription + 2, released_below_lot(place_, said.intent));
+  if (!kind.trades) {
+    IntentsReturned returned{{id, BatchKind::shared, 0}, rules::below_min_lot, "less than one lot", {{intent, {}}}, said.batch};
+    return log.step().say(EntityKind::netting_book, id.symbol(), said.of_book + 1, std::move(returned)).entries();
+  }
 
   NettingBatchFormed formed{batch, said.now, said.mark, said.now, product.multiplier, {}};
   formed.rows.push_back({intent, place_.investor, place_.source, said.closes, opens ? said.opens : Quantity{}});

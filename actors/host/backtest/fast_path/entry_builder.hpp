@@ -12,8 +12,8 @@ namespace tally::backtest::fast_path {
 struct SignalValues {
   std::uint64_t offset = 0;  // of the entry before the first
   std::uint64_t of_signal = 0, of_subscription = 0, of_book = 0, of_risk = 0,
-                of_session = 0;  // the preceding sequence number of each stream
-  std::uint64_t intent = 0, batch = 0;
+                of_session = 0;         // the preceding sequence number of each stream
+  std::uint64_t intent = 0, batch = 0;  // without an order, `batch` is the number of the returned intent
   Time now;
   Price mark, bid, ask;
   std::uint64_t book_hash = 0;
@@ -76,10 +76,13 @@ struct Kind {
   int direction = 0;      // of the signal
   Side side = Side::buy;  // of the order
   bool has_stop = false, sets_sweep = false, sets_day = false, two_sided = false;
-  bool of_day = false;  // a deadline
-  bool quoted = false;  // a bar with bids and asks
+  bool of_day = false;                    // a deadline
+  bool quoted = false;                    // a bar with bids and asks
+  bool below_lot = false, trades = true;  // as in SizedIntent
   bool operator==(const Kind&) const = default;
 };
+
+IntentReleased released_below_lot(const TradedProduct& place, std::uint64_t intent);
 
 class EntryBuilder {
  public:

@@ -112,9 +112,11 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   lane.order = lane.names.of(place.batches);
 
   const Price half = Price::from_units(place.product.tick.units() * venue.half_spread_ticks);
-  const bool opens = intent.direction.value != 0;
-  const Kind kind{intent.direction.value, place.order->side, intent.stop_loss_ratio.has_value(),
-                  wished.sets_sweep,      wished.sets_day,   half != Price{}};
+  const Order order = place.order.value_or(Order{});
+  Kind kind{intent.direction.value, order.side,      intent.stop_loss_ratio.has_value(),
+            wished.sets_sweep,      wished.sets_day, half != Price{}};
+  kind.below_lot = wished.below_lot;
+  kind.trades = wished.trades();
   SignalValues said;
   said.offset = of_account_;
   said.of_signal = lane.of_signal;
@@ -123,7 +125,7 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   said.of_risk = of_risk_;
   said.of_session = of_session_;
   said.intent = place.intents;
-  said.batch = place.batches;
+  said.batch = kind.trades ? place.batches : place.returns;
   said.now = intent.anchor_closed_at;
   said.mark = place.price;
   said.bid = place.price - half;
@@ -133,21 +135,26 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   said.position = held;
   said.closes = wished.closes;
   said.opens = wished.opens;
-  said.ordered = place.order->quantity;
+  said.ordered = order.quantity;
   said.capital = wished.capital;
   said.expires_at = wished.expires_at;
   said.next_day = account_.risk().day_at;
-  said.arrives_at = place.order->arrives_at;
+  said.arrives_at = order.arrives_at;
   said.order = lane.order;
   say(shard_, lane.signals, which, kind, said);
+  ++lane.of_signal;
+  lane.of_subscription += wished.opens != Quantity{} ? 1 : 2;
+  if (!kind.trades) {
+    of_account_ += 4;
+    ++lane.of_book;
+    return;
+  }
   const Kind of_venue{0, kind.side};
   say(venue_, lane.orders, which, of_venue,
       OrderValues{of_venue_, of_exchange_, place.batches, said.now, said.arrives_at, said.ordered, said.order});
 
   of_account_ += 10;
   of_venue_ += 2;
-  ++lane.of_signal;
-  lane.of_subscription += opens ? 1 : 2;
   lane.of_book += 2;
   of_risk_ += 1 + kind.sets_sweep + kind.sets_day;
   of_session_ += 3;

@@ -15,6 +15,7 @@ namespace {
 // Event counts of one fast-path cascade, in all shards except the strategies'.
 constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // plus the emitted fill
 constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // plus the price, if it is new
+constexpr std::uint64_t events_without_order = 6;                                               // plus the emitted release
 constexpr int told_max = 4;  // consecutive deliveries of the same prices
 
 }  // namespace
@@ -42,7 +43,7 @@ void FastPath::write(DeterministicHost& account, DeterministicHost& venue, const
   pen_.emplace(account_, account, venue, keeper, price_source_);
 }
 
-void FastPath::look() {
+[[gnu::always_inline]] inline void FastPath::look() {
   if (std::exchange(looked_, newest_.changes) == newest_.changes) return;
   for (std::size_t i = 0; i < names_.size(); ++i)
     if (const BarObserved* bar = newest_.of(i)) account_.see(i, *bar);
@@ -57,7 +58,7 @@ BufferedInput& FastPath::note(BufferedInput::What what, std::size_t place, Time 
   return taken;
 }
 
-void FastPath::note_deadline(bool is_day, Time at) {
+[[gnu::always_inline]] inline void FastPath::note_deadline(bool is_day, Time at) {
   BufferedInput* last = taken_.empty() ? nullptr : &taken_.back();
   if (is_day && last && last->is_day && last->now + last->days * ns_per_day == at) {
     ++last->days;
@@ -88,9 +89,15 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   taken.bar = *newest_.of(which);
   if (pen_) pen_->signal(which, *wished, intent, place.position);
   ++untold_.signals;
-  ++untold_.orders;
-  untold_.events +=
-      events_of_signal + (intent.direction.value == 0 ? events_of_forced_flat : 0) + wished->sets_sweep + wished->sets_day;
+  untold_.orders += wished->trades();
+  untold_.events += (wished->trades() ? events_of_signal : events_without_order) +
+                    (intent.direction.value == 0 ? events_of_forced_flat : 0) + wished->sets_sweep + wished->sets_day;
+  if (wished->below_lot) {
+    Entry refusal;
+    refusal.at = intent.anchor_closed_at;
+    refusal.events.push_back({{}, 0, released_below_lot(place, place.intents)});
+    on_fill_(refusal);
+  }
   return true;
 }
 

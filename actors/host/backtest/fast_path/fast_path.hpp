@@ -54,7 +54,8 @@ struct SkippedCounts {
 
 class FastPath {
  public:
-  // Called for each fill with an entry that holds only its FillSplit. The entry is reused after the call.
+  // Called for each fill with an entry that holds only its FillSplit, and for each refused entry with its IntentReleased.
+  // The entry is reused after the call.
   using OnFill = std::function<void(const Entry&)>;
 
   static constexpr std::size_t kept_bytes_max = 150'000'000;  // buffer size at which the entities catch up

@@ -104,7 +104,8 @@ class StateReader {
 
   // The product has had at most one subscription.
   bool take(ProductId, const Signal::State& state) {
-    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick">(state) &&
+    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings">(
+               state) &&
            state.owners.size() <= 1;
   }
 
@@ -141,7 +142,10 @@ class StateReader {
 
   // The ages of exits matter only with a drift or a stalled order.
   bool take(ProductId product, const NettingBook::State& state) {
-    if (TradedProduct* place = place_of(product)) place->batches = state.shared.formed;
+    if (TradedProduct* place = place_of(product)) {
+      place->batches = state.shared.formed;
+      place->returns = state.shared.returns;
+    }
     return sets_only<
                "lot multiplier minimum_unit mid_wait_ms mid_age_ms_max mark mark_at mid shared withdrawals ended position tick "
                "exits returned_exits">(state) &&
@@ -194,7 +198,7 @@ class StateReader {
     return sets_only<
         "currency minimum_unit guarantor price_jump_factor rate_age_ms_max mark_age_ms_max time_zone awaits_postings "
         "charges_to accounts account_index subscriptions subscription_index markets replaced jumps unverified balance_reported "
-        "confirmed rules bookings">(state);
+        "confirmed rules proof bookings">(state);
   }
 
   bool take(const SimulatedExchangeState& state) {

@@ -1,4 +1,4 @@
-#include "gateway/users/secret.hpp"
+#include "node/users/secret.hpp"
 
 #include <sys/random.h>
 

@@ -1,12 +1,11 @@
-#include "gateway/users/user_directory.hpp"
+#include "node/users/user_directory.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <tuple>
 #include <utility>
 
-#include "gateway/users/secret.hpp"
-#include "gateway/users/user_rules.hpp"
+#include "node/users/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
@@ -116,6 +115,7 @@ bool UserDirectory::requires_second_factor(const StoredUser& user) const {
 }
 
 bool UserDirectory::apply(const UserRecord& record) {
+  if (record.role == proxy_note) proxy_ = &record;
   const bool revokes =
       record.event == AuditEvent::user_removed || record.event == AuditEvent::token_revoked || record.event == AuditEvent::logout;
   if ((record.event == AuditEvent::login_failed && !record.extension.checked_factor) || record.event == AuditEvent::imported)

@@ -14,7 +14,7 @@
 #include <map>
 #include <set>
 
-#include "gateway/users/principal.hpp"
+#include "node/users/role.hpp"
 #include "node/users/user_log.hpp"
 
 namespace tally {
@@ -55,6 +55,16 @@ struct StoredUser {
   const StoredSession* session(std::string_view id) const;
 };
 
+// Whether the user has no second factor, or the record was written after a check of the current one.
+inline bool passes_second_factor(const StoredUser& user, const UserRecord& record) {
+  return !user.second_factor || record.extension.checked_factor == user.second_factor->id;
+}
+
+// A user's own tokens follow the user. An operator's restricted token has an account of its own.
+inline const std::string& account_of_token(const StoredUser& user, const StoredToken& token) {
+  return is_account_bound(user.role) ? user.account : token.account;
+}
+
 Role stored_role(const std::string& text);  // throws Damaged
 
 class UserDirectory {
@@ -74,6 +84,8 @@ class UserDirectory {
   const std::set<std::string>& second_factor_accounts() const { return second_factor_accounts_; }
   bool requires_second_factor(const StoredUser& user) const;
 
+  const UserRecord* proxy() const { return proxy_; }  // the newest proxy_note, or null
+
   const std::vector<const UserRecord*>& ordered() const { return ordered_; }  // by clock, then by id
   bool applied(const UserRecord& record) const { return !discarded_.contains(&record); }
 
@@ -89,6 +101,7 @@ class UserDirectory {
   std::map<std::string, StoredUser, std::less<>> users_;
   std::set<std::string> second_factor_accounts_;
   std::set<std::string> decided_requests_;
+  const UserRecord* proxy_ = nullptr;
 };
 
 }  // namespace tally

@@ -1,0 +1,210 @@
+#include "actors/netting_book/protection.hpp"
+
+#include <algorithm>
+
+#include "actors/stop_level.hpp"
+
+namespace tally {
+namespace netting {
+namespace {
+
+Quantity in_direction(Quantity quantity, Direction direction) { return direction.value > 0 ? quantity : -quantity; }
+
+Quantity unassigned_against(const NettingBook::State& state, Direction direction) {
+  return std::max(-in_direction(state.drift, direction), Quantity{});
+}
+
+bool is_under(const NettingBook::State& state, const StopHolder& holder, const SourceStop& stop) {
+  return holder.source == stop.source && direction_held(state, holder) == stop.terms.direction;
+}
+
+void for_each_open_intent(const NettingBook::State& state, bool with_waiting, const auto& visit) {
+  for (const Batch& batch : state.open)
+    for (std::size_t i = 0; i < batch.members.size(); ++i) visit(batch.members[i].wish.intent.subscription, unfilled(batch, i));
+  if (!with_waiting) return;
+  for (const NettingBook::Lane* lane : {&state.shared, &state.withdrawals})
+    for (const Member& member : lane->waiting) visit(member.wish.intent.subscription, member.wanted());
+}
+
+// The part of `lots` that the venue takes as one stop order.
+std::int64_t lots_that_may_rest(const NettingBook::State& state, std::int64_t lots, Price level) {
+  if (!state.bounds) return lots;
+  const InstrumentReported& venue = *state.bounds;
+  if (venue.quantity_max > Quantity{} && quantity_of(lots, state.lot) > venue.quantity_max)
+    lots = whole_lots(venue.quantity_max, state.lot);
+  if (const Money per_lot = abs(notional(level, state.lot, state.multiplier)); venue.notional_max > Money{} && per_lot != Money{})
+    lots = static_cast<std::int64_t>(std::min<Int128>(lots, venue.notional_max.units() / per_lot.units()));
+  if (venue.stop_lot > state.lot) lots -= lots % whole_lots(venue.stop_lot, state.lot);
+  return is_below_venue_minimum(state, quantity_of(lots, state.lot), level) ? 0 : lots;
+}
+
+// Shares at most `room` among the owners, in proportion to the lots that they are not selling already.
+void allot_stop(const NettingBook::State& state, const std::map<SubscriptionId, Quantity>& intents, Quantity room,
+                WantedStop& wanted) {
+  const Direction direction = wanted.stop->terms.direction;
+  std::vector<Share> shares;
+  std::int64_t weight = 0;
+  for (const auto& [subscription, holder] : state.protection->holders) {
+    if (!is_under(state, holder, *wanted.stop)) continue;
+    Quantity kept = abs(holder.position);
+    if (const auto intent = intents.find(subscription); intent != intents.end())
+      kept += std::min(in_direction(intent->second, direction), Quantity{});
+    if (kept < state.lot) continue;
+    shares.push_back({whole_lots(kept, state.lot), 0, tie_of(wanted.level.text(), subscription.text())});
+    weight += shares.back().weight;
+    wanted.rows.push_back({{subscription, 0}, holder.investor, holder.source, {}, {}});
+  }
+  const std::int64_t lots = lots_that_may_rest(state, std::min(weight, whole_lots(room, state.lot)), wanted.level);
+  std::vector<std::int64_t> parts(shares.size());
+  if (lots > 0) allot(shares, weight, lots, parts);
+  for (std::size_t i = 0; i < parts.size(); ++i) wanted.rows[i].close = quantity_of(-direction.value * parts[i], state.lot);
+  std::erase_if(wanted.rows, [](const BatchRow& row) { return row.close == Quantity{}; });
+  wanted.size = quantity_of(lots, state.lot);
+}
+
+// Investors see it, so it has neither the broker's text nor the account's totals.
+const char* why_watched(const NettingBook::State& state, const SourceStop& stop) {
+  const StopBook& book = *state.protection;
+  const StopOrder* order = open_stop_order(book, stop.source);
+  const Direction direction = stop.terms.direction;
+  if (stop.triggered) return "the stop was triggered, and the rest exits at market";
+  if (book.unsupported) return "the broker takes no stop order, so the node watches the level";
+  if (order && order->batch.in_doubt) return "the state of the stop order is unknown";
+  if (stop.refused) return "the broker refused the stop order";
+  if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
+  if (stop.unrested_since) return "the broker has not accepted the stop order yet";
+  if (state.drift != Quantity{}) return "a reconciliation break is open in the product";
+  const Quantity others = resting_for(book, direction) - (order ? order->leaves() : Quantity{});
+  if (net_position(state, direction) - others < held_under(state, stop))
+    return "an opposite position offsets it at the broker, so the node watches the level";
+  return "the broker takes no stop order for this quantity, so the node watches the level";
+}
+
+}  // namespace
+
+Direction direction_held(const NettingBook::State& state, const StopHolder& holder) {
+  return {static_cast<std::int8_t>(holder.is_dust || abs(holder.position) < state.lot ? 0 : sign(holder.position))};
+}
+
+std::optional<Price> level_of(const NettingBook::State& state, const StopTerms& terms) {
+  if (!terms.level) return std::nullopt;
+  const Price level =
+      stop_level_in_ticks(*terms.level, terms.direction, std::max(state.tick, state.bounds ? state.bounds->tick : Price{}));
+  return level > Price{} || state.negative_prices ? std::optional(level) : std::nullopt;
+}
+
+const SourceStop* find_stop(const StopBook& book, SignalSourceId source, Direction direction) {
+  for (const SourceStop& stop : book.stops)
+    if (stop.source == source && stop.terms.direction == direction) return &stop;
+  return nullptr;
+}
+
+const StopOrder* open_stop_order(const StopBook& book, SignalSourceId source) {
+  const auto found = std::ranges::find(book.orders, source, &StopOrder::source);
+  return found == book.orders.end() ? nullptr : &*found;
+}
+
+const StopOrder* find_stop_order(const StopBook& book, const BatchId& batch) {
+  for (const auto* orders : {&book.orders, &book.ended})
+    for (const StopOrder& order : *orders)
+      if (order.batch.id == batch) return &order;
+  return nullptr;
+}
+
+Quantity covered_by(const StopOrder& order, SubscriptionId owner) {
+  const Batch& batch = order.batch;
+  const std::size_t place = place_of(batch, {owner, 0});
+  if (place == batch.members.size()) return {};
+  return quantity_of(batch.shares[place].weight - batch.shares[place].allotted, batch.lot);
+}
+
+Quantity resting_for(const StopBook& book, Direction direction) {
+  Quantity sum;
+  for (const StopOrder& order : book.orders)
+    if (order.direction() == direction) sum += order.leaves();
+  return sum;
+}
+
+Quantity held_under(const NettingBook::State& state, const SourceStop& stop) {
+  Quantity sum;
+  for (const auto& [subscription, holder] : state.protection->holders)
+    if (is_under(state, holder, stop)) sum += quantity_of(whole_lots(abs(holder.position), state.lot), state.lot);
+  return sum;
+}
+
+Quantity net_position(const NettingBook::State& state, Direction direction) {
+  return std::max(in_direction(state.position, direction) - unassigned_against(state, direction), Quantity{});
+}
+
+// An unassigned trade may have closed a protected position, even if unprotected ones could bear it.
+Quantity stop_capacity(const NettingBook::State& state, Direction direction) {
+  Quantity sum = -unassigned_against(state, direction);
+  for (const SourceStop& stop : state.protection->stops)
+    if (stop.terms.direction == direction && stop.terms.level) sum += held_under(state, stop);
+  return std::clamp(sum, Quantity{}, net_position(state, direction));
+}
+
+OpenIntents open_intents(const NettingBook::State& state, bool with_waiting) {
+  OpenIntents sums;
+  for_each_open_intent(state, with_waiting, [&](SubscriptionId, Quantity wanted) { sums.add(wanted); });
+  return sums;
+}
+
+bool is_below_venue_minimum(const NettingBook::State& state, Quantity size, Price price) {
+  return state.bounds &&
+         (size < state.bounds->quantity_min || abs(notional(price, size, state.multiplier)) < state.bounds->notional_min);
+}
+
+std::vector<WantedStop> wanted_stops(const NettingBook::State& state) {
+  std::vector<WantedStop> all;
+  for (const SourceStop& stop : state.protection->stops)
+    if (const auto level = level_of(state, stop.terms)) all.push_back({&stop, *level});
+  if (all.empty() || state.protection->unsupported || state.product_ended) return all;
+  const Direction direction{static_cast<std::int8_t>(sign(state.position))};
+  std::ranges::stable_sort(all, {}, [&](const WantedStop& one) { return direction.value > 0 ? -one.level : one.level; });
+  std::map<SubscriptionId, Quantity> intents;
+  for_each_open_intent(state, true, [&](SubscriptionId subscription, Quantity wanted) { intents[subscription] += wanted; });
+  Quantity room =
+      std::min(stop_capacity(state, direction), net_position(state, direction) - open_intents(state, true).against(direction));
+  for (WantedStop& wanted : all) {
+    if (wanted.stop->terms.direction != direction || room < state.lot) continue;
+    allot_stop(state, intents, room, wanted);
+    room -= wanted.size;
+  }
+  return all;
+}
+
+bool is_unrested(const StopBook& book, const WantedStop& wanted) {
+  const StopOrder* order = open_stop_order(book, wanted.stop->source);
+  const bool rests = order && order->rests() && order->level == wanted.level;
+  return !wanted.stop->triggered && wanted.size > (rests ? order->leaves() : Quantity{});
+}
+
+}  // namespace netting
+
+std::vector<ProtectedPosition> protected_positions(const NettingBook::State& state) {
+  std::vector<ProtectedPosition> rows;
+  if (!state.protection) return rows;
+  const StopBook& book = *state.protection;
+  std::map<const SourceStop*, const char*> notes;
+  for (const SourceStop& stop : book.stops) notes[&stop] = netting::why_watched(state, stop);
+  for (const auto& [subscription, holder] : book.holders) {
+    const SourceStop* stop = netting::find_stop(book, holder.source, netting::direction_held(state, holder));
+    if (!stop) continue;
+    ProtectedPosition& row = rows.emplace_back(ProtectedPosition{subscription, holder.investor, holder.source, holder.position,
+                                                                 netting::level_of(state, stop->terms), stop->terms.by});
+    if (!row.level) {
+      row.note = stop->terms.ratio ? "the stop distance is 100 % or more" : "the entry signal had no stop ratio";
+      continue;
+    }
+    if (const StopOrder* order = netting::open_stop_order(book, holder.source); order && order->rests())
+      row.resting = std::min(netting::covered_by(*order, subscription), abs(holder.position));
+    row.watched = abs(holder.position) - row.resting;
+    row.triggered = stop->triggered;
+    row.unrested_since = stop->unrested_since;
+    if (row.watched != Quantity{}) row.note = notes.at(stop);
+  }
+  return rows;
+}
+
+}  // namespace tally

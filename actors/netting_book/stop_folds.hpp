@@ -1,0 +1,29 @@
+// The parts of the netting book's `evolve` that concern protective stops. They require `state.protection`.
+#pragma once
+
+#include "actors/netting_book/netting_book.hpp"
+
+namespace tally::netting {
+
+// The deadline at which the stops are checked. With ":SOURCE" it ends that source's back-off.
+inline constexpr std::string_view stop_deadline = "stops";
+inline const RuleId stop_refused{"STOP_REFUSED"};
+// The part of an intent that a stop covers, while the stop's cancel is in doubt.
+inline const RuleId stop_cancel_pending{"STOP_CANCEL_PENDING"};
+
+// Null if the order is forgotten. It needs no `state.protection`.
+Batch* stop_batch(NettingBook::State& state, const BatchId& id);
+void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cause = {});
+
+// Call refresh_stops() after the last change of an event.
+void move_holder(NettingBook::State& state, SubscriptionId subscription, Quantity change);
+void refresh_stops(NettingBook::State& state);
+
+void record_stop_rows(NettingBook::State& state, const BatchId& batch, const std::vector<SplitRow>& rows);
+void record_stop_returns(NettingBook::State& state, const IntentsReturned& returned);
+void record_stop_crossings(NettingBook::State& state);
+void record_stop_deadline(NettingBook::State& state, const DeadlineSet& set);
+void record_stop_check(NettingBook::State& state, const DeadlineReached& reached);
+void convert_stops(NettingBook::State& state, const PositionsConverted& converted);
+
+}  // namespace tally::netting

@@ -1,0 +1,166 @@
+#include "actors/netting_book/stop_gate.hpp"
+
+#include <algorithm>
+
+#include "actors/given_back.hpp"
+#include "actors/netting_book/stop_folds.hpp"
+#include "actors/stop_level.hpp"
+#include "market/market_data/market_hours.hpp"
+
+namespace tally::netting {
+namespace {
+
+Direction direction_reduced(const Member& member) { return {static_cast<std::int8_t>(-sign(member.wanted()))}; }
+
+Quantity tradable_part(const Member& member, Quantity lot) { return quantity_of(whole_lots(member.wanted(), lot), lot); }
+
+bool has_stalled(const StopOrder& order) { return order.batch.stalled || order.batch.in_doubt; }
+
+}  // namespace
+
+bool can_trade_now(const NettingBook::State& state, Time now) {
+  return !is_closed(state.closure, now) && (!state.bounds || state.bounds->trades);
+}
+
+bool StopGate::is_cancelled(const StopOrder& order) const {
+  return order.batch.cancel_requested || std::ranges::count(cancelled_, order.batch.id) != 0;
+}
+
+void StopGate::cancel(const StopOrder& order) {
+  if (is_cancelled(order)) return;
+  cancelled_.push_back(order.batch.id);
+  out_(CancelRequested{order.batch.id});
+}
+
+void StopGate::cancel_beyond(Direction direction, Quantity room) {
+  std::vector<const StopOrder*> orders;
+  for (const StopOrder& order : book_.orders)
+    if (order.direction() == direction && !is_cancelled(order)) orders.push_back(&order);
+  std::ranges::stable_sort(orders, {},
+                           [&](const StopOrder* order) { return direction.value > 0 ? -order->level : order->level; });
+  for (const StopOrder* order : orders) {
+    room -= order->leaves();
+    if (room < Quantity{}) cancel(*order);
+  }
+}
+
+bool StopGate::exceeds_position(const Member& member) const {
+  const auto holder = book_.holders.find(member.wish.intent.subscription);
+  return holder != book_.holders.end() && holder->second.stop_filled && member.wish.close != Quantity{} &&
+         sign(holder->second.position + member.wish.close) == sign(member.wish.close);
+}
+
+bool StopGate::is_beyond_level(const Member& member) const {
+  const auto offered = book_.offered.find(member.wish.source);
+  const Price price = book_.quote != Price{} ? book_.quote : state_.mark;
+  if (member.wish.open == Quantity{} || offered == book_.offered.end() || price == Price{}) return false;
+  const Direction direction{static_cast<std::int8_t>(sign(member.wish.open))};
+  const SourceStop* stop = find_stop(book_, member.wish.source, direction);
+  const StopTerms& terms = stop ? stop->terms : offered->second;
+  const auto level = level_of(state_, terms);
+  return level && terms.direction == direction && reaches_stop_level(price, *level, direction);
+}
+
+bool StopGate::opposes(const Member& member, const StopOrder& order) const {
+  return state_.bounds && state_.bounds->stop_blocks_opposite && order.direction() != direction_reduced(member);
+}
+
+// The size of an order from before a conversion is unknown, so it may cover everything.
+Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const {
+  const Quantity all = abs(tradable_part(member, state_.lot));
+  const SubscriptionId owner = member.wish.intent.subscription;
+  if (order.direction() != direction_reduced(member) || place_of(order.batch, {owner, 0}) == order.batch.members.size())
+    return all;
+  if (order.batch.voided) return {};
+  return std::clamp(abs(book_.holders.at(owner).position) - covered_by(order, owner), Quantity{}, all);
+}
+
+// An opposite exit cannot sell anything twice, so it is tried once the cancel has stalled.
+Quantity StopGate::free_part(const Member& member, const OpenIntents& before) const {
+  Quantity part = abs(tradable_part(member, state_.lot));
+  for (const StopOrder& order : book_.orders) {
+    if (opposes(member, order)) part = std::min(part, has_stalled(order) ? abs(member.wish.close) : Quantity{});
+    part = std::min(part, uncovered(member, order));
+  }
+  const Direction direction = direction_reduced(member);
+  const Quantity resting = resting_for(book_, direction);
+  if (resting == Quantity{}) return part;
+  return std::clamp(net_position(state_, direction) - before.against(direction) - resting, Quantity{}, part);
+}
+
+// A returned part includes the whole entry. It includes any rest below a lot too.
+void StopGate::return_part(BatchKind lane, std::vector<Member>& members, const RuleId& why, const char* reason, OrderCause cause,
+                           const std::function<Quantity(const Member&)>& part) {
+  std::vector<ReturnedRow> rows;
+  for (Member& member : members) {
+    Quantity returned = part(member);
+    if (returned == Quantity{}) continue;
+    if (abs(member.wanted() - returned) < state_.lot) returned = member.wanted();
+    rows.push_back({member.wish.intent, returned});
+    member.wish.close = member.wanted() - returned;
+    member.wish.open = {};
+  }
+  std::erase_if(members, [](const Member& member) { return member.wanted() == Quantity{}; });
+  std::ranges::sort(rows, {}, &ReturnedRow::intent);
+  back_({book_.product, lane, 0}, why, reason, std::move(rows), cause);
+}
+
+void StopGate::return_refused(BatchKind lane, std::vector<Member>& members) {
+  return_part(lane, members, given_back::ask_again, "a protective stop has reduced the position", {},
+              [&](const Member& member) { return exceeds_position(member) ? member.wanted() : Quantity{}; });
+  return_part(lane, members, RuleId(stop_level_crossed_code), "the price is beyond the level of the protective stop", {},
+              [&](const Member& member) { return is_beyond_level(member) ? member.wish.open : Quantity{}; });
+  OpenIntents patient = admitted_;
+  return_part(lane, members, RuleId(stop_conflict_code),
+              "a protective stop would have to be cancelled while this limit or stop entry waits. Use market entries", {},
+              [&](const Member& member) {
+                if (member.entry == 0 || member.wish.close != Quantity{}) return Quantity{};
+                if (state_.entries.at(member.entry - 1).type == OrderType::market) return Quantity{};
+                if (free_part(member, patient) < abs(tradable_part(member, state_.lot))) return member.wish.open;
+                patient.add(member.wanted());
+                return Quantity{};
+              });
+}
+
+void StopGate::cancel_conflicts(const std::vector<Member>& members) {
+  OpenIntents all = admitted_;
+  for (const Member& member : members) {
+    const Quantity wanted = tradable_part(member, state_.lot);
+    all.add(wanted);
+    for (const StopOrder& order : book_.orders)
+      if (opposes(member, order) || uncovered(member, order) < abs(wanted)) cancel(order);
+  }
+  for (const Direction direction : {Direction{1}, Direction{-1}})
+    cancel_beyond(direction, net_position(state_, direction) - all.against(direction));
+}
+
+void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
+  return_refused(lane, members);
+  if (book_.orders.empty()) return;
+  const bool is_open = can_trade_now(state_, moment_.now);
+  if (is_open) cancel_conflicts(members);
+  const bool ends_soon =
+      std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return is_cancelled(order) && !has_stalled(order); });
+
+  std::ranges::stable_sort(members, {}, [](const Member& member) { return std::pair(member.age == 0, member.age); });
+  OpenIntents passed = admitted_;
+  std::map<IntentId, Quantity> covered;
+  std::vector<Member> passing;
+  for (const Member& member : members) {
+    Quantity part = tradable_part(member, state_.lot);
+    if (const Quantity allowed = free_part(member, passed); allowed < abs(part)) {
+      if (is_open && ends_soon && lane == BatchKind::shared) return members.clear();  // they are still netted together
+      part = quantity_of(sign(part) * whole_lots(std::min(allowed, abs(member.wish.close)), state_.lot), state_.lot);
+      if (!is_open || ends_soon || part == Quantity{} || is_below_venue_minimum(state_, abs(part), state_.mark)) continue;
+      covered[member.wish.intent] = member.wanted() - part;
+    }
+    passed.add(part);
+    passing.push_back(member);
+  }
+  admitted_ = passed;
+  members = std::move(passing);
+  return_part(lane, members, stop_cancel_pending, "the broker has not confirmed the cancel of the protective stop",
+              OrderCause::broker_unavailable, [&](const Member& member) { return covered[member.wish.intent]; });
+}
+
+}  // namespace tally::netting

@@ -1,0 +1,49 @@
+// The check of waiting intents against protective stops, just before their batch forms.
+//
+// An intent conflicts with a stop if it sells a covered quantity, takes the net position below the resting quantity, or opposes
+// the stop at a broker that rejects that. It then waits until the stop has ended and its last fill is booked. The stop is
+// cancelled only while the market is open. If the cancel stalls, the uncovered part of each exit goes ahead.
+#pragma once
+
+#include "actors/netting_book/protection.hpp"
+#include "actors/netting_book/returns.hpp"
+
+namespace tally::netting {
+
+bool can_trade_now(const NettingBook::State& state, Time now);
+
+// One per decision. It requires `state.protection`.
+class StopGate {
+ public:
+  StopGate(const NettingBook::State& state, const Moment& moment, Returns& back, Output& out)
+      : state_(state), book_(*state.protection), moment_(moment), back_(back), out_(out), admitted_(open_intents(state, false)) {}
+
+  // Leaves the members that may trade now. The others keep waiting, or are returned.
+  void admit(BatchKind lane, std::vector<Member>& members);
+
+  void cancel(const StopOrder& order);
+  bool is_cancelled(const StopOrder& order) const;
+  // Cancels the farthest stops of that direction until at most `room` rests.
+  void cancel_beyond(Direction direction, Quantity room);
+
+ private:
+  void return_part(BatchKind lane, std::vector<Member>& members, const RuleId& why, const char* reason, OrderCause cause,
+                   const std::function<Quantity(const Member&)>& part);
+  void return_refused(BatchKind lane, std::vector<Member>& members);
+  void cancel_conflicts(const std::vector<Member>& members);
+  bool exceeds_position(const Member& member) const;
+  bool is_beyond_level(const Member& member) const;
+  bool opposes(const Member& member, const StopOrder& order) const;
+  Quantity uncovered(const Member& member, const StopOrder& order) const;
+  Quantity free_part(const Member& member, const OpenIntents& before) const;
+
+  const NettingBook::State& state_;
+  const StopBook& book_;
+  const Moment& moment_;
+  Returns& back_;
+  Output& out_;
+  OpenIntents admitted_;
+  std::vector<BatchId> cancelled_;
+};
+
+}  // namespace tally::netting

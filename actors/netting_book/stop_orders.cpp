@@ -1,0 +1,232 @@
+#include "actors/netting_book/stop_orders.hpp"
+
+#include <algorithm>
+
+#include "actors/entry_obstacles.hpp"
+#include "actors/netting_book/stop_folds.hpp"
+#include "market/market_data/market_hours.hpp"
+
+namespace tally {
+namespace netting {
+namespace {
+
+constexpr std::int64_t fill_gathering_ns = 5 * ns_per_s;  // so that an entry with many fills needs only one stop order
+constexpr std::int64_t stop_renewal_ns = 15 * ns_per_s;   // a broker may cancel for a split just before it reports the split
+constexpr std::int64_t brief_retry_s_max = 30;
+constexpr std::int64_t refused_retry_s_max = 300;
+constexpr int split_like_drift_divisor = 50;
+
+std::int64_t stop_back_off_ns(std::uint32_t failures, std::int64_t most_s) {
+  return std::min(std::int64_t{1} << std::min(failures, 30U), most_s) * ns_per_s;
+}
+
+void back_off_until(Time at, const StopOrder& order, const Moment& moment, Output& out) {
+  out(DeadlineSet{{NettingBook::kind, moment.self}, std::string(stop_deadline) + ':' + std::string(order.source.text()), at});
+}
+
+// Null if the book has ended the order itself, or no longer needs it.
+const SourceStop* stop_left_bare(const NettingBook::State& state, const BatchId& batch) {
+  const StopOrder* order = state.protection ? find_stop_order(*state.protection, batch) : nullptr;
+  return order && !order->batch.cancel_requested ? find_stop(*state.protection, order->source, order->direction()) : nullptr;
+}
+
+void emit_trigger(const NettingBook::State& state, StopTriggered trigger, std::uint64_t number, const Moment& moment,
+                  Output& out) {
+  const StopBook& book = *state.protection;
+  trigger.product = book.product;
+  trigger.key = IdempotencyKey("stop:" + std::to_string(tie_of(book.product.text(), std::to_string(number))));
+  for (const auto& [subscription, holder] : book.holders)
+    if (holder.source == trigger.source && !state.departed.contains(subscription)) trigger.subscriptions.push_back(subscription);
+  if (const SourceStop* stop = find_stop(book, trigger.source, trigger.direction); stop && !stop->triggered)
+    out(AlertTriggered{RuleId("STOP_TRIGGERED"), Severity::info, stop_subject(book, trigger.source),
+                       "The protective stop at " + trigger.level.text() + ", instructed by " + std::string(trigger.by.text()) +
+                           ", was triggered at " + trigger.price.text() +
+                           ". Its subscriptions stay flat until the next entry signal.",
+                       moment.now});
+  out(std::move(trigger));
+}
+
+// When the node triggers a crossed stop itself. If all of it rests, the broker first gets the time of a market order.
+std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, Time now) {
+  if (!stop.crossed_at || stop.triggered || !level_of(state, stop.terms)) return std::nullopt;
+  const StopOrder* order = open_stop_order(*state.protection, stop.source);
+  if (!order || order->leaves() < held_under(state, stop)) return now;
+  return time_after_open(std::max(*stop.crossed_at, order->batch.formed_at), order_stall_ns, std::span(&state.closure, 1));
+}
+
+class StopUpkeep {
+ public:
+  StopUpkeep(const NettingBook::State& state, StopGate& gate, const Moment& moment, Output& out)
+      : state_(state), book_(*state.protection), gate_(gate), moment_(moment), out_(out), intents_(open_intents(state, true)) {}
+
+  // Returns the time of the next check, if one is needed.
+  std::optional<Time> run() {
+    bool any_crossed = false;
+    for (const WantedStop& wanted : wanted_stops(state_)) {
+      const StopOrder* order = open_stop_order(book_, wanted.stop->source);
+      if (!order && place(wanted)) {
+        if (wanted.stop->crossed_at) wake_at(moment_.now);
+        continue;
+      }
+      if (order) resize(*order, wanted);
+      if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) wake_at(moment_.now);
+      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_.now); due && has_come(*due)) any_crossed = true;
+    }
+    if (any_crossed) report_crossing();
+    if (is_waiting() && is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
+    return next_;
+  }
+
+ private:
+  void wake_at(Time at) { next_ = std::min(next_.value_or(at), at); }
+
+  bool has_come(Time at) {
+    if (at > moment_.now) wake_at(at);
+    return at <= moment_.now;
+  }
+
+  bool is_waiting() const { return !state_.shared.waiting.empty() || !state_.withdrawals.waiting.empty(); }
+
+  // A large difference without a trade may be a split that is not booked yet. The old level would then trigger at once.
+  bool may_send(const SourceStop& stop) {
+    if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
+    if (!state_.drift_cash && abs(state_.drift).units() > abs(state_.position).units() / split_like_drift_divisor) return false;
+    if (state_.bounds && !state_.bounds->trades) return false;
+    if (state_.bounds && state_.bounds->stop_blocks_opposite && intents_.along(stop.terms.direction) != Quantity{}) return false;
+    if (state_.open.empty()) return true;
+    return has_come(std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now)) + fill_gathering_ns);
+  }
+
+  bool place(const WantedStop& wanted) {
+    const SourceStop& stop = *wanted.stop;
+    const Direction direction = stop.terms.direction;
+    const Quantity room =
+        std::min(stop_capacity(state_, direction), net_position(state_, direction) - intents_.against(direction));
+    if (wanted.size == Quantity{} || wanted.size + placed_ + resting_for(book_, direction) > room || !may_send(stop))
+      return false;
+    placed_ += wanted.size;
+    const BatchId batch{book_.product, BatchKind::stop, book_.planned + ++placements_};
+    out_(StopOrderPlanned{batch, stop.source, wanted.level, stop.terms.by, wanted.rows, moment_.now});
+    out_(NetOrderRequested{
+        batch, direction.value > 0 ? Side::sell : Side::buy, wanted.size, 1, OrderType::stop, {}, wanted.level});
+    return true;
+  }
+
+  void resize(const StopOrder& order, const WantedStop& wanted) {
+    if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
+    if (!order.rests() || wanted.stop->triggered || book_.unsupported || is_waiting() || !may_send(*wanted.stop)) return;
+    if (!is_closed(state_.closure, moment_.now) || has_come(state_.closure.opens_at)) gate_.cancel(order);
+  }
+
+  void report_crossing() {
+    const auto again_after = [&](Time asked, std::uint32_t asks) {
+      return time_after_open(asked, stop_back_off_ns(asks, brief_retry_s_max), std::span(&state_.closure, 1));
+    };
+    if (book_.asked_at && *book_.asked_at <= moment_.now && !has_come(again_after(*book_.asked_at, book_.asks - 1))) return;
+    out_(StopLevelCrossed{book_.product, state_.mark, moment_.now});
+    wake_at(again_after(moment_.now, book_.asks));
+  }
+
+  const NettingBook::State& state_;
+  const StopBook& book_;
+  StopGate& gate_;
+  const Moment& moment_;
+  Output& out_;
+  OpenIntents intents_;
+  Quantity placed_{};
+  std::uint64_t placements_ = 0;
+  std::optional<Time> next_{};
+};
+
+}  // namespace
+
+std::string stop_subject(const StopBook& book, SignalSourceId source) {
+  return std::string(source.text()) + ' ' + std::string(book.product.text());
+}
+
+void cancel_unsafe_stops(const NettingBook::State& state, StopGate& gate) {
+  const StopBook& book = *state.protection;
+  if (book.orders.empty()) return;
+  for (const StopOrder& order : book.orders) {
+    const SourceStop* stop = find_stop(book, order.source, order.direction());
+    const auto is_overcovered = [&](const Member& member) {
+      const Quantity position = book.holders.at(member.wish.intent.subscription).position;
+      return covered_by(order, member.wish.intent.subscription) > (order.direction().value > 0 ? position : -position);
+    };
+    if (order.batch.voided || !stop || level_of(state, stop->terms) != order.level ||
+        std::ranges::any_of(order.batch.members, is_overcovered))
+      gate.cancel(order);
+  }
+  for (const Direction direction : {Direction{1}, Direction{-1}}) gate.cancel_beyond(direction, stop_capacity(state, direction));
+}
+
+void maintain_stops(const NettingBook::State& state, bool outdated, StopGate& gate, const Moment& moment, Output& out) {
+  const StopBook& book = *state.protection;
+  const std::optional<Time> next = outdated || book.settling ? moment.now : StopUpkeep(state, gate, moment, out).run();
+  if (next && (!book.check_at || *next < *book.check_at))
+    out(DeadlineSet{{NettingBook::kind, moment.self}, std::string(stop_deadline), *next});
+}
+
+// The broker's clock may be wrong, but the fill is neither in the future nor older than the position's signal.
+void trigger_by_fill(const NettingBook::State& state, const StopOrder& order, const OrderFilled& fill, const Moment& moment,
+                     Output& out) {
+  const Time at = std::min(std::max(fill.at, order.decided_at), moment.now);
+  emit_trigger(state, {{}, {}, order.source, order.direction(), order.level, fill.last_price, order.by, order.batch.id, at},
+               state.protection->triggers + 1, moment, out);
+}
+
+void retry_stop(const NettingBook::State& state, const OrderRejected& rejected, const Moment& moment, Output& out) {
+  const SourceStop* stop = stop_left_bare(state, rejected.batch);
+  if (!stop || rejected.cause == OrderCause::stops_unsupported) return;
+  const StopOrder& order = *find_stop_order(*state.protection, rejected.batch);
+  const bool is_closure = rejected.cause == OrderCause::market_closed;
+  const bool is_temporary = is_closure || is_brief_obstacle(order_obstacle::code_of(rejected.cause));
+  if (!is_temporary && !stop->refused && !stop->crossed_at)
+    out(AlertTriggered{stop_refused, Severity::critical, stop_subject(*state.protection, stop->source),
+                       "The broker refused the protective stop at " + order.level.text() + ": " + rejected.reason +
+                           ". It is sent again. Until it rests, keep the node running, because only the node watches the level.",
+                       moment.now});
+  const Time at = moment.now + stop_back_off_ns(stop->failures, is_temporary ? brief_retry_s_max : refused_retry_s_max);
+  back_off_until(is_closure && is_closed(state.closure, moment.now) ? state.closure.opens_at : at, order, moment, out);
+}
+
+// Even an immediate renewal waits for a deadline, because that input carries the current price.
+void renew_stop(const NettingBook::State& state, const OrderCanceled& canceled, const Moment& moment, Output& out) {
+  if (!stop_left_bare(state, canceled.batch)) return;
+  const StopOrder& order = *find_stop_order(*state.protection, canceled.batch);
+  const Time from = canceled.expired ? std::min(order.batch.formed_at, moment.now) : moment.now;
+  back_off_until(std::max(from + stop_renewal_ns, moment.now), order, moment, out);
+}
+
+}  // namespace netting
+
+void NettingBook::decide(const State& state, const StopCrossingConfirmed& confirmed, const Moment& moment, Out<Events>& out) {
+  if (!state.protection || confirmed.price != state.mark) return;
+  std::uint64_t number = state.protection->triggers;
+  for (const SourceStop& stop : state.protection->stops) {
+    const auto due = netting::watched_trigger_time(state, stop, moment.now);
+    if (!due || *due > moment.now) continue;
+    const Time at = std::min(std::max(state.mark_at, stop.terms.decided_at), moment.now);
+    const Price level = *netting::level_of(state, stop.terms);
+    netting::emit_trigger(state, {{}, {}, stop.source, stop.terms.direction, level, state.mark, stop.terms.by, {}, at}, ++number,
+                          moment, out);
+  }
+}
+
+// The bounds are those of the price of one unit. A crossed stop is followed by deadlines instead.
+void NettingBook::watches(const State& state, PriceWatch& out) {
+  if (!state.protection) return;
+  const Money step = Money::from_units(1);
+  for (const SourceStop& stop : state.protection->stops) {
+    const auto level = netting::level_of(state, stop.terms);
+    if (!level || stop.crossed_at || stop.triggered) continue;
+    const Money bound = notional(*level, Quantity::whole(1), Multiplier(1));
+    if (stop.terms.direction.value > 0)
+      out.worth_least = std::max(out.worth_least.value_or(bound), bound + step);
+    else
+      out.worth_most = std::min(out.worth_most.value_or(bound), bound - step);
+  }
+  if (out.worth_least || out.worth_most) out.held.push_back({state.protection->product, Quantity::whole(1), 1, state.mark});
+}
+
+}  // namespace tally

@@ -1,0 +1,95 @@
+// The stop levels of a product's entry signals. Openings are recorded without an instruction too, so that a new one protects
+// the open positions.
+#include "actors/signal/signal.hpp"
+#include "actors/stop_level.hpp"
+
+namespace tally {
+namespace {
+
+StopTerms stop_terms_of(const Signal::Opening& opening, const StopInstruction& instruction) {
+  StopTerms terms{opening.direction, opening.ratio, instruction.multiple, instruction.by};
+  terms.decided_at = terms.opened_at = opening.decided_at;
+  set_stop_level(terms, opening.mark, opening.mark_at);
+  if (!terms.level) return terms;
+  terms.spun_off = opening.spun_off;
+  *terms.level -= opening.spun_off;
+  return terms;
+}
+
+Signal::Opening opening_by(const SignalReceived& signal) {
+  return {signal.direction, signal.stop_loss_ratio, signal.mark, signal.mark_at,
+          signal.window ? signal.window->from : signal.received_at};
+}
+
+void convert_opening(Signal::Opening& opening, const PositionsConverted& converted) {
+  if (opening.mark_at > converted.effective_at) return;
+  if (converted.kind == FactKind::split) {
+    for (Price* price : {&opening.mark, &opening.spun_off})
+      *price = price_after_split(*price, converted.new_shares, converted.old_shares);
+    return;
+  }
+  StopTerms terms{.level = opening.mark - opening.spun_off, .priced_at = opening.mark_at, .spun_off = opening.spun_off};
+  convert_stop_level(terms, converted);
+  opening.spun_off = opening.mark - *terms.level;
+}
+
+}  // namespace
+
+void apply_stop_level(const Signal::State& state, const SignalReceived& signal, std::optional<SubscriptionId> late_entrant,
+                      Out<Signal::Events>& out) {
+  const auto instruction = std::ranges::find(state.stops, signal.source, &StopInstruction::source);
+  if (instruction == state.stops.end() || signal.direction.value == 0) return;
+  Signal::Opening opening = opening_by(signal);
+  if (const auto known = state.openings.find(signal.source); late_entrant && known != state.openings.end()) {
+    const Time now = opening.decided_at;
+    opening = known->second.first;
+    opening.decided_at = now;
+  }
+  out(StopLevelSet{signal.product, state.stop_levels + 1, signal.source, stop_terms_of(opening, *instruction), true,
+                   late_entrant ? std::vector{*late_entrant} : signal.subscriptions});
+}
+
+void record_opening(Signal::State& state, const SignalReceived& signal) {
+  if (!state.directions.contains(signal.source)) {
+    state.openings.erase(signal.source);
+    return;
+  }
+  Signal::Openings& known = state.openings[signal.source];
+  known.latest = opening_by(signal);
+  if (std::exchange(known.stopped, false) || known.first.direction != signal.direction) known.first = known.latest;
+}
+
+void convert_openings(Signal::State& state, const PositionsConverted& converted) {
+  for (auto& [source, known] : state.openings)
+    for (Signal::Opening* opening : {&known.first, &known.latest}) convert_opening(*opening, converted);
+}
+
+// A flat source gets terms without a direction, so that the book tracks its subscriptions before they trade.
+void Signal::decide(const State& state, const InstructionsApplied& applied, const Moment& moment, Out<Events>& out) {
+  std::uint64_t number = state.stop_levels;
+  const StandingInstructions before{state.previous_stops};
+  for (const auto& [source, subscriptions] : state.subscribers) {
+    const StopInstruction* was = before.stop_of(source);
+    const StopInstruction* is = applied.instructions.stop_of(source);
+    if (was && is ? *was == *is : was == is) continue;
+    StopLevelSet set{ProductId(moment.self), ++number, source};
+    const auto known = state.openings.find(source);
+    if (is) set.terms = stop_terms_of(known == state.openings.end() ? Opening{} : known->second.first, *is);
+    set.subscriptions.assign(subscriptions.begin(), subscriptions.end());
+    out(std::move(set));
+  }
+}
+
+void Signal::evolve(State& state, const InstructionsApplied& applied) {
+  state.previous_stops = std::exchange(state.stops, applied.instructions.stops);
+}
+
+void Signal::evolve(State& state, const StopTriggered& stop) {
+  const auto found = state.openings.find(stop.source);
+  if (found == state.openings.end() || found->second.first.direction != stop.direction) return;
+  Openings& known = found->second;
+  known.stopped = known.latest.decided_at <= stop.at;
+  if (!known.stopped) known.first = known.latest;
+}
+
+}  // namespace tally

@@ -1,0 +1,49 @@
+// The reason for which a fill or a cross reduced a subscription's position, as lists of trades show it.
+#pragma once
+
+#include <unordered_map>
+
+#include "actors/unattended_withdrawals.hpp"
+#include "messages/instructions.hpp"
+#include "messages/signals.hpp"
+
+namespace tally {
+
+// One of: signal, stop, close_out, loss_limit, withdrawal, operator.
+inline std::string_view exit_reason_of(const IntentCreated& intent) {
+  if (intent.signal.text().starts_with(close_out_key_prefix)) return "close_out";
+  if (is_loss_limit_withdrawal(intent.signal)) return "loss_limit";
+  if (intent.reason == IntentReason::protective_stop || !intent.by.empty()) return "stop";
+  if (intent.reason == IntentReason::withdrawal) return "withdrawal";
+  return intent.reason == IntentReason::operator_command ? "operator" : "signal";
+}
+
+// Remembers each subscription's latest exit that no signal caused.
+class ExitReasons {
+ public:
+  void take(const IntentCreated& intent) {
+    const std::string_view reason = exit_reason_of(intent);
+    if (reason != "signal") {
+      latest_[intent.intent.subscription] = {intent.intent.number, intent.signal, reason};
+    } else if (const auto known = latest_.find(intent.intent.subscription);
+               known != latest_.end() && known->second.cause == intent.signal) {
+      known->second.intent = intent.intent.number;  // a retry
+    }
+  }
+
+  std::string_view of(const BatchId& batch, const IntentId& intent) const {
+    if (batch.kind == BatchKind::stop) return "stop";
+    const auto known = latest_.find(intent.subscription);
+    return known != latest_.end() && known->second.intent == intent.number ? known->second.reason : "signal";
+  }
+
+ private:
+  struct Exit {
+    std::uint64_t intent = 0;
+    IdempotencyKey cause{};
+    std::string_view reason{};
+  };
+  std::unordered_map<SubscriptionId, Exit> latest_;
+};
+
+}  // namespace tally

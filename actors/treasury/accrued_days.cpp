@@ -1,0 +1,235 @@
+#include "actors/treasury/accrued_days.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/fee_history.hpp"
+
+namespace tally {
+namespace {
+
+// Beyond this many changes and marks, or after booking_age_max_ns, the oldest month is dropped.
+constexpr std::size_t accrued_rows_max = 150'000;
+constexpr std::size_t accrued_days_min = 93;
+
+using VisitAmounts = std::function<void(const AccrualKey&, const std::vector<FactHolder>&)>;
+
+void compute_accruals(const TreasuryState& books, const VisitAmounts& visit) {
+  const auto pass = [&](const AccountFact& fact, std::vector<FactHolder> holders, const std::vector<Money>& amounts) {
+    for (std::size_t i = 0; i < holders.size(); ++i) holders[i].weight = amounts[i];
+    visit({fact.kind, fact.product, fact.currency}, holders);
+  };
+  for (const auto& [product, market] : books.markets) {
+    if (!market.terms.borrow_rate || market.open == 0 || !market.price) continue;
+    const AccountFact fact{FactKind::borrow_fee, {}, product, market.terms.currency};
+    const std::vector<FactHolder> holders = present_holders(books, product);
+    pass(fact, holders,
+         accounting::daily_borrow_fee(holders, *market.price, *market.terms.borrow_rate, allocation_terms(books, fact)));
+  }
+  for (const InterestTerms& terms : books.interest) {
+    if (terms.days_per_year <= 0) continue;
+    const AccountFact fact{FactKind::interest, {}, {}, terms.currency == books.currency ? "" : terms.currency};
+    const std::vector<FactHolder> holders = interest_balances(books, fact.currency);
+    pass(fact, holders, accounting::daily_interest(holders, terms, allocation_terms(books, fact).unit));
+  }
+}
+
+// Cash in the account's currency bears interest wherever the investor keeps it.
+void add_balance_rows(const accounting::DatedChange& change, std::vector<PeriodChange>& rows) {
+  if (change.quantity != Quantity{})
+    rows.push_back({0, 0, change.investor, change.subscription, change.product, {}, change.quantity});
+  if (change.cash != Money{})
+    rows.push_back({0,
+                    0,
+                    change.investor,
+                    change.currency.empty() ? SubscriptionId{} : change.subscription,
+                    {},
+                    change.currency,
+                    {},
+                    change.cash});
+}
+
+// Leaves one row for each balance, and none for zero.
+void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<PeriodChange>& more, bool subtracts = false) {
+  std::map<std::tuple<InvestorId, SubscriptionId, ProductId, std::string>, PeriodChange> sums;
+  const auto add = [&](PeriodChange row, bool negated) {
+    const Quantity quantity = std::exchange(row.quantity, {});
+    const Money cash = std::exchange(row.cash, {});
+    PeriodChange& sum = sums.try_emplace({row.investor, row.subscription, row.product, row.currency}, row).first->second;
+    sum.quantity += negated ? -quantity : quantity;
+    sum.cash += negated ? -cash : cash;
+  };
+  for (const PeriodChange& row : std::exchange(rows, {})) add(row, false);
+  for (const PeriodChange& row : more) add(row, subtracts);
+  for (const auto& [place, sum] : sums)
+    if (sum.quantity != Quantity{} || sum.cash != Money{}) rows.push_back(sum);
+}
+
+AccruedDay ended_day(const TreasuryState& books, Time end) {
+  AccruedDay day{.end = end, .interest = books.interest, .bookings = books.bookings.count};
+  for (const InvestorAccount& account : books.accounts)
+    add_balance_rows({.investor = account.investor, .cash = account.cash}, day.changes);
+  for (const SubscriptionBook& book : books.subscriptions)
+    if (const auto market = books.markets.find(book.product);
+        market != books.markets.end() && !market->second.terms.currency.empty())
+      add_balance_rows({{},
+                        books.accounts[book.investor].investor,
+                        book.subscription,
+                        {},
+                        market->second.terms.currency,
+                        {},
+                        book.foreign.cash},
+                       day.changes);
+  for (const auto& [product, market] : books.markets) {
+    if (market.ended && market.open == 0) continue;
+    if (market.price) day.marks.push_back(present_mark(books, product));
+    if (market.terms.borrow_rate) day.borrow_rates.push_back({product, *market.terms.borrow_rate});
+    for (const FactHolder& holder : present_holders(books, product))
+      add_balance_rows({{}, holder.investor, holder.subscription, product, {}, holder.position}, day.changes);
+  }
+  merge_balance_rows(day.changes, books.facts.accrued.balances, true);
+  return day;
+}
+
+// A month that earlier rules have begun to accrue is finished in their way.
+bool records_ended_day(const TreasuryState& books) {
+  const auto has_rate = [](const auto& market) { return market.second.terms.borrow_rate.has_value(); };
+  return keeps_accrued_days(books.rules) &&
+         (books.facts.accrued.began ||
+          (books.facts.accruals.empty() && (!books.interest.empty() || std::ranges::any_of(books.markets, has_rate))));
+}
+
+void drop_old_month(TreasuryState& state) {
+  AccrualLedger& ledger = state.facts.accrued;
+  if (ledger.days.size() <= accrued_days_min) return;
+  std::size_t rows = 0;
+  for (const auto& [end, day] : ledger.days) rows += day.changes.size() + day.marks.size();
+  const Time until = end_of_month(state, ledger.days.begin()->first + -1);
+  if (rows <= accrued_rows_max && ledger.days.rbegin()->first - until <= booking_age_max_ns) return;
+  std::vector<PeriodChange> dropped;
+  for (auto day = ledger.days.begin(); day->first <= until; day = ledger.days.erase(day))
+    std::ranges::copy(day->second.changes, std::back_inserter(dropped));
+  merge_balance_rows(ledger.days.begin()->second.changes, dropped);
+  std::erase_if(ledger.spans, [until](const auto& span) { return span.second.to <= until; });
+  ledger.from = until;
+}
+
+void keep_accrued_day(TreasuryState& state, const AccruedDay& day) {
+  AccrualLedger& ledger = state.facts.accrued;
+  if (!ledger.began) {
+    ledger.from = accruals_fixed_until(state, day.end + -1);
+    ledger.began = start_of_day(state, day.end + -1);
+  }
+  if (!day.changes.empty()) merge_balance_rows(ledger.balances, day.changes);
+  const auto [kept, is_new] = ledger.days.try_emplace(day.end, day);
+  if (is_new) return drop_old_month(state);
+  merge_balance_rows(kept->second.changes, day.changes);
+  for (const PeriodMark& mark : day.marks) std::ranges::replace(kept->second.marks, mark.product, mark, &PeriodMark::product);
+  std::ranges::copy(day.carried, std::back_inserter(kept->second.carried));
+}
+
+}  // namespace
+
+// Each holder's accruals are one receivable or one payable, whichever their sum is.
+void add_open_accruals(const TreasuryState& state, const AccrualKey& key, Time at, const std::vector<FactHolder>& amounts,
+                       TreasuryDraft& draft) {
+  const auto open = state.facts.accruals.find(key);
+  std::vector<CashRow> before, after;
+  for (const FactHolder& holder : amounts) {
+    Money sum;
+    if (open != state.facts.accruals.end())
+      if (const auto own = open->second.amounts.find({holder.investor, holder.subscription}); own != open->second.amounts.end())
+        sum = own->second;
+    before.push_back(accounting::unpaid_row(holder, sum));
+    after.push_back(accounting::unpaid_row(holder, sum + holder.weight));
+  }
+  const AccountFact fact{key.kind, at, key.product, key.currency};
+  emit_cash(state, 0, fact, accounting::row_differences(before, after, allocation_terms(state, fact).unit), draft);
+}
+
+void accrue_holding_costs(const TreasuryState& books, Time day_end, TreasuryDraft& draft) {
+  if (records_ended_day(books)) draft(AccrualsRecorded{draft.now(), {ended_day(books, day_end)}});
+  compute_accruals(books, [&](const AccrualKey& key, const std::vector<FactHolder>& amounts) {
+    add_open_accruals(books, key, day_end, amounts, draft);
+  });
+}
+
+DailyBooks kept_days(const TreasuryState& state, Time from, Time to) {
+  return [&state, from, to](const VisitDay& visit) {
+    TreasuryState books = empty_books(state);
+    for (const auto& [end, day] : state.facts.accrued.days) {
+      if (end > to) return;
+      for (const PeriodChange& change : day.changes) book_period_change(state, change, books);
+      // A product that had ended keeps its last price and rate, in case its settlement is reversed.
+      for (const PeriodMark& mark : day.marks) {
+        books.markets[mark.product].price = mark.price;
+        books.markets[mark.product].terms.borrow_rate.reset();
+      }
+      for (const BorrowRate& borrowed : day.borrow_rates) books.markets[borrowed.product].terms.borrow_rate = borrowed.rate;
+      books.interest = day.interest;
+      if (end > from) visit(books, end);
+    }
+  };
+}
+
+AccruedAmounts accrued_amounts(const TreasuryState& state, Time from, Time to) {
+  AccruedAmounts all;
+  kept_days(state, from, to)([&](const TreasuryState& books, Time end) {
+    const auto keep = [&](const AccrualKey& key, const std::vector<FactHolder>& amounts) {
+      for (const FactHolder& holder : amounts)
+        if (holder.weight != Money{}) all[key][end].push_back(holder);
+    };
+    compute_accruals(books, keep);
+    keep({}, state.facts.accrued.days.at(end).carried);
+  });
+  return all;
+}
+
+AccrualsRecorded late_days(const TreasuryState& state, std::span<const accounting::DatedChange> changes,
+                           std::span<const Repricing> prices, Time now) {
+  const auto& days = state.facts.accrued.days;
+  std::map<Time, AccruedDay> changed;
+  for (const accounting::DatedChange& change : changes)
+    if (const auto day = days.upper_bound(change.at); day != days.end()) add_balance_rows(change, changed[day->first].changes);
+  for (const Repricing& repricing : prices)
+    for (const auto& [end, day] : days) {
+      const auto before = std::ranges::find(day.marks, repricing.product, &PeriodMark::product);
+      if (before == day.marks.end()) continue;
+      PeriodMark after = *before;
+      repricing.change({0, FeeOccasion::day_end, end, day.bookings}, after);
+      if (after != *before) changed[end].marks.push_back(after);
+    }
+  AccrualsRecorded recorded{now};
+  for (auto& [end, day] : changed) {
+    day.end = end;
+    merge_balance_rows(day.changes, {});
+    if (!day.changes.empty() || !day.marks.empty()) recorded.days.push_back(std::move(day));
+  }
+  return recorded;
+}
+
+std::optional<Time> accruals_fixed_until(const TreasuryState& state, Time now) {
+  const FactRegister& facts = state.facts;
+  if (facts.accrued.began) return facts.accrued.from;
+  if (!facts.accruals.empty()) return start_of_day(state, now);
+  std::optional<Time> until;
+  for (const auto& [number, record] : facts.records)
+    if (record.accrued) until = std::max(until, std::optional(start_of_day(state, record.fact.effective_at)));
+  return until;
+}
+
+void Treasury::evolve(State& state, const AccrualsRecorded& recorded) {
+  AccrualLedger& ledger = state.facts.accrued;
+  for (const AccruedDay& day : recorded.days) keep_accrued_day(state, day);
+  for (const AccrualSpan& span : recorded.spans) {
+    ledger.spans.erase(span.fact);
+    if (span.from < span.to) ledger.spans.emplace(span.fact, span);
+  }
+  if (recorded.drops_future_fees) drop_future_fees(state, recorded.at);
+  if (!recorded.drops_future_days) return;
+  for (auto day = ledger.days.upper_bound(recorded.at); day != ledger.days.end(); day = ledger.days.erase(day))
+    merge_balance_rows(ledger.balances, day->second.changes, true);
+}
+
+}  // namespace tally

@@ -1,0 +1,48 @@
+#include "actors/treasury/cash_proof.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/venue_operator.hpp"
+
+namespace tally {
+
+std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
+  const CashProof& proof = state.proof;
+  const std::uint64_t too_early = std::max(requested_after, proof.before_booking);
+  if (state.rules < 8 || !state.balance_reported || proof.compared > too_early) return std::nullopt;
+  return BrokerDoubt{{}, proof.requested > std::max(too_early, proof.answered) ? proof.requested : 0};
+}
+
+// New income does not count, because a comparison precedes its payment. A reversal counts at once.
+Money unconfirmed_income(const CashProof& proof, InvestorId investor) {
+  const auto doubted = proof.doubted_income.find(investor), added = proof.new_income.find(investor);
+  if (doubted == proof.doubted_income.end()) return {};
+  return added == proof.new_income.end() ? doubted->second
+                                         : std::clamp(doubted->second + added->second, Money{}, doubted->second);
+}
+
+void note_in_proof(CashProof& proof, const FactRecorded& recorded) {
+  const bool is_reported =
+      recorded.by == venue_as_operator || (recorded.by.empty() && recorded.key.text().starts_with("remainder:"));
+  proof.reported_fact = is_reported ? recorded.number : 0;
+  if (!is_reported && !recorded.by.empty()) void_cash_proof(proof);
+}
+
+// While positions differ, the balance cannot be compared, so it confirms no income.
+void note_in_proof(TreasuryState& state, const ReconciliationCompleted& completed) {
+  CashProof& proof = state.proof;
+  proof.answered = completed.request;
+  proof.reported_fact = 0;
+  if (completed.cash_skipped) return;
+  proof.compared = completed.request;
+  const bool confirms = completed.cash || completed.clean;
+  for (const auto& [investor, amount] : std::exchange(proof.new_income, {}))
+    proof.doubted_income[investor] += confirms ? std::min(amount, completed.unproven) : amount;
+  // An earlier comparison may have taken a deficit for the part of a withdrawal that had left.
+  if (confirms && (!completed.cash || completed.cash->withdrawals + completed.cash->surplus == Money{}))
+    for (auto& [investor, amount] : proof.doubted_income) amount = std::min(amount, completed.unproven);
+  std::erase_if(proof.doubted_income, [](const auto& income) { return income.second <= Money{}; });
+}
+
+}  // namespace tally

@@ -1,0 +1,225 @@
+#include "actors/treasury/fee_revisions.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include "actors/treasury/booking_folds.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/fee_formula.hpp"
+#include "actors/treasury/fee_history.hpp"
+
+namespace tally {
+namespace {
+
+using FlowBookings = std::vector<std::pair<std::uint64_t, const Booking*>>;  // with their serial numbers
+
+struct FlowSums {
+  Money deposits{};
+  Money withdrawals{};
+  bool imports_loss = false;
+};
+
+std::map<InvestorId, FlowBookings> standing_flows(const TreasuryState& state) {
+  std::map<InvestorId, FlowBookings> flows;
+  for (const auto& [serial, booking] : state.bookings.kept)
+    if (is_flow(booking.id.kind) && !booking.reversed_by)
+      flows[booking.rows.begin()->second.investor].emplace_back(serial, &booking);
+  return flows;
+}
+
+FlowSums flows_before(const FlowBookings& flows, const FeeBasisRecorded& basis) {
+  FlowSums sums;
+  for (const auto& [serial, booking] : flows) {
+    if (booking->value_at ? *booking->value_at >= basis.effective_at : serial > basis.bookings) continue;
+    const Money amount = booking->rows.begin()->second.amount;
+    sums.deposits += std::max(amount, booking->high_water_mark);
+    sums.withdrawals += std::max(-amount, Money{});
+    sums.imports_loss = sums.imports_loss || (booking->id.kind == BookingKind::opening && booking->high_water_mark > amount);
+  }
+  return sums;
+}
+
+// Gives rows the terms of their time, and adds the rows of fees that were not assessed then.
+class PastTerms {
+ public:
+  PastTerms(const TreasuryState& state, Time from, std::optional<PastEquities> equities, bool changes_periods)
+      : state_(state),
+        from_(from),
+        equities_(std::move(equities)),
+        changes_periods_(changes_periods),
+        flows_(standing_flows(state)) {}
+
+  void complete(const FeeBasisRecorded& basis, InvestorId investor, std::vector<FeeBasis>& rows) {
+    const std::optional<Money> equity = basis.effective_at < from_ ? std::nullopt : equity_at(basis, investor, rows);
+    if (!equity) return;
+    for (const FactKind kind : {FactKind::management_fee, FactKind::performance_fee}) {
+      const FeeScope scope{investor, kind, {}};
+      const DatedTerms* dated = fee_terms_at(state_.fees, scope, basis.effective_at);
+      if (!dated || std::ranges::count(rows, kind, &FeeBasis::kind) > 0 || !fee_balance_of(state_.fees, scope)) continue;
+      Chain& chain = chains_[scope];
+      const bool has_joined = *equity != Money{} || flows_before(flows_[investor], basis).deposits != Money{};
+      if (chain.mark && !chain.was_added && !equities_) continue;  // a deposit has no equity for a gap between recorded rows
+      if (!chain.was_added && (!has_joined || rate_for(investor, dated) == Ratio{})) continue;
+      chain.is_added = true;
+      rows.insert(std::ranges::find(rows, FactKind::performance_fee, &FeeBasis::kind),
+                  {investor, kind, {}, dated->terms.recipient, {}, *equity});
+    }
+  }
+
+  void revise(const FeeBasisRecorded& basis, FeeBasis& row) {
+    Chain& chain = chains_[{row.investor, row.kind, row.source}];
+    const FlowSums flows = flows_before(flows_[row.investor], basis);
+    if (basis.effective_at >= from_) take_terms(basis, chain, row);
+    if (chain.was_added && row.terms == FeeTermsChange::first) row.terms = FeeTermsChange::none;
+    if (row.kind == FactKind::performance_fee && (chain.is_added || chain.was_added)) {
+      row.carried = chain.mark.value_or(Money{}) + flows.deposits - chain.flows.deposits;
+      row.outflow = std::max(flows.withdrawals - chain.flows.withdrawals, Money{});
+      // The first terms start from the equity, unless the investor joins under them.
+      if (!chain.mark &&
+          fee_terms_at(state_.fees, {row.investor, row.kind, {}}, basis.effective_at)->since >= basis.effective_at) {
+        row.carried -= std::exchange(row.outflow, {});
+        row.terms = flows.imports_loss ? FeeTermsChange::changed : FeeTermsChange::first;
+      }
+    }
+    chain = {compute_fee(row, basis.occasion, state_.minimum_unit).high_water_mark, flows, chain.is_added};
+  }
+
+ private:
+  // One fee's previous row.
+  struct Chain {
+    std::optional<Money> mark{};  // none: it has had no row
+    FlowSums flows{};
+    bool was_added = false;
+    bool is_added = false;  // the row that is revised next
+  };
+
+  static Ratio rate_for(InvestorId investor, const DatedTerms* dated) {
+    return dated && dated->terms.recipient != investor ? dated->terms.rate : Ratio{};
+  }
+
+  // Each of the manager's fees gives the equity for the other.
+  std::optional<Money> equity_at(const FeeBasisRecorded& basis, InvestorId investor, const std::vector<FeeBasis>& rows) {
+    for (const FeeBasis& row : rows) {
+      if (row.kind == FactKind::performance_fee) return row.equity;
+      const FeeResult fee = compute_fee(row, basis.occasion, state_.minimum_unit);
+      if (row.kind == FactKind::management_fee)
+        return row.equity - fee.charged - whole_units(fee.accrued, state_.minimum_unit).whole;
+    }
+    if (basis.occasion != FeeOccasion::day_end) return std::nullopt;
+    return equities_ ? (*equities_)[basis.effective_at][investor] : Money{};
+  }
+
+  bool ends_period(Time day_end, std::int64_t months) const {
+    return months > 0 && month_number(state_, day_end) / months > month_number(state_, day_end + -1) / months;
+  }
+
+  void take_terms(const FeeBasisRecorded& basis, const Chain& chain, FeeBasis& row) const {
+    const FeeScope scope{row.investor, row.kind, row.source};
+    const Time at = basis.effective_at;
+    const bool is_day = basis.occasion == FeeOccasion::day_end;
+    const DatedTerms* next = fee_terms_at(state_.fees, scope, at);
+    // The old terms are charged at the instant at which new ones begin.
+    const bool closes =
+        next && next->since == at && (is_day || (at != from_ && basis.occasion == FeeOccasion::terms && row.charged_by != 0));
+    if (closes && at == from_) {
+      if (rate_for(row.investor, next) == row.rate) return;
+      if (row.rate == Ratio{} && row.terms == FeeTermsChange::none) row.terms = FeeTermsChange::changed;
+      if (row.charged_by == 0) row.charged_by = basis.assessment;
+      return;
+    }
+    const DatedTerms* dated = closes ? fee_terms_at(state_.fees, scope, at + -1) : next;
+    if (!dated || !(chain.is_added || (equities_ && dated->since == from_))) return;
+    if (is_day && (chain.is_added || changes_periods_ || row.recipient.empty()))
+      row.charged_by = closes || ends_period(at, dated->terms.period_months) ? basis.assessment : 0;
+    row.rate = rate_for(row.investor, dated);
+    row.recipient = dated->terms.recipient;
+    if (basis.occasion == FeeOccasion::terms && !closes) row.charged_by = 0;  // that change of the terms is superseded
+    if (row.terms == FeeTermsChange::changed) row.terms = FeeTermsChange::none;
+  }
+
+  const TreasuryState& state_;
+  Time from_;
+  std::optional<PastEquities> equities_;  // none: the terms are unchanged
+  bool changes_periods_;
+  std::map<InvestorId, FlowBookings> flows_;
+  std::map<FeeScope, Chain> chains_;
+};
+
+FeeRevision past_terms_revision(std::set<InvestorId> payers, Time from, PastTerms terms) {
+  const auto shared = std::make_shared<PastTerms>(std::move(terms));
+  return {std::move(payers), std::bind_front(&PastTerms::revise, shared), std::bind_front(&PastTerms::complete, shared), from};
+}
+
+}  // namespace
+
+FeeRevision dated_terms_revision(const TreasuryState& state, std::set<InvestorId> payers, Time from, PastEquities equities,
+                                 bool changes_periods) {
+  return past_terms_revision(std::move(payers), from, {state, from, std::move(equities), changes_periods});
+}
+
+FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId investor, Time value_at) {
+  return past_terms_revision({investor}, value_at, {state, value_at + 1, std::nullopt, false});
+}
+
+// The replay has moved the mark by the whole amount, as for a deposit. That is right if the fee only begins afterwards.
+FeeRevision dated_withdrawal_revision(InvestorId investor, Time value_at, Money amount) {
+  return {{investor}, [value_at, amount](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
+            if (row.kind != FactKind::performance_fee || basis.effective_at <= value_at) return;
+            const Money outflow = std::max(std::exchange(amount, {}), -row.outflow);
+            if (row.terms == FeeTermsChange::first || row.terms == FeeTermsChange::changed) return;
+            row.outflow += outflow;
+            row.carried += outflow;
+          }};
+}
+
+FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee) {
+  FeeRevision revision;
+  std::map<InvestorId, std::set<std::uint64_t>> uncharged, charged;  // assessments
+  for (const FeeBasisRecorded* basis : assessments_in_order(state.fees.history))
+    for (const FeeBasis& row : basis->rows) {
+      if (row.kind != FactKind::management_fee || !fee.fees.contains({row.investor, row.kind, {}})) continue;
+      revision.payers.insert(row.investor);
+      uncharged[row.investor].insert(basis->assessment);
+      if (row.charged_by == fee.assessment) charged[row.investor].merge(uncharged[row.investor]);
+      if (row.charged_by != 0) uncharged[row.investor].clear();
+    }
+  revision.revise = [&state, days = std::move(charged)](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
+    if (row.kind == FactKind::management_fee && days[row.investor].contains(basis.assessment))
+      row.rate = std::min(row.rate, fee_balance_of(state.fees, {row.investor, row.kind, {}})->rate);
+  };
+  return revision;
+}
+
+// The assessment of the opening deposit precedes the imported mark. If the first terms came later, they began without one.
+FeeRevision opening_mark_revision(const TreasuryState& state, const Booking& opening, Money change) {
+  const auto revise = [&state, serial = state.bookings.serials.at(opening.id), change](const FeeBasisRecorded& basis,
+                                                                                       FeeBasis& row) mutable {
+    const bool is_first = row.terms == FeeTermsChange::first;
+    if (row.kind != FactKind::performance_fee || basis.bookings < serial || change == Money{}) return;
+    if (is_first && basis.occasion == FeeOccasion::flow) return;
+    row.carried += std::exchange(change, {});
+    if (!is_first) return;
+    row.carried = mark_from_flows(state, row.investor, basis);
+    row.terms = FeeTermsChange::changed;
+  };
+  return {{opening.rows.begin()->second.investor}, revise};
+}
+
+FeeRevision set_back_revision(const TreasuryState& state, Time now) {
+  FeeRevision revision{.from = now};
+  for (const auto& [investor, fees] : state.fees.balances) revision.payers.insert(investor);
+  revision.revise = [now](const FeeBasisRecorded& basis, FeeBasis& row) {
+    if (basis.effective_at <= now) return;
+    if (row.kind == FactKind::management_fee) row.rate = {};
+    if (basis.occasion == FeeOccasion::day_end) row.charged_by = 0;
+  };
+  return revision;
+}
+
+Money mark_from_flows(const TreasuryState& state, InvestorId investor, const FeeBasisRecorded& basis) {
+  const FlowSums sums = flows_before(standing_flows(state)[investor], basis);
+  return sums.deposits - sums.withdrawals;
+}
+
+}  // namespace tally

@@ -1,0 +1,118 @@
+#include "actors/treasury/leavers.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "actors/treasury/reserves.hpp"
+#include "actors/treasury/solvency.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+bool is_lot_fraction(const HeldMarket& market, Quantity position) {
+  return position != Quantity{} && abs(position) < market.terms.lot;
+}
+
+// Whether no order of the leaver can be open.
+bool is_idle_leaver(const TreasuryState& state, InvestorId investor) {
+  const auto leaver = state.leavers.find(investor);
+  const auto payout = state.payouts.find(investor);
+  return leaver != state.leavers.end() && (payout == state.payouts.end() ? leaver->second : payout->second.due);
+}
+
+ConvertedRow pooled_row(const HeldMarket& market, const FactHolder& holder, Quantity after, Money cash) {
+  const WholeUnits parts = whole_units(cash, market.terms.minimum_unit);
+  return {holder.investor, holder.subscription, holder.position, after, {}, {}, parts.whole, parts.residual};
+}
+
+// Empty unless the buyer ends with one lot, or with none.
+std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMarket& market, const FactHolder& buyer) {
+  std::vector<ConvertedRow> rows;
+  Quantity position = buyer.position;
+  Money paid;
+  for (const FactHolder& seller : present_holders(state, market.terms.product)) {
+    if (seller.subscription == buyer.subscription || !is_lot_fraction(market, seller.position) ||
+        !is_idle_leaver(state, seller.investor))
+      continue;
+    const Quantity part = std::clamp(position + seller.position, -market.terms.lot, market.terms.lot) - position;
+    rows.push_back(pooled_row(market, seller, seller.position - part, market_value(market, part)));
+    position += part;
+    paid += market_value(market, part);
+    if (is_lot_fraction(market, position)) continue;
+    rows.push_back(pooled_row(market, buyer, position, -paid));
+    std::ranges::sort(rows, {}, [](const ConvertedRow& row) { return std::tuple(row.investor, row.subscription); });
+    return rows;
+  }
+  return {};
+}
+
+}  // namespace
+
+bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
+  const auto leaver = state.leavers.find(closing);
+  if (draft.moment().rules < 8 || leaver == state.leavers.end() || leaver->second) return false;
+  for (const SubscriptionId subscription : state.accounts[state.account_index.at(closing)].subscriptions) {
+    const SubscriptionBook& book = state.book_of(subscription);
+    const Quantity position = stake_of(state, book).position;
+    if (position == Quantity{}) continue;
+    const HeldMarket& market = state.markets.at(book.product);
+    if (!is_lot_fraction(market, position) || !market.price || market.ended || is_mark_stale(state, book.product, draft.now()))
+      continue;
+    PositionsConverted pooled;
+    pooled.rows = pooled_rows(state, market, {closing, subscription, position});
+    if (pooled.rows.empty()) continue;
+    pooled.sequence = draft.next_sequence();
+    pooled.kind = FactKind::cash_in_lieu;
+    pooled.product = book.product;
+    pooled.currency = market.terms.currency;
+    pooled.price = pooled.mark = *market.price;
+    pooled.effective_at = pooled.at = draft.now();
+    draft(std::move(pooled));
+    return true;
+  }
+  return false;
+}
+
+bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
+  if (state.leavers.contains(investor)) return true;
+  const InvestorIndex index = state.account_index.at(investor);
+  if (!state.accounts[index].positions.empty()) return false;
+  return equity_of(state, index) - std::max(state.accounts[index].unpaid, Money{}) - reserves_of(state, now)[investor] <
+         state.minimum_unit;
+}
+
+Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
+  const InvestorAccount& account = state.accounts[investor];
+  const Money cash = std::min(account.cash + std::min(account.unpaid, Money{}),
+                              equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
+  return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
+}
+
+void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
+  if (!name.starts_with(payout_deadline_prefix) && !name.starts_with(reserve_deadline_prefix)) return;
+  const TreasuryState& state = draft.state();
+  const std::string subject(name.substr(name.find(':') + 1));
+  const InvestorId investor(subject);
+  if (const auto payout = state.payouts.find(investor); payout != state.payouts.end()) {
+    if (payout->second.hold == payout_rule::reconciliation_pending)
+      draft.alert("WITHDRAWAL_WAITING", Severity::warning, subject,
+                  "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
+                      " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
+                      "`tally reconcile`.");
+    return;
+  }
+  if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor)) return;
+  const InvestorIndex index = state.account_index.at(investor);
+  if (const Money amount = payable_to_leaver(state, index, solvency_of(state, draft.now())[index].held_back()); amount > Money{})
+    draft.alert("RESERVE_RELEASED", Severity::info, subject,
+                "The reserve of " + subject + " is released. To pay out " + recorded_money_text(amount) +
+                    ", run `tally investor close " + subject + "`.");
+}
+
+void Treasury::evolve(State& state, const InvestorClosingStarted& started) {
+  state.leavers[started.investor] = false;
+  state.payouts.erase(started.investor);  // if pooled fractions have restarted the closing
+}
+
+}  // namespace tally

@@ -1,0 +1,35 @@
+#include "actors/treasury/lending.hpp"
+
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "actors/treasury/valuation.hpp"
+#include "market/lots/lots.hpp"
+
+namespace tally {
+
+std::vector<FactHolder> lent_values(const TreasuryState& books, ProductId product) {
+  std::map<std::pair<InvestorId, SubscriptionId>, Money> values;
+  for (const auto& [id, market] : books.markets) {
+    if (product.empty() ? market.terms.contract || market.terms.margin : id != product) continue;
+    const std::vector<FactHolder> holders = present_holders(books, id);
+    Quantity net, longs;
+    for (const FactHolder& holder : holders) {
+      net += holder.position;
+      longs += std::max(holder.position, Quantity{});
+    }
+    Money value = notional(market.price > Price{} ? *market.price : Price::whole(1), net, market.multiplier);
+    if (product.empty() && !market.terms.currency.empty())
+      value = in_account_currency(value, rate_of(books, market.terms.currency));
+    for (const FactHolder& holder : holders)
+      if (value > Money{} && holder.position > Quantity{})
+        values[{holder.investor, product.empty() ? SubscriptionId{} : holder.subscription}] +=
+            prorated(value, holder.position, longs);
+  }
+  std::vector<FactHolder> holders;
+  holders.reserve(values.size());
+  for (const auto& [owner, value] : values) holders.push_back({owner.first, owner.second, {}, value});
+  return holders;
+}
+
+}  // namespace tally

@@ -1,0 +1,256 @@
+#include "actors/treasury/postings.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/calendar.hpp"
+
+namespace tally {
+namespace {
+
+Money sum_of_weights(const std::vector<FactHolder>& holders) {
+  Money sum;
+  for (const FactHolder& holder : holders) sum += holder.weight;
+  return sum;
+}
+
+void add_weights(HolderWeights& weights, const std::vector<FactHolder>& holders, bool subtracts = false) {
+  for (const FactHolder& holder : holders)
+    weights[{holder.investor, holder.subscription}] += subtracts ? -holder.weight : holder.weight;
+}
+
+bool covers_day(const AccrualSpan& span, Time day_end) { return span.from < day_end && day_end <= span.to; }
+
+bool is_on_side(const AccrualSpan& span, const std::vector<FactHolder>& day) {
+  return span.side == 0 || (sum_of_weights(day) < Money{}) == (span.side < 0);
+}
+
+// The owners of the days of one kind of accrual.
+class DayOwners {
+ public:
+  DayOwners(const TreasuryState& state, const AccrualKey& key, AccrualsByDay days) : state_(state), days_(std::move(days)) {
+    for (const AccrualSpan& span : spans_of(state, key))
+      if (const auto record = state.facts.records.find(span.fact); span.posted)
+        add(span, record == state.facts.records.end() ? std::nullopt : record->second.fact.broker_amount);
+  }
+
+  void add(const AccrualSpan& posting, std::optional<Money> amount) {
+    postings_[posting.fact] = {posting, amount.value_or(Money{})};
+  }
+
+  // A further line for the same days has no accruals of its own, and is shared like them. If nothing accrued on its side, the
+  // balances decide.
+  void allocate(const AccrualSpan& span, FactRecord& record) const {
+    HolderWeights own, shared;
+    for (const auto& [end, day] : days_) {
+      if (!covers_day(span, end)) continue;
+      if (owner_of(end) == (span.posted ? span.fact : 0)) add_weights(own, day);
+      if (is_on_side(span, day)) add_weights(shared, day, span.kind == FactKind::borrow_fee);
+    }
+    record.holders = weighted_holders(own);
+    record.accrued = !record.holders->empty() || !record.fact.broker_amount;
+    if (record.accrued) return;
+    if (!record.fact.rate) record.holders = weighted_holders(shared);
+    if (!record.holders->empty()) return;
+    const int side = side_of_posting(record.fact, state_.rules);
+    const bool awaits_days = !state_.facts.accrued.has_day_after(span.from);
+    record.holders = awaits_days ? holders_of_days(record.fact, side, [&](const VisitDay& visit) { visit(state_, span.to); })
+                                 : holders_of_days(record.fact, side, kept_days(state_, span.from, span.to));
+  }
+
+  // The accruals that no posting has taken, by the end of their month.
+  std::map<Time, HolderWeights> unposted() const {
+    std::map<Time, HolderWeights> months;
+    for (const auto& [end, day] : days_)
+      if (owner_of(end) == 0) add_weights(months[end_of_month(state_, end + -1)], day);
+    return months;
+  }
+
+ private:
+  struct Posting {
+    AccrualSpan span;
+    Money amount;
+  };
+
+  std::uint64_t owner_of(Time end) const {
+    for (const bool by_side : {true, false})
+      for (const auto& [number, posting] : postings_)
+        if (covers_day(posting.span, end) &&
+            (by_side ? is_on_side(posting.span, days_.at(end)) : !awaits_other_side(posting.span)))
+          return number;
+    return 0;
+  }
+
+  // A line for the other side is awaited if the amount fits its own side better than both, until the next month is posted.
+  bool awaits_other_side(const AccrualSpan& span) const {
+    Money amount, own, other;
+    for (const auto& [number, posting] : postings_) {
+      if (posting.span.to - span.to > posting_delay_max_ns) return false;
+      if (posting.span.to == span.to && posting.span.side == span.side) amount += posting.amount;
+    }
+    for (auto day = days_.upper_bound(span.from); day != days_.end() && day->first <= span.to; ++day)
+      (is_on_side(span, day->second) ? own : other) += sum_of_weights(day->second);
+    const Money error = abs(amount - own);
+    return error < abs(amount - own - other) && (error + error < abs(other) || sign(amount) == -sign(own + other));
+  }
+
+  const TreasuryState& state_;
+  AccrualsByDay days_;
+  std::map<std::uint64_t, Posting> postings_;
+};
+
+// They count within the day that ends at `end`.
+void redate_accruals(const std::string& currency, Time end, const HolderWeights& amounts, TreasuryDraft& draft) {
+  for (const FactHolder& holder : weighted_holders(amounts))
+    draft.redated.push_back(
+        {end + -1, holder.investor, holder.subscription, {}, currency, {}, {}, holder.weight, ChangeCause::cash_fact});
+}
+
+// Accruals change equity on their own days, and not when a fact takes them over or gives them up.
+std::optional<FactRefusal> book_carrier(const TreasuryState& state, const FactChange& change, TreasuryDraft& draft) {
+  if (auto refused = book_change(state, change, draft)) return refused;
+  HolderWeights moved;
+  if (change.before->accrued) add_weights(moved, *change.before->holders);
+  if (change.after.accrued) add_weights(moved, *change.after.holders, true);
+  redate_accruals(change.after.fact.currency, change.after.fact.effective_at, moved, draft);
+  return std::nullopt;
+}
+
+void book_span_again(const TreasuryState& state, const DayOwners& owners, const AccrualSpan& span, TreasuryDraft& draft) {
+  const auto record = state.facts.records.find(span.fact);
+  if (record == state.facts.records.end() || !is_booked(record->second) || span.from < state.facts.accrued.from) return;
+  FactChange change{span.fact, record->second, record->second};
+  owners.allocate(span, change.after);
+  if (!span.posted && !state.facts.accrued.has_day_after(span.to + -1)) {  // the clock was set back
+    change.after.status = FactStatus::reversed;
+    change.after.holders.emplace();
+    draft(AccrualsRecorded{draft.now(), {}, {{span.fact}}});
+  } else if (change.after.holders == change.before->holders && change.after.accrued == change.before->accrued) {
+    return;
+  } else if (!span.posted && (change.after.holders->empty() || change.before->holders->empty())) {
+    change.after.paid = change.after.holders->empty() || !state.awaits_postings;
+  }
+  if (const auto refused = book_carrier(state, change, draft))
+    draft.alert("FACT_NOT_BOOKED", Severity::critical, "fact " + std::to_string(span.fact),
+                "Fact " + std::to_string(span.fact) + " could not be allocated again: " + refused->reason +
+                    ". Reverse it and book it again.");
+}
+
+void book_estimate(const TreasuryState& state, const AccrualKey& key, Time month_end, std::vector<FactHolder> holders,
+                   TreasuryDraft& draft) {
+  if (holders.empty()) return;
+  const AccrualSpan span = estimate_span(state, draft.next_fact(), key, month_end);
+  const FactRecord record{IdempotencyKey("estimate:" + std::to_string(span.fact)),
+                          {key.kind, month_end, key.product, key.currency, {}, span.from},
+                          FactStatus::booked,
+                          std::move(holders),
+                          true,
+                          !state.awaits_postings};
+  book_carrier(state, {span.fact, FactRecord{}, record}, draft);
+  draft(AccrualsRecorded{draft.now(), {}, {span}});
+}
+
+// The start of a month, by `at`, that no posting crosses.
+Time start_of_recomputation(const TreasuryState& state, Time at) {
+  const Time start = start_of_month(state, at);
+  for (const auto& [number, span] : state.facts.accrued.spans)
+    if (span.from < start && start < span.to) return start_of_recomputation(state, span.from);
+  return start;
+}
+
+// The estimate that a posting for its whole month confirms; 0: none.
+std::uint64_t confirmed_estimate(const TreasuryState& state, const AccrualSpan& posting) {
+  for (const AccrualSpan& span : spans_of(state, {posting.kind, posting.product, posting.currency})) {
+    const auto record = state.facts.records.find(span.fact);
+    if (!span.posted && span.to == posting.to && record != state.facts.records.end() && is_booked(record->second) &&
+        record->second.fact.period_from >= posting.from)
+      return span.fact;
+  }
+  return 0;
+}
+
+}  // namespace
+
+std::optional<FactRefusal> book_posting(FactChange change, AccrualSpan span, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  FactRecord& record = change.after;
+  AccountFact& fact = record.fact;
+  const bool is_new = !change.before;
+  if (is_new && repeated_posting(state, fact, span) != 0) return std::nullopt;
+  if (is_new) {
+    change.number = confirmed_estimate(state, span);
+    change.before = change.number == 0 ? FactRecord{} : state.facts.records.at(change.number);
+  }
+  const bool confirms = is_booked(*change.before);
+  fact.effective_at = confirms ? span.to : std::min(fact.effective_at, span.to);
+  fact.period_from = std::min(span.from, fact.effective_at);
+  record.period.reset();
+  record.status = confirms ? FactStatus::confirmed : FactStatus::booked;
+  record.paid = change.before->paid || fact.pay_at <= draft.now();
+  span.fact = change.number != 0 ? change.number : state.facts.count + 1;
+
+  const AccrualKey key{span.kind, span.product, span.currency};
+  const Time since = start_of_recomputation(state, span.from + -1);  // the previous posting may stop waiting for its other side
+  DayOwners owners(state, key, accrued_amounts(state, since)[key]);
+  owners.add(span, fact.broker_amount);
+  owners.allocate(span, record);
+  if (auto refused = book_carrier(state, change, draft)) return refused;
+  draft(AccrualsRecorded{draft.now(), {}, {span}});
+  book_accruals_again(since, draft);
+  return std::nullopt;
+}
+
+void book_accruals_again(Time since, TreasuryDraft& draft, std::optional<Time> open_until) {
+  const TreasuryState& state = draft.state();
+  const AccrualLedger& ledger = state.facts.accrued;
+  since = start_of_recomputation(state, std::min(since, ledger.days.empty() ? since : ledger.days.rbegin()->first));
+  AccruedAmounts all = accrued_amounts(state, since);
+  for (const auto& [key, open] : state.facts.accruals) all.try_emplace(key);
+  for (const auto& [number, span] : ledger.spans) all.try_emplace({span.kind, span.product, span.currency});
+  for (auto& [key, days] : all) {
+    const DayOwners owners(state, key, std::move(days));
+    std::map<Time, HolderWeights> months = owners.unposted();
+    for (const AccrualSpan& span : spans_of(state, key)) {
+      if (span.to > since) book_span_again(state, owners, span, draft);
+      if (!span.posted && ledger.has_day_after(span.to + -1)) months.erase(span.to);
+    }
+    HolderWeights open;
+    for (const auto& [month_end, weights] : months) {
+      if (ledger.has_day_after(month_end + -1) && month_end != open_until)
+        book_estimate(state, key, month_end, weighted_holders(weights), draft);
+      else
+        open = weights;
+    }
+    if (const auto booked = state.facts.accruals.find(key); booked != state.facts.accruals.end())
+      for (const auto& [holder, amount] : booked->second.amounts) open[holder] -= amount;
+    add_open_accruals(state, key, draft.now(), weighted_holders(open), draft);
+  }
+}
+
+void restate_accrued_days(AccrualsRecorded change, TreasuryDraft& draft) {
+  const TreasuryState& state = draft.state();
+  Time since = change.days.empty() ? change.at : change.days.front().end + -1;
+  for (const auto& [number, span] : state.facts.accrued.spans) {
+    if (!span.posted || !state.facts.reversed.find(number)) continue;
+    change.spans.push_back({number});
+    since = std::min(since, span.from + -1);
+    if (!draft.base().facts.records.contains(number)) continue;
+    const FactRecord& record = draft.base().facts.records.at(number);
+    HolderWeights freed;
+    if (record.accrued) add_weights(freed, *record.holders);
+    redate_accruals(span.currency, record.fact.effective_at, freed, draft);
+  }
+  if (change.days.empty() && change.spans.empty() && !change.drops_future_days) return;
+
+  std::map<std::pair<std::string, Time>, HolderWeights> differences;
+  const auto add_days = [&](bool subtracts) {
+    for (const auto& [key, days] : accrued_amounts(draft.state(), since))
+      for (const auto& [end, day] : days) add_weights(differences[{key.currency, end}], day, subtracts);
+  };
+  add_days(true);
+  draft(std::move(change));
+  add_days(false);
+  for (const auto& [day, amounts] : differences) redate_accruals(day.first, day.second, amounts, draft);
+  book_accruals_again(since, draft);
+}
+
+}  // namespace tally

@@ -1,0 +1,216 @@
+#include "actors/treasury/reserves.hpp"
+
+#include <algorithm>
+
+#include "actors/denial.hpp"
+#include "actors/treasury/command_gate.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "market/lots/lots.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t borrowing_days_max = 400;
+constexpr std::size_t borrowing_rows_max = 200'000;
+constexpr std::int64_t reserve_days_per_year = 360;
+constexpr Ratio assumed_borrowing_rate = Ratio::from_units(100'000'000);
+constexpr std::int64_t borrowing_rate_max = 10;  // 1,000 % a year
+
+using BorrowingSpans = std::vector<const BorrowingSpan*>;
+
+// A posting is dated at midnight in the account's time zone.
+std::int64_t nearest_utc_day(Time at) { return (at.ns + ns_per_day / 2) / ns_per_day; }
+
+std::map<AccrualKey, Borrowing> present_borrowings(const TreasuryState& state) {
+  std::map<AccrualKey, Borrowing> borrowings;
+  const auto add = [&](const AccrualKey& key, const std::vector<FactHolder>& balances) {
+    Borrowing borrowing;
+    for (const FactHolder& holder : balances) {
+      borrowing.net -= holder.weight;
+      if (holder.weight >= Money{}) continue;
+      borrowing.amounts[holder.investor] -= holder.weight;
+      borrowing.gross -= holder.weight;
+    }
+    borrowing.net = std::max(borrowing.net, Money{});
+    if (!borrowing.amounts.empty()) borrowings[key] = std::move(borrowing);
+  };
+  std::set<std::string> currencies{""};
+  for (const auto& [product, market] : state.markets) {
+    currencies.insert(market.terms.currency);
+    const bool is_lent = market.terms.borrow_rate || (!market.terms.contract && !market.terms.margin);
+    if (market.open == 0 || !is_lent) continue;
+    std::vector<FactHolder> holders = present_holders(state, product);
+    for (FactHolder& holder : holders) holder.weight = market_value(market, holder.position);
+    add({FactKind::borrow_fee, product, market.terms.currency}, holders);
+  }
+  for (const std::string& currency : currencies) add({FactKind::interest, {}, currency}, interest_balances(state, currency));
+  return borrowings;
+}
+
+// The broker's lines for its newest period.
+struct LastPosting {
+  std::int64_t from = 0;
+  std::int64_t until = 0;
+  Money cost{};
+  bool names_product = true;
+};
+
+LastPosting last_posting(const TreasuryState& state, const AccrualKey& key) {
+  LastPosting last;
+  const auto take = [&](const FactRecord& record) {
+    const AccountFact& fact = record.fact;
+    const Money cost = -fact.broker_amount.value_or(Money{});
+    if (!is_booked(record) || fact.kind != key.kind || fact.currency != key.currency || fact.investor || cost <= Money{})
+      return false;
+    const std::int64_t until = nearest_utc_day(record.period ? record.period->to : fact.effective_at);
+    const std::int64_t from = nearest_utc_day(record.period ? record.period->from : fact.period_from.value_or(fact.effective_at));
+    if (until > last.until) last = {from, until};
+    if (until == last.until) last = {std::min(from, last.from), until, last.cost + cost, !fact.product.empty()};
+    return false;
+  };
+  find_fact(state.facts, key.product, take);
+  if (!key.product.empty()) find_fact(state.facts, {}, take);
+  return last;
+}
+
+struct ReserveTerms {
+  std::int64_t posted_until = 0;
+  Ratio rate = assumed_borrowing_rate;
+  bool on_net = false;  // only the investor's share of the account's net borrowing counts
+};
+
+// A broker may charge interest although the account as a whole has cash, so only a posting shows that the net debit counts.
+ReserveTerms posted_terms(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans) {
+  const LastPosting last = last_posting(state, key);
+  Int128 net = 0, gross = 0;
+  for (const BorrowingSpan* span : spans) {
+    const std::int64_t days = std::min(span->until, last.until) - std::max(span->from, last.from);
+    if (days <= 0) continue;
+    for (const auto& [other, borrowing] : span->borrowings) {
+      if (other.kind != key.kind || other.currency != key.currency || (last.names_product && other != key)) continue;
+      net += borrowing.net.units() / reserve_days_per_year * days;
+      gross += borrowing.gross.units() / reserve_days_per_year * days;
+    }
+  }
+  if (gross == 0 || last.from < state.reserves.kept_from)
+    return {last.until, assumed_borrowing_rate, key.kind == FactKind::borrow_fee};
+  const Int128 basis = std::max(net > 0 ? net : gross, last.cost.units() / borrowing_rate_max);
+  return {last.until, prorated(Ratio::whole(1), last.cost, Money::from_units(basis)), net > 0};
+}
+
+Ratio accruing_rate(const TreasuryState& state, const AccrualKey& key) {
+  if (key.kind == FactKind::borrow_fee) return state.markets.at(key.product).terms.borrow_rate.value_or(Ratio{});
+  for (const InterestTerms& terms : state.interest)
+    if ((terms.currency == state.currency ? "" : terms.currency) == key.currency) return terms.debit_rate;
+  return {};
+}
+
+// An investor's unposted borrowing, as the amount that costs the same in a year.
+struct UnpostedDays {
+  Money basis{};
+  std::int64_t lapses_on = 0;
+};
+
+void add_reserves(const TreasuryState& state, const AccrualKey& key, const BorrowingSpans& spans, std::int64_t today,
+                  InvestorAmounts& reserves) {
+  const ReserveTerms terms = posted_terms(state, key, spans);
+  std::map<InvestorId, UnpostedDays> unposted;
+  for (const BorrowingSpan* span : spans) {
+    const auto found = span->borrowings.find(key);
+    if (span->until <= terms.posted_until || found == span->borrowings.end()) continue;
+    for (const auto& [investor, amount] : found->second.amounts) {
+      const auto released = state.reserves.released.find(investor);
+      const std::int64_t from = std::max({span->from, terms.posted_until, today - borrowing_days_max,
+                                          released == state.reserves.released.end() ? 0 : released->second});
+      const Money share = terms.on_net ? prorated(amount, found->second.net, found->second.gross) : amount;
+      if (from >= span->until || share == Money{}) continue;
+      UnpostedDays& own = unposted[investor];
+      if (own.lapses_on <= from) own.basis = {};
+      own.basis += Money::from_units(prorated_units(share.units(), span->until - from, reserve_days_per_year));
+      own.lapses_on = span->until + reserve_days;
+    }
+  }
+  const Ratio rate = std::max(Ratio::from_units(terms.rate.units() * 3 / 2) - accruing_rate(state, key), Ratio{});
+  for (const auto& [investor, own] : unposted) {
+    const Money reserve = own.lapses_on > today ? accounting::at_rate(own.basis, rate) : Money{};
+    reserves[investor] += key.currency.empty() ? reserve : in_account_currency(reserve, rate_of(state, key.currency));
+  }
+}
+
+void drop_old_spans(ReserveRegister& reserves) {
+  std::size_t rows = 0;
+  for (auto span = reserves.spans.rbegin(); span != reserves.spans.rend(); ++span) {
+    if (rows > borrowing_rows_max || span->until + borrowing_days_max < reserves.today) {
+      reserves.kept_from = span->until;
+      reserves.spans.erase(reserves.spans.begin(), span.base());
+      return;
+    }
+    for (const auto& [key, borrowing] : span->borrowings) rows += borrowing.amounts.size();
+  }
+}
+
+std::uint32_t release_digest(InvestorId investor) {
+  return static_cast<std::uint32_t>(fingerprint_of("release " + std::string(investor.text())));
+}
+
+}  // namespace
+
+void record_ended_days(TreasuryState& state, Time now) {
+  ReserveRegister& reserves = state.reserves;
+  if (!has_postings(state) || now.ns / ns_per_day <= reserves.today) return;
+  BorrowingSpan span{reserves.today, now.ns / ns_per_day, present_borrowings(state)};
+  reserves.today = span.until;
+  if (span.from == 0 || span.borrowings.empty()) return;
+  if (!reserves.spans.empty() && reserves.spans.back().until == span.from && reserves.spans.back().borrowings == span.borrowings)
+    reserves.spans.back().until = span.until;
+  else
+    reserves.spans.push_back(std::move(span));
+  drop_old_spans(reserves);
+}
+
+void forget_days_after(ReserveRegister& reserves, Time now) {
+  reserves.today = std::min(reserves.today, now.ns / ns_per_day);
+  std::erase_if(reserves.spans, [&](const BorrowingSpan& span) { return span.from >= reserves.today; });
+  for (BorrowingSpan& span : reserves.spans) span.until = std::min(span.until, reserves.today);
+  for (auto& [investor, day] : reserves.released) day = std::min(day, reserves.today);
+}
+
+InvestorAmounts reserves_of(const TreasuryState& state, Time now) {
+  InvestorAmounts reserves;
+  if (state.rules < 8 || state.reserves.today == 0) return reserves;
+  BorrowingSpan unrecorded{state.reserves.today, std::max(state.reserves.today, now.ns / ns_per_day)};
+  if (unrecorded.from < unrecorded.until) unrecorded.borrowings = present_borrowings(state);
+  BorrowingSpans spans;
+  for (const BorrowingSpan& span : state.reserves.spans) spans.push_back(&span);
+  spans.push_back(&unrecorded);
+  std::set<AccrualKey> keys;
+  for (const BorrowingSpan* span : spans)
+    if (span->until + reserve_days > unrecorded.until)
+      for (const auto& [key, borrowing] : span->borrowings) keys.insert(key);
+  for (const AccrualKey& key : keys) add_reserves(state, key, spans, unrecorded.until, reserves);
+  for (auto& [investor, reserve] : reserves) reserve = accounting::nearest_unit(reserve, state.minimum_unit);
+  std::erase_if(reserves, [](const auto& reserve) { return reserve.second == Money{}; });
+  return reserves;
+}
+
+void Treasury::decide(const State& state, const ReleaseReserve& command, const Moment& moment, Out<Events>& out) {
+  TreasuryDraft draft(state, moment, out);
+  const KeyStanding standing = standing_in(state.confirmed, command.key, release_digest(command.investor));
+  if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
+  const Money reserve = reserves_of(state, moment.now)[command.investor];
+  if (reserve == Money{})
+    return deny(
+        command.key, "NO_RESERVE",
+        "nothing is reserved for '" + std::string(command.investor.text()) + "'. Check the name, and see `tally statement`", out);
+
+  out(ReserveReleased{command.key, command.by, command.investor, reserve, moment.now});
+}
+
+void Treasury::evolve(State& state, const ReserveReleased& released) {
+  state.reserves.released[released.investor] = std::max(state.reserves.today, released.at.ns / ns_per_day);
+  state.confirmed.add(fingerprint_of(released.key.text()), release_digest(released.investor));
+}
+
+void Treasury::evolve(State& state, const VenueConnected& venue) { state.reserves.real_broker = !venue.simulated; }
+
+}  // namespace tally

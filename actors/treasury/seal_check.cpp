@@ -1,0 +1,66 @@
+#include "actors/treasury/seal_check.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/cash_proof.hpp"
+#include "actors/treasury/display_text.hpp"
+#include "actors/wording.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t sealed_breaks_max = 8;
+
+// Empty if there are none. A transfer in transit is no break.
+std::string open_breaks_text(const TreasuryState& state) {
+  std::vector<std::string> breaks;
+  const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {
+    if (abs(amount) >= state.minimum_unit) breaks.push_back(recorded_money_text(amount) + ' ' + currency + what);
+  };
+  add_cash_break(state.cash_check.missing, state.currency, " is missing at the broker");
+  add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position)
+      breaks.push_back("the broker's position in " + std::string(drift.product.text()) + " differs by " + drift.quantity.text());
+    else if (drift.currency.empty())
+      add_cash_break(drift.amount - drift.origin.unexplained, state.currency, " is not assigned to an investor");
+    else
+      breaks.push_back(drift.amount.text() + ' ' +
+                       (is_display_text(drift.currency, 32) ? drift.currency : "in another currency") +
+                       " is not assigned to an investor");
+  std::string text;
+  for (std::size_t i = 0; i < std::min(breaks.size(), sealed_breaks_max); ++i) text += (i == 0 ? "" : "; ") + breaks[i];
+  return breaks.size() > sealed_breaks_max ? text + "; and " + std::to_string(breaks.size() - sealed_breaks_max) + " more" : text;
+}
+
+}  // namespace
+
+std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check) {
+  if (state.rules < 8) return std::nullopt;
+  if (!is_display_text(check.reason, period_note_bytes_max))
+    return FactRefusal{RuleId("TEXT_INVALID"), display_text_rule("the reason", period_note_bytes_max)};
+  if (!check.unreachable && awaited_cash_check(state, check.requested_after))
+    return FactRefusal{RuleId("RECONCILIATION_PENDING"),
+                       "the books changed while they were compared with the broker's cash. Close the period again"};
+  const std::string breaks = open_breaks_text(state);
+  if (breaks.empty() || check.reason.find_first_not_of(' ') != std::string::npos) return std::nullopt;
+  return FactRefusal{RuleId(state.cash_check.missing > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
+                     breaks +
+                         ". Resolve this first (see `tally drift list`), or give a reason with --reason. Every statement then "
+                         "shows the break and your reason"};
+}
+
+std::string seal_remark(const TreasuryState& state, const SealCheck& check) {
+  if (state.rules < 8) return "";
+  std::string remark;
+  if (check.unreachable)
+    remark += " The broker was unreachable when this period was closed, so the account's cash was not verified.";
+  if (state.cash_check.awaited > Money{})
+    remark += " Deposits of " + recorded_money_text(state.cash_check.awaited) + ' ' + state.currency +
+              " had not reached the broker when this period was closed.";
+  if (const std::string breaks = open_breaks_text(state); !breaks.empty())
+    remark += " This period was closed with an open reconciliation break: " + breaks + ". Reason: " + check.reason;
+  return remark.erase(0, 1);
+}
+
+}  // namespace tally

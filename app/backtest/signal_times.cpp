@@ -1,0 +1,201 @@
+#include "app/backtest/signal_times.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "app/backtest/scheduled_facts.hpp"
+#include "files/bar_rows.hpp"
+#include "files/tables/table_file.hpp"
+#include "files/time_text.hpp"
+
+namespace tally::backtest {
+namespace {
+
+using SignalRows = std::span<const SignalFileRow>;
+
+constexpr std::int64_t zone_offset_ns_max = 14 * 3'600 * ns_per_s;
+
+std::int64_t whole_days_of(std::int64_t ns) {
+  return std::chrono::floor<std::chrono::days>(std::chrono::nanoseconds(ns)).count();
+}
+
+std::int64_t stamp_ns_of(const SignalFileRow& row) { return row.day ? *row.day * ns_per_day : row.at.ns; }
+
+// The date of a row that has only a date, or a midnight in the file's own zone.
+std::optional<std::int64_t> stated_day_of(const SignalFileRow& row) { return row.day ? row.day : row.midnight_of; }
+
+// Any other timestamp may be a midnight in a zone east of UTC.
+std::int64_t latest_day_of(const SignalFileRow& row) {
+  return stated_day_of(row).value_or(whole_days_of(row.at.ns + zone_offset_ns_max));
+}
+
+struct StampedBar {
+  std::int64_t stamp_ns = 0;
+  bars::Bucket span;
+};
+
+// Empty for synthetic bars, tapes and pipes.
+std::vector<StampedBar> stamped_bars_of(const BarSource& source, std::int64_t length_ns) {
+  std::vector<StampedBar> all;
+  if (std::error_code unreadable; source.stamped_at_end || !std::filesystem::is_regular_file(source.file, unreadable)) return all;
+  TableOptions options = source.table_options();
+  options.say = {};
+  try {
+    BarRows rows(source.file, source.side, options);
+    rows.prefer_plain();
+    for (BarRow row; rows.next(row);)
+      if (row.priced) all.push_back({rows.table().time().ns, span_of(row, false, length_ns)});
+  } catch (const TextFileError&) {
+    return all;  // the run reports the error if it reaches that row
+  }
+  return all;
+}
+
+template <class Test>
+bool holds_for_most_signals(SignalRows rows, Test test) {
+  return std::ranges::count_if(rows, test) * 5 >= std::ssize(rows) * 4;
+}
+
+// The distance of the rows if they lie on a regular grid, and otherwise 0. Daylight saving time is rounded away.
+std::int64_t signal_grid_ns(SignalRows rows) {
+  std::vector<std::int64_t> steps;
+  for (std::size_t i = 1; i < rows.size(); ++i)
+    if (const std::int64_t step = stamp_ns_of(rows[i]) - stamp_ns_of(rows[i - 1]); step > 0) steps.push_back(step);
+  if (steps.size() < 4) return 0;
+  if (std::ranges::min(steps) >= ns_per_day / 24 * 23)
+    for (std::int64_t& step : steps) step = whole_days_of(step + ns_per_day / 2) * ns_per_day;
+  const std::int64_t shortest = std::ranges::min(steps);
+  const auto multiples = std::ranges::count_if(steps, [&](std::int64_t step) { return step % shortest == 0; });
+  const bool regular = multiples * 5 >= std::ssize(steps) * 4 && std::ranges::count(steps, shortest) * 5 >= std::ssize(steps) * 2;
+  return regular ? shortest : 0;
+}
+
+// What the rows appear to label with its start, if that is longer than a bar. Otherwise null.
+const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns) {
+  namespace chrono = std::chrono;
+  const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
+  const auto day_of_month = [&](const SignalFileRow& row) {
+    return static_cast<unsigned>(chrono::year_month_day(date(row)).day());
+  };
+  if (rows.size() < 2 || bar_ns >= 28 * ns_per_day) return nullptr;
+  if (date(rows.back()) - date(rows.front()) >= chrono::days(25 * (std::ssize(rows) - 1))) {
+    const unsigned last_start = rows.size() > 2 ? 5 : 1;  // a month's first trading day may follow a weekend and holidays
+    return holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; }) ? "months" : nullptr;
+  }
+  const std::int64_t grid_ns = signal_grid_ns(rows);
+  if (grid_ns <= bar_ns) return nullptr;
+  if (grid_ns == ns_per_day)
+    return holds_for_most_signals(rows, [](const auto& row) { return stated_day_of(row).has_value(); }) ? nullptr : "days";
+  if (grid_ns % (7 * ns_per_day) != 0) return "periods of several bars";
+  const auto ends_week = [&](const SignalFileRow& row) { return chrono::weekday(date(row)).iso_encoding() >= 5; };
+  return holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
+}
+
+class SignalTimes {
+ public:
+  SignalTimes(const Config& config, const SignalFileSource& source, SignalRows rows)
+      : source_(source),
+        zone_(exchange_zone_of(config, rows.front().product)),
+        bar_ns_(config.timeframe_ns),
+        daily_(bar_ns_ >= ns_per_day),
+        at_open_(source.stamp == "open"),
+        midnights_are_dates_(daily_ || (at_open_ && rows.size() > 1 && holds_for_most_signals(rows, [](const auto& row) {
+                                          return row.midnight_of.has_value();
+                                        }))) {
+    if (at_open_ || (daily_ && source.stamp.empty() && !rows.front().is_instant))
+      bars_ = stamped_bars_of(*config.bars_of(rows.front().product), bar_ns_);
+    shares_stamps_ = std::ranges::any_of(rows, [&](const SignalFileRow& row) {
+      return std::ranges::binary_search(bars_, stamp_ns_of(row), {}, &StampedBar::stamp_ns);
+    });
+    if (!daily_ || !at_open_ || shares_stamps_) return;
+    std::vector<std::int64_t> stamps;
+    for (const SignalFileRow& row : rows) stamps.push_back(stamp_ns_of(row));
+    calendar_ = BarCalendar(std::move(stamps), true);
+  }
+
+  ScheduledSignal schedule(const SignalFileRow& row) const {
+    const auto day = midnights_are_dates_ ? stated_day_of(row) : row.day;
+    Time at = row.at + (at_open_ && !day ? 1 : 0);  // a signal within a bar waits for its close
+    if (day && !daily_ && !row.day)
+      at = row.at + ns_per_day;
+    else if (day && (source_.options.file_zone.empty() || daily_))
+      at = Time{zone_.start_of(*day + 1)};
+    if (daily_) at = after_daily_bar(row, at);
+    if (const StampedBar* bar = daily_ || day ? nullptr : bar_by(row.at.ns); bar && row.at.ns >= bar->span.end)
+      at = row.at + bar_ns_;  // its interval may reach into the next bar
+    return {at, source_.source, row.product, row.direction, row.stop_loss_ratio, !day && source_.stamp.empty()};
+  }
+
+  // True if the dates are those of the days before the bars, as after dropping the time of an index in UTC.
+  bool has_dates_one_day_early(SignalRows rows) const {
+    if (bar_ns_ != ns_per_day || bars_.empty()) return false;
+    const auto has_bar = [&](std::int64_t day) {
+      return std::ranges::binary_search(bars_, day * ns_per_day, {}, [](const StampedBar& bar) { return bar.span.start; });
+    };
+    std::size_t on_day = 0, day_before = 0, dates = 0;
+    for (const SignalFileRow& row : rows) {
+      const auto day = stated_day_of(row);
+      if (!day || *day * ns_per_day < bars_.front().span.start || *day * ns_per_day >= bars_.back().span.start) continue;
+      ++dates;
+      on_day += has_bar(*day);
+      day_before += has_bar(*day + 1);
+    }
+    return day_before > on_day + 1 + dates / 10;
+  }
+
+ private:
+  // The last bar whose timestamp is not later; null if there is none.
+  const StampedBar* bar_by(std::int64_t stamp_ns) const {
+    const auto later = std::ranges::upper_bound(bars_, stamp_ns, {}, &StampedBar::stamp_ns);
+    return later == bars_.begin() ? nullptr : &*std::prev(later);
+  }
+
+  Time after_daily_bar(const SignalFileRow& row, Time at) const {
+    const std::int64_t stamp_ns = stamp_ns_of(row);
+    const StampedBar* bar = bar_by(stamp_ns);
+    if (!bar) return at;
+    if (bar->stamp_ns == stamp_ns)
+      return at.ns <= bar->span.start || (at_open_ && at.ns > bar->span.end) ? Time{bar->span.start + ns_per_day} : at;
+    if (shares_stamps_ && bar->stamp_ns < bar->span.start)  // a day without a bar is stamped like those with one
+      return std::max(at, Time{bar->span.start + (whole_days_of(stamp_ns - bar->stamp_ns + ns_per_day / 2) + 1) * ns_per_day});
+    if (shares_stamps_ || !at_open_ || stated_day_of(row) || latest_day_of(row) == whole_days_of(stamp_ns)) return at;
+    if (calendar_.timeframe() == "1d") return Time{calendar_.period_of(stamp_ns).end};
+    throw InputError(InputProblem::no_time, source_.file, row.line,
+                     "no bar has the timestamp " + iso_time(row.at) + ", which may mean that day or the next. Give the signals " +
+                         "their bars' timestamps or dates");
+  }
+
+  const SignalFileSource& source_;
+  Zone zone_;
+  std::int64_t bar_ns_;
+  bool daily_, at_open_, midnights_are_dates_;
+  bool shares_stamps_ = false;
+  std::vector<StampedBar> bars_;
+  BarCalendar calendar_;  // of the signals, if no bar has their timestamps
+};
+
+}  // namespace
+
+std::vector<ScheduledSignal> schedule_signals(Config& config, const SignalFileSource& source, SignalRows rows) {
+  const SignalTimes times(config, source, rows);
+  std::string doubt;
+  if (const char* periods = longer_periods_of(rows, config.timeframe_ns))
+    doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
+            ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
+            "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used";
+  else if (times.has_dates_one_day_early(rows))
+    doubt =
+        "the signals are dated one day before their bars, as happens when an index in UTC loses its times. Give them their "
+        "bars' timestamps";
+  if (!doubt.empty() && source.stamp == "open") throw InputError(InputProblem::no_time, source.file, 0, doubt);
+  if (!doubt.empty() && source.stamp.empty() && !rows.front().is_instant) {
+    std::string note = "In " + std::filesystem::path(source.file).filename().string() + ", " + doubt + '.';
+    if (std::ranges::count(config.notes, note) == 0) config.notes.push_back(std::move(note));
+  }
+  std::vector<ScheduledSignal> signals;
+  signals.reserve(rows.size());
+  for (const SignalFileRow& row : rows) signals.push_back(times.schedule(row));
+  return signals;
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,17 @@
+// The times at which the rows of a signal file act.
+//
+// A timestamp alone does not determine a bar: 23:00 UTC is a close in one file, and the next day's midnight in another. A signal
+// is therefore joined to the row of the price file that has its timestamp, and acts after that row's bar.
+#pragma once
+
+#include "app/backtest/config.hpp"
+#include "files/signals/signal_file.hpp"
+
+namespace tally::backtest {
+
+// `rows` are all signals of one product, in time order. Returns a signal for each. Throws InputError if the source states that
+// they have their bars' timestamps, but they appear to label other periods.
+std::vector<ScheduledSignal> schedule_signals(Config& config, const SignalFileSource& source,
+                                              std::span<const SignalFileRow> rows);
+
+}  // namespace tally::backtest

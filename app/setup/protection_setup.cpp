@@ -1,0 +1,57 @@
+#include "app/setup/protection_setup.hpp"
+
+#include <iostream>
+
+#include "actors/treasury/instructions.hpp"
+#include "app/commands/parsed.hpp"
+#include "app/setup/prompt.hpp"
+#include "node/config/yaml_keys.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+std::string typed_stops(const AccountPlan& plan, const std::string& multiple) {
+  if (multiple == "none" || multiple == "no") return "";
+  const Ratio ratio = Ratio::parse(multiple);
+  if (ratio <= Ratio{}) throw BadRequest("the multiple must be above 0, or none");
+  std::string stops;
+  for (const ChosenStrategy& strategy : plan.strategies) {
+    if (const std::string error = instruction_error({{{SignalSourceId(strategy.name), ratio, {}}}}); !error.empty())
+      throw BadRequest(error);
+    stops.append(stops.empty() ? "" : ", ").append(yaml_scalar(strategy.name)).append(": ").append(ratio.text());
+  }
+  return "  stops: {" + stops + "}  # multiples of each entry signal's stop ratio\n";
+}
+
+}  // namespace
+
+std::string with_protection(std::string profile, const AccountPlan& plan, const ProtectionAnswers& answers, const std::string& by,
+                            bool interactive) {
+  const bool has_ratios = std::ranges::any_of(
+      plan.strategies, [](const ChosenStrategy& one) { return one.stops.always.value_or(true) || one.stops.example; });
+  std::string section;
+  answer_question(
+      {"--stop-multiple", "Protective stop orders (1 for the strategy's stop distance, 2 for twice that, or none)", "none"},
+      answers.stop_multiple, interactive && has_ratios, [&](const std::string& text) { section = typed_stops(plan, text); });
+
+  const bool asks = interactive && (plan.survey.terms.allow_short || plan.survey.terms.allow_credit);
+  if (asks && answers.close_out.empty())
+    std::cerr << "This account allows shorts or leverage, so one investor can lose more than they have, at the others' cost.\n";
+  answer_question({"--close-out", "Close-out of such positions at half their margin requirement (yes or no)", "no"},
+                  answers.close_out, asks, [&](const std::string& text) {
+                    if (text != "yes" && text != "no") throw BadRequest("choose yes or no");
+                    if (text == "yes") section += "  closeOut: true\n";
+                  });
+  answer_question({"--guarantor", "Guarantor, the investor who bears any shortfall first (a name, or none)", "none"},
+                  answers.guarantor, asks, [&](const std::string& name) {
+                    if (name != "none")
+                      profile = with_yaml_value(profile, {"account", "guarantor"}, yaml_scalar(InvestorId(name).text()));
+                  });
+  if (section.empty()) return profile;
+  const std::string name = yaml_scalar(parsed<OperatorId>(by, "--by").text());
+  std::cerr << "The standing instructions are recorded in the name of " << by << ". See `tally protection show`.\n";
+  return profile + "\nprotection:  # standing instructions\n  by: " + name + '\n' + section;
+}
+
+}  // namespace tally

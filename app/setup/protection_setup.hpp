@@ -1,0 +1,16 @@
+// The questions of `tally init` on protective stops, the close-out and a guarantor. Each is off by default.
+#pragma once
+
+#include "app/setup/account_plan.hpp"
+
+namespace tally {
+
+struct ProtectionAnswers {
+  std::string stop_multiple{}, close_out{}, guarantor{};
+};
+
+// Returns the profile with the answers. The instructions are recorded as those of `by`.
+std::string with_protection(std::string profile, const AccountPlan& plan, const ProtectionAnswers& answers, const std::string& by,
+                            bool interactive);
+
+}  // namespace tally

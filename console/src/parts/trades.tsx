@@ -1,0 +1,203 @@
+// Tables of open positions and closed trades. A column of amounts is left out if the server withholds them from this user.
+import type { ClosedTradeRow, OpenTradeRow } from '../api';
+import { figure_text } from '../backtest_result';
+import { sign } from '../decimal';
+import { to } from '../route';
+import { exit_reason_text } from '../trade_text';
+import { Gain, Money, Price, Quantity, Share } from './figures';
+import { Paged, usePaged } from './paged';
+import { Table, type Column } from './table';
+import './trades.css';
+import { When } from './when';
+
+type Owner = { investor?: string; source?: string };
+type Trade = OpenTradeRow | ClosedTradeRow;
+
+const side = ({ direction }: Trade): string => (direction > 0 ? 'Long' : 'Short');
+const present = <Row,>(columns: (Column<Row> | false)[]): Column<Row>[] => columns.filter((one): one is Column<Row> => !!one);
+
+/** A phone has no room for some columns, and shows them as a second line. The download omits that line. */
+const OnPhone = ({ children }: { children: React.ReactNode }): JSX.Element => <small className="phone-only">{children}</small>;
+
+const product_column: Column<Trade> = {
+  head: 'Product',
+  cell: (row) => (
+    <>
+      {row.product}
+      <OnPhone>
+        {side(row)} {row.quantity && <Quantity of={row.quantity} />}
+      </OnPhone>
+    </>
+  ),
+};
+
+const entry_columns = (has_amounts: boolean): (Column<Trade> | false)[] => [
+  { head: 'Side', cell: side, wide: true },
+  has_amounts && { head: 'Quantity', cell: (row) => <Quantity of={row.quantity} />, figure: true, wide: true },
+];
+
+const profit_columns = (has_amounts: boolean, head: string, title: string): (Column<Trade> | false)[] => [
+  has_amounts && {
+    head,
+    title,
+    figure: true,
+    cell: (row) => (
+      <>
+        <Gain of={row.profit} />
+        <OnPhone>
+          <Share of={row.profit_ratio} />
+        </OnPhone>
+      </>
+    ),
+  },
+  {
+    head: 'Return',
+    title: 'On the value of the entry',
+    cell: (row) => <Share of={row.profit_ratio} />,
+    figure: true,
+    wide: has_amounts,
+  },
+];
+
+function StopLevel({ of: { stop, sizing_stop } }: { of: OpenTradeRow }): JSX.Element {
+  if (!stop?.level)
+    return sizing_stop ? (
+      <span className="muted" title={stop?.note || 'The position was sized for this level. No stop order enforces it.'}>
+        <Price of={sizing_stop} /> <small>no order</small>
+      </span>
+    ) : (
+      <span className="muted" title={stop?.note}>
+        none
+      </span>
+    );
+  return (
+    <>
+      <Price of={stop.level} />
+      <OnPhone>
+        <Share of={stop.distance} plain /> away
+        {stop.resting && (
+          <>
+            , loss <Money of={stop.loss} />, <Quantity of={stop.resting} /> at broker
+          </>
+        )}
+      </OnPhone>
+    </>
+  );
+}
+
+const Resting = ({ of: { stop } }: { of: OpenTradeRow }): JSX.Element => (
+  <span title={stop?.note}>
+    <Quantity of={stop?.level && stop.resting} />
+    {stop?.watched && sign(stop.watched) > 0 && <small> {stop.watched} watched by the node</small>}
+  </span>
+);
+
+function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column<OpenTradeRow>[] {
+  const has_amounts = rows.some(({ quantity }) => quantity);
+  const has_stops = rows.some(({ stop }) => stop?.level);
+  const detail = { figure: true, wide: true };
+  return present<OpenTradeRow>([
+    product_column,
+    has_amounts && !investor && { head: 'Investor', cell: (row) => row.investor },
+    !source && { head: 'Source', cell: (row) => row.source, wide: true },
+    ...entry_columns(has_amounts),
+    !!(investor ?? source) && { head: 'Opened', cell: (row) => <When at={row.opened_at} date seconds={false} />, wide: true },
+    { head: 'Entry', cell: (row) => <Price of={row.entry_price} />, ...detail },
+    {
+      head: 'Price',
+      figure: true,
+      cell: (row) => (
+        <>
+          <Price of={row.price} />
+          {row.currency && ` ${row.currency}`}
+          <OnPhone>
+            entry <Price of={row.entry_price} />
+          </OnPhone>
+        </>
+      ),
+    },
+    ...profit_columns(has_amounts, 'Unrealized P&L', 'In the account’s currency, before commissions'),
+    { head: 'Stop', cell: (row) => <StopLevel of={row} />, figure: true },
+    has_stops && { head: 'Distance', cell: (row) => <Share of={row.stop?.distance} plain />, ...detail },
+    has_stops &&
+      has_amounts && {
+        head: 'Loss at stop',
+        title: 'A gap can lose more',
+        cell: (row) => <Money of={row.stop?.loss} />,
+        ...detail,
+      },
+    has_stops &&
+      has_amounts && {
+        head: 'At broker',
+        title: 'The quantity that a resting stop order covers',
+        cell: (row) => <Resting of={row} />,
+        ...detail,
+      },
+  ]);
+}
+
+export function OpenPositions(owner: Owner): JSX.Element {
+  const positions = usePaged('trades/open', owner, 20);
+  return (
+    <section className="trade-table">
+      <h2>Open positions</h2>
+      <Paged of={positions} empty="No open positions." by_name>
+        {({ rows, all }) => (
+          <Table
+            label="Open positions"
+            rows={rows}
+            all={all}
+            id={(row) => `${row.product} ${row.direction} ${row.subscription}`}
+            href={({ investor, subscription }) => investor && subscription && to('investors', investor, subscription)}
+            columns={open_columns(rows, owner)}
+          />
+        )}
+      </Paged>
+    </section>
+  );
+}
+
+const duration = (row: ClosedTradeRow): string => figure_text(Number(row.duration_s), 'time');
+
+function closed_columns(rows: ClosedTradeRow[], { source }: Owner): Column<ClosedTradeRow>[] {
+  const has_amounts = rows.some(({ quantity }) => quantity);
+  return present<ClosedTradeRow>([
+    product_column,
+    !source && { head: 'Source', cell: (row) => row.source, wide: true },
+    ...entry_columns(has_amounts),
+    { head: 'Closed', cell: (row) => <When at={row.closed_at} date seconds={false} /> },
+    { head: 'Duration', cell: duration, figure: true, wide: true },
+    { head: 'Entry', cell: (row) => <Price of={row.entry_price} />, figure: true, wide: true },
+    { head: 'Exit', cell: (row) => <Price of={row.exit_price} />, figure: true, wide: true },
+    ...profit_columns(has_amounts, 'Profit', 'After commissions, and with dividends and funding'),
+    {
+      head: 'Exit reason',
+      cell: (row) => (
+        <>
+          {exit_reason_text(row.exit_reason)}
+          <OnPhone>after {duration(row)}</OnPhone>
+        </>
+      ),
+    },
+  ]);
+}
+
+export function ClosedTrades({ label = 'Closed trades', ...owner }: Owner & { label?: string }): JSX.Element {
+  const trades = usePaged(owner.source ? 'sources/{source}/trades' : 'investors/{investor}/trades', owner, 10);
+  return (
+    <section className="trade-table">
+      <h2>{label}</h2>
+      <Paged of={trades} empty="No closed trades yet.">
+        {({ rows, all }) => (
+          <Table
+            label={label}
+            rows={[...rows].sort((a, b) => Number(b.number) - Number(a.number))}
+            all={all}
+            id={(row) => row.number}
+            columns={closed_columns(rows, owner)}
+          />
+        )}
+      </Paged>
+    </section>
+  );
+}

@@ -1,0 +1,27 @@
+// The words and chart levels of trades. Pure.
+import type { OpenTradeRow } from './api';
+import { capitalized } from './rules';
+
+const exit_reasons: Record<string, string> = {
+  stop: 'Protective stop',
+  stop_loss: 'Stop-loss rule',
+  take_profit: 'Take-profit',
+  close_out: 'Close-out',
+  operator: 'Closed by hand',
+  reconciliation: 'Closed at the broker',
+};
+
+export const exit_reason_text = (reason: string): string => exit_reasons[reason] ?? capitalized(reason.replaceAll('_', ' '));
+
+export type Level = { name: 'Entry' | 'Stop' | 'Sizing stop (no order)'; price: string; since: string };
+
+/** The lines of the position that was opened first. A protective stop replaces the level that only sized the position. */
+export function levels_of(trades: OpenTradeRow[]): Level[] {
+  const [first] = [...trades].sort((a, b) => Date.parse(a.opened_at) - Date.parse(b.opened_at));
+  if (!first) return [];
+  const { entry_price, opened_at: since, sizing_stop, stop } = first;
+  const levels: Level[] = [{ name: 'Entry', price: entry_price, since }];
+  if (stop?.level) levels.push({ name: 'Stop', price: stop.level, since });
+  else if (sizing_stop) levels.push({ name: 'Sizing stop (no order)', price: sizing_stop, since });
+  return levels;
+}

@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { OpenTradeRow } from '../src/api';
+import { levels_of } from '../src/trade_text';
+
+const first: OpenTradeRow = {
+  source: 'desk',
+  product: 'SPY',
+  direction: 1,
+  opened_at: '2024-01-02T00:00:00Z',
+  entry_price: '100',
+  currency: '',
+};
+const lines = (...trades: OpenTradeRow[]): string[] => levels_of(trades).map(({ name, price }) => `${name} ${price}`);
+
+test('A chart calls a level a stop only if something enforces it', () => {
+  assert.deepEqual(lines({ ...first, opened_at: '2024-01-03T00:00:00Z', entry_price: '101' }, first), ['Entry 100']);
+  assert.deepEqual(lines({ ...first, sizing_stop: '95', stop: { note: '' } }), ['Entry 100', 'Sizing stop (no order) 95']);
+  assert.deepEqual(lines({ ...first, sizing_stop: '95', stop: { level: '90', note: '' } }), ['Entry 100', 'Stop 90']);
+});

@@ -1,0 +1,43 @@
+// The proof of each trade in a table of fills by the cash that its row states.
+#pragma once
+
+#include "files/statements/broker_statement.hpp"
+#include "files/tables/table_file.hpp"
+
+namespace tally {
+
+class RowCash {
+ public:
+  explicit RowCash(const TableFile& rows);
+
+  std::optional<std::size_t> column() const { return amount_; }
+
+  // Takes the trade of the table's current row. If `infers`, the cash decides its multiplier.
+  void take(Trade& trade, bool infers, bool reinvested);
+
+  // Lists large differences as mismatches, and small ones as a note.
+  void report(BrokerStatement& statement) const;
+
+ private:
+  struct Row {
+    std::size_t line = 0;
+    std::string symbol, currency;
+    Side side = Side::buy;
+    int sign = 0;  // of the cash
+    Money stated{}, computed{};
+    Money difference{};  // zero if it is rounding
+    bool is_small = true;
+  };
+
+  Row compared(const Trade& trade, Money cash) const;
+  Row converted(const Trade& trade, Money cash) const;
+  Multiplier inferred_multiplier(Trade trade, Money cash) const;
+  std::vector<std::string> converted_currencies() const;
+
+  const TableFile& rows_;
+  std::optional<std::size_t> amount_, rate_;
+  std::map<std::string, Multiplier> multipliers_;  // by symbol
+  std::vector<Row> seen_;
+};
+
+}  // namespace tally

@@ -1,0 +1,119 @@
+#include "files/statements/row_owners.hpp"
+
+#include <algorithm>
+
+#include "files/time_text.hpp"
+
+namespace tally {
+namespace {
+
+using PartWeights = std::map<std::string, Money>;  // by product or execution id
+
+// The sum over the days' ends.
+Money short_value_days(const ComparedHistory& history, Time from, Time to, Multiplier multiplier) {
+  Money sum;
+  Quantity position;
+  auto change = history.changes.begin();
+  for (Time end = from + ns_per_day; end < to + ns_per_day / 2; end = end + ns_per_day) {
+    for (; change != history.changes.end() && change->first < end; ++change) position += change->second;
+    if (position >= Quantity{}) continue;
+    auto mark = history.marks.upper_bound(end);
+    if (mark != history.marks.begin()) --mark;
+    sum += abs(notional(mark == history.marks.end() ? Price::whole(1) : mark->second, position, multiplier));
+  }
+  return sum;
+}
+
+// A product with a borrow rate weighs as much as that rate gives. The others share the rest by market value.
+PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books) {
+  const Time from = fee.period_from.value_or(fee.effective_at + -31 * ns_per_day);
+  PartWeights weights, unrated;
+  Money rest = abs(*fee.broker_amount), unrated_value;
+  for (const auto& [id, product] : books.products) {
+    const auto history = books.histories.find(id);
+    if (history == books.histories.end() || product.contract || product.margin) continue;
+    if (books.currency_of({.effective_at = {}, .product = id}) != books.currency_of(fee)) continue;
+    const Money value = short_value_days(history->second, from, fee.effective_at, multiplier_of(product));
+    const std::string name(id.text());
+    if (value == Money{}) continue;
+    if (product.borrow_rate > Ratio{} && fee.broker_amount < Money{}) {
+      weights[name] = prorated(value, *product.borrow_rate, Ratio::whole(360));
+      rest -= weights[name];
+    } else {
+      unrated[name] = value;
+      unrated_value += value;
+    }
+  }
+  for (const auto& [name, value] : unrated) weights[name] = prorated(std::max(rest, Money{}), value, unrated_value);
+  return weights;
+}
+
+// The fill with the row's trade id, or else those of the day that it names, or else those of the last day with any.
+PartWeights hinted_fills(const TradeHint& hint, const ComparedBooks& books, ComparedFact& row) {
+  const auto history = books.histories.find(row.fact.product);
+  if (history == books.histories.end()) return {};
+  std::vector<ComparedFill> fills = history->second.fills;
+  const auto prefer = [&](auto fits) {
+    const bool found = std::ranges::any_of(fills, fits);
+    if (found) std::erase_if(fills, std::not_fn(fits));
+    return found;
+  };
+  if (!prefer([&](const ComparedFill& fill) { return fill.execution.text() == hint.id; })) {
+    const Time end = hint.day.value_or(row.fact.effective_at) + ns_per_day;
+    const auto days_back = [&](const ComparedFill& fill) { return (end - fill.at - 1) / ns_per_day; };
+    if (!prefer([&](const ComparedFill& fill) { return fill.at < end && sign(fill.change) != -hint.side; })) return {};
+    const ComparedFill last = std::ranges::max(fills, {}, &ComparedFill::at);
+    if (hint.day && days_back(last) > 1) return {};  // the broker's day may begin on the evening before
+    prefer([&](const ComparedFill& fill) { return days_back(fill) == days_back(last); });
+    prefer([&](const ComparedFill& fill) { return fill.change == hint.quantity; });
+    if (!hint.day) row.note = "the row names no fill, so the owners of the fills of " + iso_date(last.at) + " share it";
+  }
+  PartWeights weights;
+  for (const ComparedFill& fill : fills)
+    weights[std::string(fill.execution.text())] += notional(Price::whole(1), abs(fill.change));
+  return weights;
+}
+
+}  // namespace
+
+bool has_row_parts(const ImportedFact& imported) {
+  return imported.trade || (imported.fact.kind == FactKind::borrow_fee && imported.symbol.empty());
+}
+
+void find_row_owners(const ImportedFact& imported, const ComparedBooks& books, ComparedFact& row) {
+  const auto refuse = [&](const std::string& why) {
+    row.status = FactComparison::unknown_owner;
+    row.note = why + " '" + imported.description + "'. Book its amount on that date with `tally fact`, then run this again";
+  };
+  if (imported.owner_unknown) return refuse("the statement does not show who owns");
+  if (!has_row_parts(imported)) return;
+  PartWeights weights = imported.trade ? hinted_fills(*imported.trade, books, row) : borrowed_products(row.fact, books);
+  const std::string prefix = row.fact.reference + std::string(row_part_mark);
+  Money rest = *row.fact.broker_amount, total;
+  for (const RegisteredFact& known : books.facts) {  // from a run that was interrupted
+    if (known.reversed || !known.fact.reference.starts_with(prefix)) continue;
+    weights.erase(known.fact.reference.substr(prefix.size()));
+    rest -= known.fact.broker_amount.value_or(Money{});
+  }
+  for (const auto& [name, weight] : weights) total += weight;
+  if (total == Money{}) return refuse(imported.trade ? "the account has no fill for" : "the account had no short position for");
+  if (!imported.trade && weights.size() > 1)
+    row.note = "the row names no product, so it is divided by the short positions' daily values";
+  for (const auto& [name, weight] : weights) {
+    const Int128 unit = books.minimum_unit.units();
+    const Money amount =
+        weight == total ? rest : Money::from_units(prorated_units(prorated(rest, weight, total).units(), 1, unit) * unit);
+    rest -= amount;
+    total -= weight;
+    if (amount == Money{}) continue;
+    AccountFact& part = row.parts.emplace_back(row.fact);
+    part.broker_amount = amount;
+    part.reference = prefix + name;
+    if (imported.trade)
+      part.trade = ExecutionId(name);
+    else
+      part.product = ProductId(name);
+  }
+}
+
+}  // namespace tally

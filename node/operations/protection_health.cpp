@@ -1,0 +1,90 @@
+#include "node/operations/protection_health.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include "actors/treasury/treasury.hpp"
+#include "node/core/alert_causes.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t unrested_tolerated_ns = 60 * ns_per_s;
+
+StopHealth stop_health(PositionStop stop, const MarketView& market, Money unit) {
+  if (const auto mark = market.mark(stop.product); mark && mark->at > stop.priced_at) stop.set_price(mark->price);
+  return {std::string(stop.subscription.text()),
+          std::string(stop.product.text()),
+          stop.quantity.text(),
+          stop.level ? stop.level->text() : "",
+          stop.distance ? stop.distance->text() : "",
+          stop.loss ? (-whole_units(-*stop.loss, unit).whole).text() : "",
+          stop.resting.text(),
+          stop.watched.text(),
+          stop.note};
+}
+
+void add_margin_health(const ProtectionView& protection, HostedHealth& health) {
+  std::size_t tasks = 0;
+  for (const MarginRow& row : protection.margins) {
+    const std::string name(row.investor.text());
+    if (row.status == MarginStatus::awaits_price)
+      health.problems.push_back(
+          {"CLOSE_OUT_WAITING", "critical", row.text, name, 0,
+           "Run `tally reconcile`. If the problem stays, book the split or confirm the price: see `tally price --help`."});
+    if (row.status != MarginStatus::low || ++tasks > rows_per_code_max) continue;
+    const bool is_on = protection.instructions.close_out.enabled;
+    health.tasks.push_back({"EQUITY_LOW", is_on ? "warning" : "info", row.text, name, 0,
+                            is_on ? "Ask the investor for a deposit, or reduce their positions."
+                                  : "To close such positions in time, run `tally protection close-out`."});
+  }
+}
+
+}  // namespace
+
+void add_protection(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  const std::vector<MarkCaptured> marks = market.marks();
+  ProtectionView& protection = condition.protection;
+  condition.minimum_unit = treasury.minimum_unit;
+  protection.instructions = treasury.instructions.in_force;
+  protection.margins = margin_rows(reading, account, marks);
+  if (protection.instructions.close_out.enabled)
+    for (const MarginRow& row : protection.margins)
+      for (const auto& [product, position] : treasury.accounts[treasury.account_index.at(row.investor)].positions)
+        condition.guarded.insert(product);
+  std::erase_if(protection.margins, [](const MarginRow& row) { return row.status == MarginStatus::sufficient; });
+  if (protection.instructions.stops.empty()) return;
+  protection.positions = position_stops(reading, account, marks);
+  for (const PositionStop& row : protection.positions)
+    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot)
+      condition.guarded.insert(row.product);
+  std::ranges::stable_sort(protection.positions, {}, [&](const PositionStop& row) {
+    return std::tuple(!row.unrested_since, protection.instructions.stop_of(row.source) == nullptr, row.distance);
+  });
+}
+
+void add_protection_health(const AccountCondition& condition, const MarketView& market,
+                           const std::function<std::int64_t(ProductId, Time)>& open_ns, HostedHealth& health) {
+  const ProtectionView& protection = condition.protection;
+  health.instructions = instruction_sentences(protection.instructions);
+  add_margin_health(protection, health);
+  std::set<std::string> unrested;
+  for (const PositionStop& row : protection.positions) {
+    if (health.stops.size() < stops_listed_max)
+      health.stops.push_back(stop_health(row, market, condition.minimum_unit));
+    else
+      ++health.more_stops;
+    if (!row.unrested_since) continue;
+    const std::string subject = fmt::format("{} {}", row.source.text(), row.product.text());
+    if (!unrested.insert(subject).second || unrested.size() > rows_per_code_max) continue;
+    health.alert_causes.push_back({"STOP_REFUSED", subject});
+    if (open_ns(row.product, *row.unrested_since) < unrested_tolerated_ns) continue;
+    health.problems.push_back(
+        {"STOP_NOT_RESTING", "critical",
+         fmt::format("The protective stop of {} in {} does not rest at the broker, so it works only while a node runs{}{}.",
+                     row.source.text(), row.product.text(), row.note.empty() ? "" : ": ", row.note),
+         subject, 0, "Keep a node running. It keeps trying, and `tally order list` shows the broker's response."});
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,175 @@
+#include "node/views/trade_log.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/capital.hpp"
+#include "actors/tables/exit_reason.hpp"
+#include "actors/treasury/fee_register.hpp"
+#include "messages/shape.hpp"
+#include "strategy/statistics/ratio.hpp"
+
+namespace tally {
+namespace {
+
+void count_logged_trade(statistics::TradeTotals& totals, const LoggedTrade& trade) {
+  totals.count(statistics::ratio_of(trade.profit, Money::whole(1)));
+}
+
+void keep_closed_trade(ClosedTrades& closed, const LoggedTrade& trade, std::size_t count_max) {
+  closed.newest.push_back(trade);
+  if (closed.newest.size() <= count_max) return;
+  count_logged_trade(closed.dropped, closed.newest.front());
+  closed.newest.pop_front();
+}
+
+void split_logged_trade(LoggedTrade& trade, const PositionsConverted& split) {
+  if (trade.product != split.product) return;
+  const double ratio = static_cast<double>(split.new_shares) / static_cast<double>(split.old_shares);
+  for (AverageFill* side : {&trade.entry, &trade.exit}) *side = {side->quantity * ratio, side->price / ratio};
+}
+
+}  // namespace
+
+void AverageFill::add(Quantity filled, Price at) {
+  const auto more = static_cast<double>(abs(filled).units());
+  if (more == 0) return;
+  quantity += more;
+  price += more / quantity * (static_cast<double>(at.units()) - price);
+}
+
+std::optional<statistics::TradeTotals> ClosedTrades::totals(Offset through) const {
+  if (dropped.trades > 0 && newest.front().closed_in > through) return std::nullopt;
+  statistics::TradeTotals sum = dropped;
+  for (const LoggedTrade& trade : newest)
+    if (trade.closed_in <= through) count_logged_trade(sum, trade);
+  return sum;
+}
+
+void TradeLog::begin(const Message& event, const AccountBooks& books) {
+  const auto* fill = std::get_if<FillSplit>(&event);
+  is_stop_fill_ = fill && fill->batch.kind == BatchKind::stop;
+  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
+    followers_.try_emplace(added->subscription, Follower{added->source});
+  } else if (const auto* decided = std::get_if<StrategyIntent>(&event)) {
+    last_rules_[{decided->strategy, decided->product}] = decided->rule;
+  } else if (const auto* intent = std::get_if<IntentCreated>(&event); intent && intent->close != Quantity{}) {
+    take_exit(*intent);
+  } else if (intent) {
+    last_rules_.erase({intent->source, intent->product});
+  } else if (const auto* converted = std::get_if<PositionsConverted>(&event)) {
+    delivery_price_ = converted->price;
+    if (books.products.contains(converted->into)) delivery_multiplier_ = multiplier_of(books.products.at(converted->into));
+    if (converted->kind != FactKind::split || converted->new_shares <= 0 || converted->old_shares <= 0) return;
+    for (auto& [key, holding] : holdings_) split_logged_trade(holding.open.trade, *converted);
+    for (auto& [key, open] : open_by_source_) split_logged_trade(open.trade, *converted);
+  }
+}
+
+// A strategy's own exits are signals too, but its rule tells them apart.
+void TradeLog::take_exit(const IntentCreated& intent) {
+  constexpr std::pair<std::string_view, std::string_view> own_exits[] = {
+      {"stop", "stop_loss"}, {"take", "take_profit"}, {"trail", "trailing_stop"}, {"bars", "time_limit"}};
+  std::string_view reason = exit_reason_of(intent);
+  Follower& follower = followers_[intent.intent.subscription];
+  if (std::exchange(follower.exit_cause, intent.signal) == intent.signal && reason == "signal") return;  // a retry
+  const auto rule = last_rules_.find({intent.source, intent.product});
+  if (reason == "signal" && rule != last_rules_.end())
+    for (const auto& [name, own] : own_exits)
+      if (name == rule->second) reason = own;
+  follower.exit_reason = Symbol(reason);
+}
+
+Symbol TradeLog::exit_reason(const LedgerChange& change) const {
+  if (is_stop_fill_) return Symbol("stop");
+  if (change.cause == ChangeCause::correction || change.reversal) return Symbol("correction");
+  if (change.cause == ChangeCause::drift) return Symbol("reconciliation");
+  if (change.cause == ChangeCause::position_fact) return Symbol(shape::enumerator_name(change.kind));
+  return followers_.at(change.subscription).exit_reason;
+}
+
+void TradeLog::take(const LedgerChange& change, const AccountBooks& books) {
+  const auto product = books.products.find(change.product);
+  if (product == books.products.end() || !followers_.contains(change.subscription) || !change.base_currency.empty()) return;
+  if (change.row && is_fee(change.kind)) return;
+  LedgerChange rest = change;
+  rest.multiplier = multiplier_of(product->second);
+  // Delivered shares leave one trade and enter another at their market value.
+  if (const ConvertedRow* row = change.converted; row && !row->receiver.empty()) {
+    const Money value = notional(delivery_price_, row->delivered, delivery_multiplier_);
+    rest.cash = change.delivery ? -value : row->cash + row->residual + value;
+  }
+  if (!change.moves_position())
+    return add_profit(change, in_account_currency(rest.cash + rest.unpaid, books.rate_of(std::string(change.currency))));
+
+  Holding& holding = holdings_[{change.subscription, change.product}];
+  holding.position += change.quantity;
+  const Quantity before = holding.open.position;
+  const Quantity after = abs(holding.position) < product->second.lot ? Quantity{} : holding.position;
+  rest.quantity = after - before;
+  rest.cash -= notional(rest.price, rest.quantity - change.quantity, rest.multiplier);
+  if (before != Quantity{} && after != Quantity{} && (before > Quantity{}) != (after > Quantity{})) {
+    const Int128 fee = change.fee.units(), whole = abs(rest.quantity).units(), part = abs(before).units();
+    LedgerChange exit = rest;
+    exit.quantity = -before;
+    exit.cash =
+        notional(rest.price, before, rest.multiplier) - Money::from_units(fee / whole * part + fee % whole * part / whole);
+    trade(holding.open, exit, books);
+    rest.quantity = after;
+    rest.cash -= exit.cash;
+  }
+  if (rest.quantity != Quantity{}) trade(holding.open, rest, books);
+  if (holding.position == Quantity{}) holdings_.erase({change.subscription, change.product});
+}
+
+// `part` does not take the position through zero.
+void TradeLog::trade(Open& own, const LedgerChange& part, const AccountBooks& books) {
+  const SignalSourceId source = followers_.at(part.subscription).source;
+  const bool buys = part.quantity > Quantity{}, is_long = own.position == Quantity{} ? buys : own.trade.is_long;
+  const bool is_split = part.converted && part.kind == FactKind::split;
+  const Price rate = books.rate_of(std::string(part.currency));
+  const auto ends = [&](Open& open, SubscriptionId subscription) {
+    LoggedTrade& logged = open.trade;
+    if (open.position == Quantity{}) open = {{subscription, source, part.product, is_long, part.at}};
+    open.position += part.quantity;
+    open.cash += part.cash;
+    if (!is_split) (buys == is_long ? logged.entry : logged.exit).add(part.quantity, part.price);
+    if (!is_split && buys == is_long)
+      logged.invested += in_account_currency(abs(notional(part.price, part.quantity, part.multiplier)), rate);
+    if (open.position != Quantity{}) return false;
+    logged.closed_at = std::max(part.at, logged.opened_at);
+    logged.closed_in = books.offset;
+    logged.profit += in_account_currency(open.cash, rate);
+    logged.exit_reason = exit_reason(part);
+    return true;
+  };
+  if (ends(own, part.subscription)) keep_closed_trade(by_investor_[part.investor], own.trade, per_investor_max);
+  const auto shared = open_by_source_.try_emplace({{source, part.product}, is_long}).first;
+  if (!ends(shared->second, {})) return;
+  keep_closed_trade(by_source_[source], shared->second.trade, per_source_max);
+  open_by_source_.erase(shared);
+}
+
+// A late dividend or a corrected price belongs to the last trade that had begun by its effective time.
+void TradeLog::add_profit(const LedgerChange& change, Money amount) {
+  if (amount == Money{}) return;
+  const Time at = change.effective_at == Time{} ? change.at : change.effective_at;
+  const auto newest = [&](Open* open, ClosedTrades& closed, const auto& matches) -> LoggedTrade* {
+    if (open && open->position != Quantity{} && open->trade.opened_at <= at) return &open->trade;
+    const auto found = std::find_if(closed.newest.rbegin(), closed.newest.rend(), [&](const LoggedTrade& one) {
+      return one.product == change.product && one.opened_at <= at && matches(one);
+    });
+    return found == closed.newest.rend() || (!change.intent && found->closed_at < at) ? nullptr : &*found;
+  };
+  const auto holding = holdings_.find({change.subscription, change.product});
+  LoggedTrade* own = newest(holding == holdings_.end() ? nullptr : &holding->second.open, by_investor_[change.investor],
+                            [&](const LoggedTrade& one) { return one.subscription == change.subscription; });
+  if (!own) return;
+  own->profit += amount;
+  const auto open = open_by_source_.find({{own->source, own->product}, own->is_long});
+  if (LoggedTrade* shared = newest(open == open_by_source_.end() ? nullptr : &open->second, by_source_[own->source],
+                                   [&](const LoggedTrade& one) { return one.is_long == own->is_long; }))
+    shared->profit += amount;
+}
+
+}  // namespace tally

@@ -1,0 +1,101 @@
+// The closed trades of each investor and each signal source. The figures are for display, and no ledger reads them.
+//
+// As in a backtest, a trade runs from flat to flat, a reversal begins a new one, and the profit includes commissions and income.
+// A source's trade is the sum of its followers' trades, and lasts until the last of them has left. Less than one lot counts as
+// flat.
+#pragma once
+
+#include <deque>
+
+#include "market/lots/ledger_changes.hpp"
+#include "node/views/account_books.hpp"
+#include "strategy/statistics/trade_totals.hpp"
+
+namespace tally {
+
+// The fills on one side of a trade, in units of Quantity and Price.
+struct AverageFill {
+  double quantity = 0;
+  double price = 0;
+
+  void add(Quantity filled, Price at);
+};
+BOOST_DESCRIBE_STRUCT(AverageFill, (), (quantity, price))
+
+struct LoggedTrade {
+  SubscriptionId subscription{};  // empty in a source's trade
+  SignalSourceId source{};
+  ProductId product{};
+  bool is_long = false;
+  Time opened_at{};
+  Time closed_at{};
+  AverageFill entry{};  // this and the next are adjusted for splits during the trade
+  AverageFill exit{};
+  Money invested{};  // the value of the entries. This and the next are in the account's currency
+  Money profit{};
+  Symbol exit_reason{};
+  Offset closed_in = 0;
+};
+BOOST_DESCRIBE_STRUCT(LoggedTrade, (),
+                      (subscription, source, product, is_long, opened_at, closed_at, entry, exit, invested, profit, exit_reason,
+                       closed_in))
+
+struct ClosedTrades {
+  std::deque<LoggedTrade> newest{};  // oldest first
+  statistics::TradeTotals dropped{};
+
+  // None if trades after that entry were already dropped.
+  std::optional<statistics::TradeTotals> totals(Offset through) const;
+};
+BOOST_DESCRIBE_STRUCT(ClosedTrades, (), (newest, dropped))
+
+class TradeLog {
+ public:
+  static constexpr std::size_t per_source_max = 1'000, per_investor_max = 100;
+
+  // Call begin() for each event, and then take() for each of its ledger changes. `books` already include the event.
+  void begin(const Message& event, const AccountBooks& books);
+  void take(const LedgerChange& change, const AccountBooks& books);
+
+  const std::map<SignalSourceId, ClosedTrades>& by_source() const { return by_source_; }
+  const std::map<InvestorId, ClosedTrades>& by_investor() const { return by_investor_; }
+
+ private:
+  struct Open {
+    LoggedTrade trade{};
+    Quantity position{};
+    Money cash{};  // of its fills, in the product's currency
+    BOOST_DESCRIBE_CLASS(Open, (), (trade, position, cash), (), ())
+  };
+  struct Holding {
+    Quantity position{};  // with any rest below one lot
+    Open open{};
+    BOOST_DESCRIBE_CLASS(Holding, (), (position, open), (), ())
+  };
+  struct Follower {
+    SignalSourceId source{};
+    Symbol exit_reason{};  // of its latest exit
+    IdempotencyKey exit_cause{};
+    BOOST_DESCRIBE_CLASS(Follower, (), (source, exit_reason, exit_cause), (), ())
+  };
+  using Market = std::pair<SignalSourceId, ProductId>;
+
+  void take_exit(const IntentCreated& intent);
+  Symbol exit_reason(const LedgerChange& change) const;
+  void trade(Open& own, const LedgerChange& part, const AccountBooks& books);
+  void add_profit(const LedgerChange& change, Money amount);
+
+  std::map<SubscriptionId, Follower> followers_;
+  std::map<std::pair<SubscriptionId, ProductId>, Holding> holdings_;
+  std::map<std::pair<Market, bool>, Open> open_by_source_;  // long or short
+  std::map<Market, std::string> last_rules_;                // of the strategies
+  std::map<SignalSourceId, ClosedTrades> by_source_;
+  std::map<InvestorId, ClosedTrades> by_investor_;
+  bool is_stop_fill_ = false;  // these three are of the present event
+  Price delivery_price_;
+  Multiplier delivery_multiplier_ = 1;
+
+  BOOST_DESCRIBE_CLASS(TradeLog, (), (), (), (followers_, holdings_, open_by_source_, last_rules_, by_source_, by_investor_))
+};
+
+}  // namespace tally

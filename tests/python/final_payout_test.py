@@ -1,0 +1,84 @@
+"""Payouts, seals, reserves and write-offs from the command line and the API, at a broker that reports its cash."""
+
+import json
+import socketserver
+import threading
+from datetime import datetime
+
+import lifecycle_test
+from support import main
+
+
+class DatedBroker(lifecycle_test.HoldingBroker):
+    """Lets a test send bars to the node's session."""
+
+    def send(self, **line):
+        if line["op"] == "welcome":
+            self.server.session = self
+        super().send(**line)
+
+
+class FinalPayouts(lifecycle_test.Fund):
+    def setUp(self):
+        super().setUp()
+        self.broker = broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), DatedBroker)
+        broker.daemon_threads, broker.cash, broker.spy, broker.session = True, "0", "0", None
+        self.addCleanup(broker.server_close)
+        self.addCleanup(broker.shutdown)
+        threading.Thread(target=broker.serve_forever, daemon=True).start()
+        self.open(replace=[("\nvenue:", f"\nvenue:\n  address: 127.0.0.1:{broker.server_address[1]}\n  #")])
+        self.eventually(lambda: broker.session)
+        self.run_line("reconcile")
+        self.day("2026-03-02")
+        self.book("investor deposit ann 100000", 100000)
+        self.run_line("reconcile")
+
+    def day(self, date):
+        seconds = int(datetime.fromisoformat(date + "T12:00+00:00").timestamp())
+        bar = {"message": "BarObserved", "product": "SPY", "opened_at": (seconds - 60) * 10**9, "closed_at": seconds * 10**9,
+               **dict.fromkeys(("open", "high", "low", "close", "volume"), "100")}
+        self.broker.session.send(op="bars", number=seconds, bars=[bar])
+        self.eventually(lambda: self.json("time")["now"].startswith(date))
+
+    def book(self, line, cash):
+        self.broker.cash = str(int(self.broker.cash) + cash)
+        self.run_line(line)
+
+    def await_task(self, code):
+        self.eventually(lambda: f'"{code}"' in self.run_tally("status", "--json", "--data", "data").stdout)
+
+    def test_a_withdrawal_and_a_seal_find_missing_cash_by_themselves(self):
+        self.assertIn("paid 1,000.00", self.run_line("investor withdraw ann 1000"))
+        self.day("2026-05-02")
+        self.broker.cash = "39000"
+        self.assertIn("CASH_MISSING", self.refused("period", "close", "2026-03"))
+        self.run_line("period close 2026-03 --reason disputed")
+        for form in ("text", "csv", "html"):
+            self.assertRegex(self.run_line(f"statement ann --period 2026-03 --format {form}"),
+                             "60,000.00 USD is missing.*disputed")
+        self.broker.cash = "99000"
+        self.serve("ada")
+        self.assertEqual(json.loads(self.ok("ada", "periods", {"period": "2026-04"}))["seal"]["note"], "")
+        self.broker.cash = "98000"
+        self.assertIn("not paid yet (CASH_MISSING)", self.run_line("investor withdraw ann 1000"))
+        self.await_task("WITHDRAWAL_WAITING")
+        self.run_line("replay --verify")
+
+    def test_a_debt_is_written_off_and_its_interest_is_reserved(self):
+        self.book("investor deposit cy 1000", 1000)
+        self.book("fact charge 37000 --investor cy", -37000)
+        self.day("2026-03-12")
+        self.assertIn("ann bears 36,000.00", self.run_line("investor write-off cy --reason gone"))
+        self.assertEqual(self.summary("ann", "2026"), {"deposits": 100000, "write_offs": -36000, "closing_equity": 64000})
+        self.book("investor deposit cy 40000", 40000)
+        self.run_line("investor write-off cy --undo --reason paid")
+        self.assertEqual(self.json("investor close cy --yes")["remaining"], "150")
+        self.await_task("RESERVE_HELD")
+        self.run_line("investor release-reserve cy")
+        self.await_task("LEAVER_TO_PAY")
+        self.assertEqual(self.json("investor close cy --yes")["paid"], "150")
+        self.assertEqual(self.equity(), {"ann": 100000, "cy": 0})
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,160 @@
+"""backtest() and sweep() with the objects of a notebook: no look-ahead, the same inputs, and each warning once."""
+
+import io
+import random
+import subprocess
+import sys
+from unittest import mock
+
+import numpy
+import pandas
+
+from support import TALLY, ProgramTest, main
+import tallystick
+
+ZONES = ("Europe/Berlin", "Europe/London", "America/New_York", "Asia/Tokyo", "Asia/Kolkata", "Pacific/Auckland")
+ABOVE_AVERAGE = f"""import sys
+from tallystick import flat, long
+assert sys.executable == {sys.executable!r}
+def decide(bars, parameters, state):
+    days = parameters["days"]
+    return {{r: long() if bars[r].close[-1] > sum(bars[r].close[-days:]) / days else flat() for r in bars.roles}}
+"""
+
+
+def prices(index, seed=1):
+    """Each bar has its own open, so a fill's price identifies its bar."""
+    draws = random.Random(seed)
+    opens = 1000 + numpy.arange(len(index))
+    closes = opens + [draws.choice((-5.25, 5.25)) for _ in index]
+    return pandas.DataFrame({"Open": opens, "High": opens + 9, "Low": opens - 9, "Close": closes, "Volume": 10**7}, index=index)
+
+
+def days(count=40, zone=None):
+    return pandas.bdate_range("2024-03-04", periods=count, tz=zone, name="Date")
+
+
+def filled_rows(bars, signals, **keywords):
+    return [round(price) - 1000 for price in tallystick.backtest(bars=bars, signals=signals, **keywords).trades.price]
+
+
+def rows_after_changes(signals):
+    values = [False, *signals]
+    return [row for row in range(1, len(signals)) if values[row] != values[row - 1]]
+
+
+class Notebook(ProgramTest):
+    def setUp(self):
+        super().setUp()
+        self.printed = self.enterContext(mock.patch("sys.stderr", io.StringIO()))
+
+    def test_later_prices_never_change_an_earlier_fill_in_any_zone_or_timeframe(self):
+        for seed, (zone, step) in enumerate((zone, step) for zone in ZONES for step in ("B", "D", "W-MON", "MS", "60min")):
+            draws = random.Random(seed)
+            index = pandas.date_range("2021-03-01", periods=40, freq=step, tz=zone).tz_convert(draws.choice((zone, "UTC", None)))
+            bars, cut = prices(index, seed), draws.randrange(10, 30)
+            changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
+            with self.subTest(seed=seed, zone=zone, step=step):
+                first, second = (filled_rows(one, one.Close > one.Open) for one in (bars, changed))
+                self.assertEqual(first, rows_after_changes(bars.Close > bars.Open))
+                self.assertEqual([row for row in first if row <= cut], [row for row in second if row <= cut])
+
+    def test_every_form_of_the_same_signals_gives_the_same_fills(self):
+        local = prices(days(zone="Europe/Berlin"))
+        bars = local.tz_convert("UTC")
+        risen = bars.Close > bars.Open
+        bars.to_csv(self.folder / "bars.csv")
+        for table, signals in ((bars, risen), (bars, risen.to_numpy()), (bars, risen.to_frame("direction")),
+                               (bars, risen[risen != risen.shift()]), (bars, risen.tz_localize(None)), (local, risen),
+                               (self.folder / "bars.csv", risen), (local.tz_localize(None), risen.tz_convert("Europe/Berlin"))):
+            self.assertEqual(filled_rows(table, signals), rows_after_changes(risen))
+
+    def test_an_ambiguous_index_is_refused_and_the_remedy_works(self):
+        bars = prices(days(130))
+        risen = bars.Close > bars.Open
+        for rule, periods in ("MS", "months"), ("BMS", "months"), ("W-MON", "weeks"), ("10D", "periods of several bars"):
+            with self.assertRaisesRegex(tallystick.BacktestError, rf"starts of {periods},.*shift\(1\)"):
+                filled_rows(bars, risen.resample(rule).last())
+        monthly = risen.resample("MS").last()
+        shifted = filled_rows(bars, monthly.shift(1).reindex(bars.index, method="ffill"))
+        self.assertEqual([row + 1 for row in filled_rows(bars, monthly.to_period("M"))], shifted)
+        self.assertTrue(shifted and filled_rows(bars, risen.resample("W-FRI").last()))
+        with self.assertRaisesRegex(tallystick.BacktestError, "one day before their bars"):
+            filled_rows(bars, risen.shift(-1, freq="D"))
+        evenings = risen.tz_localize("Europe/Berlin").tz_convert("UTC")
+        with self.assertRaisesRegex(ValueError, "only one of the bars and the signals has a time zone"):
+            filled_rows(bars, evenings)
+        with self.assertRaisesRegex(tallystick.BacktestError, "may mean that day or the next"):
+            filled_rows(bars.tz_localize("UTC"), evenings.iloc[[3, 14]])
+
+    def test_daily_signals_on_hourly_bars_act_after_their_day(self):
+        bars = prices(pandas.date_range("2024-03-04", periods=150, freq="60min", tz="America/New_York"))
+        self.assertEqual(filled_rows(bars, bars.Close.resample("D").last() > 0), [24])
+
+    def test_the_frames_of_yfinance_and_closes_alone_are_bars(self):
+        tickers = {"SPY": prices(days()), "^GDAXI": prices(days(), 2).iloc[5:]}
+        by_ticker = pandas.concat(tickers, axis=1, names=["Ticker", "Price"])
+        download = by_ticker.swaplevel(axis=1)
+        risen = download["Close"] > download["Open"]
+        expected = filled_rows(tickers, {name: one.Close > one.Open for name, one in tickers.items()})
+        self.assertGreater(len(expected), 20)
+        for bars in download, by_ticker, download.reset_index():
+            self.assertEqual(filled_rows(bars, risen), expected)
+        one = by_ticker[["SPY"]].swaplevel(axis=1)
+        self.assertEqual(filled_rows(one, one["Close"] > one["Open"]), rows_after_changes(risen.SPY))
+        self.assertEqual(len(filled_rows(download["Close"], risen)), len(expected))
+        self.assertEqual(len(filled_rows(download["Close"].SPY, risen.SPY)), len(rows_after_changes(risen.SPY)))
+        both = tallystick.backtest(self.write("x.py", ABOVE_AVERAGE), download, lookback=3, parameters={"days": 3})
+        self.assertEqual(both.trades.symbol.nunique(), 2)
+
+    def test_a_sweep_takes_the_inputs_and_the_interpreter_of_a_backtest(self):
+        bars, strategy = prices(days(zone="America/New_York")), self.write("x.py", ABOVE_AVERAGE)
+        shared = {"lookback": 8, "options": {"from": bars.index[10], "until": numpy.datetime64("2024-04-20")}}
+        with mock.patch.dict("os.environ", PATH=str(self.folder)):
+            runs = tallystick.sweep(strategy, bars, {"days": numpy.array([8, 2, 3]), "flag": [True]}, **shared)
+            single = tallystick.backtest(strategy, bars, parameters={"days": numpy.int64(3)}, **shared)
+        self.assertEqual(list(runs.days), [2, 3, 8])
+        self.assertEqual(runs.total_return[1], single.statistics["total_return"])
+        self.assertEqual((single.run["first_bar_opened"][:10], single.run["last_bar_closed"][:10]), ("2024-03-18", "2024-04-20"))
+
+    def test_a_constraint_selects_the_runs(self):
+        arguments = "crossing", {"BTC-USD": "generate:300"}, {"fast": [10, 30], "slow": [20, 30, 50]}
+        every = tallystick.sweep(*arguments)
+        for constraint in "fast < slow", lambda p: p.fast < p["slow"]:
+            runs = tallystick.sweep(*arguments, constraint=constraint)
+            self.assertEqual(list(runs.final_equity), list(every.query("fast < slow").final_equity))
+        for constraint, error in ("fsat < slow", "unknown parameter"), ("fast > 99", "no combination"):
+            with self.assertRaisesRegex(ValueError, error):
+                tallystick.sweep(*arguments, constraint=constraint)
+
+    def test_the_benchmark_has_its_statistics_and_a_return_that_compares_with_holding(self):
+        bars = prices(days(300))
+        found = tallystick.backtest(bars=bars, signals=bars.Close > 0).statistics
+        returns = bars.Close / bars.Close.shift(fill_value=1000) - 1
+        periods = numpy.log1p(found["annual_return_compound"]) / numpy.log1p(found["total_return"]) * len(bars)
+        self.assertAlmostEqual(found["buy_and_hold_sharpe"], returns.mean() / returns.std() * periods ** 0.5)
+        self.assertAlmostEqual(found["buy_and_hold_max_drawdown"], (bars.Close / bars.Close.cummax() - 1).min())
+        self.assertAlmostEqual(found["buy_and_hold_cagr"], (bars.Close.iloc[-1] / 1000) ** (periods / len(bars)) - 1)
+        paying = bars.assign(Dividends=numpy.where(bars.Open % 20 == 19, 10, 0))
+        found = tallystick.backtest(bars=paying, signals=bars.Close > 0, options={"adjusted": "none", "lot": "0.001"}).statistics
+        self.assertAlmostEqual(found["buy_and_hold_return_cash_dividends"], (bars.Close.iloc[-1] + 150) / 1000 - 1)
+        self.assertAlmostEqual(found["buy_and_hold_return_cash_dividends"], found["total_return"], delta=0.005)
+        self.assertGreater(found["buy_and_hold_return"], found["total_return"] + 0.02)
+
+    def test_each_warning_of_the_command_line_is_printed_once(self):
+        bars = prices(pandas.date_range("2024-03-04", periods=90, freq="60min"))
+        tallystick.backtest(bars=bars, signals=bars.Close > 0, options={"capital": 90})
+        for text in "times read as UTC", "stays idle", "denied BELOW_MIN_LOT":
+            self.assertEqual(self.printed.getvalue().count(text), 1, self.printed.getvalue())
+        tallystick.sweep("crossing", bars, {"fast": [2, 3]}, options={"capital": 90})
+        tallystick.sweep("crossing", bars.tz_localize("UTC"), {"fast": [2]}, options={"capital": 90, "lot": 0.001})
+        for text in "times read as UTC", "stays idle":
+            self.assertEqual(self.printed.getvalue().count(text), 2, self.printed.getvalue())
+        bars.to_csv(self.folder / "bars.csv", index_label="time")
+        both = subprocess.check_output([TALLY, "backtest", "--bars", "bars.csv", "--strategy", "crossing"], cwd=self.folder,
+                                       stderr=subprocess.STDOUT, text=True)
+        self.assertEqual(both.count("times read as UTC"), 1)
+
+
+if __name__ == "__main__":
+    main()
