@@ -99,8 +99,8 @@ void BrokerSession::decide(const State& state, const NetOrderRequested& ask, con
     TALLY_ASSERT(known->batch == ask.batch);  // two batches under one id
     return;                                   // a retry changes nothing
   }
-  const bool is_stop = ask.batch.kind == BatchKind::stop;
-  if (!(is_stop ? resting_stops::admit(state, id, ask, moment, out) : admit_approved(state, id, ask, moment, out))) return;
+  if (ask.batch.kind != BatchKind::stop && !admit_approved(state, id, ask, moment, out)) return;
+  if (!resting_stops::admit(state, id, ask, moment, out)) return;
 
   OrderCommanded command;
   command.order = id;

@@ -7,16 +7,27 @@
 #include "actors/broker_session/rules.hpp"
 
 namespace tally::resting_stops {
+namespace {
+
+bool has_had_stop(const BrokerSessionState& state, ProductId product) {
+  const auto is_its_stop = [&](const auto& order) {
+    return order.second.is_protective() && order.second.batch.product == product;
+  };
+  return std::ranges::any_of(state.open, is_its_stop) || std::ranges::any_of(state.closed, is_its_stop);
+}
+
+}  // namespace
 
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out) {
   const auto reject = [&](OrderCause cause, const char* reason) {
-    out(OrderRejected{id, request.batch, request.quantity, broker_session::rule::not_approved, reason, cause});
+    out(OrderRejected{id, request.batch, request.quantity, broker_session::rule::send_refused, reason, cause});
     return false;
   };
-  if (request.type != OrderType::stop || request.quantity <= Quantity{})
+  const bool is_stop = request.batch.kind == BatchKind::stop;
+  if (is_stop && (request.type != OrderType::stop || request.quantity <= Quantity{}))
     return reject(OrderCause::other, "a protective stop must be a stop order with a positive quantity");
-  if (state.may_have_orphans)
+  if (state.may_have_orphans && (is_stop || has_had_stop(state, request.batch.product)))
     return reject(OrderCause::broker_unavailable, "the restored account has not been reconciled with the broker's stops yet");
   for (const auto& [orphan, product] : state.orphan_stops) {
     if (product != request.batch.product) continue;

@@ -3,14 +3,14 @@
 // Invariants
 //  - A stop that a broker has accepted ends only by the broker's report. If it is merely absent, it is in doubt.
 //  - An orphan is a stop of this account that the broker lists, but that is not open here. Each reconciliation cancels it.
-//  - No stop is placed while its product may have an orphan, because both would sell the same position.
+//  - No order is sent while its product may have an orphan, because both could sell the same position.
 #pragma once
 
 #include "actors/broker_session/draft.hpp"
 
 namespace tally::resting_stops {
 
-// Returns false if it has rejected the request.
+// Checks the request for any order, and returns false if it has rejected it.
 bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOrderRequested& request, const Moment& moment,
            Out<BrokerSession::Events>& out);
 
