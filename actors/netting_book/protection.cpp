@@ -70,7 +70,7 @@ const char* why_watched(const NettingBook::State& state, const SourceStop& stop)
   if (stop.triggered) return "the stop was triggered, and the rest exits at market";
   if (book.unsupported) return "the broker takes no stop order, so the node watches the level";
   if (order && order->batch.in_doubt) return "the state of the stop order is unknown";
-  if (stop.refused) return "the broker refused the stop order";
+  if (stop.refused && !(order && order->rests())) return "the broker refused the stop order";
   if (!state.open.empty() || !state.shared.waiting.empty()) return "another order in the product is open";
   if (stop.unrested_since) return "the broker has not accepted the stop order yet";
   if (state.drift != Quantity{}) return "a reconciliation break is open in the product";

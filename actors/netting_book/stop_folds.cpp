@@ -54,6 +54,11 @@ void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cau
   StopOrder* order = order_to_change(state, id);
   if (!order || order->batch.phase == BatchPhase::ended) return;
   StopBook& book = *state.protection;
+  // An acknowledgement proves nothing, because a rejection may follow it.
+  if (SourceStop* stop = stop_to_change(book, order->source, order->direction()); stop && cause == OrderCause::unstated) {
+    stop->failures = 0;
+    stop->refused = false;
+  }
   order->batch.phase = BatchPhase::ended;
   book.ended.push_back(std::move(*order));
   book.orders.erase(book.orders.begin() + (order - book.orders.data()));
@@ -102,10 +107,9 @@ void record_stop_returns(NettingBook::State& state, const IntentsReturned& retur
   if (is_dust) refresh_stops(state);
 }
 
-// A price from before a conversion, or from outside the market's hours, triggers nothing.
+// A price from before a conversion triggers nothing.
 void record_stop_crossings(NettingBook::State& state) {
   if (state.mark == Price{} || (state.converted_at != Time{} && state.mark_at <= state.converted_at)) return;
-  if (state.closure.closed_at < state.mark_at && state.mark_at < state.closure.opens_at) return;
   StopBook& book = *state.protection;
   for (SourceStop& stop : book.stops) {
     const auto level = level_of(state, stop.terms);
@@ -200,10 +204,6 @@ void NettingBook::evolve(State& state, const OrderAccepted& accepted) {
   order->accepted = true;
   order->batch.in_doubt = false;
   order->batch.stalled = order->batch.stalled && order->batch.cancel_requested;
-  if (SourceStop* stop = netting::stop_to_change(*state.protection, order->source, order->direction())) {
-    stop->failures = 0;
-    stop->refused = false;
-  }
   netting::record_unrested(state, std::nullopt);
 }
 

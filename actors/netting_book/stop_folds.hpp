@@ -13,6 +13,7 @@ inline const RuleId stop_cancel_pending{"STOP_CANCEL_PENDING"};
 
 // Null if the order is forgotten. It needs no `state.protection`.
 Batch* stop_batch(NettingBook::State& state, const BatchId& id);
+// `cause` is that of a rejection.
 void end_stop_order(NettingBook::State& state, const BatchId& id, OrderCause cause = {});
 
 // Call refresh_stops() after the last change of an event.

@@ -46,9 +46,23 @@ void emit_trigger(const NettingBook::State& state, StopTriggered trigger, std::u
   out(std::move(trigger));
 }
 
+// A large difference without a trade may be a split that is not booked yet.
+bool may_hide_split(const NettingBook::State& state) {
+  return !state.drift_cash && abs(state.drift).units() > abs(state.position).units() / split_like_drift_divisor;
+}
+
+bool is_crossed_only_by_split(const NettingBook::State& state, const SourceStop& stop) {
+  const Quantity at_broker = state.position + state.drift;
+  if (!may_hide_split(state) || sign(at_broker) != sign(state.position)) return false;
+  const Money room = notional(state.mark, abs(at_broker)) - notional(*stop.terms.level, abs(state.position));
+  return sign(room) == stop.terms.direction.value;
+}
+
 // When the node triggers a crossed stop itself. If all of it rests, the broker first gets the time of a market order.
 std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, Time now) {
   if (!stop.crossed_at || stop.triggered || !level_of(state, stop.terms)) return std::nullopt;
+  if (is_crossed_only_by_split(state, stop)) return std::nullopt;
+  if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
   if (!order || order->leaves() < held_under(state, stop)) return now;
   return time_after_open(std::max(*stop.crossed_at, order->batch.formed_at), order_stall_ns, std::span(&state.closure, 1));
@@ -87,11 +101,9 @@ class StopUpkeep {
 
   bool is_waiting() const { return !state_.shared.waiting.empty() || !state_.withdrawals.waiting.empty(); }
 
-  // A large difference without a trade may be a split that is not booked yet. The old level would then trigger at once.
   bool may_send(const SourceStop& stop) {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
-    if (!state_.drift_cash && abs(state_.drift).units() > abs(state_.position).units() / split_like_drift_divisor) return false;
-    if (state_.bounds && !state_.bounds->trades) return false;
+    if (may_hide_split(state_)) return false;  // the old level could trigger at once
     if (state_.bounds && state_.bounds->stop_blocks_opposite && intents_.along(stop.terms.direction) != Quantity{}) return false;
     if (state_.open.empty()) return true;
     return has_come(std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now)) + fill_gathering_ns);
@@ -115,7 +127,8 @@ class StopUpkeep {
   void resize(const StopOrder& order, const WantedStop& wanted) {
     if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
     if (!order.rests() || wanted.stop->triggered || book_.unsupported || is_waiting() || !may_send(*wanted.stop)) return;
-    if (!is_closed(state_.closure, moment_.now) || has_come(state_.closure.opens_at)) gate_.cancel(order);
+    if (is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
+    if (can_trade_now(state_, moment_.now)) gate_.cancel(order);
   }
 
   void report_crossing() {

@@ -26,7 +26,7 @@ struct SourceStop {
   bool was_placed = false;
   std::optional<Time> unrested_since{};  // since when less rests than should
   std::optional<Time> retry_at{};
-  std::uint32_t failures = 0;  // since the broker last accepted it
+  std::uint32_t failures = 0;  // since an order last ended without a rejection
   bool refused = false;        // the same, and an alert was raised
 };
 BOOST_DESCRIBE_STRUCT(SourceStop, (),
