@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/wording.hpp"
 
@@ -78,8 +77,7 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
   if (state.leavers.contains(investor)) return true;
   const InvestorIndex index = state.account_index.at(investor);
   if (!state.accounts[index].positions.empty()) return false;
-  return equity_of(state, index) - std::max(state.accounts[index].unpaid, Money{}) - reserves_of(state, now)[investor] <
-         state.minimum_unit;
+  return solvency_of(state, now)[index].available - std::max(state.accounts[index].unpaid, Money{}) < state.minimum_unit;
 }
 
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
