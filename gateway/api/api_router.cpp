@@ -21,6 +21,7 @@ namespace tally {
 namespace {
 
 constexpr const char* login_needed = "log in, or send a token (Authorization: Bearer TOKEN)";
+constexpr const char* no_webhook_here = "this is not a webhook's address. Use /v1/hooks/ACCOUNT";
 constexpr std::string_view bearer = "Bearer ";
 constexpr std::string_view accounts_prefix = "/v1/accounts/";
 constexpr std::string_view webhook_prefix = "/v1/hooks/";
@@ -134,8 +135,8 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
   const bool webhook = request.path.starts_with(webhook_prefix);  // nobody resends it, so only the connections limit its queue
   if (lane.waiting >= waiting_max && !webhook)
     return respond(Problem{503, "Server is busy", "too many requests are queued. Retry in a second", {}, "again", 1}.answer());
-  ++lane.waiting;
-  auto handle = [this, &lane, request = std::move(request), respond = std::move(respond)] {
+  if (!webhook) ++lane.waiting;
+  auto handle = [this, &lane, webhook, request = std::move(request), respond = std::move(respond)] {
     const auto in_use = watches_.use();
     HttpAnswer answer;
     try {
@@ -143,7 +144,7 @@ void ApiRouter::answer(HttpRequest request, HttpServer::Respond respond) {
     } catch (const std::exception& error) {
       answer = refusal(request, error);
     }
-    --lane.waiting;
+    if (!webhook) --lane.waiting;
     add_status_headers(request, answer);
     answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
     respond(std::move(answer));
@@ -194,6 +195,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
     return mirrors_.connected() ? HttpAnswer{200, "text/plain", "ok\n"}
                                 : HttpAnswer{503, "text/plain", "the node is unreachable\n"};
   if (!request.path.starts_with("/v1/")) {
+    if (is_meant_as_webhook(request)) throw NotLetIn(no_webhook_here);
     if (request.method != "GET" && request.method != "HEAD")
       return Problem{405, "Method not allowed", "the console's pages support only GET and HEAD. API paths start with /v1/"}
           .answer();
@@ -213,8 +215,7 @@ HttpAnswer ApiRouter::answer_now(const HttpRequest& request) {
     path_known = true;
     if (action.verb == request.method) return act(action, request, named, caller);
   }
-  if (!caller && !path_known && request.path.starts_with("/v1/hook"))
-    throw NotLetIn("this is not a webhook's address. Use /v1/hooks/ACCOUNT");
+  if (!caller && is_meant_as_webhook(request)) throw NotLetIn(no_webhook_here);
   if (!caller) throw NotLetIn(login_needed);
   if (request.method == "GET" || request.method == "HEAD") return read(request, *caller);
   if (!path_known)

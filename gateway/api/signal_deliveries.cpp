@@ -30,10 +30,11 @@ struct DeliveryNote {
   std::string token{};      // its id
   std::string relay_key{};  // the signal's key, if the proxy repeats the delivery
   bool is_revoked = false;
+  bool has_holders = false;  // set only if the token is revoked
 
   bool concerns(Symbol name) const { return account.empty() || account == name.text(); }
 };
-BOOST_DESCRIBE_STRUCT(DeliveryNote, (), (delivery, account, user, token, relay_key, is_revoked))
+BOOST_DESCRIBE_STRUCT(DeliveryNote, (), (delivery, account, user, token, relay_key, is_revoked, has_holders))
 
 DeliveryNote delivery_note_in(const UserRecord& record) {
   DeliveryNote note;
@@ -113,14 +114,16 @@ bool is_same_relay(const DeliveryNote& one, const DeliveryNote& other) {
          one.delivery.product == other.delivery.product;
 }
 
-// A revoked token counts once, because its holder may be an intruder.
+// An intruder may hold a revoked token, so it counts once a day for two weeks, and once more when followers enter.
 bool is_worth_a_note(const UserDirectory& users, const DeliveryNote& note) {
   std::size_t today = 0;
   bool is_recent = false;
   for (const DeliveryNote& earlier : delivery_notes_with(users, note.token)) {
     if (earlier.token != note.token || earlier.delivery.outcome != note.delivery.outcome) continue;
-    if (earlier.is_revoked || is_same_relay(note, earlier)) return false;
+    if (is_same_relay(note, earlier)) return false;
     const std::int64_t age = std::abs(note.delivery.at - earlier.delivery.at);
+    if (earlier.is_revoked && (age > 14 * ns_per_day || (age < ns_per_day && (earlier.has_holders || !note.has_holders))))
+      return false;
     if (age < ns_per_day) ++today;
     is_recent = is_recent || age < 60 * ns_per_s;
   }
@@ -154,7 +157,7 @@ std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::stri
   return mirrors.with(account, {}, [&](AccountMirror& mirror) {
     std::size_t count = 0;
     mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
-      if (state.source.text() == source && state.position != Quantity{}) ++count;
+      if (state.source.text() == source && held(state) != Quantity{}) ++count;
     });
     return count;
   });
@@ -162,27 +165,27 @@ std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::stri
 
 void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& note) {
   const SignalDelivery& delivery = note.delivery;
-  const std::size_t held = follower_positions(mirrors, account, delivery.source);
+  const std::size_t open = follower_positions(mirrors, account, delivery.source);
   const std::string& sender = delivery.source.empty() ? note.user : delivery.source;
   std::string text =
       fmt::format("A signal from {}{} at {} {}: {}{} ", sender, delivery.product.empty() ? "" : " for " + delivery.product,
                   iso_time(delivery.at), delivery.outcome == DeliveryOutcome::failed ? "may be lost" : "was refused",
                   delivery.reason, delivery.reason.ends_with('.') ? "" : ".");
-  text += held == 0
+  text += open == 0
               ? "Ask " + note.user + " whether to send it again."
               : fmt::format(
                     "Followers hold {} position{}. Ask {} whether it was an exit, and if so, send it on the Strategies screen.",
-                    held, held == 1 ? "" : "s", note.user);
+                    open, open == 1 ? "" : "s", note.user);
   mirrors.journal().ask({{"op", "note"},
                          {"rule", "CONSOLE_SIGNAL_REFUSED"},
-                         {"severity", held == 0 ? "warning" : "critical"},
+                         {"severity", open == 0 ? "warning" : "critical"},
                          {"subject", sender},
                          {"text", text}},
                         std::string(account.text()));
 }
 
 // Returns false if an account cannot take its alert now.
-bool settle_delivery(const UserDirectory& users, Mirrors& mirrors, const DeliveryNote& note) {
+bool settle_delivery(const UserDirectory& users, Mirrors& mirrors, const DeliveryNote& note) try {
   std::vector<Symbol> accounts = mirrors.accounts();
   const auto concerned = [&](Symbol account) { return note.concerns(account); };
   if (std::ranges::any_of(accounts, concerned)) std::erase_if(accounts, std::not_fn(concerned));
@@ -191,13 +194,22 @@ bool settle_delivery(const UserDirectory& users, Mirrors& mirrors, const Deliver
   for (const Symbol account : accounts)
     if (!was_retried(users, mirrors, account, note)) raise_refusal_alert(mirrors, account, note);
   return !accounts.empty();
+} catch (const Failure& failure) {
+  spdlog::debug("console: the alert about a refused signal must wait: {}", failure.what());
+  return false;
 }
 
 }  // namespace
 
+bool is_meant_as_webhook(const HttpRequest& request) {
+  const bool has_no_login = request.authorization.empty() && request.origin.empty();
+  return request.method == "POST" &&
+         (request.path.starts_with("/v1/hooks/") || (has_no_login && !token_in_text(request.body).empty()));
+}
+
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
                      const std::string& reason) try {
-  const bool is_webhook = request.path.starts_with("/v1/hook");
+  const bool is_webhook = is_meant_as_webhook(request);
   if (request.method != "POST" || !(is_webhook || request.path.ends_with("/signals") || request.path.ends_with("/commands")))
     return;
   if (request.path.ends_with("/commands") && request.body.find("SendSignal") == std::string::npos) return;
@@ -210,6 +222,9 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
   delivery.outcome = outcome;
   delivery.product = printable_excerpt(delivery.product, secret, 64);
   delivery.reason = printable_excerpt(delivery.reason.empty() ? reason : delivery.reason, secret, 400);
+  for (const Symbol account : mirrors.accounts())
+    if (note->is_revoked && note->concerns(account) && follower_positions(mirrors, account, delivery.source) > 0)
+      note->has_holders = true;
   if (!is_worth_a_note(*directory, *note)) return;
   try {
     users.add_note(delivery_note, boost::json::serialize(json_codec::write(*note)), note->user);

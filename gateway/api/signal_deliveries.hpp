@@ -30,6 +30,9 @@ BOOST_DESCRIBE_STRUCT(SignalDelivery, (), (id, at, source, product, direction, o
 inline constexpr std::size_t deliveries_listed_max = 100;
 inline constexpr std::size_t daily_delivery_notes = 200;  // for each token and outcome; beyond them, one a minute
 
+// Also true at a mistyped address.
+bool is_meant_as_webhook(const HttpRequest& request);
+
 // Does nothing unless the request is a webhook or a provider's signal. Never throws.
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
                      const std::string& reason);

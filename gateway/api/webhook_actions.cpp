@@ -67,6 +67,8 @@ SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId sour
   });
   const bool known = current && !stopped;
   const auto history = known || relayed_at_ms != 0 ? earlier_signals(*index, upto, source, product) : std::nullopt;
+  if (relayed_at_ms != 0 && alert.direction.value != 0 && !(current && history))  // it might undo a later exit
+    throw TryAgain("the console does not know the latest signals yet");
   const IdempotencyKey key = relayed_at_ms != 0
                                  ? relayed_key_for_alert(alert, relayed_at_ms, history.value_or(std::vector<SignalRow>()), known)
                              : history ? key_for_alert(alert, *history, wall_time())

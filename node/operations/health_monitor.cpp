@@ -112,6 +112,8 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
   if (const std::vector<ProductId> rates = rates_to_quote(seen); seen.knows_hours && !rates.empty())
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
+  if (seen.knows_hours && !condition_.guarded.empty())  // the next bar may be a day away
+    node_.live_marks()->quotes().refresh(std::vector(condition_.guarded.begin(), condition_.guarded.end()), PriceNeed::watch);
   HostedHealth health = assess_health(seen);
   const StatusFacts& facts = fold_.facts();
   health.alerts_checked_through = alerts_checked_through_.ns;

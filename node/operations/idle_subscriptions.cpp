@@ -42,7 +42,7 @@ FollowedSources read_followed_sources(ShardReading& reading) {
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     if (!state.investor.empty() && state.terms.active && !state.ended && state.source != delivery_source())
       followed.followers.try_emplace({state.source, state.product}, SubscriptionId(name));
-    if (state.position != Quantity{}) followed.holders[state.source].emplace_back(name);
+    if (held(state) != Quantity{}) followed.holders[state.source].emplace_back(name);
   });
   reading.for_each<Signal>([&](Symbol product, const Signal::State& state) {
     for (const auto& [source, signal] : state.directions)
