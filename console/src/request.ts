@@ -35,12 +35,14 @@ export async function request<Result>(
   if (!answer) throw method === 'GET' ? unread : unheard;
   const said: unknown = await answer.json().catch(() => undefined);
   if (answer.ok) return said as Result;
+  if (said === undefined && (answer.status === 502 || answer.status === 504)) throw method === 'GET' ? unread : unheard; // from a proxy
   throw said && typeof said === 'object' && 'detail' in said
     ? said
     : {
         title: answer.statusText || 'Request failed',
         status: answer.status,
         detail: `The server returned HTTP status ${answer.status}. Try again, and tell an operator if the error persists.`,
+        ...(answer.status === 503 && { kind: 'again' }),
       };
 }
 

@@ -1,13 +1,16 @@
 // Every alert of the account, below those that wait to be acknowledged.
+import { operates, useMe } from '../me';
 import { Ended } from '../parts/alert_ended';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { When } from '../parts/when';
 import { useWatch } from '../watch';
+import { TestNotifierButton } from './notifier_test';
 import { OpenAlerts } from './open_alerts';
 
 export function Alerts(): JSX.Element {
+  const me = useMe();
   const recent = useWatch('alerts').rows;
   const filters = useHistoryFilters([{ name: 'rule', label: 'Rule', known: recent.map(({ rule }) => rule) }]);
   const alerts = usePaged('alerts', filters.named);
@@ -15,6 +18,7 @@ export function Alerts(): JSX.Element {
     <>
       <header className="head">
         <h1>Alerts</h1>
+        {operates(me) && <TestNotifierButton />}
       </header>
       <OpenAlerts />
       <section className="wrapping">

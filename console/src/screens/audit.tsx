@@ -1,11 +1,13 @@
-// The audit log: logins, and changes to users and tokens, from every node.
+// The audit log: logins and changes to users and tokens from every node, and changes to the configuration.
 import type { AuditEvent, AuditPage, AuditRow } from '../api';
 import { useFetched } from '../request';
 import { no_match, useHistoryFilters } from '../parts/history_filters';
 import { all_pages, PageButtons, useCursor } from '../parts/paged';
 import { Asked, Empty } from '../parts/shown';
 import { Table, type Column } from '../parts/table';
+import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
+import { ConfigVersions } from './config_history';
 
 const events: AuditEvent[] = [
   'login',
@@ -48,6 +50,19 @@ const columns: Column<AuditRow>[] = [
 ];
 
 export function Audit(): JSX.Element {
+  const [log, tabs] = useChoice('log', { users: 'Users', configuration: 'Configuration' });
+  return (
+    <>
+      <header className="head">
+        <h1>Audit log</h1>
+        {tabs}
+      </header>
+      {log === 'users' ? <UserEvents /> : <ConfigVersions />}
+    </>
+  );
+}
+
+function UserEvents(): JSX.Element {
   const filters = useHistoryFilters([
     { name: 'user', label: 'User' },
     { name: 'event', label: 'Event', known: events },
@@ -60,7 +75,6 @@ export function Audit(): JSX.Element {
   const page = useFetched<AuditPage>(`/audit?${query}`);
   return (
     <>
-      <h1>Audit log</h1>
       <p className="lead muted">Logins and changes to users and API tokens, on all nodes.</p>
       {filters.form}
       <div>

@@ -4,16 +4,18 @@ import type { PersonRow, TokenMade, TokenRow, UserChange } from '../api';
 import { request, useRequest } from '../request';
 import { operates, sees_all, useMe } from '../me';
 import { Breadcrumb } from '../parts/breadcrumb';
+import { CheckField } from '../parts/command_dialog';
 import { PasswordField, Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
 import { Empty, Refused } from '../parts/shown';
-import { to } from '../route';
+import { to, useRoute } from '../route';
 import { day } from '../time';
 import { reach, Role, role_text } from './role';
 import { SecondFactor } from './second_factor';
 import { UserActions } from './user_access';
 import { scope_of, user_path } from './user_changes';
+import { Deliveries, Expiry, Webhook } from './webhook';
 
 type Props = { name: string; person: PersonRow | undefined; again: () => void };
 
@@ -39,13 +41,32 @@ export function PersonPage({ name, person, again }: Props): JSX.Element {
           </p>
           <div className="two">
             <Tokens person={person} again={again} />
-            {own && person.password && <Password />}
+            {own && person.password && <Password again={again} />}
           </div>
           {own && person.password && <SecondFactor user={person} again={again} />}
+          {sees_all(me) && <Provider person={person} />}
         </>
       ) : (
         <Empty>No user is named {name}. Choose a user on the Users screen.</Empty>
       )}
+    </>
+  );
+}
+
+/** An operator may also send signals, with a restricted token. */
+function Provider({ person }: { person: PersonRow }): JSX.Element | null {
+  const { account } = useRoute();
+  const logins = [person, ...person.tokens].filter((login) => login.role === 'provider' && login.account === account);
+  if (logins.length === 0) return null;
+  return (
+    <>
+      <section className="user-section">
+        <h2>Webhook</h2>
+        <Webhook />
+      </section>
+      {[...new Set(logins.map(({ of }) => of))].map((source) => (
+        <Deliveries key={source} source={source} title={`Deliveries for ${source}`} />
+      ))}
     </>
   );
 }
@@ -95,8 +116,8 @@ function Token({ of: token, owner, may, revoked }: TokenProps): JSX.Element {
       <span>
         <strong>{token.what}</strong>{' '}
         <span className="muted">
-          {less && `restricted to the role ${role_text(token.role, token.of)}${token.account && ` in ${token.account}`}, `}expires{' '}
-          {day(token.expires)}
+          {less && `restricted to the role ${role_text(token.role, token.of)}${token.account && ` in ${token.account}`}, `}
+          <Expiry of={token} />
           {parent && `, or when the token “${parent.what}” is revoked`}
         </span>
         {end.problem && <Refused problem={end.problem} />}
@@ -120,10 +141,11 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
   const [days, set_days] = useState('90');
   const [role, set_role] = useState('');
   const [of, set_of] = useState('');
+  const [password, set_password] = useState('');
   const make = useRequest((_key, wish: object) => request<TokenMade>('POST', `${user_path(person.name)}/tokens`, wish));
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await make.run({ what, days: Number(days), ...(role && scope_of(role, of)) })) again();
+    if (await make.run({ what, days: Number(days), password, ...(role && scope_of(role, of)) })) again();
   };
   if (make.answer) return <Once made={make.answer} close={close} />;
   return (
@@ -145,6 +167,9 @@ function Make({ person, close, again }: { person: PersonRow; close: () => void; 
         {person.role === 'operator' && (
           <Role role={role} set_role={set_role} of={of} set_of={set_of} choices={['', 'auditor', 'provider', 'investor']} />
         )}
+        <PasswordField value={password} set={set_password}>
+          Your password
+        </PasswordField>
         {make.problem && <Refused problem={make.problem} />}
         <button className="main" disabled={make.busy}>
           Create token
@@ -163,8 +188,9 @@ function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Elem
       </p>
       <Secret label="API token" text={secret} />
       <p className="muted">
-        Send the API token with every request, in the HTTP header <code>Authorization: Bearer …</code>
+        A program sends the token with every request, in the HTTP header <code>Authorization: Bearer …</code>
       </p>
+      {token.role === 'provider' && <Webhook made={made} />}
       <PendingNodes of={made} />
       <button className="main" onClick={close}>
         Done
@@ -173,18 +199,20 @@ function Once({ made, close }: { made: TokenMade; close: () => void }): JSX.Elem
   );
 }
 
-function Password(): JSX.Element {
+function Password({ again }: { again: () => void }): JSX.Element {
   const me = useMe();
   const [old, set_old] = useState('');
   const [fresh, set_fresh] = useState('');
+  const [revoke_tokens, set_revoke_tokens] = useState(false);
   const change = useRequest((_key, before: string, after: string) =>
-    request<UserChange>('POST', '/password', { old: before, fresh: after }),
+    request<UserChange>('POST', '/password', { old: before, fresh: after, revoke_tokens }),
   );
   const submit = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
     if (!(await change.run(old, fresh))) return;
     set_old('');
     set_fresh('');
+    again();
   };
   return (
     <section>
@@ -197,6 +225,9 @@ function Password(): JSX.Element {
         <PasswordField value={fresh} set={set_fresh} fresh>
           New password
         </PasswordField>
+        <CheckField on={revoke_tokens} set={set_revoke_tokens}>
+          Also revoke my API tokens, in case of an intruder
+        </CheckField>
         {change.problem && <Refused problem={change.problem} />}
         <div role="status">{change.answer && <p>Password changed. Your other sessions have been logged out.</p>}</div>
         <PendingNodes of={change.answer} />

@@ -11,6 +11,7 @@ import { useRoute } from '../route';
 import { useWatch } from '../watch';
 import { SignalTable } from './signal_parts';
 import { EarnedShare, TrackRecord } from './track_record';
+import { Deliveries, TokenNotice, Webhook } from './webhook';
 
 export function Signals(): JSX.Element {
   const me = useMe();
@@ -23,6 +24,7 @@ export function Signals(): JSX.Element {
       <header className="head">
         <h1>{me.of}</h1>
       </header>
+      <TokenNotice />
       <TrackRecord source={me.of} />
       <EarnedShare source={me.of} />
       {!at && (
@@ -31,6 +33,11 @@ export function Signals(): JSX.Element {
           <Send />
         </section>
       )}
+      <section>
+        <h2>Webhook</h2>
+        <Webhook />
+      </section>
+      {!at && <Deliveries source={me.of} />}
       <section>
         <h2>Sent signals</h2>
         {filters.form}
@@ -94,8 +101,8 @@ function Send(): JSX.Element {
       {send.problem && <Refused problem={send.problem} />}
       {needs_stop && (
         <p className="muted">
-          The stop ratio (the assumed stop-loss distance) only sets the position size: a smaller ratio gives a larger position. No
-          stop-loss order is placed, so send the signal Flat to close a position.
+          The stop ratio (the assumed stop-loss distance) sets the position size: a smaller ratio gives a larger position. Unless
+          the operator has set a protective stop, no stop-loss order is placed. Send the signal Flat to close a position.
         </p>
       )}
     </form>

@@ -8,6 +8,7 @@ import { Table } from '../parts/table';
 import { to, useRoute } from '../route';
 import { useBudgets } from './budget';
 import { Models } from './models';
+import { SendSignalButton } from './send_signal';
 import { StrategyPage } from './strategy';
 import { StrategyEditor } from './strategy_editor';
 import { held_back, OfNow, Switched, wants } from './strategy_parts';
@@ -38,6 +39,7 @@ function All(): JSX.Element {
             Reload strategy files
           </button>
         )}
+        {operates(me) && !at && <SendSignalButton />}
         {operates(me) && !at && (
           <a className="button" href={`${to('strategies')}?edit`}>
             New strategy

@@ -33,7 +33,8 @@ export function UserActions({ user, again }: { user: PersonRow | undefined; agai
 
 function Reset({ user, close }: DialogProps): JSX.Element {
   const [second_factor, set_second_factor] = useState(false);
-  const send = () => request<UserChange>('POST', `${user_path(user.name)}/reset`, { second_factor });
+  const [revoke_tokens, set_revoke_tokens] = useState(false);
+  const send = () => request<UserChange>('POST', `${user_path(user.name)}/reset`, { second_factor, revoke_tokens });
   return (
     <ChangeDialog title={`Password link for ${user.name}`} action="Create link" send={send} close={close}>
       <p>The user chooses a new password through the link. It replaces any earlier link.</p>
@@ -42,6 +43,13 @@ function Reset({ user, close }: DialogProps): JSX.Element {
           Also remove the second factor
         </CheckField>
       )}
+      <CheckField on={revoke_tokens} set={set_revoke_tokens}>
+        Also revoke the user’s API tokens
+      </CheckField>
+      <p className="muted">
+        Revoke them if an intruder may know the password. The user’s programs and webhooks then need new tokens, created after the
+        link is used.
+      </p>
     </ChangeDialog>
   );
 }

@@ -5,6 +5,7 @@ import { operates, useMe } from '../me';
 import { Secret } from '../parts/credentials';
 import { Dialog } from '../parts/dialog';
 import { PendingNodes } from '../parts/pending_nodes';
+import { LocalOnly, usePublicOrigin } from '../parts/public_address';
 import { Refused } from '../parts/shown';
 import { request, useFetched, useRequest } from '../request';
 import { here } from '../route';
@@ -50,6 +51,7 @@ export function ChangeDialog({ title, action, send, close, children }: ChangePro
 }
 
 function ChangeResult({ of: result, close }: { of: UserChange; close: () => void }): JSX.Element {
+  const origin = usePublicOrigin();
   const until = result.expires && moment(result.expires);
   return (
     <div className="fields" role="status">
@@ -66,7 +68,8 @@ function ChangeResult({ of: result, close }: { of: UserChange; close: () => void
               ? 'The user also needs a code from the approver. Do not show the link to another operator.'
               : `It works once, until ${until}.`}
           </p>
-          <Secret label="Link" text={`${location.origin}/#link=${result.link}`} />
+          <Secret label="Link" text={`${origin}/#link=${result.link}`} />
+          <LocalOnly origin={origin} noun="link" />
         </>
       )}
       {result.code && (

@@ -1,0 +1,27 @@
+// The address for links and webhooks, which others open on their own devices.
+import type { Me } from '../api';
+import { operates, useMe } from '../me';
+import { useFetched } from '../request';
+
+/** It asks the server again, because the address may have been set since the login. */
+export function usePublicOrigin(): string {
+  const at_login = useMe();
+  return (useFetched<Me>('/me', 'once').answer ?? at_login).public_origin ?? location.origin;
+}
+
+export function LocalOnly({ origin, noun }: { origin: string; noun: string }): JSX.Element | null {
+  const me = useMe();
+  if (!/^(127\.[\d.]+|\[::1\]|(.+\.)?localhost)$/.test(new URL(origin).hostname)) return null;
+  return (
+    <p>
+      <strong>This {noun} works only on this machine.</strong>{' '}
+      {operates(me) ? (
+        <>
+          To get a public address, run <code>tally proxy NAME</code>.
+        </>
+      ) : (
+        'Ask an operator for a public address.'
+      )}
+    </p>
+  );
+}
