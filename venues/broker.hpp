@@ -193,6 +193,8 @@ class BrokerAdapter {
   virtual void proceed(const PlacementDecided&) {}
   // For how long all queries have failed, or 0. Any thread may call it after start(), and it does not wait.
   virtual std::int64_t failing_ms() const { return 0; }
+  // Whether reports are late because a query has no response yet. The same rules apply.
+  virtual bool is_delayed() const { return false; }
   // Whether protective stops can rest at the broker. Constant after start().
   virtual bool takes_stops() const { return false; }
 };

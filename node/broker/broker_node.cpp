@@ -427,7 +427,7 @@ BrokerStatus BrokerNode::standing_now() const {
   standing.orders = standing_orders(record_.open_orders());
   standing.positions = record_.positions();
   standing.notes.assign(record_.notes().begin(), record_.notes().end());
-  standing.catch_up = catch_up_;
+  standing.catch_up = catch_up_.step.empty() && adapter_.is_delayed() ? CatchUpStep{"reconciliation"} : catch_up_;
   standing.stuck = record_.stuck_products();
   standing.low_margin = low_margin_;
   standing.key_expires = key_expires_;

@@ -102,11 +102,13 @@ class External(ExternalTest):
         self.await_event("order.canceled", "confirmed by phone")
 
     def test_a_hung_adapter_is_replaced_and_a_lost_directory_leaves_the_position_closable(self):
-        self.edit("broker.yaml", "pollMs", "timeoutMs: 2000\n  pollMs")
+        self.edit("broker.yaml", "pollMs", "timeoutMs: 22000\n  pollMs")
         self.start_account()
         self.buy()
         [hung] = self.adapter_pids()
         os.kill(hung, signal.SIGSTOP)
+        time.sleep(17)
+        self.assertEqual(self.status()["catch_up"]["step"], "reconciliation")  # so the status is not green
         self.eventually(lambda: not Path(f"/proc/{hung}").exists() and self.adapter_pids())
         self.kill(self.host)
         shutil.rmtree(self.folder / "record")
