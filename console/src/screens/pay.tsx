@@ -5,6 +5,7 @@ import { compare, sign } from '../decimal';
 import { below, command, useRequest, type Doing } from '../request';
 import { operates, useMe } from '../me';
 import { CheckField, CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { DateField } from '../parts/date_field';
 import { Amount, Money } from '../parts/figures';
 import { NumberField, useAmount } from '../parts/number_field';
 import { to } from '../route';
@@ -30,9 +31,11 @@ export function AnnouncedDeposits({ investor, children }: { investor: string; ch
 export function PayIn({ investor, close }: { investor: string; close: () => void }): JSX.Element {
   const me = useMe();
   const [reference, set_reference] = useState('');
+  const [date, set_date] = useState('');
+  const deposit = date ? { message: 'AmendBooks', kind: 'deposit', date } : { message: 'DepositFunds' };
   const pay = useRequest((key, amount: string): Promise<Outcome> =>
     operates(me)
-      ? command({ message: 'DepositFunds', investor, amount }, key)
+      ? command({ ...deposit, investor, amount }, key)
       : below<object>('/deposits', { amount, reference }, key).then(() => ({ said: [], remarks: [] })),
   );
   return operates(me) ? (
@@ -40,7 +43,8 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       title={`Record a deposit for ${investor}`}
       summary={(amount) => (
         <>
-          Record a deposit of {amount} for {investor}?
+          Record a deposit of {amount} for {investor}
+          {date && ` with the value date ${date}`}?
         </>
       )}
       confirm="Confirm deposit"
@@ -48,6 +52,9 @@ export function PayIn({ investor, close }: { investor: string; close: () => void
       pay={pay}
       close={close}
     >
+      <DateField value={date} set={set_date}>
+        Value date (empty: today)
+      </DateField>
       <AnnouncedDeposits investor={investor}>
         If this is the same money, <a href={to('transfers')}>confirm that transfer</a> instead, so that it is credited only once.
       </AnnouncedDeposits>
@@ -84,9 +91,12 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
   const tracked = useWatch('transfers/policy').row?.enabled;
   const [typed_payee, set_payee] = useState('');
   const payee = typed_payee.trim();
-  const pay = useRequest((key, amount: string) =>
-    below<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key),
-  );
+  const [date, set_date] = useState('');
+  const pay = useRequest(async (key, amount: string) => {
+    if (!date) return below<CommandTold>('/withdrawals', { investor, amount, immediate: consents, payee }, key);
+    await below<object>('/reconciliations', {}, key);
+    return command({ message: 'AmendBooks', kind: 'withdrawal', investor, amount, date }, key);
+  });
   return (
     <Pay
       title="Withdraw funds"
@@ -94,18 +104,27 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
         <>
           Withdraw {amount} from the funds of {investor}
           {payee && ` to ${payee}`}?
-          {consents
-            ? ' If the cash is not enough, positions are reduced at the market price.'
-            : !needs_consent(value) &&
-              compare(value, withdrawable) > 0 &&
-              ' It includes idle cash of the subscriptions, so their next positions are smaller. If the withdrawal is cancelled, the manager must allocate that cash again.'}
+          {date
+            ? ` It is recorded as paid on ${date}. Nothing is sold or sent.`
+            : consents
+              ? ' If the cash is not enough, positions are reduced at the market price.'
+              : !needs_consent(value) &&
+                compare(value, withdrawable) > 0 &&
+                ' It includes idle cash of the subscriptions, so their next positions are smaller. If the withdrawal is cancelled, the manager must allocate that cash again.'}
         </>
       )}
       confirm="Confirm withdrawal"
-      done={operates(me) ? 'Withdrawal requested.' : 'Withdrawal requested. An operator is notified, and will send the money.'}
+      done={
+        date
+          ? 'Do not pay it again.'
+          : operates(me)
+            ? 'Withdrawal requested.'
+            : 'Withdrawal requested. An operator is notified, and will send the money.'
+      }
       pay={pay}
       close={close}
       option={(value) =>
+        !date &&
         (consents || needs_consent(value)) && (
           <CheckField on={consents} set={set_consents}>
             {has_positions
@@ -118,7 +137,12 @@ export function TakeOut({ of: statement, close }: { of: StatementRow; close: () 
       <p className="muted">
         <Money of={available} /> is available to withdraw without closing positions.
       </p>
-      {tracked && (
+      {operates(me) && (
+        <DateField value={date} set={set_date}>
+          Value date (only if it was already paid)
+        </DateField>
+      )}
+      {tracked && !date && (
         <TextField value={typed_payee} set={set_payee}>
           Payee (empty: the usual bank account)
         </TextField>
