@@ -13,11 +13,13 @@ constexpr Ratio margin_room_max = Ratio::from_units(100'000'000);
 // A warning ends this far above its level, so that a price near the level does not repeat it.
 constexpr Ratio margin_recovery = Ratio::from_units(50'000'000);
 
-// A long position is leveraged if it is worth more than its subscription's equity. A bought option is paid in full.
-bool needs_margin(const Stake& stake, Ratio leverage) {
+// A long position is leveraged if it is worth more than its subscription's equity. At a limit of 1, only an import, a delivery or
+// costs cause that, and it matters only if other investors lend the cash. A bought option is paid in full.
+bool needs_margin(const Stake& stake, Ratio leverage, const InvestorAccount& account) {
   if (stake.position <= Quantity{}) return stake.position < Quantity{};
   const bool is_option = stake.contract && stake.contract->kind != ContractKind::future;
-  return (stake.margin && !is_option) || (leverage > Ratio::whole(1) && equity(stake, Price{}) < Money{});
+  return (stake.margin && !is_option) ||
+         ((leverage > Ratio::whole(1) || account.cash < Money{}) && equity(stake, Price{}) < Money{});
 }
 
 const DoubtedPrice* open_price_doubt(const TreasuryState& state, ProductId product, const HeldMarket& market) {
@@ -40,21 +42,20 @@ struct MarginValuation {
   bool has_rates = false;
 };
 
-// None if a price or a rate is missing.
-std::optional<MarginValuation> value_margin(const TreasuryState& state, InvestorIndex investor, bool counts_jumps) {
+// As in the equity, a holding without a price or a rate counts as zero.
+MarginValuation value_margin(const TreasuryState& state, InvestorIndex investor, bool counts_jumps) {
   const InvestorAccount& account = state.accounts[investor];
   MarginValuation valued{{account.investor, equity_of(state, investor)}};
   for (const SubscriptionId subscription : account.subscriptions) {
     const SubscriptionBook& book = state.book_of(subscription);
     const Stake stake = stake_of(state, book);
     if (stake.foreign && (stake.position != Quantity{} || stake.foreign->net() != Money{})) {
-      if (stake.foreign->rate == Price{}) return std::nullopt;
       valued.has_rates = true;
       valued.gross += converted(stake, abs(stake.foreign->net()));
     }
     if (stake.position == Quantity{}) continue;
     const HeldMarket& market = state.markets.at(book.product);
-    if (!market.price) return std::nullopt;
+    if (!market.price) continue;
     Price price = *market.price;
     if (const DoubtedPrice* doubt = open_price_doubt(state, book.product, market)) {
       valued.has_doubt = true;
@@ -67,7 +68,7 @@ std::optional<MarginValuation> value_margin(const TreasuryState& state, Investor
     valued.gross += size;
     const auto frozen = state.instructions.entry_leverage.find(subscription);
     const Ratio leverage = frozen == state.instructions.entry_leverage.end() ? book.leverage_max : frozen->second;
-    if (!needs_margin(stake, leverage)) continue;
+    if (!needs_margin(stake, leverage, account)) continue;
     valued.margin.requirement += scaled(size, Ratio::whole(1), std::max(leverage, Ratio::whole(1)), Rounding::up);
     if (!state.instructions.closing.contains(subscription)) valued.margin.subscriptions.push_back(subscription);
   }
@@ -94,9 +95,8 @@ MarginStatus recorded_margin_status(const TreasuryState& state, InvestorId inves
 }
 
 std::optional<InvestorMargin> assess_margin(const TreasuryState& state, InvestorIndex investor) try {
-  std::optional<MarginValuation> valued = value_margin(state, investor, true);
-  if (!valued) return std::nullopt;
-  InvestorMargin& margin = valued->margin;
+  MarginValuation valued = value_margin(state, investor, true);
+  InvestorMargin& margin = valued.margin;
   const bool warned = state.instructions.warned.contains(margin.investor);
   if (margin.subscriptions.empty()) return warned ? std::optional(margin) : std::nullopt;
 
@@ -105,11 +105,10 @@ std::optional<InvestorMargin> assess_margin(const TreasuryState& state, Investor
   const Money to_warning = equity_above(margin, levels.warning_level + (warned ? margin_recovery : Ratio{}));
   if (to_warning < Money{}) margin.status = MarginStatus::low;
   if (to_close_out < Money{}) {
-    const auto trusted = value_margin(state, investor, false);
-    const bool confirmed = trusted && equity_above(trusted->margin, levels.level) < Money{};
+    const bool confirmed = equity_above(value_margin(state, investor, false).margin, levels.level) < Money{};
     margin.status = confirmed ? MarginStatus::closed_out : MarginStatus::awaits_price;
   }
-  margin.room = margin_room(*valued, std::min(abs(to_close_out), abs(to_warning)));
+  margin.room = margin_room(valued, std::min(abs(to_close_out), abs(to_warning)));
   return std::move(margin);
 } catch (const DecimalError&) {  // the risk authority reports a market value that overflows
   return std::nullopt;
@@ -124,7 +123,7 @@ std::vector<InvestorMargin> investor_margins(const TreasuryState& state) {
     if (market.open == 0) continue;
     for (const auto& [subscription, holder] : market.holders) {
       if (holder.position == Quantity{}) continue;
-      if (holder.position < Quantity{} || market.terms.margin ||
+      if (holder.position < Quantity{} || market.terms.margin || state.accounts[holder.investor].cash < Money{} ||
           state.subscriptions[holder.book].leverage_max > Ratio::whole(1) ||
           state.instructions.entry_leverage.contains(subscription))
         concerned[holder.investor] = true;

@@ -1,6 +1,7 @@
 #include "actors/treasury/instructions.hpp"
 
 #include "actors/denial.hpp"
+#include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/reversal.hpp"
 
 namespace tally {
@@ -92,10 +93,9 @@ std::string apply_instructions(const TreasuryState& state, const SetInstructions
   }
   if (applied.instructions.stops != state.instructions.in_force.stops) {
     if (!state.stopped.empty()) {
-      std::string error =
-          "a part of the account is stopped, so its positions may be out of date. Resume it first (see `tally tree`)";
-      deny(command.key, "ENTITY_STOPPED", error, out);
-      return error;
+      const FactRefusal refusal = stopped_entity_refusal(*state.stopped.begin());
+      out(CommandDenied{command.key, refusal.rule, refusal.reason});
+      return refusal.reason;
     }
     for (const auto& [product, market] : state.markets)
       if (!market.terms.product.empty()) applied.products.push_back(product);
@@ -110,11 +110,9 @@ void pass_instructions(const TreasuryState& state, ProductId product, Out<Treasu
 }
 
 void Treasury::decide(const State& state, const SetInstructions& command, const Moment& moment, Out<Events>& out) {
-  if (const auto content = state.bookings.keys.find(fingerprint_of(command.key.text()))) {
-    if (*content == instruction_digest(command)) return;  // a retry
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used for another command", out);
-  }
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "a standing instruction must name its operator", out);
+  TreasuryDraft draft(state, moment, out);
+  const KeyStanding standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
+  if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (moment.rules < 8)
     return deny(command.key, "UPGRADE_PENDING", "the account still follows an older release's rules. Upgrade every node first",
                 out);
@@ -124,7 +122,6 @@ void Treasury::decide(const State& state, const SetInstructions& command, const 
     return void(apply_instructions(state, command, out));
   BookingHeld held{command.key, command.by, instruction_title(command), {}, moment.now};
   held.instructions = command;
-  TreasuryDraft draft(state, moment, out);
   hold_booking(state, std::move(held), draft);
 }
 

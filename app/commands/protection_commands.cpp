@@ -1,10 +1,12 @@
 // tally protection: the standing instructions.
 #include <iostream>
 
+#include "actors/capital.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/parsed.hpp"
 #include "app/commands/row_table.hpp"
 #include "app/commands/submit.hpp"
+#include "app/setup/prompt.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/protection.hpp"
 #include "node/views/statement.hpp"
@@ -56,10 +58,28 @@ void set_protective_stop(const CommandLine& line, const ProtectionOptions& optio
                                          {{parsed<SignalSourceId>(options.source, "SOURCE"), options.off ? Ratio{} : multiple}}});
 }
 
+// An imported future, for example, is far below the level from the start.
+void confirm_immediate_close_out(const CommandLine& line, const SetInstructions& command) {
+  const OpenedJournal opened = open_journal(line.where);
+  ShardReading reading(*opened.journal, opened.account);
+  const ProtectionView view = protection_view(reading, present_books(opened, line.where, reading));
+  const Ratio level = std::max(command.close_out_level.value_or(view.instructions.close_out.level), Ratio{});
+  std::string names;
+  for (const MarginRow& row : view.margins)
+    if (row.equity < scaled(row.requirement, level, Ratio::whole(1), Rounding::up))
+      names.append(names.empty() ? "" : ", ").append(row.investor.text());
+  if (names.empty()) return;
+  bool confirmed = false;
+  answer_question({"", "This closes out " + names + " at once. Continue (yes or no)", "no"}, "", true,
+                  [&](const std::string& answer) { confirmed = answer == "yes"; });
+  if (!confirmed) throw CommandFailed(exit_failed, "nothing was changed. `tally protection show` lists the requirements.");
+}
+
 void set_close_out(const CommandLine& line, const ProtectionOptions& options) {
   SetInstructions command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), {}, !options.off};
   if (!options.level.empty()) command.close_out_level = parsed<Ratio>(options.level, "--level");
   if (!options.warning_level.empty()) command.warning_level = parsed<Ratio>(options.warning_level, "--warning-level");
+  if (!options.off && can_prompt() && data_directory(line.where).has_journal()) confirm_immediate_close_out(line, command);
   submit_and_print(line, command);
 }
 

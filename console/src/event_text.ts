@@ -132,6 +132,8 @@ const descriptions: Record<string, (body: Body) => string | undefined> = {
   LossLimitReached: ({ equity, limit }) => `Reached the loss limit of ${figure(limit.level)} with equity of ${figure(equity)}`,
   MarginUpdated: ({ status, equity, requirement, by }) =>
     `Equity of ${figure(equity)} against a margin requirement of ${figure(requirement)}${status === 'closed_out' ? `: closed out by ${by}` : ''}`,
+  PositionProtected: ({ terms }) =>
+    terms?.level ? `Set its protective stop at ${figure(terms.level)}, by ${terms.by}` : 'Has no protective stop level',
   LossLimitClosed: ({ amount }) => `Closed at the loss limit, and released ${figure(amount)} for withdrawal`,
   GroupUpdated: ({ group, source, slots, capital = '0' }) =>
     listed(

@@ -93,6 +93,16 @@ TEST_CASE("Nothing is closed out without the instruction, and no signal or halt 
   CHECK(account.alerts("CLOSED_OUT") == 1);
 }
 
+TEST_CASE("A long position on other investors' cash is closed out at a leverage limit of 1 too") {
+  GuardedPool account;
+  account.broker_trades(300, 100);
+  REQUIRE(account.assign("cy", Price::whole(100)).empty());
+  account.price("67");
+  CHECK(account.holds());
+  account.price("66");
+  CHECK_FALSE(account.holds());
+}
+
 TEST_CASE("A close-out deactivates a group as a whole") {
   GuardedPool account;
   const ProductId other("Q");

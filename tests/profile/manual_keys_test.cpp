@@ -44,6 +44,7 @@ TEST_CASE("The manual lists every key that the profile's readers know, and no ot
 account: {account: a, currency: USD}
 currencies: {EUR: {}}
 budgets: {enforce: false}
+protection: {by: ada}
 monitoring: {}
 console: {}
 cluster: {}

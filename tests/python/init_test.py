@@ -250,8 +250,8 @@ class WithBroker(InitTest):
             terminal.answer(("Money", "real"), ("Products", "CCC"), ("Private file", "typed.yaml"))
             terminal.expect("invalid key")
         terminal.answer(("Private file", "typed.yaml"), ("does not list 'CCC'", "BBB"), ("reports a paper account", "paper"),
-                        ("First investor", "ann"), *NO_PROTECTION, ("Opening balances (", "wrong.csv"), ("Opening balances (", "all"),
-                        ("yes", "yes"))
+                        ("First investor", "ann"), *NO_PROTECTION, ("Opening balances (", "wrong.csv"),
+                        ("Opening balances (", "all"), ("yes", "yes"))
         terminal.expect("ann follows rules on BBB with 100000 USD")
 
     def test_a_download_takes_the_broker_file_of_the_account(self):

@@ -97,7 +97,8 @@ class Episodes:
             self.wait(tick)
             self.seen = Observation(self.stack, self.seen)
             with self.broker.lock:
-                faults = [row.text for row in (*check_holdings(self.seen, self.stack), *check_resting_stops(self.seen, self.broker))]
+                faults = [row.text
+                          for row in (*check_holdings(self.seen, self.stack), *check_resting_stops(self.seen, self.broker))]
                 faults += [row["text"] for row in self.seen.problems]
                 if not faults and not self.broker.working_orders() and is_reached():
                     return
@@ -182,7 +183,8 @@ class Episodes:
         self.signal("contra", -self.side, "0.3")
         self.await_stop(lambda: self.seen.positions["dee"])
         self.crash()
-        self.until("the other stop", lambda: [-stop.quantity for stop in self.broker.resting_stops()] == [self.seen.positions["dee"]])
+        self.until("the other stop",
+                   lambda: [-stop.quantity for stop in self.broker.resting_stops()] == [self.seen.positions["dee"]])
         self.leave("dee", "contra")
 
     def withdrawal(self):

@@ -62,7 +62,8 @@ class Observation:
         self.expected = {"STRATEGY_WARMING_UP", "ENTRY_MISSED",
                          *(["TRADING_HALTED"] if stack.is_halted or self.has_drawdown_halt else []),
                          *(DELAYS if awaits_open else ["ENTRY_DELAYED"] if awaits_bar else []),
-                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "STOP_NOT_RESTING", *DELAYS] if stack.broker.unknown_order else [])}
+                         *(["ORDER_IN_DOUBT", "PRODUCT_STUCK", "STOP_NOT_RESTING", *DELAYS]
+                           if stack.broker.unknown_order else [])}
 
     @property
     def has_caught_up(self) -> bool:
