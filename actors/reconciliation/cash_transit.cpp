@@ -27,7 +27,13 @@ Money cancel_in_transit(CashTransit& transit, const InvestorLedgerUpdated& rever
 
 void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, std::int64_t transit_ms) {
   if (transfer.rebooked && transfer.reason == LedgerReason::withdrawal) return;
-  const Money amount = transfer.reverses ? cancel_in_transit(transit, transfer) : transfer.amount;
+  Money amount = transfer.reverses ? cancel_in_transit(transit, transfer) : transfer.amount;
+  const bool is_dated = transfer.value_at && !transfer.reverses;
+  if (is_dated && amount < Money{}) {  // the broker has paid it already
+    const Money explained = std::min(transit.missing, -amount);
+    transit.missing -= explained;
+    amount += explained;
+  }
   if (amount < Money{}) {
     if (!is_in_transit(transit.withdrawn_at, transit_ms, transfer.at)) transit.withdrawals = {};
     transit.withdrawals -= amount;
@@ -36,7 +42,7 @@ void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, 
   }
   const Money arrived = std::min(transit.surplus, amount);  // the broker had it before it was recorded
   transit.surplus -= arrived;
-  if (arrived == amount) return;
+  if (arrived == amount || (is_dated && !is_in_transit(*transfer.value_at, transit_ms, transfer.at))) return;
   DepositInTransit& deposit = transit.depositors[transfer.investor];
   const Money earlier = is_in_transit(deposit.at, transit_ms, transfer.at) ? deposit.amount : Money{};
   deposit = {transfer.investor, earlier + amount - arrived, transfer.at};

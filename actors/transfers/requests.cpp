@@ -184,9 +184,13 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
   const Transfer* transfer = state.find(reversed.transfer);
   if (!transfer || transfer->investor != reversed.investor || transfer->amount != abs(reversed.amount)) return;
   TransferSteps steps(state, moment, out);
-  if (!reversed.rebooked_to.empty())
-    return steps.close(*transfer, TransferStatus::reversed,
-                       "booked to " + std::string(reversed.rebooked_to.text()) + " without a new payment: " + reversed.reason);
+  if (!reversed.rebooked_to.empty()) {
+    Transfer moved = *transfer;
+    moved.note = "booked to " + std::string(reversed.rebooked_to.text()) + " without a new payment: " + reversed.reason;
+    if (moved.kind == TransferKind::deposit) return steps.close(moved, TransferStatus::reversed, moved.note);
+    moved.investor = reversed.rebooked_to;  // it may still await its confirmation
+    return steps.record(moved);
+  }
   if (transfer->status != (transfer->kind == TransferKind::deposit ? TransferStatus::confirmed : TransferStatus::collected))
     steps.alert("REVERSAL_CONFLICT", Severity::critical, *transfer,
                 "changed while it was being reversed. Compare it with the broker's statement");

@@ -5,6 +5,7 @@
 #include "actors/treasury/accrued_days.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_restatement.hpp"
@@ -31,12 +32,23 @@ std::optional<FactRefusal> check_value_date(const TreasuryState& state, const Bo
                                                     " cannot be computed again. Give that date or a later one"};
 }
 
+// Missing cash is no obstacle, because the withdrawal may explain it. Income that it leaves in doubt is held back.
+std::optional<FactRefusal> check_as_payout(const TreasuryState& state, InvestorIndex investor, Time now) {
+  if (awaited_cash_check(state, 0))
+    return FactRefusal{payout_rule::reconciliation_pending,
+                       "the broker must first confirm the account's cash. Reconcile, and repeat the command"};
+  const std::optional<PayoutHold> hold = payout_hold(state, investor, now);
+  if (!hold || hold->rule == payout_rule::cash_missing || hold->rule == payout_rule::reconciliation_pending) return std::nullopt;
+  return FactRefusal{hold->rule, hold->reason};
+}
+
 // The money must have been the investor's on its value date. `own` is the same withdrawal under another date.
 std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& state, const BooksAmended& event, Money own) {
   const std::string name(event.investor.text());
   const auto index = state.account_index.find(event.investor);
   if (index == state.account_index.end())
     return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "there is no investor '" + name + "'. Check the name"};
+  if (auto refused = event.rebooked ? std::nullopt : check_as_payout(state, index->second, event.at)) return refused;
   Money refund = own, later;
   const RestatedFees fees = fees_with_withdrawal(state, event.investor, *event.value_at, -event.amount - own);
   for (const auto& [scope, fee] : fees.corrections)
@@ -45,12 +57,19 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
     if (is_flow(booking.id.kind) && !booking.reversed_by && booking.rows.contains({event.investor, {}}) &&
         booking.value_at.value_or(booking.at) >= end_of_day(state, *event.value_at))
       later += booking.rows.begin()->second.amount;
-  // Until it is booked, the withdrawal itself is missing cash that is held back.
+  // Until it is booked, the withdrawal may look like a deposit that has not arrived.
+  const CashCheck& check = state.cash_check;
+  const Money explained =
+      !event.rebooked && check.missing + check.awaited >= -event.amount ? std::min(check.awaited, -event.amount) : Money{};
   const InvestorSolvency solvency = solvency_of(state, event.at)[index->second];
-  const Money equity = std::min(solvency.available + state.cash_check.missing, solvency.equity - std::max(later, Money{}));
+  const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later, Money{}));
   const Money free = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;
   const Money covered = -whole_units(-free, state.minimum_unit).whole;  // the fees' fractions are not booked
   if (-event.amount <= (fees.corrections.empty() ? free : covered)) return std::nullopt;
+  if (solvency.held_back() > explained && -event.amount > equity + refund)
+    return FactRefusal{payout_rule::funds_held_back,
+                       recorded_money_text(solvency.held_back()) + " of " + name +
+                           "'s equity is held back. See `tally statement` for the cause, and `tally investor release-reserve`"};
   return FactRefusal{
       RuleId("INSUFFICIENT_CASH"),
       name + " can cover only " + recorded_money_text(std::max(free, Money{})) + " of the " + recorded_money_text(-event.amount) +

@@ -68,8 +68,8 @@ void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft
   const bool waited = state.waiting.ends.contains(at), has_fees = !state.fees.terms.empty();
   if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
     const bool ends_month = month_number(state, at) != month_number(state, at + -1);
-    if (close)
-      accrue_holding_costs(books_at_close(state, *close), at, draft);
+    if (close || (waited && keeps_accrued_days(state.rules) && !state.waiting.overflowed()))
+      accrue_holding_costs(books_at_close(state, close ? *close : ClosingMarksRecorded{at, {}}), at, draft);
     else
       accrue_holding_costs(state, at, draft);
     if (is_posted_ahead(draft.base(), at)) book_accruals_again(at + -1, draft, at);

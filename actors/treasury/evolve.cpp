@@ -182,13 +182,13 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
     state.leavers.erase(moved.investor);
     state.shortfalls.recoverable.erase(moved.investor);
   }
+  if (moved.value_at && state.cash_check.missing > Money{}) state.unverified = BrokerDoubt{moved.at, 0};
   note_booking(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
   book_cash(state, investor, moved.amount);
   if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
-  if (moved.reason != LedgerReason::deposit)
-    state.waiting.note_revalued(moved.investor);
-  else if (!state.waiting.ends.empty())
+  if (moved.reason != LedgerReason::deposit) state.waiting.note_revalued(moved.investor);
+  if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || state.rules >= 8))
     state.waiting.note(
         {.at = moved.value_at.value_or(state.rules >= 8 && moved.reverses ? *moved.reverses : *state.waiting.ends.rbegin()),
          .investor = moved.investor,

@@ -77,7 +77,7 @@ void add_reversal_revision(const TreasuryState& state, const Booking& booking, F
   if (booking.id.kind == BookingKind::fee && state.rules >= 8) news.revision = reversed_fee_revision(state, booking);
   if (booking.id.kind != BookingKind::withdrawal || !booking.value_at) return;
   const BookedRow& row = booking.rows.begin()->second;
-  news.revision = dated_withdrawal_revision(row.investor, *booking.value_at, row.amount);
+  news.revision = dated_withdrawal_revision(state, row.investor, *booking.value_at, row.amount);
 }
 
 }  // namespace
@@ -102,7 +102,7 @@ void restate_fees(FeeNews news, const std::optional<InvestorLedgerUpdated>& flow
   } else if (flow) {
     news.dated = true;
     news.revision = flow->amount > Money{} ? dated_deposit_revision(state, flow->investor, *flow->value_at)
-                                           : dated_withdrawal_revision(flow->investor, *flow->value_at, -flow->amount);
+                                           : dated_withdrawal_revision(state, flow->investor, *flow->value_at, -flow->amount);
   }
   std::erase_if(news.changes, [&](const accounting::DatedChange& change) { return !changes_fee_basis(change, news); });
   if (news.changes.empty() && !reversed && news.revision.payers.empty()) return;
@@ -152,7 +152,7 @@ RestatedFees fees_without(const TreasuryState& state, const Booking& booking) {
 RestatedFees fees_with_withdrawal(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {
   return replay_fees(state, {.changes = {{.at = value_at, .investor = investor, .cash = -amount, .cause = ChangeCause::transfer}},
                              .dated = true,
-                             .revision = dated_withdrawal_revision(investor, value_at, amount)});
+                             .revision = dated_withdrawal_revision(state, investor, value_at, amount)});
 }
 
 }  // namespace tally

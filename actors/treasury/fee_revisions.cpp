@@ -163,13 +163,15 @@ FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId invest
 }
 
 // The replay has moved the mark by the whole amount, as for a deposit. That is right if the fee only begins afterwards.
-FeeRevision dated_withdrawal_revision(InvestorId investor, Time value_at, Money amount) {
-  return {{investor}, [value_at, amount](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
+FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId investor, Time value_at, Money amount) {
+  return {{investor}, [value_at, amount, unit = state.minimum_unit](const FeeBasisRecorded& basis, FeeBasis& row) mutable {
             if (row.kind != FactKind::performance_fee || basis.effective_at <= value_at) return;
             const Money outflow = std::max(std::exchange(amount, {}), -row.outflow);
             if (row.terms == FeeTermsChange::first || row.terms == FeeTermsChange::changed) return;
             row.outflow += outflow;
             row.carried += outflow;
+            if (outflow != Money{})
+              row.terms = outflow > Money{} && row.equity < unit ? FeeTermsChange::leaves : FeeTermsChange::none;
           }};
 }
 

@@ -18,7 +18,7 @@ FeeRevision dated_terms_revision(const TreasuryState& state, std::set<InvestorId
 FeeRevision dated_deposit_revision(const TreasuryState& state, InvestorId investor, Time value_at);
 
 // The withdrawal counts at the first assessment after its value date. A negative amount takes it back.
-FeeRevision dated_withdrawal_revision(InvestorId investor, Time value_at, Money amount);
+FeeRevision dated_withdrawal_revision(const TreasuryState& state, InvestorId investor, Time value_at, Money amount);
 
 // A management fee that is reversed accrues again at the present rate, which cannot be higher.
 FeeRevision reversed_fee_revision(const TreasuryState& state, const Booking& fee);

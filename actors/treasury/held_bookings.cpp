@@ -20,13 +20,13 @@ namespace {
 
 constexpr bool is_charge(FactKind kind) {
   return kind == FactKind::account_charge || kind == FactKind::broker_fee || kind == FactKind::borrow_fee ||
-         kind == FactKind::withholding_tax || kind == FactKind::interest;
+         kind == FactKind::withholding_tax || kind == FactKind::interest || is_holding_income(kind);
 }
 
 // In the account's currency. An amount without an exchange rate is above every limit.
 Money charge_value(const TreasuryState& state, const AccountFact& fact) {
   const Money amount = abs(fact.broker_amount.value_or(Money{}));
-  if (fact.currency.empty()) return amount;
+  if (cash_currency(state, fact).empty()) return amount;
   const Price rate = rate_of(state, fact.currency);
   return rate == Price{} ? boundary::amount_max : in_account_currency(amount, rate);
 }

@@ -130,7 +130,8 @@ std::uint64_t repeated_posting(const TreasuryState& state, const AccountFact& fa
     if (record->second.fact.broker_amount != fact.broker_amount || references_differ(record->second.fact, fact)) continue;
     const bool follows_its_month = !fact.period_from && is_about_a_month(known.from, known.to) &&
                                    std::abs(fact.effective_at - known.to) <= posting_delay_max_ns;
-    if (known.to == span.to || follows_its_month) return known.fact;
+    const bool same_days = known.to == span.to && std::abs(known.from - span.from) <= posted_early_max_ns;
+    if (same_days || follows_its_month) return known.fact;
   }
   return 0;
 }

@@ -2,6 +2,7 @@
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/submit.hpp"
+#include "node/answers/reconciliation_result.hpp"
 
 namespace tally {
 namespace {
@@ -17,7 +18,9 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
   AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
   command.amount = parsed<Money>(asked.amount, "AMOUNT");
-  submit_and_print(line, command);
+  const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
+  if (kind == BookingKind::withdrawal) reconcile_for_seal(*node, "", line.producer());
+  submit_and_print(line, *node, command);
 }
 
 void deposit(const CommandLine& line, const FundsAsked& asked) {

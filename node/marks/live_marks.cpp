@@ -138,7 +138,8 @@ void LiveMarks::take_event(const Message& event) {
     if (const ProductId jumped = product_of_price_check(set->name); !jumped.empty()) quotes_.refresh({jumped}, PriceNeed::now);
     return;
   }
-  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == price_unconfirmed_code)
+  if (const auto* alert = std::get_if<AlertTriggered>(&event);
+      alert && (alert->rule.text() == price_unconfirmed_code || alert->rule.text() == "CLOSE_OUT_WAITING"))
     return ports_.record(RequestReconciliation{fresh_key(), price_jump_cause}, nullptr);
   const ProductId traded = product_traded_in(event);
   const auto* slot = std::get_if<SlotUpdated>(&event);

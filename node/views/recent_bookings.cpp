@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "messages/shape.hpp"
 
@@ -16,6 +17,7 @@ std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::s
     if (!investor.empty() && std::ranges::none_of(investors_in(booking), is_named)) continue;
     rows.push_back({booking.id.kind, booking.id.number, booking.at, booking_title(treasury, booking.id), booking.key,
                     booking.reversed_by.has_value()});
+    if (is_flow(booking.id.kind)) rows.back().investor = booking.rows.begin()->second.investor;
   }
   return rows;
 }

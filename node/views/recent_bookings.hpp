@@ -12,8 +12,9 @@ struct RecentBooking {
   std::string title{};
   IdempotencyKey key{};
   bool reversed = false;
+  InvestorId investor{};  // of a deposit, a withdrawal or an opening balance
 };
-BOOST_DESCRIBE_STRUCT(RecentBooking, (), (kind, number, at, title, key, reversed))
+BOOST_DESCRIBE_STRUCT(RecentBooking, (), (kind, number, at, title, key, reversed, investor))
 
 // Newest first. An empty filter matches everything.
 std::vector<RecentBooking> recent_bookings(const TreasuryState& treasury, std::string_view kind, std::string_view investor);

@@ -6,6 +6,7 @@ import { percent, sign } from '../decimal';
 import { fee_kinds, kind_title } from '../fact_forms';
 import { operates, useMe } from '../me';
 import { ChoiceField, CommandDialog } from '../parts/command_dialog';
+import { DateField } from '../parts/date_field';
 import { Money } from '../parts/figures';
 import { InvestorField, SourceField } from '../parts/name_fields';
 import { NumberField, usePercentage } from '../parts/number_field';
@@ -143,7 +144,10 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   const [chosen_period, set_period] = useState<string>();
   const rate = usePercentage('', 'not negative');
   const payers = useInvestorChoices('All investors without their own terms');
-  const set = useRequest((key, one: object) => command({ message: 'SetFeeTerms', terms: [one] }, key));
+  const [date, set_date] = useState('');
+  const set = useRequest((key, one: object) =>
+    command({ ...(date ? { message: 'AmendBooks', kind: 'fee', date } : { message: 'SetFeeTerms' }), terms: [one] }, key),
+  );
   const source = kind === 'provider_share' ? typed_source.trim() : '';
   const of_kind = useWatch('fees/terms').rows.filter((row) => row.kind === kind && row.source === source);
   const present = of_kind.find((row) => row.investor === investor) ?? of_kind.find((row) => !row.investor);
@@ -155,7 +159,7 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
   return (
     <CommandDialog
       title="Set a fee"
-      summary={terms && `${fee_title(terms)} for ${investor || 'all investors'}: ${terms_text(terms)}?`}
+      summary={terms && `${fee_title(terms)} for ${investor || 'all investors'}: ${terms_text(terms)}${date && `, since ${date}`}?`}
       confirm="Confirm fee"
       request={set}
       send={() => terms && void set.run({ ...terms, period_months: Number(period_months) })}
@@ -183,6 +187,9 @@ function SetFee({ close }: { close: () => void }): JSX.Element {
       <ChoiceField value={period_months} set={set_period} choices={periods}>
         Charged
       </ChoiceField>
+      <DateField value={date} set={set_date}>
+        Value date (empty: from now on)
+      </DateField>
       <p className="muted">Accrued fees are first charged under the old terms. A rate of 0 ends the fee.</p>
     </CommandDialog>
   );

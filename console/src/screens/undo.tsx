@@ -5,11 +5,14 @@ import { below, useRequest } from '../request';
 import { operates, useMe } from '../me';
 import { AccountDay } from '../parts/calendar';
 import { CommandDialog, TextField, type Outcome } from '../parts/command_dialog';
+import { DateField } from '../parts/date_field';
+import { InvestorField } from '../parts/name_fields';
 import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useRoute } from '../route';
 import { capitalized } from '../rules';
 import { ms_of } from '../time';
+import { CorrectOpening } from './correct_opening';
 
 export const Undo = (): JSX.Element => (
   <>
@@ -26,8 +29,14 @@ export function RecentBookings(): JSX.Element {
   const { at } = useRoute();
   const bookings = usePaged('reversible', {}, 20);
   const [chosen, set_chosen] = useState<RecentBooking>();
-  const action = (row: RecentBooking) =>
-    row.reversed ? 'Reversed' : operates(me) && !at && <button onClick={() => set_chosen(row)}>Undo…</button>;
+  const [corrected, set_corrected] = useState<string>();
+  const buttons = (row: RecentBooking) => (
+    <>
+      <button onClick={() => set_chosen(row)}>Undo…</button>
+      {row.kind === 'opening' && <button onClick={() => set_corrected(row.investor)}>Correct…</button>}
+    </>
+  );
+  const action = (row: RecentBooking) => (row.reversed ? 'Reversed' : operates(me) && !at && buttons(row));
   return (
     <section>
       <h2>Recent bookings</h2>
@@ -48,6 +57,7 @@ export function RecentBookings(): JSX.Element {
         )}
       </Paged>
       {chosen && <ReverseBooking of={chosen} close={() => set_chosen(undefined)} />}
+      {corrected && <CorrectOpening investor={corrected} close={() => set_corrected(undefined)} />}
     </section>
   );
 }
@@ -56,12 +66,15 @@ type Props = { of: { kind: BookingKind; number: string; title: string }; verb?: 
 
 export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', close }: Props): JSX.Element {
   const [reason, set_reason] = useState('');
+  const [to, set_to] = useState('');
+  const [date, set_date] = useState('');
   const reverse = useRequest((key, sent: object) => below<Outcome>('/reversals', sent, key));
-  const body = { kind, number: Number(number), reason: reason.trim() };
+  const body = { kind, number: Number(number), reason: reason.trim(), ...(to && { to }), ...(date && { date }) };
+  const again = to || date ? `, and book it${to && ` to ${to}`}${date && ` with the value date ${date}`}` : '';
   return (
     <CommandDialog
       title={`${verb} ${kind} ${number}`}
-      summary={body.reason && `${verb} ${kind} ${number} (${title})?`}
+      summary={body.reason && `${verb} ${kind} ${number} (${title})${again}?`}
       preview={{ path: '/reversals/preview', body }}
       confirm="Confirm"
       request={reverse}
@@ -71,6 +84,16 @@ export function ReverseBooking({ of: { kind, number, title }, verb = 'Reverse', 
       <TextField value={reason} set={set_reason}>
         Reason
       </TextField>
+      {(kind === 'deposit' || kind === 'withdrawal') && (
+        <>
+          <InvestorField value={to} set={set_to} none="Nobody else" other={kind === 'deposit' ? 'A new investor…' : undefined}>
+            Book it instead to (nothing is paid again)
+          </InvestorField>
+          <DateField value={date} set={set_date}>
+            Book it instead on (optional)
+          </DateField>
+        </>
+      )}
       <p className="muted">A reversal restores positions, lots and fees. Closed statements do not change.</p>
     </CommandDialog>
   );
