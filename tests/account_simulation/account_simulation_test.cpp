@@ -150,6 +150,8 @@ TEST_CASE(
                  "fee in a third asset",
                  "commission reallocated",
                  "daily accrual",
+                 "accruals posted",
+                 "BooksAmended",
                  "price corrected",
                  "PeriodClosed",
                  "LossLimitClosed",

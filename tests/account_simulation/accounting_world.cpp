@@ -18,7 +18,7 @@ AccountingWorld::AccountingWorld(const Scenario& scenario, HistoryLog& log)
       broker_(now_),
       node_(now_, accounting_universe()),
       oracle_(broker_),
-      fees_(oracle_),
+      fees_(oracle_, accrues() ? &accruals_ : nullptr),
       views_(node_.journal(), oracle_) {}
 
 // ---- a run
@@ -43,11 +43,11 @@ void AccountingWorld::run() {
 void AccountingWorld::start() {
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
   AccountConfigured account{universe().account, VenueId("broker"), "USD", one_cent};
-  if (accrues()) account.interest = {{"", Ratio::parse("0.04"), Ratio::parse("0.065")}, {euro, {}, Ratio::parse("0.05")}};
+  if (accrues()) account.interest = AccrualOracle::interest_terms();
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
   node_.submit(account);
   for (ProductDefined product : accounting_universe().products) {
-    if (accrues() && (product.product == acme || product.product == euro_share)) product.borrow_rate = Ratio::parse("0.12");
+    if (accrues()) product.borrow_rate = AccrualOracle::borrow_rate(product.product);
     node_.submit(product);
   }
   show_all_prices();
@@ -176,6 +176,8 @@ void AccountingWorld::advance(std::int64_t ns) {
       now_ = std::max(now_, next);
       action();
     } else {
+      if (accrues() && !fees_.day_waits()) accruals_.check();
+      if (accrues()) accruals_.end_day(midnight);
       fees_.end_day(midnight);
       run_deadlines(next, true);
     }
@@ -225,6 +227,7 @@ bool AccountingWorld::observe() {
     for (const Event& event : entry->events) {
       fees_.take(event.body);
       oracle_.take(event.body, entry->at);
+      if (accrues()) accruals_.take(event.body, entry->at);
       check_event(event.body);
       entries_.take(event.body, entry->at);
       broker_.take_effect(event.body);
@@ -278,7 +281,7 @@ void AccountingWorld::check_event(const Message& event) {
     needs_approval_.try_emplace(request->key, request->by);
 }
 
-// The broker posts what the account has accrued. tests/accounting checks the daily amounts.
+// The broker's cash follows the account's, and AccrualOracle checks the amounts.
 void AccountingWorld::take_accrual(const CashAttributed& attributed) {
   if (attributed.kind != FactKind::interest && attributed.kind != FactKind::borrow_fee) return;
   for (const CashRow& row : attributed.rows) accrued_[attributed.currency] += row.receivable - row.payable;

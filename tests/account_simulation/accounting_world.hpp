@@ -48,6 +48,7 @@ class AccountingWorld {
   Time now() const { return now_; }
   AccountingBroker& broker() { return broker_; }
   AccountingOracle& oracle() { return oracle_; }
+  AccrualOracle& accruals() { return accruals_; }
   FeeChecks& fees() { return fees_; }
   HistoryLog& log() { return log_; }
   const std::map<std::uint64_t, Transfer>& transfers() const { return transfers_; }
@@ -77,6 +78,7 @@ class AccountingWorld {
   AccountingBroker broker_;
   SimulatedNode node_;
   AccountingOracle oracle_;
+  AccrualOracle accruals_{broker_};
   FeeChecks fees_;
   AccountingViews views_;
   EntryChecks entries_{log_};

@@ -75,6 +75,7 @@ void FeeChecks::value(InvestorId investor, Occasion occasion, Time at, Money amo
   for (const ProductDefined& product : accounting_universe().products)
     valuation.unit_values[product.product] =
         approximately(oracle_.equity(AccountingOracle::Holding{investor, product.product, {}, Quantity::whole(1)}));
+  if (accruals_) valuation.equity -= accruals_->booked(investor, valuation.euro_rate);
   payer.valuations.push_back(std::move(valuation));
 }
 
@@ -88,6 +89,7 @@ void FeeChecks::take(const Message& event) {
   if (!has_terms()) return;
   if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return take_dated_deposit(*flow);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
     return value(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal, flow->at,
                  flow->amount);
@@ -95,6 +97,15 @@ void FeeChecks::take(const Message& event) {
   const auto* closed = std::get_if<InvestorClosed>(&event);
   if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
     check_charge(closed->investor, Occasion::charge, assessed_at_);
+}
+
+void FeeChecks::take_dated_deposit(const InvestorLedgerUpdated& deposit) {
+  std::vector<Valuation>& all = payers_[deposit.investor].valuations;
+  const auto next = std::ranges::find_if(all, [&](const Valuation& valuation) { return valuation.at > *deposit.value_at; });
+  for (auto later = next; later != all.end(); ++later) later->equity += approximately(deposit.amount);
+  Valuation dated{Occasion::deposit, *deposit.value_at, {}, 0, approximately(deposit.amount)};
+  for (const ProductDefined& product : accounting_universe().products) dated.unit_values[product.product] = 0;
+  all.insert(next, dated);
 }
 
 // Other terms end the period, and a loss that is carried forward stays.
@@ -110,7 +121,7 @@ void FeeChecks::take_terms(const FeeTermsSet& set) {
 
 // A day's own accruals count for it.
 void FeeChecks::take_change(const LedgerChange& change) {
-  if (change.investor == recipient() || change.effective_at == Time{}) return;
+  if (change.investor == recipient() || change.effective_at == Time{} || (accruals_ && AccrualOracle::is_accrual(change))) return;
   Payer& payer = payers_[change.investor];
   const long double amount = approximately(change.cash + change.unpaid);
   if (change.kind == FactKind::management_fee) return void(payer.management_booked -= amount);
@@ -160,7 +171,11 @@ void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
   value(investor, occasion, at);
   const Payer& payer = payers_.at(investor);
   Expected expected;
-  for (const Valuation& valuation : payer.valuations) expected.take(valuation);
+  for (Valuation valuation : payer.valuations) {
+    const Time accrued_until = valuation.at + (valuation.day_waits && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
+    if (accruals_) valuation.equity += accruals_->expected(investor, accrued_until, valuation.euro_rate);
+    expected.take(valuation);
+  }
   const long double tolerance = 0.02L * expected.roundings;
   if (std::abs(payer.performance_booked - expected.performance) > tolerance)
     violate("the performance fee is the rate times the gain above the high-water mark", investor, "has paid",

@@ -4,15 +4,17 @@
 
 #include "actors/treasury/fee_formula.hpp"
 #include "market/lots/ledger_changes.hpp"
-#include "tests/account_simulation/accounting_oracle.hpp"
+#include "tests/account_simulation/accrual_oracle.hpp"
 
 namespace tally::account_simulation {
 
 class FeeChecks {
  public:
-  explicit FeeChecks(const AccountingOracle& oracle) : oracle_(oracle) {}
+  // `accruals` is null if the account has no rates.
+  FeeChecks(const AccountingOracle& oracle, const AccrualOracle* accruals) : oracle_(oracle), accruals_(accruals) {}
 
   static InvestorId recipient() { return InvestorId("manager"); }
+  bool day_waits() const { return awaited_ != Time{}; }
   bool has_terms() const { return !terms_.empty(); }
 
   // Call before the oracle takes the event.
@@ -33,7 +35,7 @@ class FeeChecks {
     Occasion occasion = Occasion::day_end;
     Time at{};
     Terms terms{};
-    long double equity = 0;  // before `amount`, and as if the manager had never charged a fee
+    long double equity = 0;  // before `amount` and the accruals, and as if the manager had never charged a fee
     long double amount = 0;
     bool day_waits = false;  // the last day still waits for its closing marks
     long double euro_rate = 0;
@@ -48,6 +50,7 @@ class FeeChecks {
   struct Expected;
 
   void value(InvestorId investor, Occasion occasion, Time at, Money amount = {});
+  void take_dated_deposit(const InvestorLedgerUpdated& deposit);
   void take_terms(const FeeTermsSet& set);
   void take_change(const LedgerChange& change);
   void take_restated(const FeeBasisRecorded& basis);
@@ -55,6 +58,7 @@ class FeeChecks {
   void check_charge(InvestorId investor, Occasion occasion, Time at);
 
   const AccountingOracle& oracle_;
+  const AccrualOracle* accruals_;
   std::map<InvestorId, Payer> payers_;
   std::map<InvestorId, Terms> terms_;  // the empty name has the default
   std::map<InvestorId, Time> insolvent_since_;

@@ -1,5 +1,6 @@
 #include "tests/account_simulation/late_bounds.hpp"
 
+#include "actors/treasury/calendar.hpp"
 #include "actors/treasury/cost_shares.hpp"
 #include "tests/account_simulation/generators.hpp"
 
@@ -24,12 +25,15 @@ Money daily_interest_max(const TreasuryState& treasury, Money balance) {
 // The differences that fees make to the balances, summed over the investors and the days of a fact's period.
 Money misplaced_fee_days(const FactRecord& record, const CostTrail& late, const CostTrail& punctual) {
   Money sum;
-  for (std::uint32_t day = 0; day < record.period->days; ++day) {
+  const Time from = record.fact.period_from.value();
+  const std::int64_t days = (record.fact.effective_at - from) / ns_per_day;
+  const CostPeriod period = record.period.value_or({from, from + days * ns_per_day, static_cast<std::uint32_t>(days)});
+  for (std::uint32_t day = 0; day < period.days; ++day) {
     std::map<InvestorId, Money> differences;
     for (const CostTrail* run : {&late, &punctual})
       for (const accounting::DatedChange& change : run->fee_changes) {
         const Money amount = record.fact.kind == FactKind::interest ? change.cash : change.cash + change.unpaid;
-        if (period_day_of(*record.period, change.at) <= day) differences[change.investor] += run == &late ? amount : -amount;
+        if (period_day_of(period, change.at) <= day) differences[change.investor] += run == &late ? amount : -amount;
       }
     sum += sum_of_sizes(differences);
   }
@@ -82,14 +86,19 @@ Money daily_interest_on_fees(const TreasuryState& treasury, const CostTrail& one
 // with accruals are those accruals, and it shares only its difference to them.
 Money share_difference_max(const TreasuryState& treasury, const CostTrail& late, const CostTrail& punctual) {
   Money bound;
+  if (treasury.facts.accruals.contains({})) {
+    const Time end = treasury.day_end.value() + -ns_per_day;
+    const FactRecord open{{}, {.kind = FactKind::interest, .effective_at = end, .period_from = start_of_month(treasury, end)}};
+    bound = daily_interest_max(treasury, misplaced_fee_days(open, late, punctual));
+  }
   for (const auto& [number, record] : treasury.facts.records) {
-    if (!is_shared_by_balance(record.fact.kind) || !record.period) continue;
-    Money moved = misplaced_fee_days(record, late, punctual), shared = record.fact.broker_amount.value(), weights;
+    if (!is_shared_by_balance(record.fact.kind) || record.holders->empty()) continue;
+    Money moved = misplaced_fee_days(record, late, punctual), shared = record.fact.broker_amount.value_or(Money{}), weights;
     for (const FactHolder& holder : *record.holders) weights += holder.weight;
     if (record.accrued) {
       moved = daily_interest_max(treasury, moved);
       bound += moved;
-      shared -= weights;
+      if (record.fact.broker_amount) shared -= weights;
     }
     bound += prorated(abs(shared), std::min(moved, abs(weights)), abs(weights));
   }

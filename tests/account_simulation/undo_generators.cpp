@@ -1,3 +1,5 @@
+// Corrections: value dates, postings and undos.
+//
 // Two copies of the account live through the same days. In one of them an operator makes a mistake first, and undoes it last.
 #include "tests/account_simulation/undo_generators.hpp"
 
@@ -5,7 +7,7 @@
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
-#include "node/admission/fact_holders.hpp"
+#include "market/calendar/zone.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "tests/account_simulation/generators.hpp"
 #include "tests/account_simulation/late_bounds.hpp"
@@ -35,8 +37,8 @@ class AccountCopy {
   std::optional<CommandDenied> submit(Message input) {
     std::optional<CommandDenied> denial;
     for (std::vector<Message> inputs{std::move(input)}; !inputs.empty();)
-      for (Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
-        for (const Event& event : entries_.emplace_back(std::move(entry)).events) {
+      for (const Entry& entry : reading_.try_out(std::exchange(inputs, {}), now_))
+        for (const Event& event : entry.events) {
           costs_.take(event.body);
           if (const auto* denied = std::get_if<CommandDenied>(&event.body)) denial = *denied;
           if (const auto* check = std::get_if<VenueStateRequested>(&event.body); check && check->cause == "withdrawal")
@@ -56,42 +58,12 @@ class AccountCopy {
     submit(DeadlineReached{{EntityKind::treasury, universe().account.symbol()}, "day", *treasury().day_end});
   }
 
-  void post(const AccountFact& posting) {
-    BookFact command{key(), {}, posting, {}, true};
-    const Symbol account = universe().account.symbol();
-    complete_fact(command, world_.journal(), account, now_, reading_, world_.journal().end(account), entries_);
-    submit(std::move(command));
-  }
-
  private:
   AccountingWorld& world_;
   ShardReading reading_;
   Time now_;
   CostTrail costs_;
-  std::vector<Entry> entries_;  // they follow the world's journal
 };
-
-// The broker knows nothing of the mistake, so it posts the amounts that have accrued without it.
-void post_accrued_costs(AccountCopy& undone, AccountCopy& control, Time since) {
-  std::map<std::tuple<Time, FactKind, ProductId, std::string>, AccountFact> postings;
-  for (AccountCopy* copy : {&control, &undone}) {
-    const auto add = [&](AccountFact fact, Time from, Money amount) {
-      fact.period_from = from;
-      fact.broker_amount = Money{};
-      AccountFact& posting =
-          postings.try_emplace({fact.effective_at, fact.kind, fact.product, fact.currency}, fact).first->second;
-      if (copy == &control) *posting.broker_amount += amount;
-    };
-    for (const auto& [number, record] : copy->treasury().facts.records)
-      if (record.accrued && record.fact.effective_at > since)
-        for (const FactHolder& holder : *record.holders) add(record.fact, *record.fact.period_from, holder.weight);
-    for (const auto& [cost, accrual] : copy->treasury().facts.accruals)
-      for (const auto& [holder, amount] : accrual.amounts)
-        add({cost.kind, copy->now(), cost.product, cost.currency}, accrual.from, amount);
-  }
-  for (const auto& [cost, posting] : postings)
-    for (AccountCopy* copy : {&control, &undone}) copy->post(posting);
-}
 
 AccountFact mistaken_fact(const SubscriptionBook& book, Time now, Random& random) {
   static constexpr std::array kinds{FactKind::split,    FactKind::split,          FactKind::delisting, FactKind::cash_offer,
@@ -193,8 +165,6 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
     return;
   }
   compare_subscriptions(mistaken, control, name);
-  // The reversal of a deposit or a withdrawal corrects the accruals at once.
-  if (world.accrues() && days > 0 && !is_flow(id.kind)) post_accrued_costs(mistaken, control, world.now());
   // Each day's interest and fees are rounded. A converted price is rounded to 1e-9. A fee is refunded without interest.
   const Money tolerance = fraction_of(one_cent, 1 + 300 * days, 100) + fee_interest;
   std::map<std::string, Money> expected = investor_figures(control);
@@ -204,11 +174,38 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
   world.log().coverage.count(name.substr(0, name.find(' ')) + " undone");
 }
 
+// The investor has been in the account since before the value date. tests/node has the cases of new ones.
+void deposit_with_value_date(AccountingWorld& world, Random& random) {
+  const std::int64_t day = world.now().ns / ns_per_day - random.below(8);
+  const InvestorId investor = random.one_of(universe().investors);
+  AccountCopy copy(world);
+  const auto is_earlier = [&](const auto& kept) {
+    return kept.second.at.ns < day * ns_per_day && kept.second.rows.contains({investor, {}});
+  };
+  if (std::ranges::none_of(copy.treasury().bookings.kept, is_earlier)) return;
+  world.show_all_prices();
+  world.command(AmendBooks{world.next_key(), universe().operator_name, BookingKind::deposit, investor, some_amount(random, 9'000),
+                           date_text(day)});
+}
+
+void post_accruals(AccountingWorld& world, Random& random) {
+  if (!world.accrues() || world.fees().day_waits()) return;
+  world.deliver_reports();
+  for (const AccrualOracle::Cost& cost : {AccrualOracle::Cost{}, {{}, euro}, {acme, ""}, {euro_share, euro}})
+    for (const AccountFact& line : world.accruals().post(cost, 90 + random.below(21))) {
+      world.command(FactReported{ExecutionId(world.next_key().text()), universe().account, line});
+      world.log().coverage.count("accruals posted");
+    }
+  world.accruals().check();
+}
+
 }  // namespace
 }  // namespace undo_steps
 
 std::vector<AccountingGenerator> undo_generators() {
-  return {{"undo a mistake", 4, {"ReverseBooking"}, undo_steps::undo_a_mistake}};
+  return {{"undo a mistake", 4, {"ReverseBooking"}, undo_steps::undo_a_mistake},
+          {"deposit with a value date", 2, {"AmendBooks"}, undo_steps::deposit_with_value_date},
+          {"post the accruals", 2, {}, undo_steps::post_accruals}};
 }
 
 void approve_reversal(AccountingWorld& world) {

@@ -171,16 +171,16 @@ TEST_CASE("No day ends during a check, and the journal follows the correction") 
   CHECK(account.replays());
 }
 
-TEST_CASE("Days that ended by a wrong date end again, unless they were accrued") {
+TEST_CASE("Days that ended by a wrong date end again, and their accruals are reversed") {
   LiveAccount account(newest_rules);
   const bool accrues = GENERATE(false, true);
   account.awaits_marks = !accrues;
   account.set(5, ClockVerdict::unanswered);
   CHECK(account.ended_days() == 5);
   account.set(0, ClockVerdict::corrected);
-  CHECK(account.count<AlertTriggered>([](const auto& alert) { return alert.rule == RuleId("ACCRUED_AHEAD"); }) ==
+  CHECK(account.count<AlertTriggered>([](const auto& alert) { return alert.rule == RuleId("ACCRUALS_REVERSED"); }) ==
         (accrues ? 1 : 0));
   account.set(7, ClockVerdict::confirmed);
-  CHECK(account.ended_days() == (accrues ? 7 : 12));
+  CHECK(account.ended_days() == 12);
   CHECK(account.replays());
 }

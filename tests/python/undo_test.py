@@ -51,6 +51,61 @@ class Undo(Account):
         self.assertEqual(self.summary("ann", "2026-03"), {"deposits": 10000, "closing_equity": 10000})
         self.assertAlmostEqual(float(self.returns("2026-03")["ann"]["time_weighted"]), 0)
 
+    def equity(self):
+        return {row["investor"]: round(float(row["virtual_capital"]), 2)
+                for row in json.loads(self.say("statement --json"))["investors"]}
+
+    def test_value_dates_move_interest_and_fees_and_a_sent_withdrawal_is_not_paid_twice(self):
+        self.invest("ann", 10000)
+        self.say("investor deposit cy 10000")
+        self.bar("2026-03-31", SPY=150)
+        self.bar("2026-04-02", SPY=100)
+        self.say("fact interest 30 --from 2026-03-28 --date 2026-04-01")
+        for expected in ("value date 2026-03-27", "already processed"):
+            self.assertIn(expected, self.say("investor deposit bob 30000 --date 2026-03-27 --key once"))
+        self.say("investor withdraw bob 10000 --date 2026-03-27")
+        self.say("fee set --performance 0.2 --investor ann --to manager --date 2026-03-28")
+        self.assertIn("not a valid date", self.refused("investor", "deposit", "bob", "5", "--date", "March"))
+        self.say("transfer policy --approval-above 1000")
+        self.say("investor withdraw cy 500")
+        self.say("transfer sent 2")
+        self.assertIn("--to", self.refused("undo", "withdrawal", "2", "--reason", "Bob's"))
+        self.serve("ada")
+        self.ok("ada", "reversals", {"kind": "withdrawal", "number": 2, "reason": "Bob's", "to": "bob"})
+        self.assertEqual(self.equity(), {"ann": 9000, "bob": 20020, "cy": 9510, "manager": 1000})
+        self.say("transfer approve 3 --by otto")
+        self.assertEqual(self.equity(), {"ann": 9000, "bob": 19520, "cy": 10010, "manager": 1000})
+        self.assertRegex(self.say("transfer confirm 2"), "500.00 by bob")
+        self.assertIn("has been sent", self.refused("undo", "withdrawal", "3", "--reason", "again"))
+        self.assertEqual(self.summary("bob", "2026")["closing_equity"], 19520)
+        self.say("replay --verify")
+
+    def test_an_opening_cost_is_corrected_after_a_split_and_a_sale(self):
+        self.write("opening.csv", "investor,product,quantity,cost,date\nann,SPY,100,4,2020-01-02\nann,SPY,50,60,2021-01-04\n")
+        self.say("investor import opening.csv --book")
+        self.bar("2026-03-28")
+        self.say("fact split SPY 2:1")
+        self.bar("2026-03-29", SPY=50)
+        self.say("fact cash-offer SPY 50 --quantity 80")
+        correct = "investor correct ann --product SPY --cost 40 --reason mistyped"
+        self.assertIn("1 is 100 SPY of 2020-01-02", self.refused(*correct.split()))
+        self.say(correct + " --lot 1")
+        self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2026)], ["2400.00"])
+        self.assertEqual(self.summary("ann", "2026")["unrealized_pnl"], 120 * 30 + 100 * 20)
+        self.assertEqual(self.equity(), {"ann": 15000})
+
+    def test_a_late_split_and_an_undone_dividend_leave_no_trace_in_the_score(self):
+        self.invest("ann", 10000)
+        self.bar("2026-03-28", SPY=50)
+        self.bar("2026-03-30")
+        self.say("fact split SPY 2:1 --date 2026-03-28")
+        self.say("fact dividend SPY 9 --date 2026-03-30")
+        self.bar("2026-03-31")
+        self.say("undo fact 2 --reason mistaken")
+        self.bar("2026-04-02")
+        score, = json.loads(self.say("scoreboard --json"))
+        self.assertEqual((int(score["fills"]), float(score["totalReturn"]), float(score["maxDrawdown"])), (1, 0, 0))
+
     def test_a_closed_statement_stays_and_the_next_shows_the_correction(self):
         self.invest("ann", 10000)
         self.say("investor deposit ann 500")
