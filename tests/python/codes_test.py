@@ -24,6 +24,7 @@ class Codes(unittest.TestCase):
         tests = lines(("tests", "console/browser"), (".cpp", ".hpp", ".py", ".mjs"))
         named = {word.upper().removesuffix("_CODE") for _, line in tests
                  for word in re.findall(r"\w+", line)}
+        named |= {word.removeprefix("CONSOLE_") for word in named}  # the console adds this to its codes
         self.assertGreater(len(codes), 300)
         untested = [f"{code} in {file}" for code, file in codes.items() if code.removesuffix("_CODE") not in named]
         self.assertEqual(len(untested), 0, "Add a test that causes each of these:\n" + "\n".join(untested))
