@@ -12,7 +12,6 @@ from typing import Callable, Iterator
 
 from .clock import MINUTE, SECOND
 from .invariants import alarms_in
-from .plan import RehearsalError
 from .processes import arguments_of, send_signal
 from .stack import PartFailure, Stack
 
@@ -113,7 +112,7 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
         yield 2 * SECOND
         stack.wait(f"the {name} to be restarted", lambda: has_ended() and child_processes(stack).get(name, pid) != pid and (
             name != "broker" or stack.logins() > logins))
+        # A worker updates the status, and on a slow machine the restart is faster.
+        stack.wait(f"the status to show that the {name} did not respond", lambda: has_ended() and stack.last_alarm_at >= began)
         stack.wait(f"the status to show that the {name} is back", lambda: "PROCESS_DOWN" not in problem_codes(stack))
-        if stack.last_alarm_at < began:
-            raise RehearsalError(f"the status stayed green while the {name} did not respond")
     switch(False)
