@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { add, divide, round, sign, subtract } from "./decimal.js";
 import type { MockOrder } from "./mock_account.js";
-import type { MockBroker, MockRequest, MockResponse } from "./mock_server.js";
+import type { MockBroker, MockRequest, MockResponse } from "./mock_broker.js";
 
 // The mishaps come first, so that a short run meets them all. A cycle executes an odd number of orders, so they hit entries and
 // exits in turn.

@@ -3,7 +3,7 @@ import type { Server } from "node:http";
 import { trading } from "@alpacahq/alpaca-trade-api";
 import { abs, add, compare, isMultiple, multiply, round, sign, subtract } from "../../kit/decimal.js";
 import { MockAccount, type MockOrder, triggersAt } from "../../kit/mock_account.js";
-import type { MockBroker, MockRequest, MockResponse, RefusalKind } from "../../kit/mock_server.js";
+import type { MockBroker, MockRequest, MockResponse, RefusalKind } from "../../kit/mock_broker.js";
 import { MockMarket } from "./market.js";
 import { credentials, MockStreams } from "./streams.js";
 import { failure, fillActivity, type MockActivity, uuid, wireActivity, wireAsset, wireOrder, wirePosition } from "./wire.js";

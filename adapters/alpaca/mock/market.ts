@@ -1,6 +1,6 @@
 // The mock's calendar and market data API. Weekdays trade from 9:30 to 16:00, with synthetic bars from 4:00 to 20:00.
 import { marketData, trading } from "@alpacahq/alpaca-trade-api";
-import type { MockResponse } from "../../kit/mock_server.js";
+import type { MockResponse } from "../../kit/mock_broker.js";
 import { dayMs, minuteMs, newYorkDate, newYorkTime, utcDate } from "../src/calendar.js";
 
 const holidays = ["2025-07-04"];
@@ -109,7 +109,17 @@ export class MockMarket {
 
   latestQuote(symbol: string): MockResponse {
     const { bid, ask } = this.latest;
-    const quote: marketData.StockQuote = { t: new Date(), bp: bid, ap: ask, bs: 1, as: 1, bx: "V", ax: "V", c: ["R"], z: "C" };
+    const quote: marketData.StockQuote = {
+      t: new Date(Date.now()),
+      bp: bid,
+      ap: ask,
+      bs: 1,
+      as: 1,
+      bx: "V",
+      ax: "V",
+      c: ["R"],
+      z: "C",
+    };
     return { body: marketData.StockLatestQuotesRespSingleToJSON({ symbol, quote }) };
   }
 

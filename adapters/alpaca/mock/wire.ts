@@ -2,7 +2,7 @@
 import { trading } from "@alpacahq/alpaca-trade-api";
 import { multiply, sign, subtract } from "../../kit/decimal.js";
 import type { MockFill, MockOrder } from "../../kit/mock_account.js";
-import type { MockResponse } from "../../kit/mock_server.js";
+import type { MockResponse } from "../../kit/mock_broker.js";
 
 /** The SDK's type also accepts any other field, which would hide a misspelled one. */
 type Declared<Type> = { [Key in keyof Type as string extends Key ? never : Key]: Type[Key] };

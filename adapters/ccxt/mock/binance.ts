@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { type MockFill, type MockOrder, type MockOrderTerms, triggersAt } from "../../kit/mock_account.js";
-import type { MockRequest } from "../../kit/mock_server.js";
+import type { MockRequest } from "../../kit/mock_broker.js";
 import type { OrderType, TimeInForce } from "../../kit/protocol.js";
 import {
   credentials,

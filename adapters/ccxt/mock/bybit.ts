@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import { abs, add, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest } from "../../kit/mock_server.js";
+import type { MockRequest } from "../../kit/mock_broker.js";
 import type { TimeInForce } from "../../kit/protocol.js";
 import {
   credentials,

@@ -2,7 +2,7 @@
 import { generateKeyPairSync, verify } from "node:crypto";
 import { multiply, subtract } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest, MockStart } from "../../kit/mock_server.js";
+import type { MockRequest, MockStart } from "../../kit/mock_broker.js";
 import { isoTime } from "../../kit/protocol.js";
 import {
   dayMs,

@@ -1,7 +1,7 @@
 // The part of a mock exchange that does not depend on its API: markets, prices, margin and the checks of a new order.
 import { abs, add, compare, divide, multiply, negate, sign, subtract, truncate } from "../../kit/decimal.js";
 import { MockAccount, type MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockBroker, MockRequest, MockResponse, MockStart, RefusalKind } from "../../kit/mock_server.js";
+import type { MockBroker, MockRequest, MockResponse, MockStart, RefusalKind } from "../../kit/mock_broker.js";
 import type { Amount } from "../../kit/protocol.js";
 import { RateLimits } from "./rate_limits.js";
 

@@ -2,7 +2,7 @@
 import { createHash, createHmac } from "node:crypto";
 import { divide, multiply, truncate } from "../../kit/decimal.js";
 import type { MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest, MockStart } from "../../kit/mock_server.js";
+import type { MockRequest, MockStart } from "../../kit/mock_broker.js";
 import type { OrderType, TimeInForce } from "../../kit/protocol.js";
 import {
   credentials,

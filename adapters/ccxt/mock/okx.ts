@@ -2,7 +2,7 @@
 import { createHmac } from "node:crypto";
 import { negate, sign, subtract } from "../../kit/decimal.js";
 import type { MockFill, MockOrder, MockOrderTerms } from "../../kit/mock_account.js";
-import type { MockRequest } from "../../kit/mock_server.js";
+import type { MockRequest } from "../../kit/mock_broker.js";
 import {
   credentials,
   dayMs,

@@ -1,0 +1,54 @@
+// The interface between a mock broker and its server.
+import type { IncomingHttpHeaders, Server } from "node:http";
+import type { MockAccount } from "./mock_account.js";
+
+export type RefusalKind = "reject" | "rate_limit" | "halt";
+export type Fault = RefusalKind | "none" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
+
+export interface MockStart {
+  symbols: string[];
+  currency: string;
+  settings: Record<string, string>;
+  list_lag_ms?: string;
+  /** Some orders meet a trading halt, or are processed after a timeout. */
+  mishaps?: boolean;
+}
+
+export interface MockRequest {
+  method: string;
+  path: string;
+  /** The query string as it was sent, without the question mark. */
+  query: string;
+  headers: IncomingHttpHeaders;
+  body: string;
+  /** The broker's clock when a delayed order arrives. */
+  arrival?: number;
+  /** Treat a known client id as the real broker does, instead of accepting it. */
+  checksClientId?: boolean;
+  /** The order will be processed late, so no stream may announce it yet. */
+  silent?: boolean;
+}
+
+export interface MockResponse {
+  status?: number;
+  headers?: Record<string, string>;
+  /** Sent as JSON. */
+  body?: unknown;
+}
+
+export interface MockBroker {
+  readonly account: MockAccount;
+  /** The real broker never executes a client id twice. */
+  readonly uniqueIds?: boolean;
+  /** The terms at which a market order fills. Each part is worse than the last by `slippage`. */
+  execution(): { price: string; lot: string; slippage: string };
+  /** The result of `start`, for a server at this URL. */
+  describe(url: string): { settings: object; credentials: Record<string, string>; price: string; quantity: string };
+  isNewOrder(request: MockRequest): boolean;
+  refusal(fault: RefusalKind): MockResponse;
+  respond(request: MockRequest): MockResponse;
+  /** Adds streams to the server. */
+  attach?(server: Server): void;
+  /** Closes the streams, and refuses new ones while `down` is true. */
+  outage?(down: boolean): void;
+}
