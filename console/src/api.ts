@@ -164,6 +164,8 @@ export interface BookingToReverse {
   kind: string;
   number: number;
   reason: string;
+  to?: string;
+  date?: string;
 }
 
 export interface BrokerConfirmation {
@@ -235,6 +237,13 @@ export interface ChartSignal {
   stop_loss_ratio?: string;
 }
 
+export interface CloseOutInstruction {
+  enabled: boolean;
+  level: Decimal;
+  warning_level: Decimal;
+  by: string;
+}
+
 export interface ClosePositionRequest {
   confirm: boolean;
   reason?: string;
@@ -261,6 +270,23 @@ export interface ClosedSeal {
   seal: PeriodSeal;
   repeated: boolean;
   warning: string;
+}
+
+export interface ClosedTradeRow {
+  source: string;
+  product: string;
+  direction: number;
+  opened_at: Instant;
+  entry_price: Decimal;
+  profit_ratio?: Decimal;
+  profit?: Decimal;
+  quantity?: Decimal;
+  subscription?: string;
+  number: Whole;
+  closed_at: Instant;
+  duration_s: Whole;
+  exit_price?: Decimal;
+  exit_reason: string;
 }
 
 export interface ClusterNodeRow {
@@ -381,6 +407,8 @@ export interface DecisionRow {
   closed_at: Instant;
 }
 
+export type DeliveryOutcome = "accepted" | "duplicate" | "refused" | "failed";
+
 export interface DeployedStrategy {
   strategy: string;
   file: string;
@@ -409,6 +437,12 @@ export interface Deployments {
 export interface DepositAnnounced {
   amount: string;
   reference?: string;
+}
+
+export interface DestinationTest {
+  destination: string;
+  delivered: boolean;
+  error: string;
 }
 
 export interface DraftBacktestRequest {
@@ -519,7 +553,7 @@ export interface EventRow {
   cursor: string;
 }
 
-export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting" | "opening_balance";
+export type FactKind = "dividend" | "withholding_tax" | "return_of_capital" | "funding" | "borrow_fee" | "interest" | "account_charge" | "broker_fee" | "cash_in_lieu" | "conversion" | "management_fee" | "performance_fee" | "provider_share" | "split" | "ticker_change" | "share_exchange" | "spin_off" | "exercise" | "assignment" | "expiry" | "cash_offer" | "delisting" | "opening_balance" | "lending_income" | "coupon" | "write_off";
 
 export interface FactListRow {
   number: Whole;
@@ -618,6 +652,11 @@ export interface GroupRow {
   positions: Decimal[];
 }
 
+export interface GuarantorChange {
+  base: string;
+  investor?: string;
+}
+
 export interface HaltRow {
   scope: string;
   rule: string;
@@ -672,7 +711,7 @@ export interface HoldingRow {
   auto_convert: boolean;
 }
 
-export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion";
+export type IntentReason = "signal" | "forced_flat" | "late_fill" | "withdrawal" | "operator_command" | "conversion" | "protective_stop";
 
 export interface IntentRow {
   offset: Whole;
@@ -822,6 +861,7 @@ export interface LoginPolicy {
 
 export interface LoginReset {
   second_factor?: boolean;
+  revoke_tokens?: boolean;
 }
 
 export interface LotRow {
@@ -831,6 +871,16 @@ export interface LotRow {
   cost: Decimal;
 }
 
+export interface MarginRow {
+  investor: string;
+  equity: Decimal;
+  requirement: Decimal;
+  status: MarginStatus;
+  text: string;
+}
+
+export type MarginStatus = "sufficient" | "low" | "awaits_price" | "closed_out";
+
 export interface Me {
   name: string;
   role: string;
@@ -838,6 +888,7 @@ export interface Me {
   expires: Instant;
   account: string;
   needs_second_factor: boolean;
+  public_origin?: string;
 }
 
 export interface MismatchCounts {
@@ -862,6 +913,7 @@ export interface NewInvestor {
 export interface NewPassword {
   old: string;
   fresh: string;
+  revoke_tokens?: boolean;
 }
 
 export interface NewPerson {
@@ -892,6 +944,10 @@ export interface NewSecondFactor {
   current_code?: string;
 }
 
+export interface NotifierTest {
+  rows: DestinationTest[];
+}
+
 export interface OpenAlertRow {
   rule: string;
   subject: string;
@@ -905,6 +961,23 @@ export interface OpenLotLine {
   price: Decimal;
   opened_at: Instant;
   unrealized?: Decimal;
+}
+
+export interface OpenTradeRow {
+  source: string;
+  product: string;
+  direction: number;
+  opened_at: Instant;
+  entry_price: Decimal;
+  profit_ratio?: Decimal;
+  profit?: Decimal;
+  quantity?: Decimal;
+  subscription?: string;
+  investor?: string;
+  price?: Decimal;
+  currency: string;
+  sizing_stop?: Decimal;
+  stop?: TradeStop;
 }
 
 export interface OpeningBalance {
@@ -948,6 +1021,7 @@ export interface OpeningPreview {
   repeated: boolean;
   booked: boolean;
   transfer: Whole;
+  questions: string[];
 }
 
 export interface OpeningTable {
@@ -1073,6 +1147,7 @@ export interface PeriodToClose {
   period: string;
   note?: string;
   allow_stale?: boolean;
+  reason?: string;
 }
 
 export interface PersonRow {
@@ -1127,6 +1202,25 @@ export interface PositionRow {
   differs: boolean;
 }
 
+export interface PositionStop {
+  investor: string;
+  subscription: string;
+  source: string;
+  product: string;
+  quantity: Decimal;
+  price: Decimal;
+  priced_at: Instant;
+  level?: Decimal;
+  distance?: Decimal;
+  loss?: Decimal;
+  resting: Decimal;
+  watched: Decimal;
+  by: string;
+  triggered: boolean;
+  unrested_since?: Instant;
+  note: string;
+}
+
 export interface PriceFileSummary {
   bars: number;
   timeframe: string;
@@ -1167,6 +1261,14 @@ export interface ProductSetup {
   broker_completes: boolean;
   plays_files: boolean;
   products: ConfiguredProduct[];
+}
+
+export interface ProtectionView {
+  instructions: StandingInstructions;
+  positions: PositionStop[];
+  margins: MarginRow[];
+  guarantor?: string;
+  allows_debt: boolean;
 }
 
 export interface ProviderShare {
@@ -1332,6 +1434,20 @@ export type Severity = "info" | "warning" | "critical";
 
 export type Side = "buy" | "sell";
 
+export interface SignalDeliveries {
+  rows: SignalDelivery[];
+}
+
+export interface SignalDelivery {
+  id: string;
+  at: Instant;
+  source: string;
+  product: string;
+  direction?: number;
+  outcome: DeliveryOutcome;
+  reason: string;
+}
+
 export type SignalResult = "no_followers" | "no_order" | "working" | "traded" | "partly_traded" | "not_traded";
 
 export interface SignalRow {
@@ -1376,9 +1492,21 @@ export interface SourcePnlRow {
   strategy: boolean;
 }
 
+export interface SourceStatistics {
+  trades?: Whole;
+  win_rate?: Decimal;
+  profit_factor?: Decimal;
+  max_drawdown?: Decimal;
+}
+
 export interface SpanRow {
   first: PlaceRow;
   last: PlaceRow;
+}
+
+export interface StandingInstructions {
+  stops: StopInstruction[];
+  close_out: CloseOutInstruction;
 }
 
 export interface StatementRow {
@@ -1412,7 +1540,10 @@ export interface StatementRow {
   pooled: Decimal;
   held_for_costs: Decimal;
   allocation: AllocationLine[];
+  reserve: Decimal;
+  unconfirmed_income: Decimal;
   currency: string;
+  withdrawable_without_sales: Decimal;
 }
 
 export interface StatusProblem {
@@ -1430,6 +1561,12 @@ export interface StatusProblem {
 export interface StopAsked {
   scope?: ScopeAsked;
   reason?: string;
+}
+
+export interface StopInstruction {
+  source: string;
+  multiple: Decimal;
+  by: string;
 }
 
 export interface StopTold {
@@ -1568,6 +1705,7 @@ export interface TokenAsked {
   role?: string;
   of?: string;
   account?: string;
+  password?: string;
 }
 
 export interface TokenMade {
@@ -1606,7 +1744,16 @@ export interface TraceStage {
   records: TraceRecord[];
 }
 
-export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge" | "opening";
+export interface TradeStop {
+  level?: Decimal;
+  distance?: Decimal;
+  loss?: Decimal;
+  resting?: Decimal;
+  watched?: Decimal;
+  note: string;
+}
+
+export type TransferKind = "deposit" | "withdrawal" | "leverage" | "fee_terms" | "drift_assignment" | "policy" | "reversal" | "charge" | "opening" | "instruction" | "amendment";
 
 export interface TransferPolicy {
   enabled: boolean;
@@ -1699,6 +1846,7 @@ export interface Reads {
   "transfers": TransferRow[];
   "transfers/policy": TransferPolicy;
   "periods": ClosedPeriodRow[];
+  "protection": ProtectionView;
   "groups": GroupRow[];
   "mismatches": PositionMismatch[];
   "payments": PaymentRow[];
@@ -1715,4 +1863,8 @@ export interface Reads {
   "sources/{source}/performance": PerformanceReport;
   "performance/investors": InvestorReturn[];
   "sources/{source}/equity": EquityChartPoint[];
+  "trades/open": OpenTradeRow[];
+  "investors/{investor}/trades": ClosedTradeRow[];
+  "sources/{source}/trades": ClosedTradeRow[];
+  "sources/{source}/statistics": SourceStatistics;
 }
