@@ -75,7 +75,7 @@ class Episodes:
         self.until("the start", lambda: True)
 
     def submit(self, message, **fields):
-        command = {"message": message, "key": f"k{next(self.keys)}", **fields}
+        command = {"message": message, "key": f"k-{next(self.keys)}", **fields}
         submit_with_money(self.stack, command)
         return command
 

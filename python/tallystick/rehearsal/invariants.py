@@ -45,7 +45,7 @@ class Observation:
         self.alarms = alarms_in(health)
         hosted = health["accounts"][0]["hosted"]
         self.stops: list[Json] | None = None if hosted.get("more_stops") else hosted.get("stops", [])
-        self.strategies: list[Json] = stack.request("strategies")["strategies"]
+        self.strategies: list[Json] = stack.request("strategies")["strategies"] if stack.broker.plan.strategies else []
         self.mismatches: dict[str, Json]
         self.positions: dict[str, Decimal]
         if previous and previous.journal_end == self.journal_end:
