@@ -40,7 +40,8 @@ SubscriptionId subscription_in_currency(const TreasuryState& state, InvestorId i
 std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, const FactRecord& record) {
   const AccountFact& fact = record.fact;
   const auto is_twin = [&](const FactRecord& other) {
-    return other.fact.kind == fact.kind && other.fact.currency != fact.currency && have_a_common_date(other.fact, fact);
+    return other.status != FactStatus::scheduled && other.fact.kind == fact.kind && other.fact.currency != fact.currency &&
+           have_a_common_date(other.fact, fact);
   };
   if (const std::uint64_t twin =
           fact.kind == FactKind::dividend && state.rules >= 8 ? find_fact(state.facts, fact.product, is_twin) : 0;

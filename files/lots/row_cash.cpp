@@ -95,6 +95,8 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
   const auto known = multipliers_.find(trade.key.symbol);
   if (infers && known != multipliers_.end()) trade.multiplier = known->second;
   const auto cash = number_in_cell(rows_, amount_);
+  if (!cash && amount_ && !rows_.blank(*amount_) && !number_text(rows_.cell(*amount_), rows_.decimal()))
+    rows_.fail(InputProblem::no_number, rows_.written()[*amount_] + " is not a number. Correct it, or pass --columns total=none");
   if (!cash || notional(trade.price.value, trade.quantity.value) == Money{}) return;
   if (infers && known == multipliers_.end())
     trade.multiplier = multipliers_[trade.key.symbol] = inferred_multiplier(trade, abs(*cash));

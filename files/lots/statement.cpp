@@ -120,7 +120,7 @@ void Statement::find_order_columns() {
   }
   rows_.look_ahead([&](const RowCells& cells) {
     const std::string status = status_ ? name_key(cells[*status_]) : "";
-    lists_orders = lists_orders || is_one_of(status, unfilled_statuses) || is_one_of(status, "filled executed");
+    lists_orders = lists_orders || is_one_of(status, unfilled_statuses) || is_one_of(status, "filled executed partial*");
     if (!filled_ || says_nothing(cells[*filled_])) return;
     if (const auto number = number_text(cells[*filled_], rows_.decimal()); !number || number->unit == "%") filled_.reset();
   });

@@ -37,7 +37,7 @@ PartWeights borrowed_products(const AccountFact& fee, const ComparedBooks& books
     const std::string name(id.text());
     if (value == Money{}) continue;
     if (product.borrow_rate > Ratio{} && fee.broker_amount < Money{}) {
-      weights[name] = prorated(value, *product.borrow_rate, Ratio::whole(360));
+      weights[name] = prorated(value, *product.borrow_rate, Ratio::whole(353));  // 360 days, on a collateral of 102 %
       rest -= weights[name];
     } else {
       unrated[name] = value;
@@ -105,7 +105,8 @@ void find_row_owners(const ImportedFact& imported, const ComparedBooks& books, C
         weight == total ? rest : Money::from_units(prorated_units(prorated(rest, weight, total).units(), 1, unit) * unit);
     rest -= amount;
     total -= weight;
-    if (amount == Money{}) continue;
+    const bool ends_accrual = !imported.trade && books.products.at(ProductId(name)).borrow_rate > Ratio{};
+    if (amount == Money{} && !ends_accrual) continue;
     AccountFact& part = row.parts.emplace_back(row.fact);
     part.broker_amount = amount;
     part.reference = prefix + name;

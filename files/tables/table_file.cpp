@@ -344,7 +344,7 @@ bool TableFile::is_no_row() {
     ++headers_;
     return true;
   }
-  if (!kind_.timed && kind_.date_columns.empty()) return false;
+  if (!kind_.timed && (kind_.date_columns.empty() || width_min_ != SIZE_MAX)) return false;  // a row without a date may be valid
   const std::string_view first = *std::find_if(cells_.begin(), cells_.end(), [](std::string_view cell) { return !cell.empty(); });
   const std::optional<std::size_t> date_column = layout_.time ? layout_.time : column("date");
   const std::string_view date = date_column && *date_column < cells_.size() ? cells_[*date_column] : std::string_view();

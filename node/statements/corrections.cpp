@@ -23,7 +23,10 @@ std::optional<RecordedCorrection> correction_in(const Message& event) {
   if (const auto* reversed = std::get_if<BookingReversed>(&event))
     return RecordedCorrection{booking_label(reversed->booking.kind) + " reversed", reversed->reason, reversed->investor};
   if (const auto* amended = std::get_if<BooksAmended>(&event))
-    return RecordedCorrection{booking_label(amended->kind) + " corrected", amended->reason, amended->investor};
+    return RecordedCorrection{
+        booking_label(amended->kind) + " corrected",
+        amended->reason.empty() && amended->kind == BookingKind::fee ? "New terms apply from an earlier date" : amended->reason,
+        amended->investor};
   if (const auto* fill = std::get_if<FillCorrected>(&event))
     return RecordedCorrection{"Trade in " + std::string(fill->product.text()) + (fill->price ? " corrected" : " cancelled"),
                               fill->reason};

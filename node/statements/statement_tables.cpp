@@ -211,7 +211,7 @@ StatementTables statement_tables(const PeriodStatement& statement) {
 }
 
 std::string statement_status(const PeriodStatement& statement) {
-  return statement.closed ? "closed" : statement.investor_closed_at ? "final" : "provisional";
+  return statement.closed ? "closed" : statement.investor_closed_at && statement.layout >= 3 ? "final" : "provisional";
 }
 
 std::string return_text(const std::optional<Ratio>& rate, std::string_view otherwise) {
