@@ -80,3 +80,21 @@ TEST_CASE("Orders have the names that their session gives them") {
   for (const std::uint64_t batch : {1ull, 9ull, 10ull, 12'345ull, 1'234'567'890'123ull})
     CHECK(names.of(batch) == client_order_id(Symbol("an-account"), {ProductId("BTC-USD"), BatchKind::shared, batch}, 1, 0));
 }
+
+TEST_CASE("Entries of less than one lot stay on the fast path, with the same journal") {
+  const Stage stage;
+  std::uint64_t fast_without_fills = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed)
+    for (const std::int64_t ticks : {1, 5'000}) {  // a lot never fits, or only below the first price
+      CAPTURE(seed, ticks);
+      World world(stage.place, seed);
+      for (AddSubscription& add : world.config().subscriptions) {
+        const ProductDefined& product = *world.config().product(add.product);
+        add.terms.notional_max = notional(Price::from_units(product.tick.units() * ticks), product.lot, product.multiplier);
+      }
+      const Left fast = world.run(By::fast_path_with_journal);
+      CHECK(difference(world.run(By::entities), fast) == "");
+      if (fast.fills == 0) fast_without_fills += fast.fast_inputs;
+    }
+  CHECK(fast_without_fills > 100);
+}
