@@ -129,8 +129,14 @@ def _without_folder(text: str, work: Path) -> str:
 
 def _print_messages(printed: str, notices: Iterable[str], work: Path) -> None:
     """Prints what the command wrote to standard error, and then the notices that were not among it."""
-    others = [notice + "\n" for notice in dict.fromkeys(notices) if notice.removeprefix("warning: ") not in printed]
-    sys.stderr.write(_without_folder(printed + "".join(others), work))
+    lines = printed.splitlines() + [notice for notice in notices if notice.removeprefix("warning: ") not in printed]
+    seen = set()
+    for line in lines:
+        note = re.sub(r"^tally: \S+\.csv: ", "", line)  # the same note on several tables
+        if note not in seen:
+            print(_without_folder(line, work), file=sys.stderr)
+        if line.startswith(("tally: ", "warning: ")):  # a strategy's own output may repeat
+            seen.add(note)
 
 
 def _pandas() -> Any:

@@ -209,7 +209,7 @@ def _merge(command: list[str], outcomes: list[Outcome], work: Path) -> list[dict
     merged = subprocess.run([*command, f"--merge={work / 'batches'}"], capture_output=True)
     if merged.returncode not in (0, EXIT_INCOMPLETE):
         raise BacktestError(_failure(merged))
-    _print_messages("", merged.stderr.decode(errors="replace").splitlines(), work)
+    _print_messages(merged.stderr.decode(errors="replace"), (), work)
     errors = {run["run"] - 1: run["error"] for result in results for run in json.loads(result)["runs"]}
     rows = [{**row, "error": errors[index] if index in errors else _failure(outcomes[index % len(outcomes)])}
             for index, row in enumerate(json.loads(merged.stdout)["rows"])]
