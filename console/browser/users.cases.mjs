@@ -1,9 +1,9 @@
-// Invitations and the second factor.
+// Invitations, the second factor, and a provider's webhook.
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 import { layout_problems } from './audit.mjs';
-import { fill, password, visit } from './fixture.mjs';
+import { fill, password, shows, visit } from './fixture.mjs';
 
 function totp(key) {
   const bits = [...key].reduce((sum, digit) => sum * 32n + BigInt('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(digit)), 0n);
@@ -25,6 +25,7 @@ export function user_tests(world) {
     await page.getByLabel(/^Investor/).selectOption('ann');
     await press(page, 'Create invitation');
     const link = await page.getByLabel('Link', { exact: true }).inputValue();
+    await shows(page.locator('dialog'), /works only on this machine/);
 
     await page.goto(link);
     await fill(page, { 'New password': password });
@@ -49,5 +50,52 @@ export function user_tests(world) {
     await page.waitForURL(/#\/demo/);
     const anna = world.json('user', 'list').people.find(({ name }) => name === 'anna');
     assert.deepEqual([anna.of, anna.account, anna.second_factor], ['ann', 'demo', true]);
+  });
+
+  test('A provider’s token needs a password and comes with a message, and an operator sends the refused signal', async () => {
+    world.add_user(world.data, 'pat', 'provider', 'charts');
+    const page = await world.page('ada', { viewport: { width: 375, height: 800 } });
+    const dialog = page.locator('dialog');
+    await visit(page, 'people/pat');
+    await press(page, 'Create token…');
+    await fill(dialog, { Description: 'alerts', 'Your password': 'not my password' });
+    await press(dialog, 'Create token');
+    await shows(dialog, /Incorrect/);
+    await fill(dialog, { 'Your password': password });
+    await press(dialog, 'Create token');
+    await shows(dialog.locator('pre'), /tally_.*BTC-USD/);
+    const [url, message] = [await dialog.getByLabel('Webhook URL').inputValue(), await dialog.locator('pre').innerText()];
+    const send = async (body) => (await fetch(url, { method: 'POST', body })).status;
+    assert.deepEqual([await send(message), await send(message.replace(/{{.*?}}/g, 'flat'))], [400, 200]);
+    await press(dialog, 'Done');
+    await shows(page.getByRole('table', { name: 'Deliveries for charts' }), /Refused.*placeholder.*Accepted BTC-USD flat/);
+    assert.deepEqual(await layout_problems(page), []);
+
+    await press(page, 'Reset password…');
+    await dialog.getByLabel('Also revoke').check();
+    await press(dialog, 'Create link');
+    await press(dialog, 'Done');
+    assert.deepEqual(world.json('user', 'token', 'pat'), []);
+
+    await visit(page, 'strategies');
+    await press(page, 'Send signal…');
+    await fill(dialog, { Source: 'charts', Product: 'SPY' });
+    await press(dialog, 'Review…');
+    const keys = [];
+    await page.route('**/signals', (route) =>
+      keys.push(route.request().headers()['idempotency-key']) === 1 ? route.fulfill({ status: 502 }) : route.continue(),
+    );
+    await press(dialog, 'Send signal');
+    await shows(dialog, /may or may not have been applied/);
+    await press(dialog, 'Send signal');
+    await shows(dialog, /Signal sent/);
+    assert.deepEqual(keys, [keys[0], keys[0]]);
+
+    await visit(page, 'audit?log=configuration');
+    await shows(page.locator('main table'), /applied/);
+    await visit(page, 'alerts');
+    await press(page, 'Test notifier…');
+    await press(dialog, 'Send test message');
+    await shows(dialog, /no notifier/);
   });
 }

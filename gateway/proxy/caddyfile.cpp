@@ -8,6 +8,9 @@ namespace {
 constexpr const char* caddyfile_template = R"(# Written by `tally proxy`. Save it as <path>, and keep it private.
 {
 	admin off<local options>
+	servers {
+		protocols h1 h2
+	}
 }
 
 (consoles) {

@@ -1,4 +1,5 @@
 // Logging in through a reverse proxy that terminates TLS.
+#include "gateway/proxy/proxy_endpoint.hpp"
 #include "node/config/public_origin.hpp"
 #include "tests/gateway/running_console.hpp"
 
@@ -55,4 +56,38 @@ TEST_CASE("Behind a proxy, one client's failed logins do not lock out the others
   for (int attempt = 0; attempt < 14; ++attempt)
     CHECK(log_in(console, console.address(), public_origin, "guess" + std::to_string(attempt), "192.0.2.66").status != 200);
   CHECK(log_in(console, console.address(), public_origin).status == 200);
+}
+
+TEST_CASE("Only the recorded proxy may name the client, and its silence is reported") {
+  const TemporaryDirectory folder;
+  Users users(DataDirectory{folder.path()});
+  ProxySettings settings{.origin = public_origin, .nodes = {{"", "127.0.0.1:0"}}};
+  renew_proxy_credentials(settings);
+  record_proxy_settings(users, settings, "test");
+  HttpServer server("127.0.0.1:0", {}, {}, nullptr);
+  ProxyEndpoint proxy(DataDirectory{folder.path()}, "");
+  for (int i = 0; i < ProxyEndpoint::silent_updates_max; ++i) REQUIRE(proxy.update(*users.directory(), server).empty());
+  CHECK_THAT(proxy.update(*users.directory(), server), ContainsSubstring("five minutes"));
+
+  HttpRequest request;
+  request.peer = "127.0.0.1";
+  request.from_loopback = true;
+  request.forwarded_for = "192.0.2.1";
+  CHECK(proxy.admit(request));
+  CHECK(request.peer == "127.0.0.1");
+  request.on_second_address = true;
+  CHECK_FALSE(proxy.admit(request));
+  request.proxy_secret = settings.secret;
+  CHECK(proxy.admit(request));
+  CHECK(request.peer == "192.0.2.1");
+  CHECK(proxy.update(*users.directory(), server).empty());
+}
+
+TEST_CASE("A console that cannot listen for the proxy raises an alert") {
+  RunningConsole console;
+  ProxySettings settings{.origin = public_origin, .nodes = {{"", console.address()}}};
+  renew_proxy_credentials(settings);
+  record_proxy_settings(console.people, settings, "test");
+  CHECK_THAT(boost::json::serialize(console.alerts("CONSOLE_PROXY_LOST", 1, console.token("ada", Role::operator_))),
+             ContainsSubstring("cannot listen"));
 }

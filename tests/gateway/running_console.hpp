@@ -86,6 +86,17 @@ class RunningConsole {
     }
     FAIL("the console did not catch up");
   }
+  const DataDirectory& data() const { return data_; }
+
+  // Waits until the account has at least `count` alerts of this rule.
+  boost::json::array alerts(const std::string& rule, std::size_t count, const std::string& token) const {
+    for (int tries = 0; tries < 600; ++tries, std::this_thread::sleep_for(std::chrono::milliseconds(100)))
+      if (const HttpReply reply = get("/v1/accounts/demo/alerts?rule=" + rule, token);
+          reply.status == 200 && reply.json().at("rows").as_array().size() >= count)
+        return reply.json().at("rows").as_array();
+    FAIL("too few alerts " << rule);
+    return {};
+  }
   const std::string& address() const { return address_; }
 
  private:

@@ -142,6 +142,7 @@ class SingleNode(ConfigTest):
     def test_an_edit_of_a_replaced_profile_must_be_forced_but_a_value_can_be_edited_back(self):
         self.begin()
         self.apply(PROFILE.replace("9000", "500"))
+        self.eventually(lambda: "CONFIG_FILE_DIFFERS" in [task["code"] for task in self.ask("health")["tasks"]])
         self.edit("first.yaml", "leverageMax: 2", "leverageMax: 3")
         self.assertIn("dailyLossMax 500 -> 9000", self.eventually(self.problems)["CONFIG_FILE_OLD"])
         self.assertIn("CONFIG_FILE_OLD", self.refusal("config apply"))
@@ -287,8 +288,9 @@ class SingleNode(ConfigTest):
         self.begin(policy)
         self.do("investor deposit manager 100")
         dearer = PROFILE.replace("9000", "500") + policy + "fees: [{to: manager, management: 0.02}]\n"
-        self.do(f"transfer cancel {json.loads(self.apply(dearer, '--by ada --json'))['transfer']}")
+        self.do(f"transfer cancel {json.loads(self.apply(dearer, '--by ada --key first --json'))['transfer']}")
         self.eventually(lambda: self.history()[0]["status"] == "dropped")
+        self.assertIn("CONFIG_DROPPED", self.refusal("config apply next.yaml --by ada --key first"))
         request = json.loads(self.apply(dearer, "--by ada --json"))["transfer"]
         self.refusal(f"transfer approve {request} --by ada")
         self.assertIn("APPROVAL_PENDING", self.refusal("config apply next.yaml --by bob"))

@@ -91,6 +91,7 @@ feeds: [{{feed: f, tape: tape, begin: now, latenessMs: 0, products: [{{product: 
             self.await_broker()
             self.assertTrue(self.status()["live"])
         self.do(f"broker dry-run {SIGNED}")
+        self.await_event("system.alert", "LIVE_REVOKED")
         self.await_broker()
         self.assertFalse(self.status()["live"])
 
@@ -165,6 +166,7 @@ class Cluster(ServiceTest):
         self.start_cluster(ready="b")
         self.assertEqual(self.await_broker(), "b")
         self.do(f"broker approve {SIGNED}")
+        self.await_event("system.alert", "LIVE_APPROVED")
         self.subscribe()
         self.buy()
         self.await_event("system.alert", "Node c: It is not ready")

@@ -1,5 +1,6 @@
 // Links, second factors, approvals and account assignments, on a clock that the tests control.
 #include <boost/json.hpp>
+#include <future>
 #include <set>
 
 #include "gateway/users/totp.hpp"
@@ -261,4 +262,38 @@ TEST_CASE_METHOD(Identities, "New user records use only the keys and events that
     CHECK(events.contains(std::string(stored.at("event").as_string())));
     CHECK(user_record_line(parse_user_record(line)) == line);
   }
+}
+
+TEST_CASE_METHOD(Identities, "A reset that revokes the tokens also revokes those that are created before its link is used") {
+  const auto token = [&] { return users.make_token("ann", {"script"}, as("ann")).secret; };
+  const std::string before = token();
+  users.submit({Change::reset_password, "ann"}, "test");
+  CHECK(users.by_token(before));
+  const auto reset = users.submit({.kind = Change::reset_password, .user = "ann", .token = all_tokens}, as("ada"), two_operators);
+  CHECK_FALSE(users.by_token(before));
+  const std::string meanwhile = token();
+  use(reset.link, users.approve(reset.request, as("ben")).code);
+  CHECK_FALSE(users.by_token(meanwhile));
+}
+
+TEST_CASE_METHOD(Identities, "Incorrect codes and a login that fits several accounts raise alerts") {
+  enrol(log_in("ann"));
+  users.add("old", Role::investor, "ann", {}, "test");
+  std::map<std::string, std::string> alerts;
+  std::promise<void> looked_up;
+  std::once_flag once;
+  UsersSettings watched = settings();
+  watched.record = [&](const AlertTriggered& alert) { alerts[std::string(alert.rule.text())] = alert.text; };
+  watched.candidate_accounts = [&](Role, const std::string&) {
+    std::call_once(once, [&] { looked_up.set_value(); });
+    return std::vector<std::string>{"main", "other"};
+  };
+  const std::future<void> migrated = looked_up.get_future();
+  {
+    Users console(data, watched);
+    for (int attempt = 0; attempt < 5; ++attempt) CHECK_THROWS_AS(console.log_in("ann", old_password, peer, "000000"), NotLetIn);
+    migrated.wait_for(std::chrono::seconds(60));
+  }
+  CHECK_THAT(alerts["CODE_FAILED"], ContainsSubstring("revoke"));
+  CHECK_THAT(alerts["ACCOUNT_NEEDED"], ContainsSubstring("accounts: old"));
 }
