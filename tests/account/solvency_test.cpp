@@ -379,8 +379,8 @@ TEST_CASE("A transfer that is recorded while the broker's balance is awaited cau
   account.submit(RequestReconciliation{account.key(), "operator"});
   VenueStateReported response = account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now);
   response.cash = Money::whole(1'000);
-  account.withdraw("ann", "400");
-  account.balance = Money::whole(600);
+  account.deposit("ann", 400);
+  account.balance = Money::whole(1'400);
   account.broker_responds = true;
   account.submit(response);
   CHECK(account.rig.all<DriftDetected>().empty());

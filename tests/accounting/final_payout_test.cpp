@@ -168,6 +168,7 @@ TEST_CASE("A seal needs a new reconciliation or a note, and a reason for an open
   CHECK(account.submit(silent) == "RECONCILIATION_PENDING");
   REQUIRE(account.submit(account.seal(check)).empty());
   CHECK(account.rig.last<PeriodClosed>().seal.note.find(shown) != std::string::npos);
+  CHECK(account.alerts("PERIOD_CLOSED") == 1);
   CHECK(account.submit(account.seal(check)) == "PERIOD_OUT_OF_ORDER");
 }
 
@@ -176,6 +177,8 @@ TEST_CASE("A period is not closed with a malformed seal, before its end, or befo
   ClosePeriod command = account.seal({});
   command.seal.to = account.rig.now + ns_per_day;
   CHECK(account.submit(command) == "PERIOD_NOT_ENDED");
+  command.seal.note = "two\nlines";
+  CHECK(account.submit(command) == "TEXT_INVALID");
   command.seal.root = "a";
   CHECK(account.submit(command) == "PERIOD_INVALID");
   account.set_fee(FactKind::management_fee, "0.02");

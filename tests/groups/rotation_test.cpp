@@ -179,6 +179,7 @@ TEST_CASE("A group's capital, slots, activity and products can be changed") {
   Rotation account;
   account.submit(MultiProductAccount::share("E"));
   account.price("E", "10");
+  CHECK(account.submit(ChangeGroup{account.key(), GroupId("other"), account.ann}) == "UNKNOWN_GROUP");
   ChangeGroup change = account.change();
   change.capital = Money::whole(-30'001);
   CHECK(account.submit(change) == "INSUFFICIENT_FREE_CASH");

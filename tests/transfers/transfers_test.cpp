@@ -94,6 +94,16 @@ TEST_CASE("A large withdrawal is requested, approved, collected, sent and confir
   account.check_replay();
 }
 
+TEST_CASE("The announcement and the reversal of a deposit each raise an alert") {
+  GuardedAccount account;
+  account.announce("ann", "500");
+  CHECK(account.alerts("DEPOSIT_ANNOUNCED") == 1);
+  account.advance(Action::confirm);
+  account.advance(Action::reverse, "ada");
+  account.advance(Action::approve);
+  CHECK(account.alerts("DEPOSIT_REVERSED") == 1);
+}
+
 TEST_CASE("A reversal that arrives after its withdrawal was sent raises an alert") {
   GuardedAccount account;
   account.request(6'000);
