@@ -66,6 +66,16 @@ class Tasks(lifecycle_test.Fund):
         self.run_line("transfer confirm 1")
         self.await_list()
 
+    def test_a_late_subscription_and_unreadable_users_are_listed(self):
+        self.open()
+        self.bar("2026-03-02", SPY=100)
+        self.invest("ann", 10000)
+        self.run_line("subscription add late --investor ann --source ann-1 --product SPY --capital 0 --risk 1 --leverage 1")
+        (self.folder / "data/console").mkdir(exist_ok=True)
+        self.write("data/console/people.json", "damaged")
+        for code in ("POSITIONS_DIFFER", "USERS_UNREADABLE"):
+            self.eventually(lambda: code in self.run_tally("status", "--data", "data").stdout)
+
     def test_a_missing_rate_and_limits_without_room_are_listed_while_they_last(self):
         self.open(FOREIGN_PRODUCTS, lifecycle_test.IN_EUROS)
         self.bar("2026-03-02", SPY=100)
