@@ -29,7 +29,7 @@ export function ConfigVersions(): JSX.Element {
             <PlainTable label="Configuration history">
               <thead>
                 <tr>
-                  <th>Version</th>
+                  <th>Time</th>
                   <th>Change</th>
                 </tr>
               </thead>
@@ -38,9 +38,11 @@ export function ConfigVersions(): JSX.Element {
                   .sort((a, b) => Number(b.version) - Number(a.version))
                   .map((row) => (
                     <tr key={`${row.version} ${row.status} ${row.at}`}>
-                      <td>{row.version}</td>
+                      <td>
+                        <When at={row.at} date />
+                      </td>
                       <td className="grow">
-                        <When at={row.at} date />, {row.status} {author_text(row)}
+                        Version {row.version}, {row.status} {author_text(row)}
                         {row.changes.map(change_text).map((text) => (
                           <div key={text} className="muted">
                             {text}

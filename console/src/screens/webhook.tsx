@@ -62,6 +62,7 @@ export function Webhook({ made }: { made?: TokenMade }): JSX.Element {
       </p>
       <Secret label="Webhook URL" text={`${origin}/v1/hooks/${encodeURIComponent(made?.token.account || account)}`} />
       <LocalOnly origin={origin} noun="address" />
+      {products.length === 0 && <p className="muted">Replace PRODUCT with the name that the operator gives you.</p>}
       {products.length > 1 && (
         <ChoiceField value={product} set={choose} choices={products.map((name) => [name, name])}>
           Message for
