@@ -20,7 +20,7 @@ struct Provider : RunningConsole {
 
   void enter() {
     story.signal("trend", "BTC-USD", 1);
-    story.minute("42000", "475");
+    for (int bar = 0; bar < 3; ++bar) story.minute("42000", "475");  // the netting window ends, and the order fills
   }
   static std::string message(const std::string& secret, const std::string& fields = R"("product":"BTC-USD","action":"flat")") {
     return R"({"token":")" + secret + "\"," + fields + '}';
