@@ -123,6 +123,7 @@ BacktestScope requested_scope(const RequestContext& context, const DraftBacktest
   context.mirrors.require_loaded(account_in(context));
   context.mirrors.with(account_in(context), {}, [&](AccountMirror& mirror) {
     scope.allows_short = account_allows_short(mirror);
+    scope.stops = account_stops(mirror);
     if (body.recorded.value_or(false)) scope.recorded = recorded_market(mirror.books());
   });
   return scope;

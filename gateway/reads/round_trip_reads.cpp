@@ -68,7 +68,7 @@ BOOST_DESCRIBE_STRUCT(SourceStatistics, (), (trades, win_rate, profit_factor, ma
 
 std::optional<Ratio> trade_ratio(double value) { return return_of_growth(1 + value); }
 
-OpenTradeRow open_trade_of(const SubscriptionStatement& line, const Subscription::State& state) {
+OpenTradeRow open_trade_of(const SubscriptionStatement& line, const Subscription::State& state, Price tick) {
   const Price entry = *line.average_price;
   const Direction direction{static_cast<std::int8_t>(line.position > Quantity{} ? 1 : -1)};
   OpenTradeRow row{{line.source, line.product, direction, line.lots.front().opened_at, entry}, {}, line.mark, line.currency};
@@ -77,6 +77,8 @@ OpenTradeRow open_trade_of(const SubscriptionStatement& line, const Subscription
   if (state.stop_loss_ratio) {
     const Int128 distance = Int128{abs(entry).units()} * state.stop_loss_ratio->units() / Ratio::whole(1).units();
     row.sizing_stop = entry - Price::from_units(static_cast<std::int64_t>(distance) * direction.value);
+    if (tick > Price{})
+      row.sizing_stop = Price::from_units((row.sizing_stop->units() + tick.units() / 2) / tick.units() * tick.units());
   }
   return row;
 }
@@ -104,7 +106,7 @@ Keyed<OpenTradeRow> listed_open_trades(QueryContext& query) {
       if (!passes(product, line.product) || !passes(subscription, line.subscription)) continue;
       const auto& state = query.account.states().state<Subscription>(line.subscription.symbol());
       if (held(state) == Quantity{}) continue;
-      OpenTradeRow row = open_trade_of(line, state);
+      OpenTradeRow row = open_trade_of(line, state, query.account.books().products.at(line.product).tick);
       if (const auto stop = stops.find(line.subscription); stop != stops.end())
         row.stop = trade_stop_of(stop->second, line.mark, query.who);
       std::string key = std::string(line.product.text()) + (row.direction.value > 0 ? " long " : " short ");

@@ -209,6 +209,7 @@ class ComparisonRuns {
     context_.mirrors.with(account_, end, [&](AccountMirror& mirror) {
       scope.recorded = recorded_market(mirror.books());
       scope.allows_short = account_allows_short(mirror);
+      scope.stops = account_stops(mirror);
       add_live_result(mirror, closes, cohort, name_, period);
     });
     scope.recorded->until = period.until;

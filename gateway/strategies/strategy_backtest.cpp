@@ -74,6 +74,11 @@ class BacktestWriter {
       write_price_files();
     write_strategy();
     write_stakes();
+    for (const StopInstruction& stop : scope_.stops) {
+      if (stop.source.text() != draft_.name) continue;
+      text_ += fmt::format("protection:\n  stops:\n    {}: {}\n", yaml_scalar(draft_.name), stop.multiple.text());
+      notes_.emplace_back("It applies the strategy's protective stop.");
+    }
     text_ += fmt::format("statistics: {{zone: UTC}}\ntradepicker: {{maxOpenPositions: 1000000, allowShort: {}}}\n{}",
                          scope_.allows_short, lifted_limits);
     if (draft_.program->damper) notes_.emplace_back("The strategy's model does not filter entries in this backtest.");
@@ -224,6 +229,10 @@ RecordedMarket recorded_market(const AccountBooks& books) {
 bool account_allows_short(AccountMirror& mirror) {
   return mirror.states().state<RiskAuthority>(mirror.account()).limits.allow_short &&
          mirror.states().state<Treasury>(mirror.account()).allows_short;
+}
+
+std::vector<StopInstruction> account_stops(AccountMirror& mirror) {
+  return mirror.states().state<Treasury>(mirror.account()).instructions.in_force.stops;
 }
 
 std::string backtest_timeframe(const strategy::Program& program) {

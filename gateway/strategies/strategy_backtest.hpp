@@ -28,6 +28,7 @@ RecordedMarket recorded_market(const AccountBooks& books);
 
 // By its limits and by its venue.
 bool account_allows_short(AccountMirror& mirror);
+std::vector<StopInstruction> account_stops(AccountMirror& mirror);
 
 struct BacktestScope {
   std::string title{};
@@ -36,6 +37,7 @@ struct BacktestScope {
   std::optional<Time> until{};
   std::optional<RecordedMarket> recorded{};  // none: the products' price files
   bool allows_short = true;
+  std::vector<StopInstruction> stops{};  // the account's
 };
 
 // A weekly or monthly strategy runs on daily bars, so that its orders fill on the next day.
