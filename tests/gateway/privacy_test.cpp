@@ -107,3 +107,16 @@ TEST_CASE("The recorded reason of an unknown rule is hidden from investors and p
   for (const Role role : {Role::investor, Role::provider})
     CHECK(reason(role, "A_NEW_RULE") == "rule A_NEW_RULE applied (an operator can give you the details)");
 }
+
+TEST_CASE("An investor gets the cause of a denial without its command-line advice") {
+  const std::pair<std::string, std::string> rows[] = {
+      {"only 2.50 is free. Run `tally subscription release`, or wait", "only 2.50 is free"},
+      {"it is too much. Pass --immediate. Nothing was paid", "it is too much. Nothing was paid"},
+      {"too many are open (see `tally transfer list`). Cancel one (or two)", "too many are open. Cancel one (or two)"},
+      {"start tallyd first", "ask the account's manager for help"},
+      {"it is totally spent. Ask ann--b", "it is totally spent. Ask ann--b"}};
+  for (const auto& [recorded, shown] : rows) {
+    CHECK(reason_for_reader({"ann", Role::investor, "ann", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == shown);
+    CHECK(reason_for_reader({"ada", Role::operator_, "", {}, ""}, RuleId("INSUFFICIENT_CASH"), recorded) == recorded);
+  }
+}

@@ -43,10 +43,13 @@ class Charts(Account):
         self.assertEqual(status, 200, text)
         return json.loads(text)
 
-    def play_wave(self, first, end):
+    def write_wave(self, name, first, end):
         rows = (f"{iso(i)},{wave(i - 1)},{max(wave(i - 1), wave(i)) + 1},{min(wave(i - 1), wave(i)) - 1},{wave(i)},1000000\n"
                 for i in range(first, end))
-        self.write("wave.csv", "time,open,high,low,close,volume\n" + "".join(rows))
+        return self.write(name, "time,open,high,low,close,volume\n" + "".join(rows))
+
+    def play_wave(self, first, end):
+        self.write_wave("wave.csv", first, end)
         self.play("--bars", "SPY=wave.csv")
 
     def test_deposits_do_not_distort_the_return_and_it_equals_that_of_the_statement(self):
@@ -143,6 +146,26 @@ class Charts(Account):
         read = {reading["name"]: float(reading["value"]) for reading in decision["evidence"]}
         for name in ("fast", "slow"):
             self.assertAlmostEqual(float(minutes[decision["closed_at"]][name]), read[name])
+
+    def test_a_chart_includes_the_bars_of_the_warm_up(self):
+        history = self.write_wave("past.csv", 0, 100)
+        self.open()
+        self.play_wave(100, 102)
+        self.kill(self.node)
+        profile = self.write_profile()
+        setting = f"file: {self.write('trend.yaml', STRATEGY)}, bind: {{main: SPY}}, history: {{main: {history}}}"
+        profile.write_text(profile.read_text() + f"strategies:\n  - {{{setting}}}\n")
+        self.start_node("data", "--profile", profile)
+        self.play_wave(102, 190)
+        self.serve("ada")
+        decision = self.eventually(lambda: self.get("ada", "strategies/trend")["row"]["fired"])[0]["decision"]
+        path = "charts/prices/SPY?strategy=trend"
+        minutes = {candle["closed_at"]: candle["indicators"] for candle in self.get("ada", path)["candles"]}
+        self.assertEqual(list(minutes), [iso(minute) for minute in range(1, 191)])
+        read = {reading["name"]: reading["value"] for reading in decision["evidence"]}
+        self.assertEqual(minutes[decision["closed_at"]]["slow"], read["slow"])
+        self.assertEqual(self.get("ada", path + "&timeframe=1h")["candles"][1]["volume"], "60000000")
+        self.assertEqual(len(self.get("ada", f"{path}&to={iso(50)}")["candles"]), 50)
 
     def test_a_long_history_has_a_bounded_chart_and_every_candle_stays_reachable(self):
         self.open()

@@ -186,7 +186,7 @@ class PaperAccount(Console, ProgramTest):
         runs = self.call("drafts/backtest", draft={"text": SLOWER, "replaces": "trend"})
         self.write("spy.csv", prices())
         for name, text in (("draft", SLOWER), ("running", TREND)):
-            self.write("test.yaml", f"""{{backtest: test, profile: profile.yaml, timeframe: 1d,
+            self.write("test.yaml", f"""{{backtest: test, profile: profile.yaml, timeframe: 1d, from: 2024-01-09,
                 bars: [{{product: SPY, file: spy.csv}}],
                 strategies: [{{file: {self.write("s.yaml", text)}, bind: {{main: SPY}}}}],
                 investors: [{{investor: me, deposit: 100000}}],
@@ -194,7 +194,8 @@ class PaperAccount(Console, ProgramTest):
                                  leverageMax: 1, lossMax: none, notionalMax: none, stopRequired: true, active: true}}]}}""")
             expected = json.loads(self.tally("backtest", "--config", "test.yaml", "--json"))
             self.assertGreater(expected["happened"]["fills"], 4)
-            self.assertEqual(self.result(runs[name])["final_equity"], expected["final_equity"])
+            for key in ("first_bar_opened", "final_equity"):  # from the ninth bar on, both averages have a value
+                self.assertEqual(self.result(runs[name])[key], expected[key])
 
         self.assertFalse(self.change("deployments", draft={"text": SLOWER, "replaces": "trend"})["reloads"])
         self.eventually(lambda: self.call("strategies/trend")["row"]["version"] == "2")
@@ -209,6 +210,21 @@ class PaperAccount(Console, ProgramTest):
         self.assertEqual(self.call("deployments")["strategies"], [])
         for kept in ("777", "QQQ", "first comment", "second comment"):
             self.assertIn(kept, self.call("config")["profile"])
+
+    def test_live_trades_have_the_statistics_of_their_backtest_with_the_protective_stop(self):
+        self.upload("SPY", prices())
+        self.change("deployments", draft=new())
+        self.play("2024-01-03")
+        self.do("investor deposit ann 30000")
+        self.do("subscription add ann --product SPY --investor ann --source trend --capital 30000 --risk 0.02 --leverage 1")
+        self.do("protection stop trend --multiple 2")
+        self.play("2024-03-05")
+        self.assertEqual({row["exit_reason"] for row in self.call("sources/trend/trades")["rows"]}, {"signal", "stop"})
+        live, tested = self.call("sources/trend/statistics")["row"], self.result(self.comparison()["run"])["statistics"]
+        for name, statistic in (("trades", "trades"), ("win_rate", "trade_win_rate"), ("profit_factor", "trade_profit_factor")):
+            self.assertAlmostEqual(float(live[name]), tested[statistic], msg=name)
+        runs = self.call("drafts/backtest", draft={"text": SLOWER, "replaces": "trend"}, recorded=True)
+        self.assertEqual({self.result(runs[name])["first_bar_opened"][:10] for name in ("draft", "running")}, {"2024-01-09"})
 
     def test_a_strategy_without_a_stop_invests_all_of_its_capital_by_default(self):
         self.upload("SPY", prices())
