@@ -1298,6 +1298,7 @@ export interface RecentBooking {
   title: string;
   key: string;
   reversed: boolean;
+  investor: string;
 }
 
 export interface ReconciliationReport {

@@ -9,6 +9,9 @@ export type TradeMark = { at: string; kind: MarkKind; price: string | undefined;
 type Fill = Pick<FillRow, 'at' | 'quantity' | 'price' | 'intent'>;
 type Intent = Pick<IntentRow, 'intent' | 'target' | 'wanted'>;
 
+/** A resting stop has no intent, so its fills have the number 0. */
+export const is_of_stop = (intent = ''): boolean => intent.endsWith('#0');
+
 /** A reversal counts as an entry in its new direction. */
 function kind_of({ target, wanted }: Intent): MarkKind {
   const before = minus(target, wanted);
@@ -22,7 +25,7 @@ export function marks_of_fills(fills: Fill[], intents: Intent[]): TradeMark[] {
     .filter(({ quantity }) => sign(quantity) !== 0)
     .map((fill) => ({
       at: fill.at,
-      kind: kinds.get(fill.intent ?? '') ?? 'Other fill',
+      kind: kinds.get(fill.intent ?? '') ?? (is_of_stop(fill.intent) ? 'Exit' : 'Other fill'),
       price: fill.price,
       text: `${sign(fill.quantity) < 0 ? 'sold' : 'bought'} ${grouped(size(fill.quantity))} at ${price(fill.price)}`,
     }));

@@ -1,7 +1,7 @@
 // Tables of open positions and closed trades. A column of amounts is left out if the server withholds them from this user.
 import type { ClosedTradeRow, OpenTradeRow } from '../api';
 import { figure_text } from '../backtest_result';
-import { sign } from '../decimal';
+import { grouped, sign } from '../decimal';
 import { to } from '../route';
 import { exit_reason_text } from '../trade_text';
 import { Gain, Money, Price, Quantity, Share } from './figures';
@@ -19,7 +19,7 @@ const present = <Row,>(columns: (Column<Row> | false)[]): Column<Row>[] => colum
 /** A phone has no room for some columns, and shows them as a second line. The download omits that line. */
 const OnPhone = ({ children }: { children: React.ReactNode }): JSX.Element => <small className="phone-only">{children}</small>;
 
-const product_column: Column<Trade> = {
+const product_column = (names_investor: boolean): Column<Trade> => ({
   head: 'Product',
   cell: (row) => (
     <>
@@ -27,9 +27,10 @@ const product_column: Column<Trade> = {
       <OnPhone>
         {side(row)} {row.quantity && <Quantity of={row.quantity} />}
       </OnPhone>
+      {names_investor && 'investor' in row && <OnPhone>{row.investor}</OnPhone>}
     </>
   ),
-};
+});
 
 const entry_columns = (has_amounts: boolean): (Column<Trade> | false)[] => [
   { head: 'Side', cell: side, wide: true },
@@ -75,12 +76,14 @@ function StopLevel({ of: { stop, sizing_stop } }: { of: OpenTradeRow }): JSX.Ele
       <Price of={stop.level} />
       <OnPhone>
         <Share of={stop.distance} plain /> away
-        {stop.resting && (
-          <>
-            , loss <Money of={stop.loss} />, <Quantity of={stop.resting} /> at broker
-          </>
-        )}
       </OnPhone>
+      {stop.resting && (
+        <OnPhone>
+          loss <Money of={stop.loss} />
+          <br />
+          {grouped(stop.resting)} at broker
+        </OnPhone>
+      )}
     </>
   );
 }
@@ -97,8 +100,8 @@ function open_columns(rows: OpenTradeRow[], { investor, source }: Owner): Column
   const has_stops = rows.some(({ stop }) => stop?.level);
   const detail = { figure: true, wide: true };
   return present<OpenTradeRow>([
-    product_column,
-    has_amounts && !investor && { head: 'Investor', cell: (row) => row.investor },
+    product_column(!investor),
+    has_amounts && !investor && { head: 'Investor', cell: (row) => row.investor, wide: true },
     !source && { head: 'Source', cell: (row) => row.source, wide: true },
     ...entry_columns(has_amounts),
     !!(investor ?? source) && { head: 'Opened', cell: (row) => <When at={row.opened_at} date seconds={false} />, wide: true },
@@ -162,7 +165,7 @@ const duration = (row: ClosedTradeRow): string => figure_text(Number(row.duratio
 function closed_columns(rows: ClosedTradeRow[], { source }: Owner): Column<ClosedTradeRow>[] {
   const has_amounts = rows.some(({ quantity }) => quantity);
   return present<ClosedTradeRow>([
-    product_column,
+    product_column(false),
     !source && { head: 'Source', cell: (row) => row.source, wide: true },
     ...entry_columns(has_amounts),
     { head: 'Closed', cell: (row) => <When at={row.closed_at} date seconds={false} /> },

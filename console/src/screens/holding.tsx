@@ -13,6 +13,7 @@ import { to, useRoute } from '../route';
 import { useWatch } from '../watch';
 import { why_held } from '../why_held';
 import { ClosePosition } from './close_position';
+import { trace_address } from './intent_timeline';
 import { TermsOf } from './terms';
 import { SourceRecord } from './track_record';
 
@@ -66,7 +67,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         <PriceChart product={line.product} subscription={line.subscription} />
       </section>
       <section>
-        <h4>P&amp;L</h4>
+        <h4>P&amp;L of this subscription</h4>
         <PlainTable label={`P&L of ${line.subscription}`} className="sum">
           <tbody>
             <tr>
@@ -132,7 +133,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
         )}
       </section>
       <section>
-        <h4>Recent fills</h4>
+        <h4>Recent fills, by time of booking</h4>
         <Shown watch={fills} empty="No fills yet.">
           {({ rows }) => (
             <ul className="trades">
@@ -146,7 +147,7 @@ function Behind({ line, holding }: { line: SubscriptionStatement; holding: Holdi
                       {fill.product !== line.product && `${fill.product} `}at <Price of={fill.price} />
                     </span>
                     {fill.intent && (
-                      <a className="link" href={to('why', fill.intent)}>
+                      <a className="link" href={trace_address(fill)}>
                         trace
                       </a>
                     )}

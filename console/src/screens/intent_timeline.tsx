@@ -9,6 +9,7 @@ import { PlainTable } from '../parts/table';
 import { When } from '../parts/when';
 import { to } from '../route';
 import { range_covering } from '../time_range';
+import { is_of_stop } from '../trade_marks';
 import { useWatch } from '../watch';
 import { signal_address } from './signal_parts';
 import { kinds, outcome, turn } from './intent_parts';
@@ -24,7 +25,20 @@ const headings: Record<string, string> = {
   S07: 'Outcome',
 };
 
-export function IntentTimeline({ intent }: { intent: string }): JSX.Element {
+export const trace_address = ({ intent, at }: Pick<FillRow, 'intent' | 'at'>): string | undefined =>
+  intent && (is_of_stop(intent) ? to('why', intent, at) : to('why', intent));
+
+/** A resting stop is traced with the last intent before its fill. */
+export function StopTimeline({ intent, filled_at }: { intent: string; filled_at?: string }): JSX.Element {
+  const before = useWatch('intents', { subscription: intent.split('#')[0], to: filled_at, limit: '1' });
+  return (
+    <Shown watch={before} empty="A protective stop closed a position that no intent had opened.">
+      {({ row }) => row && <IntentTimeline intent={row.intent} stopped_at={filled_at} />}
+    </Shown>
+  );
+}
+
+export function IntentTimeline({ intent, stopped_at }: { intent: string; stopped_at?: string }): JSX.Element {
   const [subscription = '', number = ''] = intent.split('#');
   const trace = useWatch('intents/{subscription}/{number}', { subscription, number });
   const range = range_covering(trace.row?.stages.flatMap(({ records }) => records.map(({ at }) => at)) ?? []);
@@ -49,6 +63,11 @@ export function IntentTimeline({ intent }: { intent: string }): JSX.Element {
           </a>
         </span>
       </header>
+      {stopped_at && (
+        <p className="lead">
+          This position’s protective stop was filled on <When at={stopped_at} date />.
+        </p>
+      )}
       <Shown
         watch={trace}
         empty="The trade had not been requested yet at the selected time. Select a later time in the time bar."
@@ -78,6 +97,7 @@ const triggers: Record<IntentRow['reason'], string> = {
   withdrawal: 'A withdrawal',
   conversion: 'A currency conversion',
   operator_command: 'An operator command',
+  protective_stop: 'A protective stop',
 };
 
 function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
@@ -87,7 +107,9 @@ function Beginning({ wish }: { wish: IntentRow }): JSX.Element {
       <h2>Trigger</h2>
       <p>
         <When at={wish.at} date entry={wish.offset} />{' '}
-        {wish.signal ? (
+        {wish.signal.startsWith('close-out:') ? (
+          'A close-out'
+        ) : wish.signal && ['signal', 'forced_flat'].includes(wish.reason) ? (
           <>
             A signal from{' '}
             {me.role === 'investor' ? (

@@ -75,7 +75,7 @@ export function Now(): JSX.Element {
                 </dd>
               </div>
               <div>
-                <dt>Open orders</dt>
+                <dt title="Open orders, without the protective stops">Working orders</dt>
                 <dd>
                   <a href={to('orders')}>{row.working_orders}</a>
                 </dd>
@@ -248,6 +248,7 @@ function Working(): JSX.Element {
                 cell: (row) => (
                   <>
                     {row.side} <Quantity of={row.quantity} /> {row.product}
+                    {row.reason && <div className="muted outcome">{row.reason}</div>}
                   </>
                 ),
               },

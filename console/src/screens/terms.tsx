@@ -73,7 +73,7 @@ export function TermsOf({ line, holding }: Props): JSX.Element {
             and the remaining money is withdrawn.
           </>
         ) : (
-          'No loss limit is set, so a losing position stays open until a trading signal closes it.'
+          'No loss limit is set, so a losing position stays open until a signal or a standing instruction closes it.'
         )}
       </p>
       <div className="row">

@@ -1,6 +1,7 @@
 // The live record of a strategy or a signal provider, and a provider's share of the followers' profit.
 import type { ReactNode } from 'react';
 import { money, percent } from '../decimal';
+import { useMe } from '../me';
 import { ChangeLabel } from '../parts/calendar';
 import { Amount, Figures, Money, Share } from '../parts/figures';
 import { MonthlyReturns } from '../parts/monthly_returns';
@@ -17,6 +18,7 @@ const Figure = ({ name, title, children }: { name: ReactNode; title?: string; ch
 
 /** The figures have no amounts. `first` is an amount that precedes them. */
 export function SourceFigures({ source, first }: { source: string; first?: ReactNode }): JSX.Element {
+  const is_investor = useMe().role === 'investor'; // their page has their own daily change
   const { total, today } = useWatch('sources/{source}/performance', { source }).row ?? {};
   const { trades, win_rate, profit_factor, max_drawdown } = useWatch('sources/{source}/statistics', { source }).row ?? {};
   return (
@@ -28,9 +30,11 @@ export function SourceFigures({ source, first }: { source: string; first?: React
           <Share of={total?.time_weighted} />
         </dd>
       </div>
-      <Figure name={<ChangeLabel date={today?.period} />}>
-        <Share of={today?.time_weighted} />
-      </Figure>
+      {!is_investor && (
+        <Figure name={<ChangeLabel date={today?.period} />}>
+          <Share of={today?.time_weighted} />
+        </Figure>
+      )}
       <Figure name="Trades">{trades ?? '–'}</Figure>
       <Figure name="Win rate">
         <Share of={win_rate} plain />

@@ -6,13 +6,14 @@ import { Paged, usePaged } from '../parts/paged';
 import { Table } from '../parts/table';
 import { useChoice } from '../parts/tabs';
 import { When } from '../parts/when';
-import { to, useRoute } from '../route';
+import { useRoute } from '../route';
 import { capitalized } from '../rules';
 import { useWatch } from '../watch';
+import { is_of_stop } from '../trade_marks';
 import { SignalTable } from './signal_parts';
 import { SignalStory } from './signal_story';
 import { kinds, IntentTable } from './intent_parts';
-import { IntentTimeline } from './intent_timeline';
+import { IntentTimeline, StopTimeline, trace_address } from './intent_timeline';
 
 const own = { trades: 'Fills', wishes: 'Intents' };
 const lists = { ...own, signals: 'Signals' };
@@ -23,6 +24,7 @@ export function Why(): JSX.Element {
     rest: [what, source, ...key],
   } = useRoute();
   if (what === 'signal' && source) return <SignalStory source={source} name={key.join('/')} />;
+  if (what && is_of_stop(what)) return <StopTimeline intent={what} filled_at={source} />;
   return what ? <IntentTimeline key={what} intent={what} /> : <Begin />;
 }
 
@@ -65,7 +67,7 @@ function Trades({ filters }: { filters: Filters }): JSX.Element {
           rows={rows}
           all={all}
           id={(row) => `${row.offset}/${row.number}`}
-          href={(row) => row.intent && to('why', row.intent)}
+          href={trace_address}
           columns={[
             { head: 'Time', cell: (row) => <When at={row.at} date /> },
             { head: 'Subscription', cell: (row) => row.subscription },
