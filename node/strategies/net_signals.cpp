@@ -8,6 +8,11 @@
 namespace tally {
 
 std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled) {
+  return net_signals(intents, signalled, [](ProductId) { return false; });
+}
+
+std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled,
+                              const std::function<bool(ProductId)>& has_stop) {
   std::map<ProductId, std::vector<std::size_t>> by_product;
   for (std::size_t i = 0; i < intents.size(); ++i) by_product[intents[i].intent.product].push_back(i);
   const auto is_exit = [&](std::size_t i) { return intents[i].intent.direction.value == 0; };
@@ -15,7 +20,8 @@ std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const st
   for (const auto& [product, changes] : by_product) {
     const auto held = signalled.find(product);
     if (!is_exit(changes.back()))
-      sent[changes.back()] = held == signalled.end() || held->second != intents[changes.back()].intent.direction;
+      sent[changes.back()] =
+          held == signalled.end() || held->second != intents[changes.back()].intent.direction || has_stop(product);
     else if (held != signalled.end() || is_exit(changes.front()))
       sent[*std::ranges::find_if(changes, is_exit)] = true;  // the first, so that it frees a group's slot for later entries
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <map>
 #include <span>
 
@@ -19,6 +20,9 @@ struct WaitingIntent {
 // otherwise the last entry. None is sent if the product ends in the direction that the account already has in `signalled`.
 // If the recording is interrupted, the remaining intents lead to the same positions.
 std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled);
+// A protective stop may have closed that position meanwhile. So if `has_stop`, the last entry is sent, and the account decides.
+std::vector<bool> net_signals(const std::deque<WaitingIntent>& intents, const std::map<ProductId, Direction>& signalled,
+                              const std::function<bool(ProductId)>& has_stop);
 
 // The end of the `bars`th bar after `bar_end`. Daily bars skip the days on which the market is closed. Future closures are
 // unknown, so a market that has any is taken to close on weekends.

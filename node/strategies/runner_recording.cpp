@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "actors/signal/signal.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/strategies/strategy_slot.hpp"
@@ -30,8 +32,14 @@ bool StrategyWorker::record_intents() {
 
 bool StrategyWorker::record_intents(Slot& slot) {
   constexpr std::size_t listed_max = 10;
+  std::optional<ShardReading> account;
+  const auto has_stop = [&](ProductId product) {
+    if (!account) account.emplace(*ports_.journal, ports_.account);
+    const StandingInstructions instructions{account->state<Signal>(product.symbol()).stops};
+    return slot.member.strategy().running() && instructions.stop_of(slot.member.name()) != nullptr;
+  };
   const std::vector<bool> net =
-      ports_.live ? net_signals(slot.intents, slot.member.signalled()) : std::vector<bool>(slot.intents.size(), true);
+      ports_.live ? net_signals(slot.intents, slot.member.signalled(), has_stop) : std::vector<bool>(slot.intents.size(), true);
   std::size_t missed = 0;
   std::string list;
   for (const bool is_net : net) {
