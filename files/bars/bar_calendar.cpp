@@ -77,22 +77,21 @@ void BarCalendar::align_intraday(const std::vector<std::int64_t>& times) {
   if (static_cast<std::size_t>(std::ranges::count(times, usual, phase)) * 5 >= times.size() * 4) phase_ns_ = usual;
 }
 
-// Sessions begin at a few times of day. Stamps that are only late are moved instead, if each has an interval of its own.
+// Sessions begin at a few times of day. Stamps that are only late are moved instead, unless several share an interval.
 void BarCalendar::find_cut_bars(const std::vector<std::int64_t>& times) {
   constexpr std::size_t session_starts_max = 8;
   std::map<std::int64_t, std::int64_t> lengths;
   std::set<std::int64_t> starts;
-  std::size_t whole = 0;
-  bool only_late = phase_ns_.has_value();
+  std::size_t whole = 0, shared = 0;
   for (std::size_t i = 1; i < times.size(); ++i) {
     const Int128 step = Int128{times[i]} - times[i - 1];
     whole += step == median_step_ns_ ? 1 : 0;
     if (step >= median_step_ns_) continue;
     lengths[times[i - 1]] = static_cast<std::int64_t>(step);
     starts.insert(floor_modulo(times[i], ns_per_day));
-    only_late = only_late && lateness_ns(times[i]) < step;
+    shared += lateness_ns(times[i]) >= step ? 1 : 0;
   }
-  if (only_late || starts.size() > session_starts_max || whole * 2 < times.size()) return;
+  if ((phase_ns_ && shared < 2) || starts.size() > session_starts_max || whole * 2 < times.size()) return;
   cut_lengths_ = std::move(lengths);
   phase_ns_.reset();
 }
