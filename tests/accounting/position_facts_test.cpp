@@ -1,6 +1,7 @@
 // Splits, deliveries and settlements. Titles name the worked examples that give the numbers.
 #include <random>
 
+#include "actors/treasury/fact_validation.hpp"
 #include "actors/accounting/position_allocation.hpp"
 #include "tests/accounting/fact_account.hpp"
 
@@ -218,4 +219,18 @@ TEST_CASE("For random holders, allocations add up, keep each equity, and ignore 
     for (const CashRow& row : paid.rows)
       REQUIRE((row.amount() - row.rounding == notional(per_share, row.position) && abs(row.rounding) < one_cent));
   }
+}
+
+TEST_CASE("A split is denied if its new shares were traded before its date, or if a holder is unknown") {
+  FactAccount a;
+  a.hold({{"ann", "100"}});
+  const std::vector<FactHolder> stranger{{InvestorId("zed"), {}, Quantity::whole(1)}};
+  CHECK(a.submit(BookFact{a.key(), OperatorId("ada"), a.split(2, 1), stranger}) == "UNKNOWN_HOLDER");
+  a.days(1);
+  TreasuryState state = a.treasury();
+  HeldMarket& market = state.markets.at(a.product);
+  market.last_jump = PriceJump{Price::whole(100), Price::whole(50), a.rig.now + -2 * ns_per_s};
+  market.holders.at(SubscriptionId("ann")).traded_at = a.rig.now + -ns_per_s;
+  FactRecord record{a.key(), a.split(2, 1)};
+  CHECK(complete_fact(state, record).value().rule == RuleId("SPLIT_DATED_LATE"));
 }

@@ -138,6 +138,39 @@ class PriceActions(BacktestTest):
         self.file([20] * 9)
         self.assertEqual(self.assert_level(*self.facts(spin_off + f"{DAYS[4]},X,split,,1,2\n"))["held"], {"X": 250, "Y": 250})
 
+    def test_a_small_difference_is_a_note_with_its_size(self):
+        self.file(RAW, Adj_Close=[5.8] * 7, Dividends={3: 0.2}, Stock_Splits={})
+        text = (self.folder / "x.csv").read_text()
+        self.write("x.csv", text.replace("5.8,5.8,5.8,5.8,1000,5.8,0,", "5.8,5.79,5.7,5.8,1000,5.8,0,", 1))
+        self.assertIn("1 row widened by up to 1 %", str(self.assert_level()["warnings"]))
+        self.file([100] * 3 + [99] * 4, Adj_Close=[99.2] * 3 + [99] * 4, Dividends={3: 1})
+        self.assertIn("0.2 % of the price", self.assert_level()["warnings"][0])
+
+    def test_dividends_in_another_currency_are_taken_from_the_adjusted_close(self):
+        self.file([100] * 3 + [96] * 12 + [92] * 3, Adj_Close=[92] * 18, Dividends={3: 5, 15: 5.2})
+        self.assertIn("another currency", self.assert_level()["warnings"][0])
+
+    def test_adjusted_prices_that_fall_by_chance_get_no_dividend(self):
+        raw = [100 + day * 7 % 11 / 9 for day in range(20)]
+        self.file([round(price, 2) * (1 - 1.5 / round(raw[-1], 2)) for price in raw] + [97, 97.1], Dividends={20: 1.5})
+        self.assertEqual(self.backtest()["income"], {})
+
+    def test_all_problems_of_all_files_are_listed_in_one_run(self):
+        self.file([100] * 3 + [96] * 12 + [92] * 3, Adj_Close=[92] * 18, Dividends={3: 1, 15: 9})
+        self.prices("a.csv", [5, 5, "oops", 5, "bad", 5])
+        problems = self.refusal("--bars", "a.csv", "--bars", "x.csv", "--strategy", "s.yaml")
+        self.assertEqual(re.findall(r"(\w)\.csv line (\d+)", problems), [("a", "4"), ("a", "6"), ("x", "5"), ("x", "17")])
+
+    def test_hourly_bars_with_extended_hours_keep_their_times(self):
+        clocks = [f"{hour:02}:{minute}" for hours, minute in ((range(4, 10), "00"), (range(9, 16), "30"), (range(16, 20), "00"))
+                  for hour in hours]
+        self.write("x.csv", "Datetime,Open,High,Low,Close,Volume\n" + "".join(
+            f"{day} {clock}:00-05:00{f',{100 + row}' * 4},9999\n" for day in DAYS[:2] for row, clock in enumerate(clocks)))
+        self.write("s.yaml", "strategy: s\nuniverse: [main]\ntimeframes: {anchor: 1h}\n"
+                             "rules: {main: {long: close == 105, flat: close == 112}}\n")
+        self.assertIn("4 rows cut short", str(self.backtest("--bars", "x.csv", "--strategy", "s.yaml")["warnings"]))
+        self.assertEqual(re.findall(r"T(\d\d:\d\d)", str(self.rows("trades.csv"))), ["14:30", "21:00"] * 2)
+
 
 if __name__ == "__main__":
     main()

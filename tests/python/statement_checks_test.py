@@ -22,6 +22,11 @@ def table(*rows):
     return "Date,Symbol,Action,Quantity,Price,Result\n" + "".join(f"2023-01-0{row[0]},A{row[1:]}\n" for row in rows)
 
 
+def listed(*rows, more=""):
+    return f"Date,Symbol,Action,Quantity,Price,Fees,Amount{more}\n" + "".join(
+        f"2023-01-0{day},A,{row}\n" for day, row in enumerate(rows, 1))
+
+
 class StatementChecksTest(ProgramTest):
     def lots(self, text, *options):
         shutil.rmtree(self.folder / "out", ignore_errors=True)
@@ -146,6 +151,37 @@ class StatementChecksTest(ProgramTest):
         os.truncate(self.folder / "s.csv", 257 << 20)
         self.assertIn("limit of 256 MiB", self.run_tally("lots", "--fills", "s.csv", "--out", "out").stderr)
         self.refused(start + row, "it ends within Trades")
+
+    def test_each_row_is_proved_by_its_cash(self):
+        bought = "Buy,2,2.00,1.30,-401.30"
+        self.assertIn("multiplier 100", self.books(listed(bought, "Sell,2,3.00,1.30,598.70"), A=(0, 200)))
+        self.assertIn("off by 0.04 USD", self.books(listed(bought, "Sell,2,3.00,1.30,598.66"), A=(0, 200)))
+        self.books(listed("Buy,1000,98,,-980", "Sell,1000,99,,990"), A=(0, 10))
+        self.refused(listed(bought, "Sell,2,3.00,,900"), "is 900, but its price and quantity give 600")
+        self.refused(listed("Buy,2,2.00,,#REF!"), "Amount is not a number")
+        self.refused(listed(bought, "Cancel Buy,2,2.00,,401.30"), "Cancel Buy")
+        self.refused(listed(bought, "Buy,2,2.00,,400"), "sign of the opposite side")
+        self.books(listed(bought, "Sell,2,3.00,,900"), "--columns", "total=none", A=(0, 2))
+
+    def test_cash_in_another_currency_and_a_conversion_are_no_mismatch(self):
+        self.books(listed("Buy,10,20,,160,1.25", "Sell,10,30,,250,1.2", more=",Exchange rate"), A=(0, 100))
+        text = listed("Buy,10,20,,-161,USD", "Sell,10,30,,250,USD", more=",Currency")
+        self.assertIn("not checked", self.books(text + "2023-01-05,EUR.USD,Forex Trade Component,90,1.1,,-0.2,USD\n", A=(0, 100)))
+
+    def test_orders_count_only_as_far_as_they_were_executed(self):
+        self.books(listed("Buy,10,20,,,Filled", "Buy,5,19,,,Cancelled", more=",Status"), A=(10, 0))
+        self.books(listed("Buy,10,20,,,Cancelled,4", more=",Status,Filled"), A=(4, 0))
+        self.refused(listed("Buy,10,20,,,Partially filled", more=",Status"), "filled in part")
+        for text in (listed("Buy,10,20,,,Open", "Buy,5,19,,,Cancelled", more=",Status"),
+                     "Date(UTC),Pair,Type,Order Price,Order Amount,AvgTrading Price,Filled,Total,status\n"
+                     "2023-01-03 10:00:00,ETHUSDT,BUY,5,1,0,0,0,Canceled\n",
+                     '<FlexQueryResponse><FlexStatements><FlexStatement accountId="U1"><Trades><Order symbol="A" quantity="1"/>'
+                     "</Trades></FlexStatement></FlexStatements></FlexQueryResponse>"):
+            self.refused(text, "orders but no executions")
+
+    def test_a_small_difference_in_realized_pnl_is_a_note(self):
+        self.assertIn("differs by 0.25", self.books(activity(BOUGHT, trade(4, -100, 110, 10000.25)), A=(0, 1000)))
+        self.refused(activity(BOUGHT, trade(4, -100, 110, 10002)), "is 998 in the file")
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ PeriodStatement sample_statement() {
   statement.closing = Money::whole(1'100);
   for (int line = 0; line <= static_cast<int>(LineKind::rounding); ++line) {
     const auto kind = static_cast<LineKind>(line);
-    if (kind == LineKind::gains_before_import) continue;  // came with layout 2
+    if (kind == LineKind::gains_before_import || kind == LineKind::write_offs) continue;  // came with later layouts
     statement.lines.push_back({title_of(kind).section, std::string(key_of(kind)), std::string(title_of(kind).label),
                                Money::whole(std::ssize(statement.lines))});
   }
@@ -198,4 +198,10 @@ TEST_CASE("The files of each statement layout never change") {
   for (const FeeStep step : {FeeStep::daily, FeeStep::accrued_before, FeeStep::charged, FeeStep::accrued, FeeStep::corrected})
     statement.fees.push_back({FactKind::management_fee, {}, "boss", Ratio::parse("0.02"), step, -one_cent, Money::whole(9), 31});
   CHECK(digest() == "682f18add4b09bb639a607b39796aec646a7ddfe50bd91d2a30cc9ad0119cbc8");
+
+  statement.layout = 3;
+  statement.paper = true;
+  statement.corrections.push_back({statement.from, "Deposit reversed", "<typo>"});
+  statement.postings.push_back({statement.from, "deposits", "Deposit reversed", {}, "USD", Money::whole(-7)});
+  CHECK(digest() == "70a178de25e440ccf5a0b17bfff500d42c3601170a9f28c5b2d2c3a5dc07e8be");
 }

@@ -750,3 +750,16 @@ TEST_CASE("A late reversal in a contract role reaches the account as an expired 
   REQUIRE(live.signals() == "LS");
   CHECK(live.facts<SendSignal>().back().window->until < live.now.load());
 }
+
+TEST_CASE("A strategy whose state is too large for the journal raises an alert, and goes on") {
+  std::string sum = "0";
+  for (int i = 1; i <= 150; ++i) sum += " + sma(1 / (close + 0." + std::to_string(i) + "1), 1000)";
+  LiveAccount live("rules: {'*': {long: '" + sum + " > 0'}}\n");
+  std::vector<int> closes(1'000);
+  for (int close = 5'000; int& one : closes) one = ++close;
+  live.play(closes);
+  live.start();
+  live.play({6'001});
+  live.settle_until([&] { return live.has_alert("STRATEGY_STATE_TOO_LARGE"); });
+  CHECK(live.signals() == "L");
+}
