@@ -158,7 +158,7 @@ class StatementChecksTest(ProgramTest):
         self.assertIn("off by 0.04 USD", self.books(listed(bought, "Sell,2,3.00,1.30,598.66"), A=(0, 200)))
         self.books(listed("Buy,1000,98,,-980", "Sell,1000,99,,990"), A=(0, 10))
         self.refused(listed(bought, "Sell,2,3.00,,900"), "is 900, but its price and quantity give 600")
-        self.refused(listed("Buy,2,2.00,,#REF!"), "Amount is not a number")
+        self.refused(listed("Buy,2,2.00,,#REF!,USD", more=",Currency"), "Amount is not a number")
         self.refused(listed(bought, "Cancel Buy,2,2.00,,401.30"), "Cancel Buy")
         self.refused(listed(bought, "Buy,2,2.00,,400"), "sign of the opposite side")
         self.books(listed(bought, "Sell,2,3.00,,900"), "--columns", "total=none", A=(0, 2))
