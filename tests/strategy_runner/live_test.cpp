@@ -763,3 +763,16 @@ TEST_CASE("A strategy whose state is too large for the journal raises an alert, 
   live.settle_until([&] { return live.has_alert("STRATEGY_STATE_TOO_LARGE"); });
   CHECK(live.signals() == "L");
 }
+
+TEST_CASE("A catch-up sends a re-entry in the same direction if the source has a protective stop") {
+  LiveAccount live(levels);
+  const StandingInstructions instructions{{{SignalSourceId("s"), Ratio::whole(1), OperatorId("ada")}}};
+  live.record({InstructionsApplied{1, instructions, {first_product}}}, "test");
+  live.start();
+  live.play({101});
+  live.tape->phase = BarPhase::fetching;
+  live.play({94, 200, 200});
+  live.tape->phase = BarPhase::live;
+  live.settle();
+  CHECK(live.signals() == "LL");
+}
