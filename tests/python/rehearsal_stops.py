@@ -5,6 +5,7 @@ No backtest has these races, so the oracles are the mock broker's books and the 
 
 import itertools
 import json
+import shlex
 import shutil
 import tempfile
 from contextlib import ExitStack
@@ -17,7 +18,7 @@ from tallystick.drills.exchange import Exchange, FlatPlan, flat_bar
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
 from tallystick.rehearsal.broker import BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
-from tallystick.rehearsal.invariants import Observation, check_final_books, check_holdings, check_resting_stops
+from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
 from tallystick.rehearsal.life import submit_with_money
 from tallystick.rehearsal.plan import RehearsalError, plain
 from tallystick.rehearsal.record import AccountRecord
@@ -64,6 +65,7 @@ class Episodes:
     def __init__(self, stack, random):
         self.stack, self.broker, self.random = stack, stack.broker, random
         self.keys, self.price, self.side, self.seen = itertools.count(), Decimal(100), 1, None
+        self.forgotten = []  # filled orders that are missing from a restored journal
         stack.start()
         self.submit("SetInstructions", by="ada", stops=[{"source": name, "multiple": "1"} for name in ("desk", "contra")])
         for name, source in {**dict.fromkeys(OWNERS, "desk"), "dee": "contra", "eve": "holder"}.items():
@@ -263,8 +265,22 @@ class Episodes:
         self.await_stop()
         self.crash()
 
+    def assign_unknown_fill(self):
+        """The fill is a break, and the operator runs the remedies that the status prints."""
+        self.stack.start()
+        for tick in TICKS[:18]:
+            self.wait(tick)
+        for _ in range(10):
+            alarms = alarms_in(json.loads(self.stack.operate("status")))
+            commands = [row["commands"][0] for row in alarms if row.get("commands")]
+            if not commands:
+                return
+            finished = self.stack.run_as_printed(shlex.split(commands[0]))
+            require(finished.returncode, 0, f"`{commands[0]}` ({finished.stderr})")
+            self.wait(2 * SECOND)
+
     def restored_backup(self):
-        """Since the backup, the stop has either filled, or been replaced by one that the restored journal does not know."""
+        """Since the backup, the stop has filled, or been replaced by one that the restored journal does not know, or both."""
         def restore():
             self.wait(5 * SECOND)
             self.move_to_another_machine()
@@ -274,10 +290,15 @@ class Episodes:
             self.seen.journal_end = None
         self.enter()
         self.stack.operate("backup", "--to", "backup")
-        if self.random.random() < 0.5:
+        if self.random.random() < 0.3:
             return self.crash(meanwhile=restore)
         self.expire_stop()
         self.await_stop()
+        if self.random.random() < 0.5:
+            fills = len(self.broker.fills)
+            self.crash(meanwhile=lambda: (restore(), self.assign_unknown_fill()))
+            self.forgotten = [fill.order for fill in self.broker.fills[fills:]]
+            return
         restore()
         self.stack.start()
         self.await_stop()
@@ -305,6 +326,10 @@ def run_episodes(seed, names=None):
             episodes.submit("RequestReconciliation", cause="operator")
             episodes.until("the last reconciliation", lambda: True)
             live = AccountRecord(programs, stack.node_directory, stack.environment)
+        for order in episodes.forgotten:  # like a trade by hand, it is assigned instead of allocated
+            order.client_id = ""
+        assigned = sum(Decimal(body["quantity"]) for _, body in live.events("DriftResolved") if body.get("subscription"))
+        require(assigned, sum(fill.quantity for fill in broker.fills if not fill.order.client_id), "the assigned quantity")
         require(list(check_final_books(live, live, broker)), [], "the violations")
     except RehearsalError as error:
         return False, (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"

@@ -376,6 +376,12 @@ class MockBroker:
         was_there = order.time <= self.markets[order.product].time_of_extremes(bar) <= self.clock.now()
         return order.stop if was_there and (worst - order.stop) * order.quantity >= 0 else None
 
+    def _market_price(self, product: str, bar: Bar) -> Decimal:
+        """It stays at a stop's trigger for a minute, in which the account may sell that stop's remainder."""
+        since = max(bar.time, self.clock.now() - 60 * SECOND)
+        return next((fill.order.triggered_at for fill in reversed(self.fills)
+                     if fill.time >= since and fill.order.product == product and fill.order.triggered_at), bar.open)
+
     def _can_afford(self, product: str, quantity: Decimal) -> bool:
         after = {**self.positions, product: self.positions[product] + quantity}
         if self.rules.buying_power is None or after[product] * quantity <= 0:
@@ -421,7 +427,7 @@ class MockBroker:
             self._emit(order)
             return
         costs, product = self.plan.backtest["venue"], self.plan.products[order.product]
-        price = order.triggered_at or bar.open
+        price = order.triggered_at or self._market_price(order.product, bar)
         slippage = (abs(price) * Decimal(costs["slippage"]) / product.tick).to_integral_value(ROUND_CEILING)
         ticks = slippage + costs["half_spread_ticks"] + costs["slippage_ticks"]
         price += (ticks * product.tick).copy_sign(order.quantity)
