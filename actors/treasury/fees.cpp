@@ -164,8 +164,9 @@ void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft) {
   opening.emit(draft);
 }
 
+// Nothing has checked the prices, so delayed periods keep waiting.
 void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
-  FeeAssessment assessment(draft.state(), {FeeOccasion::valuation, draft.now()});
+  FeeAssessment assessment(draft.state(), {.effective_at = draft.now(), .doubted = {investor}});
   assessment.add(investor);
   assessment.emit(draft);
 }

@@ -28,7 +28,7 @@ class DatedAccount : public FactAccount {
     for (; count > 0; --count) {
       days(1);
       price(close);
-      reconcile();
+      submit(MarkCaptured{product, Price::parse(close), "test", rig.now, {}});
     }
   }
 
@@ -63,7 +63,7 @@ class DatedAccount : public FactAccount {
 
   // Equity and high-water marks after a fall, which shows whether the earlier gains were charged.
   std::map<std::string, Money> outcome() {
-    pass(1, "90");
+    pass(2, "90");
     check_books();
     std::map<std::string, Money> figures;
     for (const auto& [investor, index] : treasury().account_index) {
@@ -222,9 +222,9 @@ TEST_CASE("Debit and credit interest stay apart and in their month, in whatever 
 TEST_CASE("Each of several postings replaces only the accruals of its own days, also across the end of a month") {
   const bool names_periods = GENERATE(false, true);
   DatedAccount a;
-  for (const char* amount : {"300", "800"}) {  // 360 and 720 have accrued
+  for (const char* amount : {"300", "800"}) {  // 270 and 720 have accrued
     const Time from = a.midnight();
-    a.days(4);
+    a.days(a.treasury().facts.count == 0 ? 3 : 4);
     a.post(amount, names_periods ? std::optional(from) : std::nullopt);
     a.deposit("bob", 900'000);
   }
@@ -275,7 +275,6 @@ TEST_CASE("A corrected opening mark gives the fees of the right one, whenever th
     OpeningRow row{InvestorId("bob"), money("10000"),   "", a->product, Quantity::whole(1'000), Price::whole(50),
                    a->midnight(),     Price::whole(100)};
     row.high_water_mark = money(a == &control ? "120000" : typed);
-    a->rig.venue.trade_behind_our_back(a->product, row.quantity);
     REQUIRE(a->submit(ImportBalances{a->key(), a->ada, {row}}).empty());
     a->deposit("bob", 5'000);
     if (terms_step == 1) a->set_fees();

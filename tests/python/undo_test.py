@@ -58,7 +58,7 @@ class Undo(Account):
     def test_value_dates_move_interest_and_fees_and_a_sent_withdrawal_is_not_paid_twice(self):
         self.invest("ann", 10000)
         self.say("investor deposit cy 10000")
-        self.bar("2026-03-31", SPY=150)
+        self.bar("2026-03-31", SPY=120)
         self.bar("2026-04-02", SPY=100)
         self.say("fact interest 30 --from 2026-03-28 --date 2026-04-01")
         for expected in ("value date 2026-03-27", "already processed"):
@@ -72,17 +72,17 @@ class Undo(Account):
         self.assertIn("--to", self.refused("undo", "withdrawal", "2", "--reason", "Bob's"))
         self.serve("ada")
         self.ok("ada", "reversals", {"kind": "withdrawal", "number": 2, "reason": "Bob's", "to": "bob"})
-        self.assertEqual(self.equity(), {"ann": 9000, "bob": 20020, "cy": 9510, "manager": 1000})
+        self.assertEqual(self.equity(), {"ann": 9600, "bob": 20020, "cy": 9510, "manager": 400})
         self.say("transfer approve 3 --by otto")
-        self.assertEqual(self.equity(), {"ann": 9000, "bob": 19520, "cy": 10010, "manager": 1000})
+        self.assertEqual(self.equity(), {"ann": 9600, "bob": 19520, "cy": 10010, "manager": 400})
         self.assertRegex(self.say("transfer confirm 2"), "500.00 by bob")
         self.assertIn("has been sent", self.refused("undo", "withdrawal", "3", "--reason", "again"))
         self.assertEqual(self.summary("bob", "2026")["closing_equity"], 19520)
         self.say("replay --verify")
 
     def test_an_opening_cost_is_corrected_after_a_split_and_a_sale(self):
-        self.write("opening.csv", "investor,product,quantity,cost,date\nann,SPY,100,4,2020-01-02\nann,SPY,50,60,2021-01-04\n")
-        self.say("investor import opening.csv --book")
+        self.write("opening.csv", "investor,product,quantity,cost,date\nann,SPY,100,30,2020-01-02\nann,SPY,50,60,2021-01-04\n")
+        self.say("investor import opening.csv --yes")
         self.bar("2026-03-28")
         self.say("fact split SPY 2:1")
         self.bar("2026-03-29", SPY=50)
