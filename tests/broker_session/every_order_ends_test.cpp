@@ -62,6 +62,7 @@ TEST_CASE(
     const Said said = wake(session);
     REQUIRE(only<OrderCancelCommanded>(said).size() == 1);
     alerts += only<AlertTriggered>(said).size();
+    for (const AlertTriggered& alert : only<AlertTriggered>(said)) CHECK(alert.rule.text() == "CANCEL_WITHOUT_EFFECT");
     pauses.push_back((session.now - before) / ns_per_s);
   }
   CHECK(pauses == std::vector<std::int64_t>{1, 2, 4, 8, 16, 32, 64, 64, 64});

@@ -56,6 +56,16 @@ TEST_CASE("A strategy is stalled while the broker's last bar is in the future") 
   CHECK(a.codes().empty());
 }
 
+TEST_CASE("A strategy's warm-up is a problem only on the live clock") {
+  WatchedAccount a;
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  a.seen.now = moment(1);
+  a.seen.strategies[0].state = StrategyProgress::State::warming_up;
+  CHECK(a.codes() == "STRATEGY_WARMING_UP");
+  a.seen.live_clock = false;
+  CHECK(a.codes().empty());
+}
+
 TEST_CASE("Bars are overdue only after the market has been open") {
   struct Case {
     const char* name;

@@ -51,6 +51,8 @@ class WithoutBroker(InitTest):
         self.eventually(lambda: re.findall(r"transfer approve (\d)", self.run_tally("status").stdout) == ["2", "3"])
         self.eventually(lambda: self.run_tally("status").returncode == 0)
         self.eventually(lambda: "filled" in self.tally("order", "list"))
+        self.tally("strategy", "switch", "quickstart", "off")
+        self.eventually(lambda: "STRATEGIES_OFF" in self.run_tally("status").stdout)
         self.tally("halt")
         halted = self.eventually(lambda: "HALTED" in (ended := self.run_tally("status")).stdout and ended)
         self.assertEqual(halted.returncode, 6)

@@ -395,7 +395,7 @@ class MockBroker:
             self.drawdown = max(self.drawdown, 1 - equity / self.peak_equity)
 
     def _emit(self, event: Event) -> None:
-        order = event.order if isinstance(event, Fill) else event
+        order = getattr(event, "order", event)
         is_hidden = isinstance(order, Order) and (
             self.hold_next_order == "response" or order.listed_at > self.clock.now() + self.rules.list_lag)
         if self.failure != "outage" and not is_hidden:
