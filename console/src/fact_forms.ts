@@ -117,6 +117,7 @@ const other_kinds: Partial<Record<FactKind, string>> = {
   management_fee: 'Management fee',
   performance_fee: 'Performance fee',
   provider_share: 'Provider’s share',
+  write_off: 'Write-off',
 };
 export const kind_title = (kind: FactKind): string => fact_forms[kind]?.title ?? other_kinds[kind] ?? kind;
 
