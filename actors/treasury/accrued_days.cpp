@@ -12,6 +12,7 @@ namespace {
 // Beyond this many changes and marks, or after booking_age_max_ns, the oldest month is dropped.
 constexpr std::size_t accrued_rows_max = 150'000;
 constexpr std::size_t accrued_days_min = 93;
+constexpr std::int64_t ended_mark_age_ns = 7 * ns_per_day;  // the reversal of a settlement restores the price in these marks
 
 using VisitAmounts = std::function<void(const AccrualKey&, const std::vector<FactHolder>&)>;
 
@@ -82,7 +83,7 @@ AccruedDay ended_day(const TreasuryState& books, Time end) {
                         book.foreign.cash},
                        day.changes);
   for (const auto& [product, market] : books.markets) {
-    if (market.ended && market.open == 0) continue;
+    if (market.ended && market.open == 0 && (market.holders.empty() || end - market.priced_at > ended_mark_age_ns)) continue;
     if (market.price) day.marks.push_back(present_mark(books, product));
     if (market.terms.borrow_rate) day.borrow_rates.push_back({product, *market.terms.borrow_rate});
     for (const FactHolder& holder : present_holders(books, product))

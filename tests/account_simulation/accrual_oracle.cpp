@@ -27,7 +27,8 @@ void share_by_net_side(long double amount, const HolderAmounts& weights, HolderA
 }
 
 HolderAmounts interest_of_day(const HolderAmounts& balances, const InterestTerms& terms) {
-  const long double net = sum_of_holders(balances), rate = approximately(net < 0 ? terms.debit_rate : terms.credit_rate) / 360;
+  const long double net = sum_of_holders(balances),
+                    rate = approximately(net < -1e-9L ? terms.debit_rate : terms.credit_rate) / 360;
   HolderAmounts amounts;
   for (const auto& [holder, balance] : balances) amounts[holder] = balance * rate;
   const long double paid = to_whole_cents(rate * (net < 0 ? net : std::max(net - approximately(terms.threshold), 0.0L)));
