@@ -73,6 +73,8 @@ TEST_CASE("An entry whose order the broker cancels is renewed only if a split fo
   account.submit(account.rig.venue.cancel(account.rig.last<OrderCommanded>().order, account.rig.now));
   if (halts) account.halt_and_resume({});
   if (splits) account.split_in_two();
+  if (splits && !halts)
+    CHECK(std::ranges::count(account.rig.all<EntryDeferred>(), RuleId("STOCK_SPLIT"), &EntryDeferred::obstacle) > 0);
   account.unfilled.clear();
   account.wait_seconds(2);
   CHECK(account.position("A") == (splits && !halts ? "200" : "0"));
