@@ -71,7 +71,7 @@ std::int64_t signal_grid_ns(SignalRows rows) {
 }
 
 // What the rows appear to label with its start, if that is longer than a bar. Otherwise null.
-const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns) {
+const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_the_bars) {
   namespace chrono = std::chrono;
   const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
   const auto day_of_month = [&](const SignalFileRow& row) {
@@ -79,6 +79,9 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns) {
   };
   if (rows.size() < 2 || bar_ns >= 28 * ns_per_day) return nullptr;
   if (date(rows.back()) - date(rows.front()) >= chrono::days(25 * (std::ssize(rows) - 1))) {
+    if (lead_the_bars && rows.size() > 2 &&
+        holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) >= 26; }))
+      return "months";
     const unsigned last_start = rows.size() > 2 ? 5 : 1;  // a month's first trading day may follow a weekend and holidays
     return holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; }) ? "months" : nullptr;
   }
@@ -88,7 +91,7 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns) {
     return holds_for_most_signals(rows, [](const auto& row) { return stated_day_of(row).has_value(); }) ? nullptr : "days";
   if (grid_ns % (7 * ns_per_day) != 0) return "periods of several bars";
   const auto ends_week = [&](const SignalFileRow& row) { return chrono::weekday(date(row)).iso_encoding() >= 5; };
-  return holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
+  return !lead_the_bars && holds_for_most_signals(rows, ends_week) ? nullptr : "weeks";
 }
 
 class SignalTimes {
@@ -126,9 +129,19 @@ class SignalTimes {
     return {at, source_.source, row.product, row.direction, row.stop_loss_ratio, !day && source_.stamp.empty()};
   }
 
+  // True if only the first row is before the bars, and the last is before their end, as with labels on the left of each period.
+  bool lead_the_bars(SignalRows rows) const {
+    return rows.size() > 1 && !bars_.empty() && stamp_ns_of(rows[0]) < bars_.front().stamp_ns &&
+           stamp_ns_of(rows[1]) >= bars_.front().stamp_ns && stamp_ns_of(rows.back()) < bars_.back().stamp_ns;
+  }
+
   // True if the dates are those of the days before the bars, as after dropping the time of an index in UTC.
   bool has_dates_one_day_early(SignalRows rows) const {
     if (bar_ns_ != ns_per_day || bars_.empty()) return false;
+    const auto starts_next_day = [](const SignalFileRow& row, const StampedBar& bar) {
+      return stated_day_of(row) == whole_days_of(bar.span.start) - 1;
+    };
+    if (std::ranges::equal(rows, bars_, starts_next_day)) return true;  // the only sign in a market without weekends
     const auto has_bar = [&](std::int64_t day) {
       return std::ranges::binary_search(bars_, day * ns_per_day, {}, [](const StampedBar& bar) { return bar.span.start; });
     };
@@ -179,7 +192,7 @@ class SignalTimes {
 std::vector<ScheduledSignal> schedule_signals(Config& config, const SignalFileSource& source, SignalRows rows) {
   const SignalTimes times(config, source, rows);
   std::string doubt;
-  if (const char* periods = longer_periods_of(rows, config.timeframe_ns))
+  if (const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows)))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
             "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used";

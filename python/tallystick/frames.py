@@ -61,6 +61,8 @@ def has_daily_rows(table: Any) -> bool:
 def signals_by_product(signals: Any, bars: Mapping[str, Any]) -> dict[str, Any]:
     """A Series for each product, if `signals` has one value for each bar. It is empty for a signal file or its DataFrame."""
     if isinstance(signals, Mapping):
+        if list(bars) == ["main"] and len(signals) == 1:
+            signals = {"main": next(iter(signals.values()))}
         return {product: _on_index(values, bars.get(product)) for product, values in signals.items()}
     if hasattr(signals, "columns"):
         tickers = set(signals.columns) <= set(bars) or str(signals.columns.name).lower() in ("ticker", "symbol")
@@ -83,9 +85,9 @@ def _on_index(values: Any, bars: Any) -> Any:
         values = bars.assign(direction=values)["direction"]
     if has_row_numbers(values):
         raise ValueError("the Series of signals has row numbers as its index. Use set_axis() to give it the bars' times")
-    if hasattr(values.index, "end_time"):  # periods: the last day of each, unless they are shorter than a day
+    if hasattr(values.index, "end_time"):  # periods: the last day of each, or its last second
         last_days = values.index.end_time.normalize()
-        values = values.set_axis(last_days if last_days.is_unique else values.index.start_time)
+        values = values.set_axis(last_days if last_days.is_unique else values.index.end_time.floor("s"))
     own, theirs = values.index, getattr(bars, "index", None)
     if theirs is None or not hasattr(own, "tz") or not hasattr(theirs, "tz"):
         return values

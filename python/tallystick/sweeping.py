@@ -77,7 +77,7 @@ def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optiona
         interpreter = [sys.executable] if executor is None else ["sh", "-c", INTERPRETER_SCRIPT, sys.executable]
         arguments = request.arguments(work, interpreter, {name: f"{values[0]:f}" for name, values in axes.items()})
         command = ["backtest", "--json", *map(inputs.portable, arguments),
-                   *(f"--sweep={name}={''.join(f'{value:f},' for value in values)}" for name, values in axes.items())]
+                   *(f"--sweep={name}={_axis_text(values)}" for name, values in axes.items())]
         if omitted:
             command.append("--omit=" + ",".join(map(str, omitted)))
         if executor is None:
@@ -98,11 +98,18 @@ def _values(name: str, given: Range) -> list[Decimal]:
     if isinstance(given, tuple):
         low, high, step = values if len(values) == 3 else [Decimal()] * 3
         count = int((high - low) / step) + 1 if step > 0 and high >= low else 0
+        if count == 1 and high > low:
+            warnings.warn(f"{name}={given} means low, high and step, which gives only {low}. For three values, pass a list")
         values = [low + step * index for index in range(min(count, COMBINATIONS_MAX + 1))]
     if not values:
         raise ValueError(f"the range of {name} must be a range, list or array of numbers that is not empty, "
                          "or the tuple (low, high, step)")
     return sorted(set(values))
+
+
+def _axis_text(values: list[Decimal]) -> str:
+    steps = {later - earlier for earlier, later in zip(values, values[1:])} or {Decimal(1)}
+    return f"{values[0]:f}:{values[-1]:f}:{min(steps):f}" if len(steps) == 1 else ",".join(f"{value:f}" for value in values)
 
 
 class _Combination(dict[str, object]):

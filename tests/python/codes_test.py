@@ -13,7 +13,7 @@ def lines(folders, suffixes):
     for folder in folders:
         for file in sorted((ROOT / folder).rglob("*")):
             if file.suffix in suffixes:
-                yield from ((file.relative_to(ROOT), line) for line in file.read_text().splitlines()
+                yield from ((file, line) for line in file.read_text().splitlines()
                             if not line.lstrip().startswith(("//", "#")))
 
 
@@ -22,8 +22,7 @@ class Codes(unittest.TestCase):
         codes = {code: file for file, line in lines(LAYERS, (".cpp", ".hpp")) if "getenv" not in line
                  for code in re.findall(r'"([A-Z]+(?:_[A-Z]+)+)"', line) if not re.fullmatch(ENVIRONMENT_VARIABLE, code)}
         tests = lines(("tests", "console/browser"), (".cpp", ".hpp", ".py", ".mjs"))
-        named = {word.upper().removesuffix("_CODE") for _, line in tests
-                 for word in re.findall(r"\w+", line)}
+        named = {word.upper().removesuffix("_CODE") for word in set(re.findall(r"\w+", " ".join(line for _, line in tests)))}
         named |= {word.removeprefix("CONSOLE_") for word in named}  # the console adds this to its codes
         self.assertGreater(len(codes), 300)
         untested = [f"{code} in {file}" for code, file in codes.items() if code.removesuffix("_CODE") not in named]

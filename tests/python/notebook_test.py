@@ -75,6 +75,8 @@ class Notebook(ProgramTest):
         for rule, periods in ("MS", "months"), ("BMS", "months"), ("W-MON", "weeks"), ("10D", "periods of several bars"):
             with self.assertRaisesRegex(tallystick.BacktestError, rf"starts of {periods},.*shift\(1\)"):
                 filled_rows(bars, risen.resample(rule).last())
+        with self.assertRaisesRegex(tallystick.BacktestError, "starts of weeks"):
+            filled_rows(bars, risen.resample("W", label="left").last())
         monthly = risen.resample("MS").last()
         shifted = filled_rows(bars, monthly.shift(1).reindex(bars.index, method="ffill"))
         self.assertEqual([row + 1 for row in filled_rows(bars, monthly.to_period("M"))], shifted)
