@@ -16,7 +16,7 @@ constexpr std::size_t kept_rows_in_piece = 1'024;
 void close(OrderView& order, const char* status, std::string reason) {
   order.leaves = {};
   order.status = status;
-  order.reason = std::move(reason);
+  if (!reason.empty() || order.batch.kind != BatchKind::stop) order.reason = std::move(reason);
 }
 
 std::vector<OrderView> views_of(const OrderFold& fold) {
@@ -62,6 +62,7 @@ class OrderFold::Taking {
     Known* known = find(accepted.order);
     if (!known) return;
     known->view.venue_order = accepted.venue_order;
+    if (accepted.batch.kind == BatchKind::stop && known->view.status == "unknown") known->view.reason = "protective stop";
     if (known->view.cumulative == Quantity{} && is_open(known->view)) known->view.status = "accepted";
   }
   void operator()(const OrderFilled& fill) {
