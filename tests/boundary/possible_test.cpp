@@ -154,6 +154,7 @@ TEST_CASE("A venue moves no money and speaks of no other account") {
   report.account = AccountId("other");
   Message other = report;
   CHECK_FALSE(boundary::validate(other, ours, machine).goes_on);
+  CHECK(boundary::validate(other, ours, machine).refused.at(0).rule == RuleId("IMPOSSIBLE_REPORT"));
   report.account = AccountId("demo");
   Message own = report;
   CHECK(boundary::validate(own, ours, machine).goes_on);

@@ -321,3 +321,38 @@ TEST_CASE("A desk repeats only what accounts are sure to know, and knows a trade
   CHECK_FALSE(record.is_news(Message(told)));
   CHECK_FALSE(record.is_news(Message(untold)));
 }
+
+TEST_CASE("A protective stop does not reach an adapter without the capability") {
+  const auto desk = DeskAtHome::open();
+  OrderCommanded stop = order_of("stop", "3");
+  stop.batch.kind = BatchKind::stop;
+  CHECK(desk->ask(stop).refusal.starts_with("STOPS_UNSUPPORTED"));
+  CHECK(desk->all<AlertTriggered>().back().rule == desk_note::order_refused);
+  CHECK(desk->adapter.placed.empty());
+}
+
+TEST_CASE("A dry run leaves a resting stop at the broker") {
+  constexpr const char* id = "T9AAAAAAAAAAAAAAAAAAAAAAA";
+  DeskAtHome desk;
+  desk.ask(JournalExtracted{.orders = {{.order = ClientOrderId(id), .quantity = Quantity::whole(1)}}});
+  desk.ask(cancel_of(id));
+  CHECK(desk.all<ExecutionReported>().at(0).text.starts_with("DRY_RUN"));
+  CHECK(desk.adapter.cancelled.empty());
+}
+
+TEST_CASE("A broker process records its connection, and the account of its first order") {
+  const auto desk = DeskAtHome::open();
+  CHECK(desk->all<AlertTriggered>().back().rule.text() == "BROKER_CONNECTED");
+  desk->node.log_in(AccountId("demo"), Time{ns_per_day});
+  desk->ask(order_of("o-1", "3"));
+  CHECK(desk->all<AlertTriggered>().back().rule == desk_note::account_bound);
+}
+
+TEST_CASE("A broker process refuses a report as a request, and an extract without an end") {
+  const auto desk = DeskAtHome::open();
+  CHECK(desk->ask(said_of("o-1", ExecutionType::accepted)).refusal == "NOT_A_COMMAND");
+  JournalExtracted page{.orders = std::vector<ExtractedOrder>(10'000), .last = false};
+  for (std::size_t i = 0; i < page.orders.size(); ++i) page.orders[i].order = ClientOrderId(std::to_string(i));
+  for (int pages = 0; pages <= 100; ++pages) REQUIRE(desk->ask(page).accepted);
+  CHECK(desk->ask(page).refusal == "EXTRACT_TOO_LARGE");
+}

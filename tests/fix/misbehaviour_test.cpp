@@ -101,6 +101,7 @@ TEST_CASE("A broker that fills the gap instead of telling trades again") {
     trade.quantity = Quantity::whole(4);
     CHECK_FALSE(enter_missed_trade(trade, both.desk));
     CHECK(enter_missed_trade(trade, both.desk));  // once
+    CHECK(both.desk.noted("TRADE_ENTERED") == 1);
     CHECK(both.ask().complete);
     both.settled();
   }
@@ -325,4 +326,14 @@ TEST_CASE("The check logs on, asks, and takes no trade from those who come after
   both.settled();
   both.relay.open = false;
   both.stop();
+}
+
+TEST_CASE("An accepted order that the FIX broker has forgotten stays open, with an alert") {
+  DeskAndBroker both;
+  both.begin();
+  both.place("T1");
+  both.broker.forget("T1");
+  both.ask();
+  CHECK(both.desk.noted("ORDER_FORGOTTEN") == 1);
+  CHECK_FALSE(both.desk.order("T1").closed);
 }

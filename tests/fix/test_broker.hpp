@@ -49,6 +49,10 @@ class TestBroker {
     for (FixField& field : more) report.fields.push_back(std::move(field));
     line.send(report);
   }
+  void forget(const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    orders_.erase(id);
+  }
   void trade_of_somebody_else(const char* side, std::int64_t quantity, bool reported = true) {
     const std::lock_guard lock(mutex_);
     Order order{"BYHAND1", "V-HAND", side, "SPY US", Quantity::whole(quantity), Quantity::whole(quantity), '2'};

@@ -38,7 +38,8 @@ class Conformance(ProgramTest):
 
     def test_the_example_passes_every_scenario(self):
         finished, rows = self.conformance("--kills", os.environ.get("TALLY_BROKER_KILLS", "5"))
-        self.assertEqual(rows.pop("adjusted-bars")["result"], "skipped")
+        undeclared = [name for name in rows if name.startswith(("adjusted-bars", "stop-"))]
+        self.assertEqual([rows.pop(name)["result"] for name in undeclared], ["skipped"] * 6)
         self.assertEqual([row["result"] for row in rows.values()], ["passed"] * 18, finished.stdout + finished.stderr)
         self.assertEqual(finished.returncode, 0)
 

@@ -63,8 +63,8 @@ def compiled(name):
 class MockProcess:
     """A mock broker that ends with the test. Call it with a control method and its parameters."""
 
-    def __init__(self, test, name):
-        self.process = subprocess.Popen(["node", compiled(name) / "mock/main.js"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+    def __init__(self, test, name, node=("node",)):
+        self.process = subprocess.Popen([*node, compiled(name) / "mock/main.js"], stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         text=True)
         test.addCleanup(self.process.communicate)
 

@@ -17,6 +17,7 @@ from unittest import mock
 from adapter_soak import Soak
 from adapter_support import MockProcess, adapter_main, compiled
 from broker_rig import BrokerTest
+from stop_cases import StopTest
 from support import ROOT, ProgramTest, contents
 
 
@@ -142,6 +143,43 @@ class Alpaca(BrokerTest):
                    "--out", "SPY.csv")
         self.assertIn("SPY", self.tally("backtest", "--bars", "SPY=SPY.csv", "--strategy", "crossing"))
         self.assertEqual(len((self.folder / "SPY.csv").read_text().splitlines()), 1 + 13 * 5 * 7)
+
+
+class AlpacaStops(StopTest):
+    def open_at_alpaca(self):
+        self.open_stops_account("alpaca", "SPY", "USD", "lot: 1, tick: 0.01")
+
+    def test_a_stop_is_split_replaced_and_filled_while_nothing_runs(self):
+        self.start_ten_days_ago()
+        self.open_at_alpaca()
+        stop = self.enter("long")
+        held = self.positions()
+        self.shut_down()
+        self.pass_hours(240)
+        self.mock("split", symbol="SPY", new_rate="2", old_rate="1")
+        self.mock("replace", client_id=stop["client_id"])
+        self.fill(self.open_orders()[0], "44")
+        self.boot(new_record=True)
+        self.assert_flat_after(orders=3)
+        self.assertEqual(self.equity(), {"ann": 60000 - 12 * held["ann"], "bob": 40000 - 12 * held["bob"]})
+
+    def test_an_expired_stop_is_renewed_and_a_restored_backup_cancels_the_orphan(self):
+        self.open_at_alpaca()
+        self.mock("stops_hold_shares", hold=False)
+        first = self.enter("short")
+        self.do("backup --to saved")
+        self.mock("expire", client_id=first["client_id"])
+        orphan = self.await_stop()
+        self.shut_down()
+        shutil.rmtree(self.folder / "data")
+        self.do("restore --from saved")
+        self.boot()
+        self.do("broker confirm --by ada --reason test")
+        self.await_stop(orphan)
+        self.await_alert("ORPHAN_STOP")
+        self.send("flat")
+        self.fill_market_order()
+        self.assert_flat_after(orders=5)
 
 
 class SoakTest(ProgramTest):

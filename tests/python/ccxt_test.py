@@ -15,7 +15,8 @@ from pathlib import Path
 from accounts import AccountTest
 from adapter_soak import Soak
 from adapter_support import MockProcess, adapter_main, compiled
-from setup_support import Terminal
+from setup_support import NO_PROTECTION, Terminal
+from stop_cases import StopTest
 from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
@@ -94,7 +95,7 @@ class CcxtTest(AccountTest):
         terminal = Terminal(self, "init", "--risk=0.01", "--setting", "url=" + self.start_mock("bybit", PERPETUAL))
         terminal.answer(("Broker", "bybit"), ("Money", ""), ("Products", PERPETUAL), ("Strategy", "breakout"),
                         ("apiKey: ", self.keys["apiKey"]), ("secret: ", self.keys["secret"]), ("First investor", ""),
-                        ("deposit in USDT", ""), ("strategies trade", ""))
+                        *NO_PROTECTION, ("deposit in USDT", ""), ("strategies trade", ""))
         terminal.expect("me follows breakout on BTC-USDT-PERP")
         self.assertNotIn(self.keys["secret"], terminal.screen)
         for term in ("lot: 0.001", "margin: {fraction: "):
@@ -120,6 +121,8 @@ class CcxtTest(AccountTest):
                     unpassed = [row["scenario"] for row in json.loads(finished.stdout) if row["result"] != "passed"]
                     skipped = {"reversal": market[1] == SPOT, "rounding": market[0] not in ("binance", "bybit"),
                                "adjusted-bars": True}
+                    for name in ("rests", "triggers", "cancel-race", "expires", "orphan"):
+                        skipped["stop-" + name] = market[0] != "binance"
                     self.assertEqual(unpassed, [name for name in skipped if skipped[name]])
 
     def spot_round_trip(self, exchange, held):
@@ -216,6 +219,51 @@ class CcxtTest(AccountTest):
         self.assertEqual(finished.returncode, 6)
         self.assertIn("origin_string", finished.stdout)  # Bybit quotes the API key in this error
         self.assertNotIn(self.keys["apiKey"], finished.stdout + finished.stderr)
+
+
+class BinanceStops(StopTest):
+    def open_at_binance(self, symbol, **more):
+        terms = "lot: 0.001, tick: 0.1" + (", margin: {fraction: 0.1}" if symbol == PERPETUAL else "")
+        self.start_ten_days_ago()
+        self.open_stops_account("ccxt", symbol, "USDT", terms, exchange="binance", environment="demo", **more)
+
+    def test_a_perpetuals_stop_is_missing_and_later_fills_while_nothing_runs_for_nine_days(self):
+        self.open_at_binance(PERPETUAL)
+        stop = self.enter("short")
+        self.assertEqual((stop["side"], stop["reduce_only"]), ("buy", True))
+        held = self.positions()
+        self.mock("configure", algoFault="missing")
+        self.pass_hours(0.1)
+        self.await_alert("STILL_IN_DOUBT")
+        self.mock("configure", algoFault="")
+        self.wait(lambda: self.read("order list")[-1]["status"] == "accepted")
+        self.shut_down()
+        self.pass_hours(1)
+        self.fill(stop, "47000")
+        self.pass_hours(9 * 24)
+        self.boot(new_record=True)
+        self.assert_flat_after(orders=2)
+        loss = 7000 + Decimal("0.0005") * 87000
+        self.assertAlmostEqual(self.equity()["bob"], 400000 + held["bob"] * loss, delta=Decimal("0.02"))
+
+    def test_a_stop_outlasts_a_full_record_and_its_exit_waits_for_a_late_fill(self):
+        self.open_at_binance(SPOT, bars="1m")
+        stop = self.enter("long")
+        self.shut_down()
+        self.pass_hours(72)
+        self.boot()
+        self.eventually((self.folder / "data/service/demo/broker.previous").exists)
+        self.await_clean_books()
+        self.assertEqual(self.open_orders(), [stop])
+
+        self.fill(stop, "36000", "1", late=True)
+        self.send("flat")
+        self.eventually(lambda: not self.open_orders())
+        self.wait(lambda: self.pass_hours(0.003) or "FILLS_MISSING" in self.do("broker status"))
+        self.assertEqual(self.open_orders(), [])
+        self.mock("release")
+        self.assertEqual(Decimal(self.fill_market_order()["quantity"]), Decimal(stop["quantity"]) - 1)
+        self.assert_flat_after(orders=3)
 
 
 class SoakTest(ProgramTest):

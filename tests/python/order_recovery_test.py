@@ -186,6 +186,7 @@ class OrderRecovery(ExternalTest):
         self.assertRegex(json.dumps(self.events("order.rejected")), "RATE_LIMITED: slow down.*MARKET_CLOSED: closed")
         self.await_clean_books()
         self.assertEqual([row["product"] for row in self.status()["stuck"]], ["QQQ"])
+        self.assertIn("QUERY_REFUSED fills of QQQ", (self.folder / "background.log").read_text())
         self.assertNotIn("BROKER_LOST", (self.folder / "background.log").read_text())
 
 

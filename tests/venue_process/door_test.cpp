@@ -164,6 +164,25 @@ TEST_CASE("A reader that takes nothing is cut off, and holds nobody up") {
   REQUIRE(other.next<protocol::Taken>()->accepted);
 }
 
+TEST_CASE("Cancel on disconnect leaves a protective stop") {
+  VenueAtHome venue(venue_test_profile());
+  protocol::Login login = login_of("a");
+  login.cancel_on_disconnect = true;
+  OrderCommanded stop = order_of("o-1");
+  stop.batch.kind = BatchKind::stop;
+  stop.type = OrderType::stop;
+  stop.stop = Price::whole(1'000);
+  {
+    RawClient client(venue.server.address(), login);
+    client.say(protocol::Send{1, stop});
+    REQUIRE(client.next<protocol::Taken>()->accepted);
+    client.say(protocol::Send{2, order_of("o-2")});
+    REQUIRE(client.next<protocol::Taken>()->accepted);
+  }
+  REQUIRE(eventually([&] { return venue.audit().orders.back().closed; }));
+  CHECK_FALSE(venue.audit().orders.front().closed);
+}
+
 TEST_CASE("Cancel on disconnect cancels what works when the session ends, and not what another login takes over") {
   VenueAtHome venue(venue_test_profile());
   protocol::Login login = login_of("a");
