@@ -12,6 +12,7 @@ namespace tally {
 namespace {
 
 constexpr std::int64_t valuation_age_ns_max = 120 * ns_per_s;
+constexpr std::int64_t watch_age_ns_max = 90 * ns_per_s;  // an exit may depend on it, however old a mark may be for entries
 constexpr std::int64_t hours_valid_ns = 3'600 * ns_per_s;
 constexpr std::int64_t quote_pause_ns = ns_per_s;  // between two requests for one product
 constexpr std::int64_t watch_pause_ns = 20 * ns_per_s;
@@ -79,6 +80,7 @@ bool QuoteFetcher::is_stale(ProductId product, PriceNeed need) const {
   }
   if (need == PriceNeed::valuation)
     return open_time_between(mark->at, now, is_closed(closure, now) ? closure : MarketClosure{}) > valuation_age_ns_max;
+  if (need == PriceNeed::watch && open_time_between(mark->at, now, closure) > watch_age_ns_max) return true;
   const std::int64_t margin = need == PriceNeed::watch ? mark_age_ns_max_ / 4 : ns_per_s;  // it must last until it is used
   return open_time_between(mark->at, now, closure) > mark_age_ns_max_ - margin;
 }
