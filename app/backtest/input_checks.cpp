@@ -102,7 +102,7 @@ std::vector<std::string> InputChecks::warnings() const {
   if (signals_at_session_open_ && !signals_at_session_close_)
     all.emplace_back(
         "The signals seem to have the opening times of their bars. If a signal uses its own bar's close, this run looks ahead by "
-        "one bar. Pass --signal-stamp open, or confirm the times with --signal-stamp end.");
+        "one bar. Pass --signal-stamp open, or confirm the times with --signal-stamp end. In Python, pass a Series.");
   if (auto warning = netting_window_warning(config_)) all.push_back(std::move(*warning));
   return all;
 }

@@ -64,7 +64,8 @@ std::int64_t signal_grid_ns(SignalRows rows) {
   if (steps.size() < 4) return 0;
   if (std::ranges::min(steps) >= ns_per_day / 24 * 23)
     for (std::int64_t& step : steps) step = whole_days_of(step + ns_per_day / 2) * ns_per_day;
-  const std::int64_t shortest = std::ranges::min(steps);
+  std::ranges::sort(steps);
+  const std::int64_t shortest = steps[steps.size() / 5];  // ignores a few extra rows, such as the latest quote
   const auto multiples = std::ranges::count_if(steps, [&](std::int64_t step) { return step % shortest == 0; });
   const bool regular = multiples * 5 >= std::ssize(steps) * 4 && std::ranges::count(steps, shortest) * 5 >= std::ssize(steps) * 2;
   return regular ? shortest : 0;
@@ -85,6 +86,9 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_th
     const unsigned last_start = rows.size() > 2 ? 5 : 1;  // a month's first trading day may follow a weekend and holidays
     return holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; }) ? "months" : nullptr;
   }
+  const auto starts_half = [&](const SignalFileRow& row) { return day_of_month(row) == 1 || day_of_month(row) == 15; };
+  if (rows.size() > 3 && date(rows.back()) - date(rows.front()) > chrono::days(40) && holds_for_most_signals(rows, starts_half))
+    return "months or half months";
   const std::int64_t grid_ns = signal_grid_ns(rows);
   if (grid_ns <= bar_ns) return nullptr;
   if (grid_ns == ns_per_day)
@@ -153,7 +157,7 @@ class SignalTimes {
       on_day += has_bar(*day);
       day_before += has_bar(*day + 1);
     }
-    return day_before > on_day + 1 + dates / 10;
+    return 2 * on_day > dates && day_before > on_day + 1 + dates / 10;
   }
 
  private:

@@ -75,12 +75,15 @@ class Notebook(ProgramTest):
         for rule, periods in ("MS", "months"), ("BMS", "months"), ("W-MON", "weeks"), ("10D", "periods of several bars"):
             with self.assertRaisesRegex(tallystick.BacktestError, rf"starts of {periods},.*shift\(1\)"):
                 filled_rows(bars, risen.resample(rule).last())
-        with self.assertRaisesRegex(tallystick.BacktestError, "starts of weeks"):
-            filled_rows(bars, risen.resample("W", label="left").last())
+        for signals in (risen.resample("W", label="left").last(), risen.resample("SMS").last(),
+                        pandas.concat([risen.iloc[::5], risen.tail(1)])):
+            with self.assertRaisesRegex(tallystick.BacktestError, "starts of"):
+                filled_rows(bars, signals)
         monthly = risen.resample("MS").last()
         shifted = filled_rows(bars, monthly.shift(1).reindex(bars.index, method="ffill"))
         self.assertEqual([row + 1 for row in filled_rows(bars, monthly.to_period("M"))], shifted)
-        self.assertTrue(shifted and filled_rows(bars, risen.resample("W-FRI").last()))
+        self.assertTrue(shifted)
+        self.assertEqual(filled_rows(bars, risen.resample("W").last()), filled_rows(bars, risen.resample("W-FRI").last()))
         with self.assertRaisesRegex(tallystick.BacktestError, "one day before their bars"):
             filled_rows(bars, risen.shift(-1, freq="D"))
         evenings = risen.tz_localize("Europe/Berlin").tz_convert("UTC")
