@@ -4,6 +4,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "actors/wording.hpp"
 #include "files/facts/fact_file.hpp"
 #include "files/time_text.hpp"
 #include "gateway/api/command_response.hpp"
@@ -69,6 +70,8 @@ void refuse_unless_allowed(const RequestContext& context, Symbol account, const 
   const bool own = may_change(who, {Role::provider, parties.provider.text()}) ||
                    (may_change(who, {Role::investor, parties.investor.text()}) &&
                     (!parties.subscription || is_of(context.mirrors, account, *parties.subscription, who.of)));
+  if (!own && who.role == Role::provider && !parties.provider.empty())
+    throw Forbidden("you can send signals only for the source '" + who.of + "'. Correct the field 'source'");
   if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
 }
 
@@ -84,11 +87,26 @@ bool withdraws_as_investor(const RequestContext& context, Symbol account) {
   return context.who.role == Role::investor && !(context.who.restricted && tracks_transfers(context.mirrors, account));
 }
 
-void release_idle_cash(const RequestContext& context, Symbol account, const WithdrawFunds& withdrawal) {
-  if (withdrawal.immediate || context.mirrors.require_loaded(account) != Freshness::current) return;
-  const std::vector<Message> releases =
-      context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return releases_before(mirror, withdrawal); });
+CommandTold release_and_withdraw(const RequestContext& context, Symbol account, const WithdrawFunds& withdrawal) {
+  std::vector<Message> releases;
+  std::string maximum;  // set if the amount exceeds it. The entity's denial names only the free cash
+  if (!withdrawal.immediate && context.mirrors.require_loaded(account) == Freshness::current)
+    context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+      releases = releases_before(mirror, withdrawal);
+      for (const InvestorStatement& one : mirror.statement().investors) {
+        if (one.investor != withdrawal.investor) continue;
+        const Money most = withdrawable_without_sales(mirror, one);
+        if (one.withdrawable < most && most < withdrawal.amount) maximum = recorded_money_text(most);
+      }
+    });
   for (const Message& release : releases) submit_command(context, account, release);
+  try {
+    return submit_command(context, account, withdrawal);
+  } catch (const Denied& denial) {
+    if (maximum.empty() || !std::string_view(denial.what()).starts_with("denied INSUFFICIENT_CASH")) throw;
+    throw Denied("denied INSUFFICIENT_CASH: only " + maximum +
+                 " can be withdrawn without reducing positions. Request less, or consent to the sales");
+  }
 }
 
 // An investor cannot release capital, so their withdrawal always takes idle cash.
@@ -111,7 +129,8 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
   }
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
     if (withdraws_as_investor(context, account)) withdrawal->by = OperatorId(context.who.of);
-    if (takes_idle_cash || context.who.role == Role::investor) release_idle_cash(context, account, *withdrawal);
+    if (takes_idle_cash || context.who.role == Role::investor)
+      return json_response(release_and_withdraw(context, account, *withdrawal));
   }
   return json_response(submit_command(context, account, command));
 }

@@ -10,6 +10,7 @@
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "gateway/api/webhook_alert.hpp"
+#include "gateway/mirror/rule_causes.hpp"
 #include "gateway/proxy/proxy_settings.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/json_text.hpp"
@@ -249,7 +250,9 @@ std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Sy
     if (!source && record->token && role_of(record->token->role) == Role::provider) sources.insert(record->token->of);
   for (const std::string& name : sources)
     for (const SignalRow& signal : recorded_signals(mirrors, account, {.limit = deliveries_listed_max, .source = name}))
-      rows.push_back({signal.cursor, signal.at, name, std::string(signal.product.text()), signal.direction});
+      rows.push_back(
+          {signal.cursor, signal.at, name, std::string(signal.product.text()), signal.direction, DeliveryOutcome::accepted,
+           signal.outcome == SignalResult::not_traded ? "it did not trade, because " + cause_of_rule(signal.rule) : ""});
   std::ranges::stable_sort(rows, std::greater(), &SignalDelivery::at);
   rows.resize(std::min(rows.size(), deliveries_listed_max));
   return rows;

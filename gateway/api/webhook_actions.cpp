@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "actors/subscription/subscription.hpp"
 #include "files/wall_time.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/signal_deliveries.hpp"
@@ -100,9 +101,24 @@ HttpAnswer list_deliveries(RequestContext& context) {
   return json_response(list);
 }
 
+// A late retry cannot be told from a new alert with a fixed key. If the followers have another direction, an exit may be lost.
+void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal) {
+  bool differs = false;
+  context.mirrors.synchronize(account);
+  context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+      if (state.source != signal.source || state.product != signal.product || !state.heard || state.heard->by_operator) return;
+      differs = differs || state.heard->direction != signal.direction;
+    });
+  });
+  record_delivery(context.users, context.mirrors, context.request,
+                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate,
+                  "it repeats an earlier signal. If it was meant as a new one, give each alert its own key");
+}
+
 HttpAnswer receive_alert(RequestContext& context) {
   const auto who = context.users.by_token(token_in_alert(context.body));
-  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one with `tally user token`");
+  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one in the console, or ask an operator");
   if (who->role != Role::provider)
     throw Forbidden(
         "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");
@@ -114,9 +130,7 @@ HttpAnswer receive_alert(RequestContext& context) {
   SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert, context.request.relayed_at_ms);
   try {
     const CommandTold response = submit_command(as_provider, account, signal);
-    if (response.repeated)
-      record_delivery(context.users, context.mirrors, context.request, DeliveryOutcome::duplicate,
-                      "it repeats an earlier signal. If it was meant as a new one, give each alert its own key");
+    if (response.repeated) record_duplicate(context, account, signal);
     return json_response(response);
   } catch (const Denied& denied) {
     if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;

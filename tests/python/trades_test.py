@@ -33,14 +33,19 @@ class Trades(Account):
         self.do("subscription", "add", investor, "--investor", investor, "--source", "desk", "--product", "SPY",
                 "--capital", capital, "--risk", "0.25", "--leverage", 1, *options)
 
+    def add_provider(self):
+        self.do("user", "add", "pat", "--role", "provider", "--of", "desk", "--no-password")
+        token = self.do("user", "token", "pat", "--description", "test").strip()
+        self.headers["pat"] = {"Authorization": "Bearer " + token}
+        return token
+
     def test_a_trade_runs_from_flat_to_flat_and_others_see_no_amounts(self):
         self.follow("ann", 20000)
         self.follow("bob", 10000)
         self.trade("desk", "long")
         self.bar("2026-03-03", SPY=110)
         self.serve("ada", "anna")
-        self.do("user", "add", "pat", "--role", "provider", "--of", "desk", "--password-file", "password")
-        self.headers["pat"] = {"Authorization": "Bearer " + self.do("user", "token", "pat", "--description", "test").strip()}
+        self.add_provider()
         shown = "investor quantity entry_price price profit profit_ratio sizing_stop"
         self.assertEqual(columns(self.read("anna", "trades/open"), shown), [("ann", "100", "100", "110", "1000", "0.1", "50")])
         self.assertEqual(columns(self.read("pat", "trades/open"), shown), [(None, None, "100", "110", None, "0.1", "50")])
@@ -85,6 +90,21 @@ class Trades(Account):
         self.bar(SPY=74)
         self.assertEqual(columns(self.read("anna", "investors/ann/trades"), "profit exit_reason"), [("-5200", "stop")])
 
+    def test_an_exit_that_repeats_its_key_is_not_lost_silently(self):
+        self.follow("ann", 20000)
+        self.serve("ada")
+        token = self.add_provider()
+        for action, key, stop in (("long", 1, None), ("flat", "exit", None), ("flat", "exit", None), ("long", 2, 0.5),
+                                  ("flat", "exit", None)):
+            self.ok("pat", "/hooks/demo",
+                    {"token": token, "product": "SPY", "action": action, "key": key, "stop_loss_ratio": stop})
+            self.bar()
+        self.assertEqual(sorted((row["outcome"], row["reason"][:10]) for row in self.read("pat", "deliveries") if row["reason"]),
+                         [("accepted", "it did not"), ("duplicate", "it repeats"), ("refused", "it repeats")])
+        alert, = self.eventually(lambda: self.read("ada", "alerts?rule=CONSOLE_SIGNAL_REFUSED"))
+        self.assertEqual(alert["severity"], "critical")
+        self.assertIn("source 'desk'", self.request("pat", "signals", {"source": "dsek", "product": "SPY", "direction": 0})[1])
+
     def test_an_investor_withdraws_idle_cash_once_and_nothing_is_sold(self):
         self.follow("ann", 20000)
         self.trade("desk", "long")
@@ -104,6 +124,7 @@ class Trades(Account):
             status, text = withdraw(user, "commands", amount, "denied")
             self.assertEqual((status, "--immediate" in json.loads(text)["detail"]), (422, user == "ada"), text)
             self.assertEqual(balances(), [15000, 10000, 3000, 2000])
+        self.assertIn("only 15,000.00 can be withdrawn", withdraw("ada", "withdrawals", "60000", "denied")[1])
         for _ in range(2):
             self.assertEqual(withdraw("anna", "commands", "4000", "once")[0], 200)
             self.assertEqual(balances(), [11000, 10000, 1000, 1000])
