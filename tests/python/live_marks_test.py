@@ -95,6 +95,19 @@ class LiveMarks(DailyAccount):
     def equity(self):
         return Decimal(json.loads(self.command("statement", "ann", "--json"))["investors"][0]["virtual_capital"])
 
+    def test_a_watched_stop_acts_between_bars_although_entries_may_use_old_marks(self):
+        self.signal("bob", "long")
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        self.signal("ann", "short")
+        self.until(lambda: self.broker.positions["SPY"] == 0)  # so no stop can rest
+        self.command("protection", "stop", "ann", "--multiple", "0.15")  # between today's close and the next open
+        self.command("risk", "set", "markAgeMsMax=864000000")
+        self.go_to(1, 0)
+        self.await_problems()
+        self.assertEqual(self.broker.positions["SPY"], 0)
+        self.go_to(1, 15)
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+
     def test_entries_and_valuations_use_a_quote_while_the_market_is_open_and_the_close_while_it_is_closed(self):
         self.signal("ann", "long")
         self.until(lambda: self.broker.positions["SPY"] == 100)  # 10,000 at the quote of 100
