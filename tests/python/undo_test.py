@@ -90,7 +90,7 @@ class Undo(Account):
         correct = "investor correct ann --product SPY --cost 40 --reason mistyped"
         self.assertIn("1 is 100 SPY of 2020-01-02", self.refused(*correct.split()))
         self.say(correct + " --lot 1")
-        self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2026)], ["2400.00"])
+        self.assertEqual([row["gain"] for row in self.rows("gains", "--year", 2026)], ["2400"])
         self.assertEqual(self.summary("ann", "2026")["unrealized_pnl"], 120 * 30 + 100 * 20)
         self.assertEqual(self.equity(), {"ann": 15000})
 
