@@ -97,7 +97,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
       draft.alert("WITHDRAWAL_WAITING", Severity::warning, subject,
                   "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
                       " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
-                      "`tally reconcile`.");
+                      "`tally reconcile`. It is then booked automatically, and you must send the money.");
     return;
   }
   if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor)) return;

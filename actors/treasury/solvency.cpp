@@ -109,9 +109,7 @@ Money share_shortfall(Money shortfall, const std::vector<Money>& weights, Solven
 
 // The first weights leave out deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift a part of
 // the investor's share to the others, and the last to leave would bear it all.
-void hold_back_shortfalls(const TreasuryState& state, Solvencies& all) {
-  Money shortfall;
-  for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
+void hold_back_shortfall(const TreasuryState& state, Money shortfall, Solvencies& all) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
   if (guarantor != state.account_index.end()) shortfall -= bear_shortfall(all[guarantor->second], shortfall);
@@ -125,13 +123,26 @@ void hold_back_shortfalls(const TreasuryState& state, Solvencies& all) {
   share_shortfall(shortfall, weights, all);
 }
 
+// The posting will turn the amount into a shortfall. Until then it is no part of the shares, because a write-off books those.
+void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& all) {
+  if (uncovered == Money{}) return;
+  Solvencies after = all;
+  hold_back_shortfall(state, uncovered, after);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].available = after[i].available;
+}
+
 // These come last, so that they do not change the investor's share of a shortfall.
 void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all) {
   const auto of = [&](InvestorId investor) -> InvestorSolvency& { return all[state.account_index.at(investor)]; };
   for (const auto& [investor, amount] : state.proof.doubted_income)
     of(investor).unconfirmed = hold_back(of(investor), unconfirmed_income(state.proof, investor));
-  for (const auto& [investor, amount] : reserves_of(state, now)) of(investor).reserve = hold_back(of(investor), amount);
+  Money uncovered;
+  for (const auto& [investor, amount] : reserves_of(state, now)) {
+    of(investor).reserve = hold_back(of(investor), amount);
+    uncovered += whole_units(amount - of(investor).reserve, state.minimum_unit).whole;
+  }
   for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(of(investor), amount);
+  hold_back_uncovered_reserves(state, uncovered, all);
 }
 
 std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
@@ -208,7 +219,9 @@ std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) 
   Money uncovered = hold_back_deposits(state, all);
   for (const auto& [number, drift] : state.drifts) uncovered += hold_back_cost(state, drift, all);
   for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
-  hold_back_shortfalls(state, all);
+  Money shortfall;
+  for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
+  hold_back_shortfall(state, shortfall, all);
   if (state.rules >= 8) hold_back_own_amounts(state, now, all);
   return all;
 }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "messages/catalog.hpp"
+#include "messages/money_text.hpp"
 #include "node/answers/await_event.hpp"
 #include "node/answers/state_after.hpp"
 #include "node/core/command_intake.hpp"
@@ -271,7 +272,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
       if (const auto* cash = std::get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)
         for (const CashRow& row : cash->rows)
           remarks.push_back(std::string(row.investor.text()) + (row.amount() < Money{} ? " bears " : " receives ") +
-                            money_for_people(abs(row.amount())));
+                            money_text(abs(row.amount())));
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();

@@ -97,9 +97,12 @@ std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t numbe
         abs(account.cash) >= treasury.minimum_unit)
       present.push_back(account.investor);
   const std::string investor(present.size() == 1 ? present.front().text() : "INVESTOR");
-  const std::string deposit = "If it is a deposit, record it once, and the next reconciliation closes the break. Otherwise ";
-  if (is_foreign) return deposit + "assign it as `tally drift resolve --help` describes.";
-  return deposit + "run `tally drift resolve " + std::to_string(number) +
+  const bool is_outflow = treasury.drifts.at(number).amount < Money{};
+  const std::string transfer = std::string(is_outflow ? "If it is a withdrawal, record it with `tally investor withdraw --date`"
+                                                      : "If it is a deposit, record it once") +
+                               ", and the next reconciliation closes the break. Otherwise ";
+  if (is_foreign) return transfer + "assign it as `tally drift resolve --help` describes.";
+  return transfer + "run `tally drift resolve " + std::to_string(number) +
          (!product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }
 

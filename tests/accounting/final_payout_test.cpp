@@ -222,6 +222,27 @@ TEST_CASE("A leaver's reserve is 1.5 times the unposted cost, until the posting,
   account.check_books();
 }
 
+TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor, and is not written off") {
+  LeavingAccount account;
+  account.account.guarantor = InvestorId("gus");
+  account.configure();
+  account.at_real_broker();
+  account.deposit("gus", 50'000);
+  account.deposit("bob", 50'000);
+  account.join("cy", 9'000, 10);
+  account.signal("cy", -1);
+  account.days(30);
+  account.price("114");
+  account.signal("cy", 0);
+  REQUIRE(account.write_off("cy").empty());
+  account.close("gus");
+  CHECK(account.paid("gus") == Money::whole(50'000 - 3'600 - 1'125));
+  CHECK(account.solvency("bob").held_back() == Money{});
+  CHECK(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty());
+  CHECK(account.solvency("gus").available == Money::whole(1'125));
+  account.check_books();
+}
+
 TEST_CASE("The simulated exchange needs no reserve") {
   LeavingAccount account;
   account.join("cy", 90'000);
