@@ -143,3 +143,11 @@ TEST_CASE("The cancel of an order in doubt is repeated with each reconciliation,
   CHECK(session.status(session.id) == OrderStatus::unknown);
   CHECK(has<OrderCancelCommanded>(session.take(report(session.id, ExecutionType::accepted))));
 }
+
+TEST_CASE("The fee in kind of a trade that is not booked whole becomes a break") {
+  SessionAtBroker session;
+  const Said said = session.take(TradeReported{ExecutionId("1"), trade(session.id, "1", lots(7)), lots(1), {}, {}});
+  const ReportMismatched fee = only<ReportMismatched>(said).at(0);
+  CHECK(fee.rule.text() == "FEE_IN_KIND");
+  CHECK(fee.quantity == lots(-1));
+}
