@@ -105,7 +105,8 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
     const bool holds = product != risk.products.end() && product->second.is_position(row.position);  // dust cannot be sold
     if (row.status == MismatchStatus::missed && holds && sign(row.position) != row.source_direction.value)
       condition.unprotected.emplace_back(row.subscription.text());
-    if (condition.mismatches.size() < mismatches_listed_max)
+    const bool has_left = row.position == Quantity{} && row.rule.text() == "INVESTOR_CLOSED";
+    if (!has_left && condition.mismatches.size() < mismatches_listed_max)
       condition.mismatches.push_back({std::string(row.subscription.text()), std::string(row.product.text()),
                                       std::string(shape::enumerator_name(row.status)), row.reason});
   }
