@@ -80,6 +80,13 @@ class Undo(Account):
         self.assertEqual(self.summary("bob", "2026")["closing_equity"], 19520)
         self.say("replay --verify")
 
+    def test_the_fees_since_a_new_investors_value_date_count_in_their_return(self):
+        self.say("fee set --management 0.0365 --to manager --period year")
+        self.bar("2026-03-31")
+        self.say("investor deposit bob 10000 --date 2026-03-28")
+        self.bar()
+        self.assertAlmostEqual(float(self.returns("2026")["bob"]["time_weighted"]), -0.0003)
+
     def test_an_opening_cost_is_corrected_after_a_split_and_a_sale(self):
         self.write("opening.csv", "investor,product,quantity,cost,date\nann,SPY,100,30,2020-01-02\nann,SPY,50,60,2021-01-04\n")
         self.say("investor import opening.csv --yes")
