@@ -115,7 +115,8 @@ void record_stop_crossings(NettingBook::State& state) {
     const auto level = level_of(state, stop.terms);
     if (!level || !reaches_stop_level(state.mark, *level, stop.terms.direction)) {
       stop.crossed_at.reset();
-    } else if (!stop.crossed_at || state.mark_at < *stop.crossed_at) {
+    } else if (!stop.crossed_at || state.mark_at < *stop.crossed_at ||
+               (*stop.crossed_at < stop.terms.priced_at && stop.terms.priced_at <= state.mark_at)) {
       stop.crossed_at = state.mark_at;
       book.asked_at.reset();
       book.asks = 0;

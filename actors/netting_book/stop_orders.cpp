@@ -219,6 +219,8 @@ void NettingBook::decide(const State& state, const StopCrossingConfirmed& confir
   for (const SourceStop& stop : state.protection->stops) {
     const auto due = netting::watched_trigger_time(state, stop, moment.now);
     if (!due || *due > moment.now) continue;
+    // A price from before the entry proves nothing. If the entry's time is in the future, the clock was wrong then.
+    if (state.mark_at < stop.terms.priced_at && stop.terms.priced_at <= moment.now) continue;
     const Time at = std::min(std::max(state.mark_at, stop.terms.decided_at), moment.now);
     const Price level = *netting::level_of(state, stop.terms);
     netting::emit_trigger(state, {{}, {}, stop.source, stop.terms.direction, level, state.mark, stop.terms.by, {}, at}, ++number,

@@ -59,9 +59,8 @@ void add_signal_commands(Command app, CommandLine& line) {
       .required()
       .one_of({"long", "flat", "short"}, {"1", "0", "-1"});
   send_command.add_option("--stop", asked->stop,
-                          "Stop distance as a fraction of the price, e.g. 0.02. The stop distance only sizes the position. No "
-                              "stop order is "
-                          "placed.");
+                          "Stop distance as a fraction of the price, e.g. 0.02. It sizes the position. A stop order is "
+                          "placed only after `tally protection stop`.");
   add_key(send_command, line, asked->key);
   send_command.callback([asked, &line] { submit_and_print(line, signal_of(*asked)); });
 

@@ -29,7 +29,7 @@ void add_terms(Command command, SubscriptionAsked& asked, bool adding) {
   Option risk = command.add_option("--risk", terms.risk,
                                    "Risk fraction for position sizing, e.g. 0.02: notional = capital * risk / stop ratio (the "
                                        "signal's stop distance as a fraction of the price). The risk fraction does not limit "
-                                       "the loss, because no stop order is placed.");
+                                       "the loss, unless the source has a protective stop.");
   Option leverage = command.add_option("--leverage", terms.leverage,
                                        "Maximum leverage: the position's notional divided by the subscription's capital, e.g. 2");
   if (adding) risk.required();

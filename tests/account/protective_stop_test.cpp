@@ -206,6 +206,14 @@ TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, 
   CHECK(at_broker().text() + resting() == "0");
 }
 
+TEST_CASE_METHOD(LongWithStop, "A price from before the entry triggers no stop") {
+  wait(60);
+  submit(MarkCaptured{product, Price::whole(90), "test", rig.now + -ns_per_day, {}});
+  wait(60);
+  CHECK(rig.all<StopLevelCrossed>().size() == 1);
+  CHECK(resting() == "sell 100 at 95");
+}
+
 TEST_CASE_METHOD(LongWithStop, "A split that is not booked yet neither renews nor triggers a stop") {
   submit(rig.venue.cancel(stops().at(0).order, rig.now));
   rig.venue.trade_behind_our_back(product, Quantity::whole(25));
