@@ -172,6 +172,20 @@ void set_transfer_policy(AccountingWorld& world, Random& random) {
   world.command(SetTransferPolicy{world.next_key(), some_operator(random), policy});
 }
 
+// This broker fills every open order, so the stops fill at once. Under a transfer policy, their removal could need an approval.
+void stop_positions(AccountingWorld& world, Random& random) {
+  const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
+  if (std::ranges::any_of(world.commands(), is_policy)) return;
+  const SignalSourceId source = random.one_of(universe().sources);
+  for (const Ratio multiple : {Ratio::whole(1), Ratio{}}) {
+    world.command(SetInstructions{world.next_key(), universe().operator_name, {{source, multiple}, {rotation, multiple}}});
+    world.deliver_reports();
+    world.fill_and_deliver();
+  }
+  for (const ClientOrderId& id : world.broker().open_orders())
+    if (world.broker().order(id).command.batch.kind == BatchKind::stop) violate("no stop outlives its instruction", id);
+}
+
 void announce_deposit(AccountingWorld& world, Random& random) {
   world.command(
       AnnounceDeposit{world.next_key(), some_operator(random), random.one_of(universe().investors), some_amount(random, 9'000)});
@@ -303,6 +317,7 @@ std::vector<AccountingGenerator> all() {
       {"advance transfers", 7, {"AdvanceTransfer", "CancelTransfer"}, advance_transfers},
       {"add a group", 2, {"AddGroup"}, add_group},
       {"change a group", 2, {"ChangeGroup"}, change_group},
+      {"protective stops", 2, {"SetInstructions", "StopOrderPlanned", "StopTriggered"}, stop_positions},
       {"rotate", 5, {}, rotate},
       {"signal while the market is closed", 2, {}, signal_while_closed},
       {"keep records", 1, {"NameInvestor", "AlertAcknowledged", "ClosePeriod"}, keep_records},

@@ -156,3 +156,35 @@ TEST_CASE("Conversions round towards minus infinity") {
   CHECK(in_account_currency(-tiny, Price::parse("0.5")) == -tiny);
   CHECK(in_foreign_currency(Money::whole(1), Price::whole(3)) == Money::parse("0.333333333333333333"));
 }
+
+TEST_CASE("A second conversion is denied, and so is an entry without a pair or in another currency") {
+  DollarAccount account(true);
+  const auto enter_in = [&](const char* currency) {
+    ProductDefined other = MultiProductAccount::share("OTHER");
+    other.currency = currency;
+    account.submit(other);
+    account.price("OTHER", "100", "0.92");
+    ChangeSubscription move{account.key(), SubscriptionId("US"), account.ann, MultiProductAccount::terms()};
+    move.product = other.product;
+    REQUIRE(account.submit(move).empty());
+    account.signal("OTHER", 1);
+    return account.released_for();
+  };
+  SECTION("no pair") { CHECK(enter_in("USD") == "PAIR_MISSING"); }
+  SECTION("another currency") { CHECK(enter_in("CHF") == "CURRENCY_DIFFERS"); }
+  SECTION("an open conversion") {
+    account.unfilled = {"USDEUR"};
+    CHECK(account.convert("100", "first").empty());
+    CHECK(account.convert("100", "second") == "CONVERSION_IN_PROGRESS");
+  }
+}
+
+TEST_CASE("The fee in kind of an overfill is reported as a mismatch of its own") {
+  DollarAccount account(false);
+  account.unfilled = {"US"};
+  account.signal("US", 1);
+  const ExecutionReported trade = account.rig.venue.fill(account.rig.last<OrderCommanded>().order, Quantity::whole(110),
+                                                         Price::whole(150), 1, account.rig.now);
+  account.rig.submit(TradeReported{trade.execution, trade, Quantity::whole(1), {}, {}});
+  CHECK(std::ranges::count(account.rig.all<ReportMismatched>(), RuleId("FEE_IN_KIND"), &ReportMismatched::rule) == 1);
+}
