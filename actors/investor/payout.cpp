@@ -4,6 +4,8 @@
 
 #include "actors/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
+#include "actors/unattended_withdrawals.hpp"
+#include "actors/wording.hpp"
 
 namespace tally {
 namespace payout {
@@ -70,6 +72,18 @@ PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& mom
   return {due.key, InvestorId(moment.self), due.asked, due.minimum_unit, due.immediate, false, raised};
 }
 
+// The command may have returned long ago. Transfers announces the withdrawals that it tracks.
+void announce_untracked(const Investor::State& state, const Investor::Withdrawal& due, Money paid, const Moment& moment,
+                        Out<Investor::Events>& out) {
+  const bool is_tracked = state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(due.key);
+  if (moment.rules < 8 || !due.waited || is_tracked || paid == Money{}) return;
+  const std::string name(moment.self.text());
+  out(AlertTriggered{RuleId("WITHDRAWAL_BOOKED"), Severity::info, name,
+                     "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
+                         std::string(due.key.text()) + "). Send the money, unless you already have.",
+                     moment.now});
+}
+
 void start_queued(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
   if (state.queued) out(clearance_for(*state.queued, moment));
 }
@@ -88,6 +102,7 @@ void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, M
 void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal, Money paid, const Moment& moment,
             Out<Investor::Events>& out) {
   pay(state, withdrawal.key, withdrawal.asked, paid, withdrawal.immediate, moment, out);
+  announce_untracked(state, withdrawal, paid, moment, out);
   start_queued(state, moment, out);
 }
 

@@ -82,7 +82,10 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
 
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
   const InvestorAccount& account = state.accounts[investor];
-  const Money cash = std::min(account.cash + std::min(account.unpaid, Money{}),
+  const auto fraction = [&](Money amount) { return whole_units(std::max(amount, Money{}), state.minimum_unit).residual; };
+  Money fractions = fraction(account.buffer);  // the buffer and each subscription release only whole units
+  for (const SubscriptionId subscription : account.subscriptions) fractions += fraction(state.book_of(subscription).cash);
+  const Money cash = std::min(account.cash - fractions + std::min(account.unpaid, Money{}),
                               equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
   return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
 }

@@ -25,7 +25,7 @@ void print_investor_closed(const InvestorClosingResult& result) {
               << ". Before you send it, check in `tally status` that it needs no approval.\n";
   if (result.remaining >= result.minimum_unit)
     std::cout << shown(result.remaining) << " cannot be paid yet, and is still theirs (see `tally statement "
-              << result.investor.text() << "`). Run this command again to pay it out later.\n";
+              << result.investor.text() << "`). `tally status` will say when to repeat this command.\n";
   if (result.remaining <= -result.minimum_unit)
     std::cout << "They owe " << shown(-result.remaining)
               << ". Record their payment with `tally investor deposit`, or see `tally investor write-off`.\n";

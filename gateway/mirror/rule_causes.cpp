@@ -97,6 +97,7 @@ std::string cause_of_rule(RuleId rule) {
       {"SHORTFALL_COVERED", "the negative equity is covered"},
       {"EXPIRY_APPROACHING", "a contract that you hold expires soon"},
       {"DELIVERY_UNAFFORDABLE", "the subscription's cash does not cover the delivery of an option that expires soon"},
+      {"WITHDRAWAL_BOOKED", "your withdrawal was taken from your equity"},
       {"WITHDRAWAL_WAITING", "a withdrawal is on hold. Your statement gives the reason"},
       {"FORCED_FLAT_UNFILLED", "the position could not be closed yet, and the order will be retried"},
       {"REDUCTION_UNFILLED", "the position could not be reduced for a withdrawal"},

@@ -273,6 +273,9 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         for (const CashRow& row : cash->rows)
           remarks.push_back(std::string(row.investor.text()) + (row.amount() < Money{} ? " bears " : " receives ") +
                             money_text(abs(row.amount())));
+      if (const auto* written = std::get_if<ShortfallWrittenOff>(&event.body); written && written->amount > Money{})
+        remarks.push_back("to clear the debt from the risk limits too, run tally investor close " +
+                          std::string(written->investor.text()));
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();

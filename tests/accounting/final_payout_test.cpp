@@ -132,6 +132,7 @@ TEST_CASE("A payout waits for a reconciliation that began after its request and 
   CHECK(account.hold_of("ann") == "RECONCILIATION_PENDING");
   answer_newest();
   CHECK(account.paid("ann") == Money::whole(30'000));
+  CHECK(account.alerts("WITHDRAWAL_BOOKED") == 1);
   account.check_books();
 }
 
@@ -235,6 +236,8 @@ TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor,
   account.price("114");
   account.signal("cy", 0);
   REQUIRE(account.write_off("cy").empty());
+  account.close("cy");
+  CHECK(account.treasury().book_of(SubscriptionId("cy")).cash == Money{});
   account.close("gus");
   CHECK(account.paid("gus") == Money::whole(50'000 - 3'600 - 1'125));
   CHECK(account.solvency("bob").held_back() == Money{});
