@@ -160,8 +160,16 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
     amounts[row.investor] -= cost;
     amounts[row.recipient] += cost;
   });
-  for (const auto& one : amounts)
-    if (PeriodBook* book = find_book_(one.first)) book->restate(assessed, [&](Time) { return one.second; });
+  for (const auto& one : amounts) {
+    PeriodBook* book = find_book_(one.first);
+    if (!book) continue;
+    EarningTime earned = assessed;
+    // Only a value date gives a payer fees from before their first deposit. They count just after it.
+    if (!book->flows.empty() && book->flows.front().equity == Money{} && at < book->flows.front().at &&
+        std::ranges::binary_search(basis.rows, one.first, {}, &FeeBasis::investor))
+      earned.from = earned.to = book->flows.front().at;
+    book->restate(earned, [&](Time) { return one.second; });
+  }
 }
 
 void LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
