@@ -117,7 +117,8 @@ void Treasury::evolve(State& state, const ShortfallWrittenOff& written) {
     state.bookings.keys.add(key, write_off_digest(written.investor, undo));
   record_fee_flow(state.fees, {written.investor, FactKind::performance_fee, {}}, written.amount, true);
   shortfalls.debtor = written.investor;
-  if ((shortfalls.recoverable[written.investor] += written.amount) <= Money{}) shortfalls.recoverable.erase(written.investor);
+  shortfalls.recoverable[written.investor] += written.amount;
+  if (shortfalls.recoverable[written.investor] <= Money{}) shortfalls.recoverable.erase(written.investor);
   if (undo) return void(shortfalls.last_write_offs.erase(written.investor));
   const auto since = shortfalls.since.find(written.investor);
   shortfalls.last_write_offs[written.investor] = {since == shortfalls.since.end() ? written.at : since->second, written.amount};
