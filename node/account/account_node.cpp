@@ -5,6 +5,7 @@
 #include "actors/host/backtest/same_close_guard.hpp"
 #include "actors/investor/investor.hpp"
 #include "actors/programs.hpp"
+#include "market/boundary/possible.hpp"
 #include "messages/catalog.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
@@ -109,7 +110,10 @@ void AccountNode::start_shards(const ActingRight& right, const StartingPoint& ac
   outlook_ = account_point.outlook;
   if (outlook_.charges_fees) market_.expect_fees();
   for (const ProductDefined& product : profile_.products) market_.define(product);
-  for (const auto& [product, mark] : account_point.marks) market_.set(mark);
+  // If the clock is behind the journal, the newest marks were skipped as future ones. The others could trigger a false exit.
+  const auto last = journal_->read(account(), std::max<Offset>(account_point.folded, 1), 1);
+  if (profile_.clock != ClockChoice::live || last.empty() || !boundary::is_future(last.front()->at, wall_clock()))
+    for (const auto& [product, mark] : account_point.marks) market_.set(mark);
   for (const auto& [product, top] : account_point.tops) market_.set(top);
   time_->set(account_point.at);
 
