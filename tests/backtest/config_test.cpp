@@ -67,7 +67,7 @@ TEST_CASE("Every mistake of a backtest's configuration is told with line and col
       {"no zone", "zone: Europe/Oslo", "zone: Europe/Atlantis", ":67:20: statistics.zone: "},
       {"too fine an interval", "equityEvery: 15m", "equityEvery: 15s", ":66:14: equityEvery: must be at least the timeframe"},
       {"a sweep without a step", "equityEvery: 15m", "equityEvery: 15m\nsweep: {fast: 5:10}",
-       ":67:15: sweep.fast: 'fast=5:10' has no valid range. Expected [STRATEGY.]NAME=LOW:HIGH:STEP."},
+       ":67:15: sweep.fast: 'fast=5:10' has no valid range. Expected [STRATEGY.]NAME=LOW:HIGH:STEP, or a list"},
       {"a statistic that there is not", "equityEvery: 15m",
        "equityEvery: 15m\nwalkForward: {train: 10d, test: 2d, statistic: luck}",
        "walkForward.statistic: unknown statistic 'luck'. Choose one of: "},
