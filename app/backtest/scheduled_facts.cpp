@@ -172,6 +172,7 @@ Time due_time_of(const AccountFact& fact, std::int64_t bar_ns) {
 
 void load_facts(Config& config) try {
   std::string problems;
+  auto code = exit_failed;  // of an invalid bar, as if the run had reached it
   const auto report = [&](const std::string& lines) { problems.append(problems.empty() ? "" : "\n").append(lines); };
   auto by_product = listed_facts_of(config);
   for (const BarSource& bars : config.bars) {
@@ -180,10 +181,11 @@ void load_facts(Config& config) try {
     try {
       facts = facts_to_book(config, bars, std::move(facts));
     } catch (const TextFileError& error) {
+      code = exit_usage;
       if (error.what() != bars.problems) report(error.what());
     }
   }
-  if (!problems.empty()) throw CommandFailed(exit_usage, problems);
+  if (!problems.empty()) throw CommandFailed(code, problems);
   for (auto& [product, facts] : by_product)
     for (SourcedFact& one : std::exchange(facts, {})) {
       const Time due = due_time_of(one.fact, config.timeframe_ns);
