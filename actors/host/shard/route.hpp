@@ -104,7 +104,7 @@ struct Topology<entity_list<Entities...>, route_list<Routes...>> {
   }
   template <class Visit>
   static void for_each_route(Visit visit) {
-    (visit.template operator()<Routes>(), ...);
+    (void)std::initializer_list<int>{(visit.template operator()<Routes>(), 0)...};  // clang limits a fold to 256 terms
   }
 
   // The message types that have a route, and the routes of one. Selecting by type keeps the compiler from instantiating code for
