@@ -195,10 +195,11 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
         "cannot close " + std::string(period) +
         ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
   const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
-  const std::string remark =
-      seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check);
+  const std::uint16_t layout = layout_for_seal(source);
+  const std::string remark =  // earlier rules have none
+      layout < 3 ? "" : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check);
   const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
-  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout_for_seal(source)});
+  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout});
   if (!options.allow_stale) {
     require_current_prices(index, ledger);
     require_closing_marks(source, ledger);
