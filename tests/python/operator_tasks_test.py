@@ -59,8 +59,9 @@ class Tasks(lifecycle_test.Fund):
         self.invest("ann", 10000)
         self.serve("ada")
         self.close("ann")
-        self.eventually(lambda: "its investor was closed" in self.run_tally("status", "--data", "data").stdout)
+        self.assertIn("its investor was closed", self.run_line("subscription mismatches"))
         self.await_list(("MONEY_TO_SEND", "1"))
+        self.assertNotIn("its investor was closed", self.run_tally("status", "--data", "data").stdout)
         self.assertEqual([self.alert(rule)["severity"] for rule in ("WITHDRAWAL_COLLECTED", "INVESTOR_CLOSED")],
                          ["warning", "info"])
         self.run_line("transfer confirm 1")
