@@ -181,7 +181,7 @@ void load_facts(Config& config) try {
     try {
       facts = facts_to_book(config, bars, std::move(facts));
     } catch (const TextFileError& error) {
-      code = exit_usage;
+      if (dynamic_cast<const ActionMismatch*>(&error) != nullptr) code = exit_usage;
       if (error.what() != bars.problems) report(error.what());
     }
   }
