@@ -25,6 +25,8 @@ struct FeeChecks::Expected {
     performance += fee;
     management_charged = management;
     if (fee > 0 || value.occasion == Occasion::new_terms) high_water_mark = std::max(high_water_mark, net(value));
+    // The first terms start from the present equity, even if it is negative.
+    if (value.occasion == Occasion::new_terms && value.terms == Terms{}) high_water_mark = net(value);
     ++roundings;
   }
 
