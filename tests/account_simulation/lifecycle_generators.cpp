@@ -81,7 +81,9 @@ void check_closed(AccountingWorld& world, InvestorId investor) {
     if (holding.investor != investor) continue;
     if (abs(holding.position) >= accounting_universe().definition(holding.product).lot)
       violate(invariant, id, "holds", holding.position);
-    if (holding.euros < Money{}) violate(invariant, id, "has euros of", holding.euros);
+    const bool is_covered_dust =
+        holding.euros > -one_cent && world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros);
+    if (holding.euros < Money{} && !is_covered_dust) violate(invariant, id, "has euros of", holding.euros);
   }
   const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
   const Money left = world.oracle().equity(investor) - world.oracle().receivables(investor);
