@@ -53,10 +53,10 @@ export function user_tests(world) {
   });
 
   test('A provider’s token needs a password and comes with a message, and an operator sends the refused signal', async () => {
-    world.add_user(world.data, 'pat', 'provider', 'charts');
+    world.add_user(world.data, 'paul', 'provider', 'charts');
     const page = await world.page('ada', { viewport: { width: 375, height: 800 } });
     const dialog = page.locator('dialog');
-    await visit(page, 'people/pat');
+    await visit(page, 'people/paul');
     await press(page, 'Create token…');
     await fill(dialog, { Description: 'alerts', 'Your password': 'not my password' });
     await press(dialog, 'Create token');
@@ -75,7 +75,7 @@ export function user_tests(world) {
     await dialog.getByLabel('Also revoke').check();
     await press(dialog, 'Create link');
     await press(dialog, 'Done');
-    assert.deepEqual(world.json('user', 'token', 'pat'), []);
+    assert.deepEqual(world.json('user', 'token', 'paul'), []);
 
     await visit(page, 'strategies');
     await press(page, 'Send signal…');

@@ -135,4 +135,14 @@ test('A manager takes a new account from its first product to its first month en
   await manager.getByText('Reconciliation is clean').waitFor();
   await visit(manager, 'now');
   await eventually(async () => (await manager.locator('.tasks li').allInnerTexts()).join(), 'tasks remain');
+
+  await visit(manager, 'investors');
+  const dialogs = { 'Protective stop…': { 'signal source': 'trend' }, 'Close-out…': {}, 'Guarantor…': { Investor: 'ann-smith' } };
+  for (const [button, fields] of Object.entries(dialogs)) {
+    await press(manager, button);
+    await confirm(manager, fields);
+  }
+  await shows(manager.locator('main'), /Protective stop, by ada.* Close-out, by ada.* The guarantor ann-smith/);
+  await visit(investor, 'investors');
+  await shows(investor.getByRole('table', { name: 'Open positions' }), /At broker ACME .* 95\.95 \S+ % 75\.75 15/);
 });
