@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accessibility_problems, layout_problems } from './audit.mjs';
-import { eventually } from './fixture.mjs';
+import { eventually, shows } from './fixture.mjs';
 import {
   backtest_strategy,
   deploy_strategy,
@@ -30,6 +30,8 @@ export function strategy_tests(world) {
     await type_strategy(page, slower);
     await page.reload(); // the draft survives
     assert.match(await (await backtest_strategy(page)).textContent(), /Draft\s*Running.*Total return/);
+    // Both are long from the 40th bar on, so the faster average has no head start.
+    await shows(page.locator('.draft-results'), /Both cover 9 Feb 2024 to .* All statistics are identical/);
     assert.equal(in_force(), trend_strategy);
     await page.setViewportSize({ width: 375, height: 800 });
     await eventually(async () => (await layout_problems(page)).join(), 'the editor at 375 px');

@@ -264,7 +264,7 @@ export function Comparison({
       <div className="two">
         <section>
           <h2>{differ.length ? 'Differences' : 'All statistics are identical'}</h2>
-          {differ.length > 0 && <Figures rows={differ} heads={heads} />}
+          <Figures rows={differ.length > 0 ? differ : same} heads={heads} />
           {same.length > 0 && differ.length > 0 && (
             <details>
               <summary>Identical statistics ({same.length})</summary>
