@@ -97,7 +97,7 @@ std::vector<std::byte> bytes_of(const std::vector<Event>& events) {
 bool not_of_withdrawals(const Message& body) {
   return visit_message(
       []<class M>(const M& event) {
-        if constexpr (requires { event.batch; }) return event.batch.kind == BatchKind::shared;
+        if constexpr (requires { event.batch.kind; }) return event.batch.kind == BatchKind::shared;
         else if constexpr (std::same_as<M, IntentCreated>) return event.reason != IntentReason::withdrawal;
         else return true;
       },
