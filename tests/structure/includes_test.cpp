@@ -114,7 +114,7 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("market/market_data/", {"messages/", "market/boundary/"});
     sees_only("strategy/indicators/", {"messages/nearest_name.hpp"});
     sees_only("persistence/", {"messages/"});
-    sees_only("actors/tables/", {"messages/", "market/"});
+    sees_only("actors/tables/", {"messages/", "market/", "actors/unattended_withdrawals.hpp"});
     sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
                                      "actors/capital.hpp"});
     sees_only("actors/host/deterministic/",
