@@ -291,7 +291,8 @@ class Episodes:
         self.enter()
         self.stack.operate("backup", "--to", "backup")
         if self.random.random() < 0.3:
-            return self.crash(meanwhile=restore)
+            # A running node would sell the rest of a partial fill, with an order that the backup lacks.
+            return self.crash(off=self.broker.rules.fills_in_parts or None, meanwhile=restore)
         self.expire_stop()
         self.await_stop()
         if self.random.random() < 0.5:
