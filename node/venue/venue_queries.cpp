@@ -1,5 +1,7 @@
 #include "node/venue/venue_queries.hpp"
 
+#include <chrono>
+
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -52,7 +54,12 @@ HoursReply VenueQueries::hours() {
 
 ClockReply VenueQueries::clock() {
   const std::string line = venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::ClockQuery{}));
-  return request<ClockReply>(line, venue_protocol::silence_seconds - 1);  // a session may be waiting for it
+  const std::chrono::seconds timeout(venue_protocol::silence_seconds - 1);  // a session may be waiting for it
+  const auto began = std::chrono::steady_clock::now();
+  ClockReply reply = request<ClockReply>(line, static_cast<int>(timeout.count()));
+  if (reply.status != QueryStatus::try_again || 2 * (std::chrono::steady_clock::now() - began) < timeout) return reply;
+  // Responses come in order. If that to a later ping comes first, the venue ignores this request, and there is nobody to ask.
+  return request<ClockReply>(line + '\n' + venue_protocol::text_of(venue_protocol::ToVenue(venue_protocol::Ping{})), 1);
 }
 
 void VenueQueries::stop() {
