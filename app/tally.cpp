@@ -77,14 +77,12 @@ int answered(int code) {
                 "the command finished, but its output could not be written completely to standard output");
 }
 
-}  // namespace
-
-int main(int argc, char** argv) {
+int run_command_line(int argc, char** argv, bool with_all_commands) {
   using namespace tally;
-  log_warnings_alone("tally");
   ArgumentParser parser("Manage many investors in one brokerage account. tally is the command line of Tallystick, a platform "
                         "for copy trading, backtesting and per-investor accounting.",
                         "tally");
+  if (!with_all_commands) parser.keep_only(argv[1]);
   parser.add_section("Notes", notes);
   parser.add_section("Exit status", exit_status);
   Command app = parser.root().require_subcommand();
@@ -164,10 +162,22 @@ int main(int argc, char** argv) {
   app.list_under("File tools (no account needed)", {"split", "lots", "stats"});
   app.list_under("High availability", {"cluster", "certs", "venue"});
   app.list_under("Testing", {"drill", "scenario"});
+  parser.parse(argc, argv);
+  return answered(line.exit_code);
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  using namespace tally;
+  log_warnings_alone("tally");
   try {
     const auto heartbeat = start_child_heartbeat();
-    parser.parse(argc, argv);
-    return answered(line.exit_code);
+    try {
+      return run_command_line(argc, argv, argc < 2);
+    } catch (const AllCommandsNeeded&) {
+      return run_command_line(argc, argv, true);
+    }
   } catch (const std::exception& error) {
     return failed(exit_code_of(error), error.what());
   }

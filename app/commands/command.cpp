@@ -25,6 +25,7 @@ struct HelpDetails {
   std::map<const CLI::App*, std::size_t> list_order;
   std::map<std::string, std::string> positional_names;  // registered name to displayed name, if they differ
   std::vector<SectionText> sections;
+  std::optional<std::string> only_command;
 };
 
 namespace {
@@ -230,11 +231,12 @@ CLI::Validator must_be(const std::string& requirement, const std::string& descri
 }  // namespace
 
 Option& Option::required() {
-  option_->required();
+  if (option_) option_->required();
   return *this;
 }
 
 Option& Option::one_of(std::vector<std::string> words, std::vector<std::string> aliases) {
+  if (!option_) return *this;
   const std::string requirement = "one of " + join_words(words, ", "), description = '{' + join_words(words, ",") + '}';
   option_->check(must_be(requirement, description, [listed = std::move(words), unlisted = std::move(aliases)](const auto& value) {
     return std::ranges::count(listed, value) + std::ranges::count(unlisted, value) != 0;
@@ -243,6 +245,7 @@ Option& Option::one_of(std::vector<std::string> words, std::vector<std::string> 
 }
 
 Option& Option::within(std::int64_t least, std::int64_t most) {
+  if (!option_) return *this;
   const std::string range = std::to_string(least) + " to " + std::to_string(most);
   option_->check(must_be("an integer from " + range, '[' + range + ']', [least, most](const std::string& value) {
     std::int64_t number = 0;
@@ -252,6 +255,7 @@ Option& Option::within(std::int64_t least, std::int64_t most) {
 }
 
 Option& Option::not_negative() {
+  if (!option_) return *this;
   option_->check(must_be("a non-negative number", "[0 or more]", [](const std::string& value) {
     double number = 0;
     return CLI::detail::lexical_cast(value, number) && std::isfinite(number) && number >= 0;
@@ -260,38 +264,43 @@ Option& Option::not_negative() {
 }
 
 Option& Option::shows_default() {
-  option_->capture_default_str();
+  if (option_) option_->capture_default_str();
   return *this;
 }
 
 Command Command::add_subcommand(const std::string& name, const std::string& what) {
+  if (!app_ || (!app_->get_parent() && details_->only_command.value_or(name) != name)) return {};
   return {*app_->add_subcommand(name, what), *details_};
 }
 
 Command& Command::require_subcommand() {
-  app_->require_subcommand(1);
+  if (app_) app_->require_subcommand(1);
   return *this;
 }
 
 Command& Command::example(const std::string& command_line) {
-  details_->examples[app_].push_back(command_line);
+  if (app_) details_->examples[app_].push_back(command_line);
   return *this;
 }
 
 Command& Command::alias(const std::string& name) {
-  app_->alias(name);
+  if (app_) app_->alias(name);
   return *this;
 }
 
 void Command::list_under(const std::string& heading, const std::vector<std::string>& names) {
+  if (!app_ || (!app_->get_parent() && details_->only_command)) return;
   for (const std::string& name : names)
     details_->list_order.emplace(app_->get_subcommand(name)->group(heading), details_->list_order.size());
 }
 
-Command Command::add_option_group(const std::string& heading) { return {*app_->add_option_group(heading), *details_}; }
+Command Command::add_option_group(const std::string& heading) {
+  return app_ ? Command(*app_->add_option_group(heading), *details_) : Command();
+}
 
 template <class T>
 Option Command::add_option(const std::string& names, T& value, const std::string& what) {
+  if (!app_) return {};
   const std::string registered = registered_name(names);
   if (registered != names) details_->positional_names[registered] = names;
   CLI::Option* const option = app_->add_option(registered, value, what);
@@ -318,10 +327,12 @@ template Option Command::add_option(const std::string&, std::optional<std::uint3
 template Option Command::add_option(const std::string&, std::optional<std::uint64_t>&, const std::string&);
 
 Option Command::add_flag(const std::string& names, bool& value, const std::string& what) {
-  return Option(*app_->add_flag(names, value, what));
+  return app_ ? Option(*app_->add_flag(names, value, what)) : Option();
 }
 
-void Command::callback(std::function<void()> does) { app_->callback(std::move(does)); }
+void Command::callback(std::function<void()> does) {
+  if (app_) app_->callback(std::move(does));
+}
 
 ArgumentParser::ArgumentParser(const std::string& what, const std::string& program)
     : app_(std::make_unique<CLI::App>(what, program)), details_(std::make_unique<HelpDetails>()) {
@@ -342,6 +353,8 @@ ArgumentParser::~ArgumentParser() = default;
 
 Command ArgumentParser::root() { return {*app_, *details_}; }
 
+void ArgumentParser::keep_only(const std::string& command) { details_->only_command = command; }
+
 void ArgumentParser::add_section(const std::string& heading, const std::string& text) {
   details_->sections.push_back({heading, text});
 }
@@ -353,6 +366,7 @@ void ArgumentParser::before_commands_with(const std::string& option, std::functi
 }
 
 bool ArgumentParser::parse(int argc, char** argv) {
+  if (details_->only_command && listed_subcommands(*app_, *details_).empty()) throw AllCommandsNeeded();
   try {
     app_->parse(words_backwards(argc, argv));
     return true;
@@ -363,6 +377,7 @@ bool ArgumentParser::parse(int argc, char** argv) {
     app_->exit(finished);
     return false;
   } catch (const CLI::ParseError& error) {
+    if (details_->only_command && with_unknown_argument(*app_)) throw AllCommandsNeeded();
     throw CommandFailed(exit_usage, usage_error(*app_, error, *details_));
   }
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <string>
@@ -17,9 +18,11 @@ namespace tally {
 
 struct HelpDetails;
 
-// Option and Command are handles. They are valid as long as the ArgumentParser they came from.
+// Option and Command are handles. They are valid as long as the ArgumentParser they came from. A default-constructed
+// handle ignores every call.
 class Option {
  public:
+  Option() = default;
   explicit Option(CLI::Option& option) : option_(&option) {}
 
   Option& required();
@@ -30,11 +33,12 @@ class Option {
   Option& shows_default();
 
  private:
-  CLI::Option* option_;
+  CLI::Option* option_ = nullptr;
 };
 
 class Command {
  public:
+  Command() = default;
   Command(CLI::App& app, HelpDetails& details) : app_(&app), details_(&details) {}
 
   // The first sentence of `what` is the summary in command lists, completion and the man page's NAME section.
@@ -60,9 +64,11 @@ class Command {
   void callback(std::function<void()> does);
 
  private:
-  CLI::App* app_;
-  HelpDetails* details_;
+  CLI::App* app_ = nullptr;
+  HelpDetails* details_ = nullptr;
 };
+
+struct AllCommandsNeeded : std::exception {};
 
 class ArgumentParser {
  public:
@@ -70,6 +76,9 @@ class ArgumentParser {
   ~ArgumentParser();
 
   Command root();
+  // Ignores the top-level commands that are added later, except this one. Building all of them takes longer than most commands
+  // run. If the command line needs the others, such as for a suggestion, parse() throws AllCommandsNeeded before any callback.
+  void keep_only(const std::string& command);
   // Adds a section to the end of the program's help and man page. Lines of the form "TERM\tdefinition" make a table.
   void add_section(const std::string& heading, const std::string& text);
 
