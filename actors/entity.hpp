@@ -43,14 +43,18 @@ inline constexpr bool is_one_of = false;
 template <class T, template <class...> class List, class... Ts>
 inline constexpr bool is_one_of<T, List<Ts...>> = (std::same_as<T, Ts> || ...);
 
+template <class M, class Visit>
+void visit_as(const Message& message, Visit& visit) {
+  visit(*static_cast<const M*>(message.address()));
+}
+
 // Calls `visit` with the message if its type is one of `Ts`. Unlike visit_message, it compiles nothing for the other types.
 template <template <class...> class List, class... Ts, class Visit>
 void visit_one_of(List<Ts...>, const Message& body, Visit visit) {
   using Call = void (*)(const Message&, Visit&);
   static constexpr auto calls = [] {
     std::array<Call, std::variant_size_v<AnyMessage>> table{};
-    ((table[alternative_of<Ts>] = [](const Message& message, Visit& to) { to(*static_cast<const Ts*>(message.address())); }),
-     ...);
+    ((table[alternative_of<Ts>] = visit_as<Ts, Visit>), ...);
     return table;
   }();
   if (const Call call = calls[body.index()]) call(body, visit);

@@ -8,6 +8,9 @@
 namespace tally {
 namespace {
 
+// The name of a topology lists all its routes, and would be part of a thousand symbols.
+struct AccountRoutes : AccountTopology {};
+
 template <class Entity>
 const typename Entity::State& entity_state(DeterministicHost& account, Symbol key) {
   return account.cell({Entity::kind, key}).template state_of<Entity>();
@@ -21,7 +24,7 @@ bool uses_its_product(const Subscription::State& state) {
 }  // namespace
 
 const Program& account_program() {
-  static const ProgramOf<AccountTopology> program;
+  static const ProgramOf<AccountRoutes> program;
   return program;
 }
 

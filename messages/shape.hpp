@@ -80,7 +80,7 @@ using Names = boost::mp11::mp_list<Symbol, AccountId, InvestorId, SubscriptionId
                                    RuleId, GroupId>;
 inline constexpr std::size_t name_count = boost::mp11::mp_size<Names>::value;
 template <class T>
-inline constexpr std::size_t name_slot = boost::mp11::mp_find<Names, T>::value;
+inline constexpr std::size_t name_slot = tally::find_alternative<T>(static_cast<boost::mp11::mp_rename<Names, std::variant>*>(nullptr));
 
 template <class T>
 concept AnyDecimal = is_decimal<T>;
@@ -111,9 +111,20 @@ concept Enumeration = std::is_enum_v<T> && boost::describe::has_describe_enumera
 template <class T>
 concept Described = std::is_class_v<T> && boost::describe::has_describe_members<T>::value;
 
+// describe_members filters its list, which instantiates a dozen templates for each member. Only data members are described, so the
+// filter matters only if a member of a base class can be hidden.
+template <class T>
+inline constexpr bool has_bases = !boost::mp11::mp_empty<boost::describe::describe_bases<T, boost::describe::mod_any_access>>::value;
+template <class T, bool = has_bases<T>>
+struct MembersOf {
+  using type = boost::describe::describe_members<T, boost::describe::mod_any_access | boost::describe::mod_inherited>;
+};
+template <class T>
+struct MembersOf<T, false> {
+  using type = boost::describe::detail::_describe_members<T>;
+};
 template <Described T>
-using members =
-    boost::describe::describe_members<T, boost::describe::mod_any_access | boost::describe::mod_inherited>;
+using members = typename MembersOf<T>::type;
 template <Described T>
 inline constexpr std::size_t member_count = boost::mp11::mp_size<members<T>>::value;
 template <class T, class Member>

@@ -224,13 +224,33 @@ void read_ordered(StoreReader& in, C& out) {
   std::size_t least = size_min<Key>();
   if constexpr (AnyMap<C>) least += size_min<typename C::mapped_type>();
   std::size_t count = in.take_count(least);
-  out.clear();
-  if constexpr (requires { out.reserve(count); }) out.reserve(count);
-  for (; count > 0; --count) {
-    auto key = read_new<Key>(in);
-    if (!out.empty() && !(key_of(*out.rbegin()) < key)) in.refuse("keys are not in ascending order");
-    if constexpr (AnyMap<C>) read(in, out.emplace_hint(out.end(), std::move(key), typename C::mapped_type{})->second);
-    else out.emplace_hint(out.end(), std::move(key));
+  const Key* previous = nullptr;
+  const auto check_order = [&](const Key& key) {
+    if (previous && !(*previous < key)) in.refuse("keys are not in ascending order");
+  };
+  if constexpr (requires { typename C::sequence_type; }) {  // a flat container, whose code for inserting is slow to compile
+    typename C::sequence_type elements(count);
+    for (auto& element : elements) {
+      if constexpr (AnyMap<C>) read(in, element.first);
+      else read(in, element);
+      check_order(key_of(element));
+      if constexpr (AnyMap<C>) read(in, element.second);
+      previous = &key_of(element);
+    }
+    out.adopt_sequence(boost::container::ordered_unique_range, std::move(elements));
+  } else {
+    for (out.clear(); count > 0; --count) {
+      auto key = read_new<Key>(in);
+      check_order(key);
+      auto element = out.end();
+      if constexpr (AnyMap<C>) {
+        element = out.emplace_hint(element, std::move(key), typename C::mapped_type{});
+        read(in, element->second);
+      } else {
+        element = out.emplace_hint(element, std::move(key));
+      }
+      previous = &key_of(*element);
+    }
   }
 }
 

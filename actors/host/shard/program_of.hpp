@@ -24,7 +24,7 @@ class ProgramOf final : public Program {
   std::unique_ptr<Routing> routing(Symbol shard) const override { return std::make_unique<Router<Topology>>(shard); }
   // A topology's name lists its routes.
   std::uint32_t routes_version() const override {
-    return static_cast<std::uint32_t>(std::hash<std::string_view>()(typeid(Topology).name()));
+    return static_cast<std::uint32_t>(std::hash<std::string_view>()(typeid(typename Topology::definition).name()));
   }
 };
 

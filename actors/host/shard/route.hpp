@@ -76,6 +76,7 @@ template <class Entities, class Routes>
 struct Topology;
 template <class... Entities, class... Routes>
 struct Topology<entity_list<Entities...>, route_list<Routes...>> {
+  using definition = Topology;  // also in a struct that derives from it to give it a short name
   static constexpr std::size_t entity_count = sizeof...(Entities);
 
   static constexpr std::array<EntityKind, entity_count> kinds{Entities::kind...};
@@ -112,7 +113,7 @@ struct Topology<entity_list<Entities...>, route_list<Routes...>> {
   using routed_types = boost::mp11::mp_unique<inputs<typename Routes::event...>>;
   template <class M>
   using routes_of = boost::mp11::mp_append<
-      route_list<>, std::conditional_t<std::same_as<typename Routes::event, M>, route_list<Routes>, route_list<>>...>;
+      route_list<>, std::conditional_t<__is_same(typename Routes::event, M), route_list<Routes>, route_list<>>...>;
 };
 
 }  // namespace tally
