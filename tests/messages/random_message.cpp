@@ -46,7 +46,7 @@ bool same(const Message& a, const Message& b) {
   if (a.index() != b.index()) return false;
   return visit_message(
       [&]<class M>(const M& body) {
-        const M& other = *std::get_if<M>(&b);
+        const M& other = *static_cast<const M*>(b.address());
         if constexpr (std::same_as<M, Opaque>)
           return body.number == other.number && body.version == other.version && body.bytes == other.bytes;
         else return same<M>(body, other);

@@ -36,7 +36,9 @@ class RandomValues {
     } else if constexpr (Container<T>) return container<T>();
     else {
       T value{};
-      for_each_member<T>([&](auto member) { value.*(member.pointer) = make<member_type<T, decltype(member)>>(); });
+      [&]<template <class...> class List, class... Member>(List<Member...>) {
+        ((value.*Member::pointer = make<member_type<T, Member>>()), ...);
+      }(members<T>{});
       return value;
     }
   }
@@ -113,9 +115,9 @@ bool same(const T& a, const T& b) {
   else if constexpr (Container<T>)
     return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](const auto& x, const auto& y) { return same(x, y); });
   else if constexpr (Described<T>) {
-    bool equal = true;
-    for_each_member<T>([&](auto member) { equal = equal && same(a.*(member.pointer), b.*(member.pointer)); });
-    return equal;
+    return [&]<template <class...> class List, class... Member>(List<Member...>) {
+      return (same(a.*Member::pointer, b.*Member::pointer) && ...);
+    }(members<T>{});
   } else return a == b;
 }
 

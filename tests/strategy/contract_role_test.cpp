@@ -82,7 +82,7 @@ struct Account {
     ContractRole fresh;
     fresh.underlying = es;
     for (const Message& fact : recorded)
-      std::visit(
+      visit_message(
           [&]<class M>(const M& body) {
             if constexpr (requires { evolve(fresh, body); }) evolve(fresh, body);
           },

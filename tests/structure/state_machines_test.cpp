@@ -7,6 +7,7 @@
 
 #include "actors/topology.hpp"
 #include "messages/catalog.hpp"
+#include "messages/shape.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
 
@@ -33,7 +34,7 @@ std::map<std::string, Names> drawn() {
 
 template <class M>
 std::string name_of() {
-  return std::string(row_of(Message(std::in_place_type<M>)).name);
+  return std::string(shape::type_name<M>());
 }
 
 }  // namespace

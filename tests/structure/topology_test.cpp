@@ -5,6 +5,7 @@
 
 #include "actors/topology.hpp"
 #include "messages/catalog.hpp"
+#include "messages/shape.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;
@@ -13,7 +14,7 @@ namespace {
 
 template <class M>
 std::string name_of() {
-  return std::string(row_of(Message(std::in_place_type<M>)).name);
+  return std::string(shape::type_name<M>());
 }
 
 // entity -> what it can decide

@@ -1,5 +1,6 @@
 // The message routes of these tests. Their treasury follows no books, so it clears every payout.
-#include "actors/host/shard/program_of.hpp"
+#include "actors/host/shard/router.hpp"
+#include "actors/programs.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "tests/subscription/world.hpp"
 
@@ -75,12 +76,23 @@ using Routes = route_list<
     decides<FlattenPositions, Subscription, to_flattened>, decides<PriceReached, Subscription, to_told>,
     decides<PayoutRequested, Treasury, of_account>, decides<PayoutCleared, Investor, of_investor>,
     decides<PayoutHeld, Investor, of_investor>, folds<WithdrawalSettled, Treasury, of_account>>;
-using WorldTopology = Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes>;
+struct WorldTopology : Topology<entity_list<Signal, Investor, Subscription, Treasury>, Routes> {};
+
+// Uses the account's cells, which ProgramOf would compile again.
+class WorldProgram final : public Program {
+ public:
+  std::unique_ptr<AnyCell> make_cell(const EntityRef& entity) const override {
+    const bool known = WorldTopology::index_of_kind(entity.kind) < WorldTopology::entity_count;
+    return known ? account_program().make_cell(entity) : nullptr;
+  }
+  std::unique_ptr<Routing> routing(Symbol shard) const override { return std::make_unique<Router<WorldTopology>>(shard); }
+  std::uint32_t routes_version() const override { return 1; }
+};
 
 }  // namespace
 
 const Program& program() {
-  static const ProgramOf<WorldTopology> world;
+  static const WorldProgram world;
   return world;
 }
 
