@@ -1,6 +1,6 @@
 if(BUILDS_actors)
   # -O3 is for the code that runs on every signal or fill.
-  tally_library(actors
+  tally_library(entities
     "-O3 programs.cpp"  # instantiates the whole topology
     # Entities that share a unit must not both declare a private `State` or `Output`.
     "-O3 *.cpp signal/*.cpp investor/*.cpp tables/*.cpp"
@@ -8,16 +8,23 @@ if(BUILDS_actors)
     "-O3 broker_session/*.cpp risk_authority/*.cpp"
     "-O3 netting_book/*.cpp"
     "treasury/*.cpp accounting/*.cpp"
-    "-O3 */*.cpp"
-    "-O3 host/shard/*.cpp host/deterministic/*.cpp host/backtest/*.cpp"
+    "-O3 */*.cpp host/shard/*.cpp host/deterministic/*.cpp")
+  target_link_libraries(tally_entities PUBLIC tally_messages tally_calendar tally_market)
+  if(TALLY_SANITIZE STREQUAL "address")  # UBSan needs the type information of Journal
+    target_link_libraries(tally_entities INTERFACE $<LINK_ONLY:tally_persistence>)
+  endif()
+
+  # Adds the backtest host. It is separate so that a sanitizer build of the entities need not compile it and the strategies.
+  tally_library(actors
+    "-O3 host/backtest/*.cpp"
     "-O3 host/backtest/fast_path/*.cpp")  # test_fast_path links its own build of this unit
-  target_link_libraries(tally_actors PUBLIC tally_messages tally_calendar tally_market tally_strategy)
-  precompiled_header(messages tally_actors)
+  target_link_libraries(tally_actors PUBLIC tally_entities tally_strategy)
+  precompiled_header(messages tally_entities tally_actors)
 endif()
 
 if(BUILDS_node)
   tally_library(live host/live/*.cpp)
-  target_link_libraries(tally_live PUBLIC tally_actors tally_persistence ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
+  target_link_libraries(tally_live PUBLIC tally_entities tally_persistence ${CAF_IO_LIBRARY} ${CAF_CORE_LIBRARY}
                                           spdlog::spdlog OpenSSL::SSL Threads::Threads)
   precompiled_header(messages tally_live)
 

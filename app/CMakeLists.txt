@@ -1,6 +1,6 @@
 # The stage on which scenarios play is pure, so tests of entities can link it too.
 tally_library(stage "-Og job/scenarios/stage.cpp job/scenarios/play.cpp")
-target_link_libraries(tally_stage PUBLIC tally_actors tally_persistence)
+target_link_libraries(tally_stage PUBLIC tally_entities tally_persistence)
 precompiled_header(messages tally_stage)
 
 tally_library(app
@@ -20,7 +20,7 @@ precompiled_header(node tally_app)
 add_library(tally_program INTERFACE)
 target_link_options(tally_program INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
 # The linker keeps the first copy of each inline function, so the best optimized objects come before the libraries with -Og units.
-foreach(library actors strategy files messages market persistence live node gateway)
+foreach(library entities actors strategy files messages market persistence live node gateway)
   target_sources(tally_program INTERFACE $<TARGET_OBJECTS:tally_${library}>)
 endforeach()
 # With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
@@ -35,4 +35,5 @@ foreach(program tally tallyd)
   target_link_libraries(${program} PRIVATE tally_program tally_app)
   set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endforeach()
+precompiled_header(node tallyd)
 link_commit(tally tallyd)

@@ -12,7 +12,7 @@ foreach(move ${moves})
   file(CONFIGURE OUTPUT ${forwarding_headers_dir}/${old} CONTENT "// This header has moved.\n#pragma once\n\n#include \"${new}\"\n")
 endforeach()
 
-foreach(part messages calendar market strategy actors consensus persistence venues files fix fix_engine live session cluster node)
+foreach(part messages calendar market strategy entities actors consensus persistence venues files fix fix_engine live session cluster node)
   if(NOT TARGET tally_${part})
     continue()
   endif()
@@ -38,6 +38,7 @@ function(also_provides part other)
   endif()
 endfunction()
 also_provides(files actors)
+also_provides(live actors)
 also_provides(live venues)
 
 if(NOT PROJECT_IS_TOP_LEVEL)  # the other project builds only the parts that it links, and installs nothing of ours

@@ -76,6 +76,7 @@ function(precompiled_header name)
       target_precompile_headers(${target} PRIVATE <cmake/precompiled/${name}.hpp>)
     else()
       target_precompile_headers(${target} REUSE_FROM tally_${name})
+      target_compile_options(${target} PRIVATE -fPIC)  # as the header was compiled; a program has -fPIE
     endif()
   endforeach()
 endfunction()
@@ -83,6 +84,7 @@ endfunction()
 # compile_quickly(TARGET): for test code that computes little. clang at -O0 takes about 60 % of the time of g++, whose -Og is as quick
 # as its -O0.
 function(compile_quickly target)
+  target_compile_options(${target} PRIVATE -fPIC)  # so that programs and libraries can share a precompiled header
   find_program(TALLY_TEST_CLANG clang++-19)
   if(TALLY_TEST_CLANG AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
     set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tests/compile_with_clang ${TALLY_TEST_CLANG})

@@ -9,6 +9,6 @@ if(BUILDS_node)
     "history/*.cpp"
     "-O1 external/*.cpp users/*.cpp statements/*.cpp answers/*.cpp"
     "*/*.cpp")
-  target_link_libraries(tally_node PUBLIC tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
+  target_link_libraries(tally_node PUBLIC tally_actors tally_files tally_live tally_venues tally_cluster ${SYSTEMD_LIBRARY} SQLite::SQLite3)
   precompiled_header(node tally_node)
 endif()

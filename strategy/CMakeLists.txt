@@ -7,3 +7,4 @@ tally_library(strategy
   "engine/*.cpp"
   "*/*.cpp")
 target_link_libraries(tally_strategy PUBLIC tally_market)
+precompiled_header(messages tally_strategy)

@@ -146,7 +146,7 @@ TEST_CASE("A log that nodes found with the same words is one, led by any majorit
   nodes[2].journal->found(account, generation, voters);  // again changes nothing
   CHECK(comes_true([&] { return nodes[2].journal->committed(account) == 20; }));
   for_each_entry(*nodes[2].journal, account, 1, 20,
-                 [&](const Entry& entry) { CHECK(stored(entry) == stored(entry_at(account, entry.offset))); });
+                 [&](const Entry& entry) { CHECK(samples::stored(entry) == samples::stored(entry_at(account, entry.offset))); });
 }
 
 TEST_CASE("A frame about a shard that is not admitted begins nothing") {

@@ -1,5 +1,5 @@
 # The fuzz targets. tests/readers runs them on damaged samples, and tools/fuzz runs them under libFuzzer.
-tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp LIBRARIES tally_node)
+tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp HEADERS node LIBRARIES tally_node)
 
 # Every test build links the fuzzer, so that a change cannot break it unnoticed. Only its main() differs.
 add_executable(fuzz)

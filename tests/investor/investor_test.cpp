@@ -296,7 +296,7 @@ TEST_CASE("Residuals gather in the investor's own buffer, and whole units of it 
   world.add("ada-2", "ada", Money::whole(400));
   world.signal(1, "s1", Price::parse("100.00009"));
   while (!world.orders.empty()) {
-    const Order order = world.orders.begin()->second;
+    const world::Order order = world.orders.begin()->second;
     world.fill(order.intent.intent, Quantity::parse("0.1"), Price::parse("100.00009"));
   }
   const Investor::State& state = world.investor("ada");

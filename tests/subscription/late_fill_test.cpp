@@ -16,7 +16,7 @@ struct Late : World {
     add("ada-1", "ada", Money::whole(1'000));
   }
   const Subscription::State& state() { return subscription("ada-1"); }
-  Order work() {
+  world::Order work() {
     REQUIRE(orders.size() == 1);
     return orders.begin()->second;
   }
@@ -27,7 +27,7 @@ struct Late : World {
 TEST_CASE("A fill that crossed with the cancel of its order may come in one entry with what is given back") {
   Late world;
   world.signal(1, "s1", hundred);
-  const Order order = world.work();
+  const world::Order order = world.work();
   world.orders.clear();
   const bool flat = GENERATE(false, true);
   if (flat) {

@@ -179,7 +179,7 @@ TEST_CASE("Deleting an investor's withdrawals leaves every other ledger byte for
       const auto trade = [&](const Move& move) {
         // At one price and one rate of fees, however much is traded.
         while (!world->orders.empty()) {
-          const Order order = world->orders.begin()->second;
+          const world::Order order = world->orders.begin()->second;
           world->fill(order.intent.intent, order.left, price_of(move.number),
                       Money::from_units(Int128{abs(order.left).units()} * 1'000'007));
         }

@@ -18,7 +18,7 @@ struct Alone : World {
     add("ada-1", "ada", capital, terms);
   }
   const Subscription::State& state() { return subscription("ada-1"); }
-  const Order& order() {
+  const world::Order& order() {
     REQUIRE(orders.size() == 1);
     return orders.begin()->second;
   }

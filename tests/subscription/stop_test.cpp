@@ -16,7 +16,7 @@ struct Alone : World {
     add("ada-1", "ada", Money::whole(1'000));
   }
   const Subscription::State& state() { return subscription("ada-1"); }
-  const Order& order() {
+  const world::Order& order() {
     REQUIRE(orders.size() == 1);
     return orders.begin()->second;
   }

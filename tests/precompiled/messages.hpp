@@ -1,6 +1,8 @@
 // What nearly every test includes, compiled once. Tests still include what they use.
 #pragma once
 
+#include <rapidcheck.h>
+
 #include <boost/container/flat_map.hpp>
 #include <boost/container/flat_set.hpp>
 #include <boost/json.hpp>
