@@ -16,4 +16,15 @@ inline bool includes(std::uint64_t seed) {
   return turn == nullptr || (seed + std::stoull(turn)) % shares() == 0;
 }
 
+// Runs this turn's seeds, and then further ones until `enough()` holds. So a turn that lacks a rare situation takes longer, but
+// does not fail for it. Seeds rotate in blocks, because tests select variants by `seed % 2` or `seed % 8`.
+template <class Run, class Enough>
+void run_until(std::uint64_t first, std::uint64_t count, Run run, Enough enough) {
+  constexpr std::uint64_t block = 8;
+  for (std::uint64_t seed = first; seed < first + count; ++seed)
+    if (includes(seed / block)) run(seed);
+  for (std::uint64_t seed = first; seed < first + count && !enough(); ++seed)
+    if (!includes(seed / block)) run(seed);
+}
+
 }  // namespace tally::seed_rotation

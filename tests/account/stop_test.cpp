@@ -8,6 +8,7 @@
 #include "tests/account/history.hpp"
 #include "tests/account/laws.hpp"
 #include "tests/catch.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 using namespace tally::account;
@@ -120,5 +121,6 @@ TEST_CASE("What was signalled before openings are armed again opens nothing afte
 TEST_CASE(
     "After a stop at any moment nothing opens that the venue did not have before, nothing works in the end, books are exact") {
   if (const char* seed = std::getenv("TALLY_SEED")) return run(std::strtoull(seed, nullptr, 10));
-  for (std::uint64_t seed = 1; seed <= 200; ++seed) run(seed);
+  for (std::uint64_t seed = 1; seed <= 200; ++seed)
+    if (seed_rotation::includes(seed)) run(seed);
 }

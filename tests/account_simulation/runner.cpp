@@ -4,6 +4,7 @@
 
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/world.hpp"
+#include "tests/seed_rotation.hpp"
 
 namespace tally::account_simulation {
 namespace {
@@ -57,12 +58,13 @@ Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& f
 RunSummary run_seeds(const SeedRange& range, const std::string& program, std::ostream& out) {
   constexpr std::size_t seeds_listed_max = 20;
   RunSummary summary;
-  for (std::uint64_t seed = range.first; seed < range.first + range.count; ++seed) {
+  const auto run = [&](std::uint64_t seed) {
     HistoryLog log(LogDetail::none);
     if (const std::optional<Violation> violation = run_scenario(range.scenario(seed), log))
       summary.failures[violation->invariant].push_back(seed);
     summary.coverage.add(log.coverage);
-  }
+  };
+  seed_rotation::run_until(range.first, range.count, run, [&] { return range.covered && range.covered(summary.coverage); });
   for (const auto& [invariant, seeds] : summary.failures) {
     out << "\nINVARIANT VIOLATED: " << invariant << "\nIn " << seeds.size() << " of " << range.count << " seeds:";
     for (std::size_t i = 0; i < std::min(seeds.size(), seeds_listed_max); ++i) out << ' ' << seeds[i];

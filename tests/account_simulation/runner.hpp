@@ -19,6 +19,8 @@ struct SeedRange {
   std::uint64_t count = 1;
   LogDetail detail = LogDetail::money;  // of the histories that are printed
   Scenario (*scenario)(std::uint64_t seed) = scenario_of;
+  // With TALLY_TURN, the seeds of other turns run only until this holds. Without this function, all seeds run.
+  std::function<bool(const Coverage&)> covered{};
 };
 
 struct RunSummary {

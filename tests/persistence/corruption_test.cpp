@@ -9,6 +9,7 @@
 #include "persistence/verify.hpp"
 #include "tests/catch.hpp"
 #include "tests/persistence/samples.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 using samples::entry_at;
@@ -105,6 +106,8 @@ TEST_CASE("The log cut at every byte of its last records is a whole prefix, and 
   Offset before = 0;
   for (auto length = start; length <= size;
        length += length < start + 1'200 || length == size ? 1 : std::min<std::uintmax_t>(32, size - length)) {
+    const bool in_every_turn = length == start || length >= start + 1'200 || length % 16 == 0;
+    if (!in_every_turn && !seed_rotation::includes(length)) continue;
     INFO("cut to " << length << " of " << size << " bytes");
     copy_journal(origin.path(), cut.path());
     fs::resize_file(cut.path() / "data" / wal.filename(), length);
@@ -147,6 +150,7 @@ TEST_CASE("One flipped bit in any file of the journal is refused, repaired or wi
     const std::size_t positions = log_row ? 400 : file.parent_path() == "cache" ? 15 : 100;
     const std::size_t stride = std::max<std::size_t>(1, whole.size() / positions);
     for (std::size_t at = 0; at < whole.size(); at += stride) {
+      if (!seed_rotation::includes(at / stride)) continue;
       const std::size_t byte = std::min(at + at / stride % stride, whole.size() - 1);  // not always the same column
       INFO("bit " << byte % 8 << " of byte " << byte << " of " << file);
       std::string damaged = whole;

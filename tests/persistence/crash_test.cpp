@@ -12,6 +12,7 @@
 #include "tests/catch.hpp"
 #include "tests/persistence/child.hpp"
 #include "tests/persistence/samples.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 using samples::Child;
@@ -112,7 +113,8 @@ TEST_CASE("Killed at 200 random moments under load, the journal keeps every ackn
   std::unique_ptr<samples::TemporaryDirectory> directory;
   Acknowledged acknowledged;
   std::size_t commits = 0;
-  for (int round = 0; round < 200; ++round) {
+  // A turn takes its share of the rounds, and more if the expected commits are still missing.
+  for (unsigned round = 0; round < 200 && (round < 200 / seed_rotation::shares() || commits <= 2'000); ++round) {
     INFO("seed " << seed << " round " << round);
     if (round % 10 == 0) {  // a history of ten kills, then a new one
       directory = std::make_unique<samples::TemporaryDirectory>();

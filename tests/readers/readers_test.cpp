@@ -10,6 +10,7 @@
 #include "tests/fuzz/readers.hpp"
 #include "tests/messages/random_value.hpp"
 #include "tests/places.hpp"
+#include "tests/seed_rotation.hpp"
 
 using namespace tally;
 
@@ -79,6 +80,7 @@ TEST_CASE("Every reader accepts or refuses damaged samples, and its invariants h
     for (std::size_t run = 0; run < 2'500; ++run) {
       CAPTURE(reader.name, run);
       const std::string sample = (run < 2'000 ? damaged : with_extreme_number)(samples[run % samples.size()], random);
+      if (!seed_rotation::includes(run / samples.size())) continue;
       CAPTURE(sample);
       REQUIRE_NOTHROW(reader.read(sample));
     }

@@ -8,6 +8,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/messages/random_value.hpp"
+#include "tests/seed_rotation.hpp"
 #include "tests/tables/written_file.hpp"
 
 using namespace tally;
@@ -209,6 +210,7 @@ std::vector<std::string> expected_of(const std::vector<Bar>& bars) {
 
 TEST_CASE("Any writing of the same bars reads the same") {
   for (std::uint64_t seed = 1; seed <= 2'000; ++seed) {
+    if (!seed_rotation::includes(seed)) continue;
     test::RandomValues random(seed);
     const std::vector<Bar> bars = random_bars(random);
     const std::string file = Writing(random).file(bars);
