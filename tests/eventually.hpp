@@ -1,6 +1,7 @@
 // Waits until something is so; only a broken program waits for long.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <exception>
 #include <string>
@@ -14,19 +15,23 @@ namespace tally {
 // lacked last is told with the failure.
 template <class Condition>
 bool eventually(Condition condition, std::chrono::seconds patience = std::chrono::seconds(30)) {
-  const auto until = std::chrono::steady_clock::now() + patience;
+  using Clock = std::chrono::steady_clock;
+  constexpr Clock::duration pause_min = std::chrono::milliseconds(5), pause_max = std::chrono::milliseconds(200);
+  const auto start = Clock::now();
   for (;;) {
+    const auto attempt = Clock::now();
     std::string lacked;
     try {
       if (condition()) return true;
     } catch (const std::exception& error) {
       lacked = error.what();
     }
-    if (std::chrono::steady_clock::now() > until) {
+    if (Clock::now() > start + patience) {
       if (!lacked.empty()) UNSCOPED_INFO("asked last, it said: " << lacked);
       return false;
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    // During a long wait, a costly condition, such as one that runs a program, must not keep a core busy.
+    std::this_thread::sleep_for(std::clamp(std::min(4 * (Clock::now() - attempt), (attempt - start) / 4), pause_min, pause_max));
   }
 }
 

@@ -57,8 +57,9 @@ TEST_CASE("A payload cut at any byte is refused") {
   for (const CatalogRow& row : catalog())
     for (std::uint64_t seed = 0; seed < 5; ++seed) {
       const auto bytes = stored(test::random_message(row, seed));
+      INFO(row.name << " seed " << seed << ": " << hex(bytes));
       for (std::size_t size = 0; size < bytes.size(); ++size) {
-        INFO(row.name << " seed " << seed << " cut at " << size << ": " << hex(bytes));
+        INFO("cut at " << size);
         REQUIRE_THROWS_AS(read_message(row.about.number, row.about.version, std::span(bytes).first(size)), StoredError);
       }
     }

@@ -27,6 +27,11 @@ def free_port():
     return port_locks[-1].getsockname()[1]
 
 
+def in_turn(cases):
+    """The quarter of a long test's cases that TALLY_TURN selects, or all of them without it."""
+    return cases[int(os.environ["TALLY_TURN"]) % 4::4] if "TALLY_TURN" in os.environ else cases
+
+
 def contents(path):
     """The bytes of a file, or none if it is gone. Running programs delete files, and /proc loses a thread when it ends."""
     try:
@@ -90,11 +95,12 @@ class ProgramTest(unittest.TestCase):
         process.wait()
 
     def eventually(self, condition):
-        deadline = time.monotonic() + 60
+        """Most conditions run a program, so the pauses grow with the wait."""
+        start = time.monotonic()
         while not (result := condition()):
             log = self.folder / "background.log"
-            self.assertLess(time.monotonic(), deadline, log.read_text()[-3000:] if log.exists() else "")
-            time.sleep(0.05)
+            self.assertLess(time.monotonic(), start + 60, log.read_text()[-3000:] if log.exists() else "")
+            time.sleep(min(0.05 + (time.monotonic() - start) / 8, 0.3))
         return result
 
     def events(self, topic, data="data"):

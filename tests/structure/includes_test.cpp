@@ -178,6 +178,7 @@ TEST_CASE("Money, price and quantity never meet floating point in an entity") {
     for (std::string line; std::getline(in, line);) {
       ++number;
       line = line.substr(0, line.find("//"));
+      if (line.find("double") == std::string::npos && line.find("float") == std::string::npos) continue;  // regexes are slow
       CAPTURE(path, number, line);
       CHECK_FALSE(std::regex_search(line, floating));
     }
