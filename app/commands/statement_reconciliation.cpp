@@ -207,18 +207,27 @@ std::shared_ptr<const StatementReconciliationOptions> add_statement_reconciliati
 }
 
 void reconcile_statement(const CommandLine& line, const StatementReconciliationOptions& options) {
-  const BrokerStatement statement = statement_to_reconcile(options);
+  BrokerStatement statement = statement_to_reconcile(options);
   StatementComparison comparison;
   StatementBooking booking;
-  const bool refused = !is_consistent(statement) && !options.ignore_mismatches;
+  const bool has_valid_rows = is_consistent(statement);
+  bool refused = !has_valid_rows && !options.ignore_mismatches;
+  const auto compare_first = [&](const Journal& journal, Symbol account) {
+    comparison = compare_with_journal(statement, journal, account, options);
+    refused = refused || (!comparison.unproven_cash.empty() && !options.ignore_mismatches);
+  };
   if (options.book && !refused) {
     const auto node = open_account(line.where);
-    booking = book_compared_facts(line, *node, compare_with_journal(statement, *node->journal(), node->account(), options));
-    comparison = compare_with_journal(statement, *node->journal(), node->account(), options);
+    compare_first(*node->journal(), node->account());
+    if (!refused) {
+      booking = book_compared_facts(line, *node, comparison);
+      comparison = compare_with_journal(statement, *node->journal(), node->account(), options);
+    }
   } else {
     const OpenedJournal opened = open_journal(line.where);
-    comparison = compare_with_journal(statement, *opened.journal, opened.account, options);
+    compare_first(*opened.journal, opened.account);
   }
+  std::ranges::copy(comparison.unproven_cash, std::back_inserter(statement.mismatches));
   for (ComparedFact& row : comparison.facts)
     if (const auto denied = booking.denied.find(row.line); denied != booking.denied.end()) row.note = denied->second;
   const std::size_t differences = comparison.differences() + statement.unread.size() + statement.mismatches.size();
@@ -232,6 +241,10 @@ void reconcile_statement(const CommandLine& line, const StatementReconciliationO
       std::cout << "Nothing was booked. Pass --book to book " << noun_count(bookable, "fact") << ".\n";
     if (differences == 0) std::cout << "The books agree with the statement.\n";
   }
+  if (refused && has_valid_rows)
+    throw CommandFailed(exit_differs,
+                        "nothing was booked, because the statement's rows do not add up to its ending cash. Export it again with "
+                        "all sections. To book its rows anyway, pass --ignore-mismatches");
   if (refused) throw CommandFailed(exit_differs, inconsistent_statement_text);
   if (!booking.denied.empty())
     throw CommandFailed(exit_denied,

@@ -152,6 +152,9 @@ void report_notes(const BrokerStatement& statement, const std::filesystem::path&
                                  : "; checked against " + std::to_string(statement.checked) + " of the file's own figures";
   options.say(text);
   for (const std::string& difference : statement.accepted) options.say(file.filename().string() + ": " + difference);
+  for (const ImportedCash& cash : statement.cash)
+    if (cash.unexplained != Money{})
+      options.say(file.filename().string() + ':' + std::to_string(cash.line) + ": " + cash_mismatch(cash).text);
   for (const UnreadRow& row : statement.unread)
     options.say(file.filename().string() + ':' + std::to_string(row.line) + ": not booked: " + row.text);
   for (const StatementMismatch& row : statement.mismatches)

@@ -39,6 +39,7 @@ struct ImportedTrade {
   bool cost_unknown = false;    // an incoming transfer without a value
   bool exchanges_cash = false;  // a currency conversion, which the broker does not list as a position
   std::string coin{};           // the base asset, if the symbol is a spot pair or a coin
+  Money first_currency_fee{};   // a conversion's fee as it was paid, if that was in the pair's first currency
 
   Quantity change() const { return trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value; }
   Money paid() const { return trade.cost ? *trade.cost : notional(trade.price.value, change(), trade.multiplier); }
@@ -107,6 +108,10 @@ struct ImportedPosition {
 struct ImportedCash {
   std::string account, currency;  // an empty currency is the account's
   Money amount;
+  std::size_t line = 0;
+  Money unexplained{};  // by the starting cash and the rows; zero if it is small or unknown
+
+  std::string subject() const { return currency.empty() ? "the ending cash" : "the ending cash in " + currency; }
 };
 
 struct UnreadRow {
@@ -131,6 +136,10 @@ struct StatementMismatch {
 template <class Figure>
 StatementMismatch figure_mismatch(std::size_t line, const std::string& subject, Figure stated, Figure computed) {
   return {line, subject + " is " + stated.text() + " in the file, but its rows give " + computed.text()};
+}
+
+inline StatementMismatch cash_mismatch(const ImportedCash& cash) {
+  return figure_mismatch(cash.line, cash.subject(), cash.amount, cash.amount - cash.unexplained);
 }
 
 inline constexpr const char* orders_without_executions_text =

@@ -357,6 +357,20 @@ class StatementComparer {
     return cash;
   }
 
+  Money cash_to_book(const std::string& currency) const {
+    Money sum;
+    for (const ComparedFact& row : result_.facts) {
+      const AccountFact& fact = row.fact;
+      if (books_.currency_of(fact) != currency) continue;
+      if (row.status == FactComparison::superseded)
+        sum -= std::ranges::find(books_.facts, row.number, &RegisteredFact::number)->broker_cash;
+      if (row.status == FactComparison::missing)
+        sum += fact.broker_amount.value_or(Money{}) - fact.broker_tax.value_or(Money{}) - fact.broker_fee.value_or(Money{});
+    }
+    return sum;
+  }
+
+  // An export may leave out rows that the account has, such as trades or deposits. The books then prove its ending cash.
   void compare_cash() {
     if (statement_.cash.empty()) return;
     std::map<std::string, std::pair<Money, Money>> balances;
@@ -365,6 +379,13 @@ class StatementComparer {
       balances[cash.currency.empty() ? books_.currency : cash.currency].second += cash.amount;
     const Money rounding = Money::from_units(books_.minimum_unit.units() / 2);
     for (const auto& [currency, both] : balances) add_amount("cash", currency, both.first, both.second, rounding);
+    if (!statement_.has_trades && !books_.trades.empty()) return;  // its rows cannot add up
+    for (const ImportedCash& cash : statement_.cash) {
+      const std::string& currency = cash.currency.empty() ? books_.currency : cash.currency;
+      const auto& [ours, theirs] = balances[currency];
+      if (cash.unexplained != Money{} && abs(ours + cash_to_book(currency) - theirs) >= std::max(rounding, Money::whole(1)))
+        result_.unproven_cash.push_back(cash_mismatch(cash));
+    }
   }
 
   const BrokerStatement& statement_;

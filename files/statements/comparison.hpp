@@ -107,6 +107,7 @@ struct ComparedAmount {
 struct StatementComparison {
   std::vector<ComparedFact> facts;  // superseded ones, the statement's in order of time, then the account's own
   std::vector<ComparedAmount> amounts;
+  std::vector<StatementMismatch> unproven_cash{};  // ending cash that neither the statement's rows nor the books explain
 
   std::size_t differences() const;
 };

@@ -9,6 +9,8 @@ namespace tally {
 struct IbkrCashRow {
   std::string type;  // as name_key writes it: the section of an activity statement, or the type of a Flex cash transaction
   ExportRow row;
+
+  std::string_view amount_columns() const { return type == "salestax" ? "salestax amount" : "amount"; }
 };
 
 struct IbkrSections {
@@ -24,6 +26,7 @@ Time ibkr_time(const ExportRow& row);
 std::string ibkr_codes(const ExportRow& row);  // such as ";C;Ep;"
 bool has_ibkr_code(const ExportRow& row, std::string_view code);
 
+bool is_ibkr_summary(const ExportRow& row);  // it repeats other rows, if the section has any
 bool is_ibkr_forex(const ExportRow& row);
 Multiplier declared_ibkr_multiplier(const ExportRow& row, std::optional<Written<Money>> number);
 
@@ -40,6 +43,8 @@ void read_ibkr_trades(const IbkrSections& sections, BrokerStatement& statement);
 void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement);
 // Needs the trades of `statement`.
 void read_ibkr_balances(const IbkrSections& sections, BrokerStatement& statement);
+// Needs the trades and balances of `statement`, before corporate actions add their trades.
+void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement);
 // Needs the trades and positions of `statement`.
 void read_ibkr_actions(const IbkrSections& sections, BrokerStatement& statement);
 

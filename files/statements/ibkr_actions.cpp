@@ -48,11 +48,10 @@ std::size_t leg_details_at(const std::string& description) {
 }
 
 std::vector<ActionLegs> grouped_legs(const std::vector<ExportRow>& rows) {
-  const auto is_summary = [](const ExportRow& row) { return name_key(row.text("levelofdetail")) == "summary"; };
-  const bool only_summaries = std::ranges::all_of(rows, is_summary);
+  const bool only_summaries = std::ranges::all_of(rows, is_ibkr_summary);
   std::map<std::tuple<Time, std::string, std::string, std::string>, ActionLegs> groups;
   for (const ExportRow& row : rows) {
-    if ((is_summary(row) && !only_summaries) || name_key(row.text("assetcategory")).starts_with("closedlot")) continue;
+    if ((is_ibkr_summary(row) && !only_summaries) || name_key(row.text("assetcategory")).starts_with("closedlot")) continue;
     const std::string description = row.required("actiondescription description");
     const std::size_t details = leg_details_at(description);
     const std::string subject = described_symbol(description);

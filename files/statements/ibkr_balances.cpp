@@ -27,9 +27,9 @@ void read_cash_balances(const IbkrSections& sections, BrokerStatement& statement
     if (!ending) continue;
     const std::string currency = ibkr_currency(row);
     if (name_key(currency).starts_with("base"))
-      summaries.push_back({ibkr_account(row), sections.base_currency, ending->value});
+      summaries.push_back({ibkr_account(row), sections.base_currency, ending->value, row.line()});
     else
-      statement.cash.push_back({ibkr_account(row), currency, ending->value});
+      statement.cash.push_back({ibkr_account(row), currency, ending->value, row.line()});
   }
   if (statement.cash.empty()) statement.cash = std::move(summaries);
 }

@@ -75,7 +75,7 @@ std::optional<CashEntry> cash_entry(const IbkrCashRow& cash, BrokerStatement& st
   if (symbol.empty()) symbol = described_symbol(row.text("description"));
   if (symbol.empty()) symbol = row.text("isin");
   const auto meaning = cash_meaning(cash.type, description, !symbol.empty());
-  const Money amount = row.amount(cash.type == "salestax" ? "salestax amount" : "amount").value;
+  const Money amount = row.amount(cash.amount_columns()).value;
   if (!symbol.empty() && !row.text("isin").empty()) statement.isins[symbol] = row.text("isin");
   const Time paid_at = row.source().start_of_day(row.source().day_of_time(ibkr_time(row)));
   if (!meaning) {
@@ -204,12 +204,11 @@ void cancel_reversals(const IbkrSections& sections, std::vector<CashEntry>& entr
 }  // namespace
 
 void read_ibkr_cash(const IbkrSections& sections, BrokerStatement& statement) {
-  const auto is_summary = [](const IbkrCashRow& cash) { return name_key(cash.row.text("levelofdetail")) == "summary"; };
-  const bool only_summaries = std::ranges::all_of(sections.cash, is_summary);
+  const bool only_summaries = std::ranges::all_of(sections.cash, is_ibkr_summary, &IbkrCashRow::row);
   std::map<CashKey, CashSum> sums;
   std::map<std::tuple<std::string, std::string, std::string>, std::vector<CashEntry>> securities;
   for (const IbkrCashRow& cash : sections.cash)
-    if (const auto entry = only_summaries || !is_summary(cash) ? cash_entry(cash, statement) : std::nullopt)
+    if (const auto entry = only_summaries || !is_ibkr_summary(cash.row) ? cash_entry(cash, statement) : std::nullopt)
       securities[{entry->account, entry->symbol, entry->currency}].push_back(*entry);
   for (auto& [security, entries] : securities) {
     cancel_reversals(sections, entries, statement);

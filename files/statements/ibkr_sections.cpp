@@ -58,6 +58,7 @@ class IbkrCollector {
       statement_.unread.push_back({row.line(), "stock grant of " + row.text("quantity") + ' ' + row.text("symbol")});
     read_ibkr_trades(sections_, statement_);
     read_ibkr_balances(sections_, statement_);
+    prove_ibkr_ending_cash(sections_, statement_);
     read_ibkr_actions(sections_, statement_);
     read_ibkr_cash(sections_, statement_);
     check_realized_summary(sections_, statement_);
@@ -261,6 +262,8 @@ Time ibkr_time(const ExportRow& row) {
     return row.parse_time(row.required("tradedate"), row.text("tradetime"));
   return row.time("datetime tradedate date settledate reportdate");
 }
+
+bool is_ibkr_summary(const ExportRow& row) { return name_key(row.text("levelofdetail")) == "summary"; }
 
 std::string ibkr_codes(const ExportRow& row) {
   return ';' + row.text("code notes notescodes") + ';' + row.text("opencloseindicator") + ';';

@@ -113,10 +113,12 @@ void charge_commission(ImportedTrade& imported, const ExportRow& row) {
     if (key.starts_with("commin")) currency = upper_case_text(key.substr(std::string_view("commin").size()));
   const Written<Money> fee = -row.amount_if("ibcommission commfee commin* commission commtax").value_or(Written<Money>{});
   Trade& trade = imported.trade;
-  if (is_ibkr_forex(row) && !currency.empty() && trade.key.symbol.starts_with(currency + '.'))
+  if (is_ibkr_forex(row) && !currency.empty() && trade.key.symbol.starts_with(currency + '.')) {
     trade.fee = notional(trade.price, nearest_written_quantity(fee), 1);
-  else
+    imported.first_currency_fee = fee.value;
+  } else {
     charge_fee(imported, fee, currency, {});
+  }
   if (const auto tax = row.amount_if("taxes tax"); tax && tax->value != Money{}) trade.fee -= *tax;
 }
 

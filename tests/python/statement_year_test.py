@@ -103,6 +103,25 @@ class StatementYear(AccountTest):
         self.assertEqual(self.equity(), {"ann": 99998, "bob": 100000})
         self.check_books()
 
+    def test_rows_that_miss_the_ending_cash_are_booked_only_on_request(self):
+        self.open_account()
+        self.play(1, SPY=100)
+        self.do("investor deposit ann 1000")
+        self.play(9, SPY=100)
+
+        def statement(start, end, *fees):
+            text = flex([("20260305", "Other Fees", f"FEE {fee}", -fee, ()) for fee in fees], cash=end)
+            return text.replace("endingCash", f'startingCash="{start}" endingCash')
+
+        report = self.book(statement(1000, 992, 8, 100), 6)
+        self.assertIn("ending cash in USD is 992 in the file, but its rows give 892", report["mismatches"][0]["text"])
+        self.assertEqual(self.equity(), {"ann": 1000})
+        self.assertEqual(self.book(statement(0, 992, 8))["booked"], 1)  # only the books have the deposit
+        self.write("s.xml", statement(1000, 992, 8, 100))
+        self.fails("reconcile --book --statement s.xml", 6, "do not add up to its ending cash")
+        self.fails("reconcile --book --statement s.xml --ignore-mismatches", 6, "between the books")
+        self.assertEqual(self.equity(), {"ann": 892})
+
     def test_an_import_renews_a_lapsed_request_and_names_a_waiting_or_reversed_row(self):
         self.open_account()
         self.play(1, SPY=100)

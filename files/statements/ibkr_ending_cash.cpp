@@ -1,0 +1,174 @@
+// The proof of a statement's ending cash by its starting cash and its rows.
+//
+// Some cash has no rows, such as the daily settlement of futures or a section that was not exported. If the rows fall short, the
+// lines of the cash report may still prove the rows that an import books.
+#include <algorithm>
+#include <array>
+#include <set>
+#include <utility>
+
+#include "files/statements/ibkr.hpp"
+#include "files/tables/column_names.hpp"
+
+namespace tally {
+namespace {
+
+struct CashReportItem {
+  std::string_view word;   // in the type of its rows
+  std::string_view lines;  // of an activity statement, or columns of a Flex query
+};
+constexpr std::array<CashReportItem, 4> cash_report_items{{
+    {"withholding", "withholdingtax 871mwithholding withholding871m"},
+    {"dividend", "dividends paymentinlieu paymentinlieuofdividends"},
+    {"interest", "interest brokerinterest brokerinterestpaidandreceived bondinterest bondinterestpaidandreceived"},
+    {"fees", "fees otherfees advisorfees brokerfees clientfees"},
+}};
+using CashByItem = std::map<std::string_view, Money>;
+
+// The sums over all periods, because a query with daily breakout has one report per day.
+struct CashReportSums {
+  int starts = 0, ends = 0;
+  Money change{};
+  std::optional<Money> listed{};  // an activity statement's lines between the two balances
+  CashByItem items{};
+
+  void add(const std::string& name, const ExportRow& row, const std::string& column) {
+    const auto item = std::ranges::find_if(
+        cash_report_items, [&](const CashReportItem& one) { return place_among(one.lines, name) != std::string_view::npos; });
+    const bool is_balance = name == "startingcash" || name == "endingcash", is_listed = column == "total" && starts > ends;
+    const auto amount = is_balance || is_listed || item != cash_report_items.end() ? row.money_if(column) : std::nullopt;
+    if (!amount) return;
+    if (is_balance) {
+      ++(name == "endingcash" ? ends : starts);
+      change += name == "endingcash" ? *amount : -*amount;
+    } else if (is_listed) {
+      listed = listed.value_or(Money{}) + *amount;
+    }
+    if (item != cash_report_items.end()) items[item->word] += *amount;
+  }
+};
+
+struct CashRowSums {
+  Money change{};
+  CashByItem items{};
+  bool settles_daily = false;
+};
+
+using CashPlace = std::pair<std::string, std::string>;  // account and currency
+
+class EndingCashProof {
+ public:
+  EndingCashProof(const IbkrSections& sections, BrokerStatement& statement) : statement_(statement) {
+    for (const ImportedCash& cash : statement.cash) accounts_.insert(cash.account);
+    for (const ExportRow& row : sections.balances) add_report(row);
+    add_trades(sections);
+    add_cash_rows(sections);
+  }
+
+  void prove(ImportedCash& cash) {
+    CashPlace own = place(cash.account, cash.currency);
+    const bool is_summary = cash.currency.empty() || !reports_.contains(own);
+    const CashReportSums report = std::exchange(reports_[is_summary ? place(cash.account, "") : own], {});
+    if (report.starts == 0 || report.starts != report.ends) return;
+    if (is_summary) {
+      if (cash.currency.empty() && !rows_.empty()) own.second = rows_.begin()->first.second;
+      if (std::ranges::any_of(rows_, [&](const auto& sums) { return sums.first.second != own.second; })) return;
+    }
+    const CashRowSums& rows = rows_[own];
+    const Money rest = report.change - rows.change;
+    Money turnover = Money::whole(20);  // so that less than 1.00 is always small
+    for (const auto& [item, amount] : rows.items) turnover += abs(amount);
+    const auto is_small = [&](Money difference) {
+      return abs(difference) <= one_cent || statement_.accepts(cash.subject(), difference, turnover);
+    };
+    const std::optional<Money> itemized = difference_of_items(report, rows);
+    if (itemized || !rows.settles_daily) ++statement_.checked;
+    if (is_small(rest)) return;
+    if (!itemized && rows.settles_daily)
+      statement_.accepted.push_back(cash.subject() + " is not checked, because futures and CFDs settle without rows");
+    else if (itemized && is_small(*itemized))
+      statement_.accepted.push_back(cash.subject() + " includes " + rest.text() + " that only the cash report lists");
+    else
+      cash.unexplained = itemized.value_or(rest);
+  }
+
+ private:
+  // None if the report lacks a line for some of the rows. An activity statement omits only the lines that are zero.
+  static std::optional<Money> difference_of_items(const CashReportSums& report, const CashRowSums& rows) {
+    if (!report.listed && report.items.empty()) return std::nullopt;
+    Money difference = report.change - report.listed.value_or(report.change), without_rows;
+    for (const auto& [item, amount] : rows.items) {
+      if (!report.listed && !report.items.contains(item)) return std::nullopt;
+      difference -= amount;
+    }
+    for (const auto& [item, amount] : report.items) (rows.items.contains(item) ? difference : without_rows) += amount;
+    // A row may count towards another line than that of its section.
+    return abs(difference + without_rows) < abs(difference) ? difference + without_rows : difference;
+  }
+
+  // Not every section names the account.
+  CashPlace place(const std::string& account, const std::string& currency) const {
+    const bool is_only = accounts_.size() == 1 && (account.empty() || accounts_.contains(""));
+    return {is_only ? *accounts_.begin() : account, name_key(currency).starts_with("base") ? "" : currency};
+  }
+
+  CashRowSums& sums_of(const ExportRow& row) { return rows_[place(ibkr_account(row), ibkr_currency(row))]; }
+
+  void add_report(const ExportRow& row) {
+    CashReportSums& report = reports_[place(ibkr_account(row), ibkr_currency(row))];
+    if (const std::string label = row.text("currencysummary"); !label.empty()) return report.add(name_key(label), row, "total");
+    for (const std::string& column : *row.header()) report.add(column, row, column);
+  }
+
+  void add_trades(const IbkrSections& sections) {
+    for (const ImportedTrade& one : statement_.trades) {
+      if (one.origin == TradeOrigin::transfer) continue;
+      const auto& [account, strategy, symbol] = one.trade.key;
+      rows_[place(account, one.trade.currency)].change -= one.paid() + one.trade.fee.value;
+      if (!one.fee_asset.empty()) rows_[place(account, one.fee_asset)].change -= one.asset_fee;
+      if (!one.exchanges_cash) continue;
+      Money& first = rows_[place(account, symbol.substr(0, symbol.find('.')))].change;
+      first += notional(Price::whole(1), one.change());
+      if (one.first_currency_fee == Money{}) continue;
+      first -= one.first_currency_fee;
+      rows_[place(account, one.trade.currency)].change += one.trade.fee.value;
+    }
+    for (const auto* list : {&sections.trades, &sections.positions, &sections.opening})
+      for (const ExportRow& row : *list)
+        if (place_among("fut* fsfop fsopt cfd* fxcfd forexcfd*", name_key(row.text("assetcategory assetclass"))) !=
+            std::string_view::npos)
+          sums_of(row).settles_daily = true;
+  }
+
+  void add_cash_rows(const IbkrSections& sections) {
+    const bool only_action_summaries = std::ranges::all_of(sections.actions, is_ibkr_summary);
+    for (const ExportRow& row : sections.actions)
+      if (only_action_summaries || !is_ibkr_summary(row)) sums_of(row).change += row.amount_or_zero("proceeds");
+    for (const ExportRow& row : sections.transfers) sums_of(row).change += row.amount_or_zero("cashamount cashtransfer");
+    const bool only_summaries = std::ranges::all_of(sections.cash, is_ibkr_summary, &IbkrCashRow::row);
+    for (const IbkrCashRow& cash : sections.cash) {
+      if (!only_summaries && is_ibkr_summary(cash.row)) continue;
+      const Money amount = cash.row.amount_or_zero(cash.amount_columns());
+      CashRowSums& sums = sums_of(cash.row);
+      sums.change += amount;
+      const auto item = std::ranges::find_if(
+          cash_report_items, [&](const CashReportItem& one) { return cash.type.find(one.word) != std::string::npos; });
+      if (item != cash_report_items.end()) sums.items[item->word] += amount;
+    }
+  }
+
+  BrokerStatement& statement_;
+  std::set<std::string> accounts_;
+  std::map<CashPlace, CashReportSums> reports_;  // the summary in the base currency has an empty currency
+  std::map<CashPlace, CashRowSums> rows_;
+};
+
+}  // namespace
+
+void prove_ibkr_ending_cash(const IbkrSections& sections, BrokerStatement& statement) {
+  if (statement.cash.empty()) return;
+  EndingCashProof proof(sections, statement);
+  for (ImportedCash& cash : statement.cash) proof.prove(cash);
+}
+
+}  // namespace tally
