@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "market/boundary/possible.hpp"
+#include "files/lots/row_problems.hpp"
 #include "files/wall_time.hpp"
 
 namespace tally {
@@ -127,10 +128,15 @@ BrokerStatement FillFile::read_all() {
   all.format = "list of fills";
   all.has_trades = true;
   if (statement_) statement_->keep_position_rows();
-  for (Trade trade; next(trade);) {
+  RowProblems problems;
+  problems.read_rows([&] {
+    Trade trade;
+    if (!next(trade)) return false;
     all.trades.push_back({trade, rows_.line()});
     if (statement_) statement_->add_details(all.trades.back());
-  }
+    return true;
+  });
+  problems.throw_if_any();
   std::ranges::stable_sort(all.trades, {}, [](const ImportedTrade& one) { return one.trade.at; });
   if (statement_) add_position_rows(statement_->position_rows(), all);
   if (statement_) statement_->finish(all);

@@ -1,6 +1,8 @@
 #include "files/lots/row_cash.hpp"
 
 #include <algorithm>
+#include <array>
+#include <sstream>
 
 #include "files/tables/column_mapping.hpp"
 
@@ -24,6 +26,30 @@ std::optional<Money> number_in_cell(const TableFile& rows, std::optional<std::si
   return value == Money{} ? std::nullopt : std::optional(value);
 }
 
+// An option, a bond or a future, by its symbol or by a word in its row.
+bool names_a_contract(const TableFile& rows, const std::string& symbol) {
+  const std::size_t digit = symbol.find_first_of("0123456789");
+  const bool is_numeric_ticker = digit == 0 && symbol.substr(0, symbol.find('.')).size() <= 6;
+  if (symbol.starts_with('/') || (digit != std::string::npos && !is_numeric_ticker)) return true;
+  for (std::size_t i = 0; i < rows.written().size(); ++i) {
+    if (!rows.blank(i) && place_among("strike* expir* maturity*", name_key(rows.written()[i])) != std::string_view::npos)
+      return true;
+    std::istringstream words{std::string(rows.cell(i))};
+    for (std::string word; words >> word;)
+      if (place_among("call put option* opt bto sto stc bond* bill* treasury future* fut cfd", name_key(word)) !=
+          std::string_view::npos)
+        return true;
+  }
+  return false;
+}
+
+std::string line_list_text(const std::vector<std::size_t>& lines) {
+  constexpr std::size_t listed_max = 10;
+  std::string text = lines.size() == 1 ? " (line " : " (lines ";
+  for (std::size_t i = 0; i < std::min(lines.size(), listed_max); ++i) text += (i == 0 ? "" : ", ") + std::to_string(lines[i]);
+  return text + (lines.size() > listed_max ? " and others)" : ")");
+}
+
 }  // namespace
 
 RowCash::RowCash(const TableFile& rows) : rows_(rows), amount_(rows.column("total")) {
@@ -32,6 +58,10 @@ RowCash::RowCash(const TableFile& rows) : rows_(rows), amount_(rows.column("tota
       return place_among(names, name_key(rows.written()[i])) != std::string_view::npos;
     };
     if (is_named("exchangerate fxrate fxratetobase wechselkurs vekslingskurs")) rate_ = i;
+    const auto has_word = [&](const char* word) { return name_key(rows.written()[i]).find(word) != std::string::npos; };
+    if (i != rows.column("fee") &&
+        std::ranges::any_of(std::array{"fee", "commission", "tax", "duty", "levy", "charge"}, has_word))
+      other_fees_.push_back(i);
     if (!amount_ && i != rows.column("qty") &&
         is_named("netamount totalamount grossamount principalamount netcash amountusd value betrag"))
       amount_ = i;
@@ -40,8 +70,16 @@ RowCash::RowCash(const TableFile& rows) : rows_(rows), amount_(rows.column("tota
   if (ColumnMapping(rows.options().columns).of("total")) amount_ = rows.column("total");
 }
 
+// A file that lists its fees may still omit a levy or a stamp duty.
+Money RowCash::unlisted_fees_max(Money gross) const {
+  const Money most = std::max(amount_divided(gross, 50), std::min(unlisted_fee_max, amount_divided(gross, 4)));
+  Money fees = rows_.column("fee") ? std::min(Money::whole(2), amount_divided(gross, 25)) : most;
+  for (const std::size_t column : other_fees_) fees += abs(number_in_cell(rows_, column).value_or(Money{}));
+  return std::min(fees, most) + amount_divided(gross, 200);
+}
+
 // The cash may be before or after the fee, and the broker may have taken further fees.
-RowCash::Row RowCash::compared(const Trade& trade, Money cash) const {
+RowCash::Row RowCash::compared(const Trade& trade, Money cash, bool is_converted) const {
   const Money gross = abs(notional(trade.price.value, trade.quantity.value, trade.multiplier));
   const Money net = abs(trade.side == Side::buy ? gross + trade.fee.value : gross - trade.fee.value);
   Row row{rows_.line(), trade.key.symbol, trade.currency, trade.side, 0, cash, abs(cash - gross) < abs(cash - net) ? gross : net};
@@ -52,11 +90,14 @@ RowCash::Row RowCash::compared(const Trade& trade, Money cash) const {
                amount_divided(gross, 2));
   if (trade.quantity.decimals > 0)
     allowed += half_last_digit(notional(trade.price.value, Quantity::whole(1), trade.multiplier), trade.quantity.decimals);
+  // An exchange rate has a spread, and a bond has accrued interest.
+  const bool is_inexact = is_converted || trade.multiplier == Multiplier::of(Ratio::parse("0.01"));
   if ((cash > row.computed) == (trade.side == Side::buy))
-    allowed +=
-        std::max(amount_divided(gross, 50), std::min(unlisted_fee_max, amount_divided(gross, rows_.column("fee") ? 25 : 4)));
+    allowed += unlisted_fees_max(gross) + (is_inexact ? amount_divided(gross, 50) : Money{});
+  else
+    allowed += amount_divided(gross, is_inexact ? 200 : 1'000);
   row.difference = difference;
-  row.is_small = difference <= allowed + amount_divided(gross, 200);
+  row.is_small = difference <= allowed;
   return row;
 }
 
@@ -64,9 +105,9 @@ RowCash::Row RowCash::compared(const Trade& trade, Money cash) const {
 RowCash::Row RowCash::converted(const Trade& trade, Money cash) const {
   Row best = compared(trade, cash);
   const auto rate = number_in_cell(rows_, rate_);
-  if (!rate) return best;
+  if (!rate || *rate == Money::whole(1)) return best;
   for (const Money amount : {prorated(cash, abs(*rate), Money::whole(1)), prorated(cash, Money::whole(1), abs(*rate))})
-    if (Row row = compared(trade, Money::from_units(amount.units() - amount.units() % one_cent.units()));
+    if (Row row = compared(trade, Money::from_units(amount.units() - amount.units() % one_cent.units()), true);
         row.is_small && (!best.is_small || row.difference < best.difference))
       best = std::move(row);
   return best;
@@ -92,16 +133,28 @@ Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
 }
 
 void RowCash::take(Trade& trade, bool infers, bool reinvested) {
-  const auto known = multipliers_.find(trade.key.symbol);
-  if (infers && known != multipliers_.end()) trade.multiplier = known->second;
+  const auto known = factors_.find(trade.key.symbol);
+  if (infers && known != factors_.end()) trade.multiplier = known->second.multiplier;
   const auto cash = number_in_cell(rows_, amount_);
   if (!cash && amount_ && !rows_.blank(*amount_) && !number_text(rows_.cell(*amount_), rows_.decimal()))
     rows_.fail(InputProblem::no_number, rows_.written()[*amount_] + " is not a number. Correct it, or pass --columns total=none");
   if (!cash || notional(trade.price.value, trade.quantity.value) == Money{}) return;
-  if (infers && known == multipliers_.end())
-    trade.multiplier = multipliers_[trade.key.symbol] = inferred_multiplier(trade, abs(*cash));
+  if (infers && known == factors_.end()) trade.multiplier = inferred_multiplier(trade, abs(*cash));
   Row& row = seen_.emplace_back(converted(trade, abs(*cash)));
   if (!reinvested && trade.price.value > Price{} && abs(*cash) > trade.fee.value) row.sign = sign(*cash);
+  if (const auto declared = rows_.column("multiplier"); declared && !rows_.blank(*declared)) return;
+  Factor& factor = factors_.try_emplace(trade.key.symbol, Factor{trade.multiplier, trade.price.value}).first->second;
+  if (factor.multiplier == Multiplier(1)) return;
+  // A misplaced decimal point is far more common than these multipliers. The signs of a real one are a column of
+  // proceeds and the name of a contract.
+  const bool is_shifted = factor.multiplier == Multiplier(10) || factor.multiplier == Multiplier::of(Ratio::parse("0.1"));
+  const bool is_repeated = row.is_small && trade.multiplier == factor.multiplier && trade.price.value != factor.first_price;
+  const int signs = int{!infers} + int{names_a_contract(rows_, trade.key.symbol)};
+  if (is_repeated || signs >= (is_shifted ? 2 : 1)) factor.is_proven = true;
+  if (factor.is_proven) return;
+  Trade plain = trade;
+  plain.multiplier = 1;
+  factor.plain.emplace(row.line, converted(plain, abs(*cash))).first->second.sign = row.sign;
 }
 
 // The cash of their trades is in the account's currency: all rows differ, and by a similar factor.
@@ -119,39 +172,54 @@ std::vector<std::string> RowCash::converted_currencies() const {
 }
 
 void RowCash::report(BrokerStatement& statement) const {
+  const auto is_doubted = [&](const std::string& symbol, std::size_t line) {
+    const auto found = factors_.find(symbol);
+    return found != factors_.end() && !found->second.is_proven && found->second.plain.contains(line);
+  };
+  std::vector<Row> rows = seen_;
+  for (Row& row : rows)
+    if (is_doubted(row.symbol, row.line)) row = factors_.at(row.symbol).plain.at(row.line);
+  for (ImportedTrade& one : statement.trades)
+    if (const auto found = factors_.find(one.trade.key.symbol);
+        found != factors_.end() && !found->second.is_proven && one.trade.multiplier == found->second.multiplier)
+      one.trade.multiplier = 1;
   const std::vector<std::string> foreign = converted_currencies();
   std::map<Side, int> usual_sign;
   for (const Row& row : seen_) {
     int& votes = usual_sign[row.side];
     votes += row.sign * (votes == 0 ? 3 : 2);  // the first row decides a tie
   }
-  std::map<std::string, std::pair<std::size_t, Money>> small;
-  for (const Row& row : seen_) {
+  std::ranges::stable_sort(rows, std::greater{}, &Row::difference);  // a note names the largest first
+  std::map<std::string, Money> small;
+  for (const Row& row : rows)
+    if (row.is_small) small[row.currency] += row.difference;
+  std::map<std::string, std::vector<std::size_t>> notes;
+  for (const Row& row : rows) {
     const std::string subject = "the amount of the trade in " + row.symbol;
     if (row.sign * usual_sign[row.side] < 0)
       statement.mismatches.push_back(
           {row.line, subject + " has the sign of the opposite side. If it cancels a trade, remove both rows"});
     if (!row.is_small && std::ranges::count(foreign, row.currency) > 0) {
-      ++statement.notes["not checked, because their amount does not seem to be in " + row.currency];
+      notes["not checked, because their amount does not seem to be in " + row.currency].push_back(row.line);
       continue;
     }
     ++statement.checked;
-    if (const auto found = multipliers_.find(row.symbol); found != multipliers_.end() && found->second != Multiplier(1))
-      ++statement.notes["booked with the multiplier " + underlying_quantity(Quantity::whole(1), found->second).text() +
-                        ", which their amount shows"];
-    if (!row.is_small) {
-      statement.mismatches.push_back({row.line, subject + " is " + row.stated.text() + ", but its price and quantity give " +
-                                                    row.computed.text() + ". If column " + rows_.written()[*amount_] +
-                                                    " is not its cash, pass --columns total=none"});
-    } else if (row.difference != Money{}) {
-      ++small[row.currency].first;
-      small[row.currency].second += row.difference;
-    }
+    if (const auto found = factors_.find(row.symbol); found != factors_.end() && found->second.is_proven)
+      notes["booked with the multiplier " + underlying_quantity(Quantity::whole(1), found->second.multiplier).text() +
+            ", which their amount shows"]
+          .push_back(row.line);
+    if (!row.is_small)
+      statement.mismatches.push_back(
+          {row.line, subject + " is " + row.stated.text() + ", but its price and quantity give " + row.computed.text() +
+                         (is_doubted(row.symbol, row.line) ? ". Correct the price, or add a column `multiplier`"
+                                                           : ". Correct the row. If column " + rows_.written()[*amount_] +
+                                                                 " is not its cash, pass --columns total=none")});
+    else if (row.difference != Money{})
+      notes["with an amount that is off by " + small[row.currency].text() + ' ' + row.currency +
+            " in total, which is not in the P&L"]
+          .push_back(row.line);
   }
-  for (const auto& [currency, sum] : small)
-    statement
-        .notes["with an amount that is off by " + sum.second.text() + ' ' + currency + " in total, which is not in the P&L"] =
-        sum.first;
+  for (const auto& [note, lines] : notes) statement.notes[note + line_list_text(lines)] = lines.size();
 }
 
 }  // namespace tally

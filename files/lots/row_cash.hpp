@@ -15,7 +15,7 @@ class RowCash {
   // Takes the trade of the table's current row. If `infers`, the cash decides its multiplier.
   void take(Trade& trade, bool infers, bool reinvested);
 
-  // Lists large differences as mismatches, and small ones as a note.
+  // Lists large differences as mismatches, and small ones as a note. Takes back a multiplier that may be a mistyped price.
   void report(BrokerStatement& statement) const;
 
  private:
@@ -29,14 +29,24 @@ class RowCash {
     bool is_small = true;
   };
 
-  Row compared(const Trade& trade, Money cash) const;
+  // A multiplier that only the cash shows.
+  struct Factor {
+    Multiplier multiplier = 1;
+    Price first_price{};
+    bool is_proven = false;              // by the kind of product, or by a trade at another price
+    std::map<std::size_t, Row> plain{};  // its rows without it, by line
+  };
+
+  Money unlisted_fees_max(Money gross) const;
+  Row compared(const Trade& trade, Money cash, bool is_converted = false) const;
   Row converted(const Trade& trade, Money cash) const;
   Multiplier inferred_multiplier(Trade trade, Money cash) const;
   std::vector<std::string> converted_currencies() const;
 
   const TableFile& rows_;
   std::optional<std::size_t> amount_, rate_;
-  std::map<std::string, Multiplier> multipliers_;  // by symbol
+  std::vector<std::size_t> other_fees_;
+  std::map<std::string, Factor> factors_;  // by symbol
   std::vector<Row> seen_;
 };
 

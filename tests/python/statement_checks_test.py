@@ -157,11 +157,24 @@ class StatementChecksTest(ProgramTest):
         self.assertIn("multiplier 100", self.books(listed(bought, "Sell,2,3.00,1.30,598.70"), A=(0, 200)))
         self.assertIn("off by 0.04 USD", self.books(listed(bought, "Sell,2,3.00,1.30,598.66"), A=(0, 200)))
         self.books(listed("Buy,1000,98,,-980", "Sell,1000,99,,990"), A=(0, 10))
-        self.refused(listed(bought, "Sell,2,3.00,,900"), "is 900, but its price and quantity give 600")
+        self.refused(listed(bought, "STC,2,3.00,,900"), "is 900, but its price and quantity give 600")
         self.refused(listed("Buy,2,2.00,,#REF!,USD", more=",Currency"), "Amount is not a number")
+        self.refused(listed("Buy,two,2,,-4", bought, "Buy,2,x,,-4"), "\nline 4: ")
         self.refused(listed(bought, "Cancel Buy,2,2.00,,401.30"), "Cancel Buy")
         self.refused(listed(bought, "Buy,2,2.00,,400"), "sign of the opposite side")
         self.books(listed(bought, "Sell,2,3.00,,900"), "--columns", "total=none", A=(0, 2))
+
+    def test_a_mistyped_price_is_no_multiplier_and_no_fee(self):
+        sold = "Sell,10,120,1,1199"
+        for price in 10, 1, 50, 10000:
+            self.refused(listed(f"Buy,10,{price},1,-1001"), "s.csv:2: the amount")
+        typo = listed("Buy,10,10,1,-1001", sold)
+        self.assertNotIn("s.csv:3", self.books(typo, "--ignore-mismatches", A=(0, 1100)))
+        self.refused(listed("Buy,10,10,1,-1000").replace("Amount", "Proceeds"), "add a column `multiplier`")
+        self.refused(listed("Buy,10,100,1,-1001", "Sell,10,124,1,1199"), "s.csv:3: the amount")
+        self.assertIn("P&L (line 2)", self.books(listed("Buy,10,100,1,-1016,15", sold + ",", more=",Stamp duty"), A=(0, 200)))
+        self.assertIn("shows (line 2)", self.books(listed("Buy,2,2,,-400,CALL A INC", more=",Description"), A=(2, 0)))
+        self.assertIn("shows (lines 2, 3)", self.books(listed("Buy,1,20,,-200", "Sell,1,21,,210"), A=(0, 10)))
 
     def test_cash_in_another_currency_and_a_conversion_are_no_mismatch(self):
         self.books(listed("Buy,10,20,,160,1.25", "Sell,10,30,,250,1.2", more=",Exchange rate"), A=(0, 100))
