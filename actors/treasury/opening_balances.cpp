@@ -1,6 +1,7 @@
 #include "actors/treasury/opening_balances.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "actors/proportion.hpp"
 #include "actors/wording.hpp"
@@ -10,10 +11,6 @@
 namespace tally {
 namespace {
 
-FactRefusal invalid_opening(InvestorId investor, const std::string& reason) {
-  return {RuleId("OPENING_INVALID"), "investor '" + std::string(investor.text()) + "': " + reason};
-}
-
 std::string plain_spelling(InvestorId investor) {
   std::string name(investor.text());
   for (char& letter : name)
@@ -21,41 +18,58 @@ std::string plain_spelling(InvestorId investor) {
   return name.substr(0, name.find_last_not_of('.') + 1);
 }
 
-// A second spelling would give a part of the investor's money to somebody else, and the totals would still match the broker's.
-std::optional<FactRefusal> check_spellings(const std::vector<OpeningRow>& rows) {
-  std::map<std::string, InvestorId> spelled;
-  for (const OpeningRow& row : rows) {
-    const InvestorId first = spelled.try_emplace(plain_spelling(row.investor), row.investor).first->second;
-    if (first != row.investor)
-      return invalid_opening(row.investor, "the name looks like '" + std::string(first.text()) +
-                                               "'. Use one spelling, or a distinct name for another investor");
-  }
-  return std::nullopt;
-}
-
 class OpeningPlanner {
  public:
   OpeningPlanner(const TreasuryState& state, Time now) : state_(state), now_(now) {}
 
   OpeningPlan plan(const std::vector<OpeningRow>& rows) {
-    for (const OpeningRow& row : rows)
-      if (owns_anything(row.investor))
-        return {{},
-                FactRefusal{RuleId("INVESTOR_EXISTS"), "investor '" + std::string(row.investor.text()) +
-                                                           "' already has money in the account. Remove their rows"}};
-    // Foreign cash joins a holding in its currency, so the lots come before it.
-    for (const auto step : {&OpeningPlanner::add_terms, &OpeningPlanner::add_lot, &OpeningPlanner::add_cash})
-      for (const OpeningRow& row : rows)
-        if (const std::string why = (this->*step)(row); !why.empty()) return {{}, invalid_opening(row.investor, why)};
-    OpeningPlan result;
-    for (auto& [investor, balance] : balances_) {
-      if (const std::string why = value(balance); !why.empty()) return {{}, invalid_opening(investor, why)};
-      result.balances.push_back(std::move(balance));
+    try {
+      check_investors(rows);
+      // Foreign cash joins a holding in its currency, so the lots come before it.
+      for (const auto step : {&OpeningPlanner::add_terms, &OpeningPlanner::add_lot, &OpeningPlanner::add_cash})
+        for (const OpeningRow& row : rows) refuse_if(row.investor, (this->*step)(row));
+      for (auto& [investor, balance] : balances_)
+        if (!incomplete_.contains(investor)) refuse_if(investor, value(balance));
+    } catch (const DecimalError&) {
+      refuse({RuleId("OPENING_INVALID"), "an amount is out of range. Check the cash, the quantities and the costs"});
     }
+    OpeningPlan result{{}, refusal_};
+    if (!refusal_)
+      for (auto& [investor, balance] : balances_) result.balances.push_back(std::move(balance));
     return result;
   }
 
  private:
+  // The first problem gives the code. Each further one is a line of the reason.
+  void refuse(FactRefusal problem) {
+    constexpr std::size_t listed_max = 20;
+    if (reasons_.size() > listed_max || !reasons_.insert(problem.reason).second) return;
+    if (!refusal_)
+      refusal_ = std::move(problem);
+    else if (state_.rules >= 8)
+      refusal_->reason += '\n' + (reasons_.size() > listed_max ? "Further problems are not listed" : problem.reason);
+  }
+
+  void refuse_if(InvestorId investor, const std::string& reason) {
+    if (reason.empty()) return;
+    incomplete_.insert(investor);
+    refuse({RuleId("OPENING_INVALID"), "investor '" + std::string(investor.text()) + "': " + reason});
+  }
+
+  // A second spelling would give a part of the investor's money to somebody else, and the totals would still match the broker's.
+  void check_investors(const std::vector<OpeningRow>& rows) {
+    std::map<std::string, InvestorId> spelled;
+    for (const OpeningRow& row : rows)
+      if (const InvestorId first = spelled.try_emplace(plain_spelling(row.investor), row.investor).first->second;
+          first != row.investor)
+        refuse_if(row.investor, "the name looks like '" + std::string(first.text()) +
+                                    "'. Use one spelling, or a distinct name for another investor");
+    for (const OpeningRow& row : rows)
+      if (owns_anything(row.investor))
+        refuse({RuleId("INVESTOR_EXISTS"),
+                "investor '" + std::string(row.investor.text()) + "' already has money in the account. Remove their rows"});
+  }
+
   bool owns_anything(InvestorId investor) const {
     if (state_.opening.contains(investor) || state_.payouts.contains(investor)) return true;
     const auto index = state_.account_index.find(investor);
@@ -116,6 +130,7 @@ class OpeningPlanner {
   }
 
   std::string add_lot(const OpeningRow& row) {
+    if (row.investor.empty()) return {};
     if (row.product.empty())
       return row.quantity == Quantity{} && row.subscription.empty() ? ""
                                                                     : "a row with a quantity or a subscription needs a product";
@@ -136,6 +151,7 @@ class OpeningPlanner {
 
   // Only a subscription can hold a foreign currency.
   std::string add_cash(const OpeningRow& row) {
+    if (row.investor.empty()) return {};
     OpeningBalance& balance = balances_.at(row.investor);
     if (abs(row.cash) > boundary::amount_max) decimal_text::overflow("cash");
     if (row.currency.empty() || row.currency == state_.currency || row.cash == Money{}) {
@@ -217,22 +233,19 @@ class OpeningPlanner {
   std::map<InvestorId, OpeningBalance> balances_;
   std::map<ProductId, Price> prices_;  // from the table
   std::map<std::string, std::pair<InvestorId, ProductId>> new_names_;
+  std::optional<FactRefusal> refusal_;
+  std::set<std::string> reasons_;
+  std::set<InvestorId> incomplete_;  // a row was refused, so their equity is unknown
 };
 
 }  // namespace
 
 OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRow>& rows, Time now) {
-  const auto refused = [](const char* rule, std::string reason) {
-    return OpeningPlan{{}, FactRefusal{RuleId(rule), std::move(reason)}};
-  };
   if (rows.empty() || rows.size() > opening_rows_max)
-    return refused("OPENING_INVALID", "a table must have between 1 and " + std::to_string(opening_rows_max) + " rows");
-  if (auto refusal = check_spellings(rows)) return {{}, std::move(refusal)};
-  try {
-    return OpeningPlanner(state, now).plan(rows);
-  } catch (const DecimalError&) {
-    return refused("OPENING_INVALID", "an amount is out of range. Check the cash, the quantities and the costs");
-  }
+    return {
+        {},
+        FactRefusal{RuleId("OPENING_INVALID"), "a table must have between 1 and " + std::to_string(opening_rows_max) + " rows"}};
+  return OpeningPlanner(state, now).plan(rows);
 }
 
 std::uint32_t opening_digest(const std::vector<OpeningRow>& rows) {

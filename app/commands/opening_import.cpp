@@ -54,12 +54,13 @@ void print_opening_preview(const OpeningPreview& preview) {
 
 void import_opening_balances(const CommandLine& line, const OpeningImport& options) {
   auto node = open_node(line.where);
+  const DataDirectory data = data_directory(line.where);
   const OpeningFile file =
       read_opening_file(options.table, options.format, opening_account_of(account_books(*node->journal(), node->account(), {})));
   // Admission cannot repeat a comparison with holdings that the caller has fetched.
   const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), file.rows,
                                options.allow_difference || options.broker.has_value()};
-  OpeningPreview preview = preview_opening(*node, command, line.producer(), options.broker);
+  OpeningPreview preview = preview_opening(*node, data, command, line.producer(), options.broker);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
   if (!line.json && !preview.repeated) print_opening_preview(preview);
   if (options.dry_run) {
@@ -72,7 +73,7 @@ void import_opening_balances(const CommandLine& line, const OpeningImport& optio
     node.reset();  // the answer may take long, and a node may want to start
     require_typed_yes("book these balances");
     node = open_node(line.where);
-    preview = preview_opening(*node, command, line.producer(), options.broker);  // the account may have traded meanwhile
+    preview = preview_opening(*node, data, command, line.producer(), options.broker);  // the account may have traded meanwhile
   }
   book_opening(*node, command, line.producer(), preview);
   if (preview.booked) name_imported_investors(*node, command, file, line.producer());

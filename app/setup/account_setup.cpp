@@ -147,9 +147,13 @@ class AccountSetup {
   }
 
   void require_broker_for_options() const {
-    if (!plan_.broker &&
-        (answers_.money == "real" || answers_.keys || !answers_.settings.empty() || !answers_.opening_balances.empty()))
-      throw BadRequest("--money real, --keys, --setting and --opening-balances need a broker. Add --broker");
+    if (plan_.broker) return;
+    if (answers_.money == "real" || answers_.keys || !answers_.settings.empty())
+      throw BadRequest("--money real, --keys and --setting need a broker. Add --broker");
+    if (!answers_.opening_balances.empty())
+      throw BadRequest(
+          "--opening-balances need a broker. Add --broker, or omit this option, start tallyd and run "
+          "`tally investor import FILE`");
   }
 
   void ask_for_money() {

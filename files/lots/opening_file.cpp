@@ -5,6 +5,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "files/lots/coin_holdings.hpp"
+#include "files/lots/row_problems.hpp"
 #include "files/tables/column_mapping.hpp"
 #include "files/tables/table_file.hpp"
 
@@ -63,23 +64,30 @@ class OpeningReader {
     table_.allow_short_rows(table_.required_column("investor"));
     for (const std::string& name : table_.header())
       if (!name.empty() && std::ranges::count(opening_columns, name, &KnownColumn::name) == 0) ignore_column(name);
-    while (table_.next()) {
-      if (std::ranges::all_of(opening_columns, [&](const KnownColumn& known) { return text(known.name).empty(); })) continue;
-      if (result_.rows.size() == opening_rows_max)
-        table_.fail(InputProblem::out_of_range,
-                    "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
-      try {
-        result_.rows.push_back(read_row());
-      } catch (const NameError& error) {
-        table_.fail(InputProblem::no_value, error.what());
-      } catch (const DecimalError& error) {
-        table_.fail(InputProblem::no_number, error.what());
-      }
-    }
+    RowProblems problems;
+    problems.read_rows([this] { return take_row(); });
+    std::string products;  // the account would deny them, but will not see a table with invalid rows
+    for (const auto& [name, line] : unknown_products_)
+      products += RowProblems::line_text(line, "the account has no product '" + name + "'. Add it to the profile");
+    problems.throw_if_any(products);
+    if (result_.rows.size() > opening_rows_max)
+      table_.fail(InputProblem::out_of_range,
+                  "the table has more than " + std::to_string(opening_rows_max) + " rows. Split it by investor");
     return std::move(result_);
   }
 
  private:
+  bool take_row() try {
+    if (!table_.next()) return false;
+    if (std::ranges::any_of(opening_columns, [&](const KnownColumn& known) { return !text(known.name).empty(); }))
+      result_.rows.push_back(read_row());
+    return result_.rows.size() <= opening_rows_max;
+  } catch (const NameError& error) {
+    table_.fail(InputProblem::no_value, error.what());
+  } catch (const DecimalError& error) {
+    table_.fail(InputProblem::no_number, error.what());
+  }
+
   // A misspelt column would drop an amount.
   void ignore_column(const std::string& name) {
     const std::string key = name_key(name);
@@ -178,6 +186,8 @@ class OpeningReader {
 
   void read_lot(OpeningRow& row) {
     const auto found = account_.products.find(row.product);
+    if (found == account_.products.end() && unknown_products_.size() < RowProblems::listed_max)
+      unknown_products_.emplace(row.product.text(), table_.line());
     const ProductDefined defined = found == account_.products.end() ? ProductDefined{} : found->second;
     const std::string& currency = defined.currency.empty() ? account_.currency : defined.currency;
     const auto cost = number<Price>("cost", currency);
@@ -221,6 +231,7 @@ class OpeningReader {
   const OpeningAccount& account_;
   Zone zone_;
   OpeningFile result_;
+  std::map<std::string, std::size_t> unknown_products_;  // with their first lines
 };
 
 }  // namespace

@@ -58,7 +58,7 @@ HttpAnswer opening_balances_response(RequestContext& context) {
   command.allow_difference = table.allow_difference.value_or(false);
   const auto node = access_running_node(context.data, std::string(account_in(context).text()));
   const std::string producer = "console:" + context.who.name;
-  OpeningPreview preview = preview_opening(*node, command, producer);
+  OpeningPreview preview = preview_opening(*node, context.data, command, producer);
   std::ranges::copy(file.questions, std::back_inserter(preview.questions));
   if (table.dry_run.value_or(false)) return json_response(preview);
   if (!command.allow_difference) require_agreement(preview, "allow_difference");

@@ -10,6 +10,7 @@
 #include "messages/money_text.hpp"
 #include "node/answers/command_result.hpp"
 #include "node/answers/reconciliation_result.hpp"
+#include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -22,12 +23,21 @@ std::optional<ReconciliationCompleted> reconcile_for_opening(NodeAccess& node, c
   return reconcile_and_wait(node, {fresh_key(), "opening balances"}, producer);
 }
 
+// It holds whatever is imported.
+bool has_simulated_exchange(const NodeAccess& node, const DataDirectory& data) try {
+  return !node.venue().empty() || profile_in_force(data, node.account()).service.simulated_broker;
+} catch (const ProfileError&) {
+  return false;  // the node was started with a profile outside its data directory
+}
+
 // Returns whether a broker has reported its positions.
-bool fetch_broker_holdings(NodeAccess& node, const std::string& producer) {
+bool fetch_broker_holdings(NodeAccess& node, const DataDirectory& data, const std::string& producer) {
   const auto completed = reconcile_for_opening(node, producer);
   if (!completed)
-    throw Failure("the broker did not report its holdings, so nothing was imported. Check `tally status`, then retry");
-  return !completed->unverified && node.venue().empty();  // the node's own simulated exchange holds whatever is imported
+    throw Failure(
+        "the broker did not report its holdings, so nothing was imported. Start tallyd if it is not running, "
+        "check `tally status`, then retry");
+  return !completed->unverified && !has_simulated_exchange(node, data);
 }
 
 // Until the next reconciliation, the imported holdings are still listed as drifts, which block fees and payouts.
@@ -57,9 +67,9 @@ void question_opening_costs(const OpeningBalance& balance, std::vector<std::stri
 
 }  // namespace
 
-OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, const std::string& producer,
-                               std::optional<BrokerHoldings> broker) {
-  const bool reported = !broker && fetch_broker_holdings(node, producer);
+OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, const ImportBalances& command,
+                               const std::string& producer, std::optional<BrokerHoldings> broker) {
+  const bool reported = !broker && fetch_broker_holdings(node, data, producer);
   const auto journal = node.journal();
   ShardReading reading(*journal, node.account());
   const TreasuryState& treasury = reading.state<Treasury>(node.account());

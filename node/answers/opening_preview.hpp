@@ -23,8 +23,8 @@ BOOST_DESCRIBE_STRUCT(OpeningPreview, (),
 
 // Without `broker`, it requests a reconciliation and waits for it. Throws Denied if the table is invalid, and Failure if the
 // broker does not respond.
-OpeningPreview preview_opening(NodeAccess& node, const ImportBalances& command, const std::string& producer,
-                               std::optional<BrokerHoldings> broker = {});
+OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, const ImportBalances& command,
+                               const std::string& producer, std::optional<BrokerHoldings> broker = {});
 
 // Throws Denied if the table differs from the broker. `option` is how the user can allow that.
 void require_agreement(const OpeningPreview& preview, const std::string& option);

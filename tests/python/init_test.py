@@ -59,6 +59,21 @@ class WithoutBroker(InitTest):
         self.assertRegex(halted.stdout, r"TRADING_HALTED.*\n.*tally risk resume")
         self.assert_refused("", 4, "already holds an account")
 
+    def test_the_paper_account_takes_opening_positions_and_keeps_them_over_a_restart(self):
+        self.write("opening.csv", "investor,cash,product,quantity,cost,date\nann,1000,DEMO,10,90,2024-01-02\n")
+        self.assert_refused("--opening-balances opening.csv", 2, "tally investor import")
+        self.init()
+        node = self.start_node("data")
+        await_status(self)
+        self.tally("investor", "import", "opening.csv", "--yes")
+        self.tally("reconcile")
+        self.kill(node)
+        self.start_node("data")
+        await_status(self)
+        self.tally("reconcile")
+        self.assertEqual(json.loads(self.tally("drift", "list", "--json")), [])
+        self.assertIn("ann.DEMO", self.tally("subscription", "list"))
+
     def test_a_wrong_answer_is_asked_again_and_a_killed_run_can_be_repeated(self):
         for killed in (True, False):
             terminal = Terminal(self, "init")

@@ -34,6 +34,16 @@ class TypedTables(Fund):
             self.assertIn(cause, self.refused("investor", "import", self.write("opening.csv", text + "\n"), "--yes"))
         self.assertEqual(self.equity(), {})
 
+    def test_one_run_lists_every_bad_row(self):
+        for rows, causes in (("a,35.000\nb,5\nc,1,,,,,9\nd,n/a\ne,,QQQ,1,1,2024-01-02",
+                              r"csv:2: .*35000.*\nline 4: 7 columns.*\nline 5: .*n/a.*\nline 6: .*'QQQ'"),
+                             ("a,,QQQ,1,1,2024-01-02\nb,,SPY,1,1,2027-01-02\nc,-5",
+                              r"'a'.*'QQQ'.*\n.*'b'.*future.*\n.*'c'.*-5"),
+                             ("a,n/a\n" * 60, r"line 51: .*\nLater rows"),
+                             ("".join(f"i{n},-5\n" for n in range(10, 40)), r"'i29'.*\nFurther problems")):
+            table = self.write("opening.csv", f"investor,cash,product,quantity,cost,date\n{rows}\n")
+            self.assertRegex(self.refused("investor", "import", table, "--yes"), causes)
+
     def test_a_statement_explains_its_corrections_and_names_its_status(self):
         for line in "investor deposit ann 1000", "investor deposit bob 1000", "investor deposit ann 9000":
             self.run_line(line)
