@@ -8,7 +8,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime, time, timezone
 from pathlib import Path
 from typing import Any, Iterable, Mapping, Optional, Union
@@ -51,7 +51,8 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     bars        a DataFrame, a Series of closes or a file, or a dict of them by product, or a frame of yfinance with several
                 tickers. Parquet, Feather and Excel files are read with pandas
     signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
-                with a column for each product. Or a signal file or its DataFrame, whose times are when the signals are known
+                with a column for each product. Or a signal file or its DataFrame, whose times are when the signals are known,
+                unless the DataFrame has the bars' index. options={"signal_stamp": "open"} or "end" settles that
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
@@ -69,7 +70,7 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
         if finished.returncode != 0:
             raise BacktestError(_without_folder(finished.stderr, work).strip() or f"tally ended with code {finished.returncode}")
         result = _read_result(output)
-        _print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", ())), work)
+        _print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", [])) + request.notes, work)
         return result
 
 
@@ -85,6 +86,7 @@ class _Request:
     lookback: Optional[int]
     timeframe: str
     options: Mapping[str, object]
+    notes: list[str] = field(default_factory=list)  # the assumptions of arguments()
 
     def python_file(self) -> Optional[Path]:
         if self.strategy is not None and not isinstance(self.strategy, (str, os.PathLike)):
@@ -94,7 +96,8 @@ class _Request:
 
     def arguments(self, work: Path, interpreter: list[str], swept: Optional[Mapping[str, object]] = None) -> list[str]:
         """Writes the tables and the strategy file to `work`. `swept` has one value of each parameter of a sweep."""
-        source, bars = self.python_file(), frames.by_product(self.bars)
+        source = self.python_file()
+        bars = {product: _loaded(table) for product, table in frames.by_product(self.bars).items()}
         options = {name.replace("_", "-"): value for name, value in self.options.items()}
         if any(map(frames.has_daily_rows, bars.values())):  # their local midnights are dates
             options.update({name: value.date() for name, value in options.items()
@@ -105,10 +108,8 @@ class _Request:
             "bars": [f"{product}={_as_file(table, work / f'bars-{number}.csv')}"
                      for number, (product, table) in enumerate(bars.items())],
             "param": [f"{name}={_text(value)}" for name, value in self.parameters.items()]}
-        if series := frames.signals_by_product(self.signals, bars):
-            options.setdefault("signal-stamp", "open")
         if self.signals is not None:
-            inputs["signals"] = _as_file(frames.signal_table(series) if series else self.signals, work / "signals.csv")
+            inputs["signals"] = _as_file(self.signal_table(bars, options), work / "signals.csv")
         if source:
             file = os.path.relpath(source, work.resolve())  # a worker has both under another root
             lookback = options.pop("lookback", LOOKBACK_DEFAULT if self.lookback is None else self.lookback)
@@ -121,6 +122,18 @@ class _Request:
                 "program": {"run": [*interpreter, "-m", "tallystick", file], "files": [file], "lookback": _text(lookback)}}))
             inputs["strategy"] = work.resolve() / "strategy.yaml"
         return _arguments_of(inputs) + _arguments_of(options)
+
+    def signal_table(self, bars: Mapping[str, Any], options: dict[str, object]) -> Any:
+        """Adds the meaning of the table's times to `options`, if it has the rows of the bars."""
+        if series := frames.signals_by_product(self.signals, bars):
+            options.setdefault("signal-stamp", "open")
+            return frames.signal_table(series)
+        if options.get("signal-stamp") or not frames.has_bar_stamps(self.signals, bars):
+            return _loaded(self.signals)
+        options["signal-stamp"] = "open"
+        self.notes.append("The signals have their bars' timestamps, so each acts after its bar. If they are known at those "
+                          "times, pass options={'signal_stamp': 'end'}.")
+        return frames.in_zone_of(next(iter(bars.values())), self.signals) if len(bars) == 1 else self.signals
 
 
 def _without_folder(text: str, work: Path) -> str:
@@ -179,14 +192,17 @@ def _arguments_of(options: Mapping[str, object]) -> list[str]:
     return arguments
 
 
+def _loaded(table: Any) -> Any:
+    """The DataFrame of a file that only pandas reads. Anything else is returned as it is."""
+    reader = READERS.get(Path(table).suffix.lower()) if isinstance(table, (str, os.PathLike)) else None
+    if reader and not _pandas():
+        raise BacktestError(f"reading {table} needs pandas. Install it, or save the file as CSV")
+    return frames.single_product(getattr(_pandas(), reader)(table)) if reader else table
+
+
 def _as_file(table: Any, file: Path) -> str:
     if isinstance(table, (str, os.PathLike)):
-        reader = READERS.get(Path(table).suffix.lower())
-        if not reader:
-            return os.fspath(table)
-        if not _pandas():
-            raise BacktestError(f"reading {table} needs pandas. Install it, or save the file as CSV")
-        table = frames.single_product(getattr(_pandas(), reader)(table))
+        return os.fspath(table)
     if not hasattr(table, "to_csv"):
         raise TypeError(f"expected a DataFrame or a file name, not {type(table).__name__}")
     if table.columns.has_duplicates:

@@ -1,9 +1,11 @@
 """Converts the pandas objects of a notebook to the tables that `tally backtest` reads."""
 
+import os
 import re
 from typing import Any, Mapping
 
 PRICE_COLUMNS = ("open", "high", "low", "close")
+TIME_NAMES = ("ts_utc", "timestamp", "datetime", "open_time", "date", "time", "index", "unnamed: 0")
 
 
 def is_series(value: Any) -> bool:
@@ -88,6 +90,11 @@ def _on_index(values: Any, bars: Any) -> Any:
     if hasattr(values.index, "end_time"):  # periods: the last day of each, or its last second
         last_days = values.index.end_time.normalize()
         values = values.set_axis(last_days if last_days.is_unique else values.index.end_time.floor("s"))
+    return in_zone_of(bars, values)
+
+
+def in_zone_of(bars: Any, values: Any) -> Any:
+    """Gives the signals their bars' index, if only one of the two has a time zone."""
     own, theirs = values.index, getattr(bars, "index", None)
     if theirs is None or not hasattr(own, "tz") or not hasattr(theirs, "tz"):
         return values
@@ -102,6 +109,50 @@ def _on_index(values: Any, bars: Any) -> Any:
     return values
 
 
-def signal_table(series: Mapping[str, Any]) -> Any:
+def _times_of(table: Any) -> Any:
+    """The times of the rows, under the name of their index or column. None if pandas cannot read them."""
     import pandas  # type: ignore[import]
+    try:
+        if isinstance(table, (str, os.PathLike)) and os.path.isfile(table):
+            table = pandas.read_csv(table, usecols=lambda name: name.lower() in TIME_NAMES)
+        if not hasattr(table, "columns"):
+            return None
+        levels = [table.index.get_level_values(level) for level in range(table.index.nlevels)]
+        candidates = [*levels, *(column for _, column in table.items())]
+        named = [times for name in TIME_NAMES for times in candidates if str(times.name).lower() == name]
+        for times in named + [level for level in levels if level.dtype.kind in "MO"]:
+            return pandas.DatetimeIndex(times if times.dtype.kind == "M" else pandas.to_datetime(times, utc=True))
+    except (ValueError, TypeError):
+        pass  # the command reads more forms, and reports those that it cannot
+    return None
+
+
+def has_bar_stamps(signals: Any, bars: Mapping[str, Any]) -> bool:
+    """Whether a DataFrame of signals has the rows of its bars, rather than the times at which the signals are known.
+
+    A few rows at the times of bars may be either. They count as the bars' only if they keep their prices or their index's name.
+    """
+    own = _times_of(signals) if hasattr(signals, "columns") else None
+    indexes = [] if own is None else [times for times in map(_times_of, bars.values()) if times is not None]
+    if own is None or own.empty or not indexes:
+        return False
+    import numpy  # type: ignore[import]
+    mine, theirs = numpy.unique(own.values), numpy.unique(numpy.concatenate([times.values for times in indexes]))
+    same_name = own.name is not None and own.name == indexes[0].name
+    if own.name == "ts_utc":  # the documented name of explicit times
+        return bool(same_name and numpy.array_equal(mine, theirs))
+    if len(theirs) < 2 or numpy.diff(theirs).min() >= numpy.timedelta64(23, "h"):
+        return False  # the command joins daily signals to their bars by itself
+    if (own.tz is None) != (indexes[0].tz is None) and own.tz_localize(None).equals(indexes[0].tz_localize(None)):
+        return True
+    if not numpy.isin(mine, theirs).all():
+        return bool(numpy.isin(theirs, mine).all())  # the bars are a slice of those that gave the signals
+    spanned = numpy.count_nonzero((theirs >= mine[0]) & (theirs <= mine[-1]))
+    is_dense = len(mine) == len(theirs) or (len(mine) > 3 and 5 * len(mine) >= 4 * spanned)
+    has_prices = any(str(name).lower() in PRICE_COLUMNS for name in signals.columns)
+    return bool(is_dense or has_prices or (same_name and own.name in signals.index.names))
+
+
+def signal_table(series: Mapping[str, Any]) -> Any:
+    import pandas
     return pandas.concat([values.to_frame("direction").assign(product=product) for product, values in series.items()])

@@ -72,13 +72,14 @@ class FirstBacktest(ProgramTest):
         self.assertIn("stop ratio is empty in 1 of 2 entries", text)
         self.assertNotIn("default spread", self.backtest("--signals", "s.csv", "--tick", "0.001"))
 
-    def test_a_series_acts_after_its_bar_and_a_table_at_its_time(self):
+    def test_a_series_acts_after_its_bar_and_explicit_times_at_once(self):
         times = pandas.date_range("2024-01-02 10:00", periods=6, freq="h")
         bars = pandas.DataFrame({"open": [100, 100, 100, 110, 110, 110], "high": 110, "low": 100,
                                  "close": [100, 100, 110, 110, 110, 110], "volume": 10**6}, index=times)
         risen = bars.close > 100
         table = risen.astype(int).to_frame("direction")
-        for signals, options, price, warns in ((risen, {}, 110.01, False), (table, {}, 100.01, True),
+        for signals, options, price, warns in ((risen, {}, 110.01, False), (table, {}, 110.01, False),
+                                               (table.rename_axis("ts_utc"), {}, 100.01, True),
                                                (table, {"signal_stamp": "open"}, 110.01, False),
                                                (table, {"signal_stamp": "end"}, 100.01, False),
                                                (table.shift(freq="h"), {}, 110.01, False)):

@@ -58,6 +58,8 @@ class Notebook(ProgramTest):
                 first, second = (filled_rows(one, one.Close > one.Open) for one in (bars, changed))
                 self.assertEqual(first, rows_after_changes(bars.Close > bars.Open))
                 self.assertEqual([row for row in first if row <= cut], [row for row in second if row <= cut])
+                if step == "60min":
+                    self.assertEqual(filled_rows(bars, (bars.Close > bars.Open).to_frame("direction")), first)
 
     def test_every_form_of_the_same_signals_gives_the_same_fills(self):
         local = prices(days(zone="Europe/Berlin"))
@@ -68,6 +70,22 @@ class Notebook(ProgramTest):
                                (bars, risen[risen != risen.shift()]), (bars, risen.tz_localize(None)), (local, risen),
                                (self.folder / "bars.csv", risen), (local.tz_localize(None), risen.tz_convert("Europe/Berlin"))):
             self.assertEqual(filled_rows(table, signals), rows_after_changes(risen))
+
+    def test_a_frame_with_the_rows_of_intraday_bars_acts_after_them(self):
+        bars = prices(pandas.date_range("2024-03-04 09:00", periods=30, freq="5min", tz="America/New_York", name="Datetime"))
+        risen = (bars.Close > bars.Open) & (bars.Open > 1005)
+        frame, after = risen.to_frame("direction"), rows_after_changes(risen)
+        changes = frame[risen != risen.shift(fill_value=False)].loc[:bars.index[-2]]
+        bars.to_csv(self.folder / "bars.csv")
+        for table, signals in ((bars, frame), (bars, frame.iloc[5:].rename_axis(None)), (bars, changes), (bars.iloc[3:], frame),
+                               (bars.reset_index(), frame.reset_index()), (bars, frame.tz_localize(None)),
+                               (self.folder / "bars.csv", frame.tz_convert("UTC")), (bars, bars.assign(signal=risen)),
+                               ({"A": bars, "B": bars}, frame.assign(product="B").set_index("product", append=True))):
+            self.assertEqual(filled_rows(table, signals), after)
+        for name in "ts_utc", "time":
+            explicit = changes.tz_convert("UTC").rename_axis(name).reset_index()
+            self.assertEqual(filled_rows(bars, explicit), [row - 1 for row in after])
+        self.assertEqual(self.printed.getvalue().count("each acts after its bar"), 9)
 
     def test_an_ambiguous_index_is_refused_and_the_remedy_works(self):
         bars = prices(days(130))
