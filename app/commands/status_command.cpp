@@ -149,7 +149,7 @@ void print_node_health(CommandLine& line) {
   const DataDirectory data = data_directory(line.where);
   ControlClient node = running_node(data, !data.has_journal() ? "it holds no account. Run `tally init`, or pass --data"
                                                               : "nothing is traded here. Start tallyd");
-  NodeHealth health = health_in(node.ask({{"op", "health"}}));
+  NodeHealth health = health_in(node.ask({{"op", "health"}, {"current", true}}));
   const std::string wanted = line.where.account.value_or("");
   if (!wanted.empty()) std::erase_if(health.accounts, [&](const AccountHealth& account) { return account.account != wanted; });
   if (health.accounts.empty())

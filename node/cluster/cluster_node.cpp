@@ -90,6 +90,16 @@ NodeHealth as_removed(NodeHealth health) {
   return health;
 }
 
+// The periodic reports may be older than a command that was just confirmed. They stand if the leader does not respond.
+void update_from_leaders(NodeHealth& health, const LeaderCalls& leaders) {
+  const json::object request{{"op", "health"}, {"current", true}, {"wait_for_leader", false}};
+  for (AccountHealth& account : health.accounts) {
+    if (account.leader.empty()) continue;
+    attempt_quietly(
+        [&] { account.hosted = health_in(leaders.read(Symbol(account.account), "health", request)).accounts.at(0).hosted; });
+  }
+}
+
 std::size_t present_members(const AddressBook& book) {
   return static_cast<std::size_t>(std::ranges::count(book.members(), false, &ClusterMember::gone));
 }
@@ -512,7 +522,9 @@ ControlServer::Operations ClusterNode::operations() {
     };
   operations["health"] = [this](const json::object& request) {
     if (request.contains("console")) health_.announce_console(text_at(request, "console"));
-    return health_json(members_.is_removed(book_.self()) ? as_removed(health_.own_report()) : health_.report());
+    NodeHealth health = members_.is_removed(book_.self()) ? as_removed(health_.own_report()) : health_.report();
+    if (request.contains("current")) update_from_leaders(health, leaders_);
+    return health_json(health);
   };
   operations["current"] = [this](const json::object& request) { return current(request); };
   operations["users_sync"] = [this](const json::object&) { return users_.sync(); };

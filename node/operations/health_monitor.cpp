@@ -56,6 +56,12 @@ NodeHealth HealthMonitor::report() const {
   return {node_.name(), "", {{node_.name(), true, true}}, {std::move(account)}};
 }
 
+void HealthMonitor::catch_up() {
+  if (published_as_of_ == node_.journal().committed(node_.account())) return;
+  is_awaited_ = true;
+  worker_.flush(std::chrono::seconds(2));
+}
+
 void HealthMonitor::step() {
   const Time began = wall_clock();
   if (began - std::exchange(checked_at_, began) >= sleep_ns_min) tracker_.note_wake(began);
@@ -75,6 +81,7 @@ void HealthMonitor::step() {
   health.checked_at = began.ns;
   for (AlertTriggered& alert : tracker_.update(health, began)) record(std::move(alert));
   published_.set(health_ = std::move(health));
+  published_as_of_ = condition_as_of_;
   if (is_active || !health_.problems.empty()) worker_.wake_after(health_check_interval);
 }
 
@@ -127,6 +134,7 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
 }
 
 void HealthMonitor::refresh_condition() {
+  if (is_awaited_.exchange(false)) refresh_not_before_ = {};
   const Offset committed = node_.journal().committed(node_.account());
   if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
   fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert

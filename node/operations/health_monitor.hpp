@@ -2,6 +2,7 @@
 // (health_assessment.hpp), and records the alerts that are due (problem_tracker.hpp).
 #pragma once
 
+#include <atomic>
 #include <chrono>
 
 #include "node/account/account_node.hpp"
@@ -22,6 +23,8 @@ class HealthMonitor {
 
   // Does no I/O. Thread-safe.
   NodeHealth report() const;
+  // Waits until the report covers every committed entry, but for two seconds at most. Thread-safe.
+  void catch_up();
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -38,6 +41,8 @@ class HealthMonitor {
   AccountNode& node_;
   Time started_at_;
   Published<HostedHealth> published_;
+  std::atomic<Offset> published_as_of_{0};
+  std::atomic<bool> is_awaited_{false};
 
   // The rest belongs to the worker.
   HostedHealth health_;    // as last published

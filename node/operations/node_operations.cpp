@@ -248,7 +248,8 @@ ControlServer::Operations node_operations(AccountNode& node, std::function<void(
                         {"now", node.time().now().ns}};
   };
   operations["current"] = [](const json::object&) { return json::object{{"reached", json::object{}}}; };   // nobody else has more
-  operations["health"] = [monitor = std::make_shared<HealthMonitor>(node, data)](const json::object&) {
+  operations["health"] = [monitor = std::make_shared<HealthMonitor>(node, data)](const json::object& request) {
+    if (request.contains("current")) monitor->catch_up();
     return health_json(monitor->report());
   };
   operations["time"] = [&node](const json::object&) { return time(node); };

@@ -49,6 +49,7 @@ class Remedies(live_marks_test.DailyAccount):
         self.assertEqual((self.run_remedy("ENTRY_MISSED").returncode, self.broker.positions["SPY"]), (0, 100))
 
         self.command("halt", "--investor", "bob")
+        self.assertIn("bob", self.problem("TRADING_HALTED")["text"])  # at once, not with the next periodic check
         self.signal("bob", "long")
         self.await_problems("TRADING_HALTED")
         self.assertEqual(self.run_remedy("TRADING_HALTED").returncode, 0)
