@@ -11,7 +11,7 @@
 
 namespace tally {
 
-// `journal` outlives the server.
+// `journal` must outlive every copy of `operations`, even an unused one, because they own a worker that reads it.
 void add_journal_operations(ControlServer::Operations& operations, const Journal& journal);
 
 }  // namespace tally

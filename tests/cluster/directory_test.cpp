@@ -83,10 +83,14 @@ struct ThreeNodes {
     for (const auto& node : nodes) all.push_back({node->id, consensus::Duty::voter});
     return all;
   }
+  // Like a real node, none admits the shard before it has founded it. An early frame would create a replica without members.
   void found_everywhere(Symbol shard) {
     const auto generation = replication::fresh_generation();
-    for (const auto& node : nodes)
+    for (const auto& node : nodes) node->admits = false;
+    for (const auto& node : nodes) {
       if (node->journal) node->journal->found(shard, generation, voters());
+      node->admits = true;
+    }
   }
   DirectoryNode& leader(Symbol shard) {
     DirectoryNode* found = nullptr;

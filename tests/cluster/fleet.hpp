@@ -46,18 +46,21 @@ class FleetNode {
     operations_ = node_->operations();
   }
   // Without handing anything on, as a process that dies does.
-  void fall() { node_.reset(); }
+  void fall() {
+    operations_.clear();  // they own a worker that reads the node's journal
+    node_.reset();
+  }
   void step_aside() { node_->step_aside(); }
   void stop() {
     step_aside();
-    node_.reset();
+    fall();
   }
   bool up() const { return node_ != nullptr; }
   const ControlServer::Operations& operations() const { return operations_; }
   std::vector<MetricFamilyOf> metrics() const { return node_->metrics(); }
   std::shared_ptr<const Journal> journal() const { return node_->shared_journal(); }
   json::object ask(const json::object& request) const {
-    return operations_.find(std::string_view(request.at("op").as_string()))->second(request);
+    return operations_.at(std::string(request.at("op").as_string()))(request);
   }
   std::string refusal(const json::object& request) const {
     try {

@@ -3,6 +3,7 @@
 
 #include "node/certificates/authority.hpp"
 #include "node/control/control_server.hpp"
+#include "node/core/worker_supervision.hpp"
 #include "persistence/replication/identity.hpp"
 #include "tests/cluster/fleet.hpp"
 #include "tests/ended.hpp"
@@ -75,6 +76,19 @@ TEST_CASE("Reading commands report the age of their data while a node is stopped
 
   fleet[0].start();
   CHECK(eventually([&] { return !tally_at(fleet[2], "statement --json").parsed().as_object().contains("stale"); }));
+  spdlog::set_level(spdlog::level::warn);
+}
+
+TEST_CASE("The status at a standby shows a halt as soon as it is confirmed, and a stopped node leaves no worker behind") {
+  spdlog::set_level(spdlog::level::off);
+  Fleet fleet({"one"});
+  settle(fleet);
+  const FleetNode& standby = fleet[fleet[1].hosts("one") ? 2 : 1];
+  CHECK_FALSE(contains(tally_at(standby, "status").out, "TRADING_HALTED"));
+  REQUIRE(tally_at(standby, "halt --by ada").code == 0);
+  CHECK(contains(tally_at(standby, "status").out, "TRADING_HALTED"));
+  for (const auto& node : fleet.nodes()) node->fall();
+  CHECK(std::ranges::count(worker_statuses(), "entity-index", &WorkerHealth::name) == 0);
   spdlog::set_level(spdlog::level::warn);
 }
 
