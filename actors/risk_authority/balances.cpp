@@ -103,6 +103,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
   EquityCheckpoint before = equity_checkpoint(state, EquityCause::position_fact, converted.fact);
   const bool is_split = converted.kind == FactKind::split && converted.new_shares != converted.old_shares;
   const bool is_late = state.products[converted.product].mark_at > converted.effective_at;
+  const bool pauses_for_loss = state.pause && daily_loss_exceeded(state);
   Money cash;
   change_product(state, converted.product, [&](ProductRisk& product) {
     for (const ConvertedRow& row : converted.rows) {
@@ -127,6 +128,7 @@ void RiskAuthority::evolve(State& state, const PositionsConverted& converted) {
     before.day = std::min(before.day, utc_day_number(converted.effective_at));
   }
   if (is_fact) (converted.reversal ? restore_checkpoint : keep_checkpoint)(state, before);
+  if (is_fact && pauses_for_loss && !daily_loss_exceeded(state)) state.pause.reset();  // the new price came before the new shares
   ++state.conversions;
 }
 

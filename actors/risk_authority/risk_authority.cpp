@@ -436,6 +436,7 @@ void RiskAuthority::decide(const State& state, const FlattenPositions& command, 
 
 void RiskAuthority::decide(const State& state, const PositionsConverted& converted, const Moment& moment, Out<Events>& out) {
   if (state.totals.open > 0) await_day(state, moment, out);
+  if (!state.pause) unblock_paused_entries(state, out);
   if (converted.kind != FactKind::split || converted.new_shares == converted.old_shares) return;
   if (!state.limits.position_max || !state.limits.order_quantity_max) return;
   if (unit_limits_are_moot(state, state.products.at(converted.product))) return;

@@ -169,6 +169,17 @@ TEST_CASE("A loss in a day's last bar is reported once, and does not pause the n
   CHECK(has<TradingHalted>(account.price(87)));
 }
 
+TEST_CASE("A split that is booked after its first price ends the pause, unless a true loss remains") {
+  GrowingAccount account(500);
+  const Time effective_at = account.now;
+  const std::int64_t new_shares = GENERATE(5, 8);
+  const bool has_lost = GENERATE(false, true);
+  REQUIRE(has<TradingHalted>(account.price((has_lost ? 360 : 400) / new_shares)));
+  account.defer_entry();
+  CHECK(has<EntriesUnblocked>(account.split(new_shares, 4, effective_at)) == !has_lost);
+  CHECK(account.entry(1) == (has_lost ? "DAILY_LOSS_PAUSE" : ""));
+}
+
 TEST_CASE("An operator can end a pause early only within the limit, and its entries then go ahead") {
   GrowingAccount account(1'000);
   account.price(96);
