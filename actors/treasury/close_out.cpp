@@ -2,6 +2,7 @@
 
 #include "actors/price_jump.hpp"
 #include "actors/proportion.hpp"
+#include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/wording.hpp"
 
@@ -12,6 +13,10 @@ namespace {
 constexpr Ratio margin_room_max = Ratio::from_units(100'000'000);
 // A warning ends this far above its level, so that a price near the level does not repeat it.
 constexpr Ratio margin_recovery = Ratio::from_units(50'000'000);
+// A gap is a move below the jump factor that may still be a split, such as 6 for 5.
+constexpr Ratio split_gap_factor = Ratio::from_units(1'150'000'000);
+constexpr Ratio split_gap_tolerance = Ratio::from_units(1'100'000'000);
+constexpr std::int64_t split_gap_wait_ns = 60 * ns_per_s;
 
 // A long position is leveraged if it is worth more than its subscription's equity. At a limit of 1, only an import, a delivery or
 // costs cause that, and it matters only if other investors lend the cash. A bought option is paid in full.
@@ -22,17 +27,34 @@ bool needs_margin(const Stake& stake, Ratio leverage, const InvestorAccount& acc
          ((leverage > Ratio::whole(1) || account.cash < Money{}) && equity(stake, Price{}) < Money{});
 }
 
+// Most gaps are true, so the wait for a reconciliation is short. It goes on only while the broker's position offsets the gap.
+bool gap_may_be_split(const TreasuryState& state, ProductId product, const HeldMarket& market, const DoubtedPrice& gap) {
+  if (state.jumps.contains(product) && market.priced_at - gap.at < split_gap_wait_ns) return true;
+  Quantity difference, booked;
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position && drift.product == product) difference += drift.quantity;
+  if (difference == Quantity{}) return false;
+  for (const auto& [subscription, holder] : market.holders) booked += holder.position;
+  if (sign(booked + difference) != sign(booked)) return false;
+  const Money before = notional(gap.trusted, abs(booked)),
+              after = notional(market.price.value_or(gap.price), abs(booked + difference));
+  return std::max(before, after) < scaled(std::min(before, after), split_gap_tolerance, Ratio::whole(1), Rounding::up);
+}
+
 const DoubtedPrice* open_price_doubt(const TreasuryState& state, ProductId product, const HeldMarket& market) {
   const auto found = state.instructions.doubts.find(product);
   if (found == state.instructions.doubts.end()) return nullptr;
   const DoubtedPrice& doubt = found->second;
   if (!doubt.is_jump) return market.price == doubt.price && market.priced_at < doubt.at ? &doubt : nullptr;
+  if (market.confirmed_at >= doubt.at) return nullptr;
+  if (!is_price_jump(doubt.trusted, doubt.price, state.price_jump_factor))
+    return gap_may_be_split(state, product, market, doubt) ? &doubt : nullptr;
   const auto may_be_the_split = [product](const auto& drift) {
     return drift.second.kind == DriftKind::position && drift.second.product == product;
   };
   const bool confirmed =
       market.priced_at > doubt.at && !state.jumps.contains(product) && std::ranges::none_of(state.drifts, may_be_the_split);
-  return confirmed || market.confirmed_at >= doubt.at ? nullptr : &doubt;
+  return confirmed ? nullptr : &doubt;
 }
 
 struct MarginValuation {
@@ -192,12 +214,20 @@ void note_margin_price(TreasuryState& state, ProductId product, const HeldMarket
   const Time newest = open ? std::max(open->at, market.priced_at) : market.priced_at;
   const bool has_jumped = open && open->is_jump;
   const bool is_option = market.terms.contract && market.terms.contract->kind != ContractKind::future;  // jumps are ordinary
-  if (at < newest && !has_jumped)
+  const bool is_jump = is_price_jump(trusted, price, state.price_jump_factor);
+  const bool is_gap =
+      kept.in_force.close_out.enabled && !market.terms.contract && is_price_jump(trusted, price, split_gap_factor);
+  if (at < newest && !has_jumped) {
     kept.doubts[product] = {trusted, price, newest, false};
-  else if (!kept.live_clock || is_option || !is_price_jump(trusted, price, state.price_jump_factor))
+  } else if (!kept.live_clock || is_option || !(is_jump || is_gap)) {
     kept.doubts.erase(product);
-  else if (!has_jumped || is_price_jump(open->price, price, state.price_jump_factor))
+  } else if (!has_jumped || is_price_jump(open->price, price, state.price_jump_factor) ||
+             is_jump != is_price_jump(trusted, open->price, state.price_jump_factor)) {
     kept.doubts[product] = {trusted, price, at, true};
+    if (is_jump) return;
+    BrokerDoubt& awaited = state.jumps.try_emplace(product, BrokerDoubt{at, 0}).first->second;
+    if (awaited.request != no_request_settles) awaited.request = 0;
+  }
 }
 
 void note_margin_terms(TreasuryState& state, const SubscriptionBook& book, const SubscriptionTerms& terms) {

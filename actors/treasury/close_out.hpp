@@ -3,7 +3,8 @@
 // Invariants
 //   current    it decides only on PriceReached, which brings the newest price of every held product
 //   prompt     it watches for the smallest move that could take any investor across a level
-//   confirmed  on the live clock, a price jump counts only once a later price agrees and a split is ruled out
+//   confirmed  on the live clock, a price jump counts only once a later price agrees and a split is ruled out. A smaller gap
+//              needs only the latter
 //   once       a position is closed out once. Its subscription retries the exit
 #pragma once
 

@@ -139,7 +139,8 @@ void LiveMarks::take_event(const Message& event) {
     return;
   }
   if (const auto* alert = std::get_if<AlertTriggered>(&event);
-      alert && (alert->rule.text() == price_unconfirmed_code || alert->rule.text() == "CLOSE_OUT_WAITING"))
+      alert && (alert->rule.text() == price_unconfirmed_code || alert->rule.text() == "CLOSE_OUT_WAITING" ||
+                (alert->rule.text() == "EQUITY_LOW" && alert->severity != Severity::info)))
     return ports_.record(RequestReconciliation{fresh_key(), price_jump_cause}, nullptr);
   const ProductId traded = product_traded_in(event);
   const auto* slot = std::get_if<SlotUpdated>(&event);

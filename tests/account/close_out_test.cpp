@@ -141,6 +141,101 @@ TEST_CASE("On the live clock, a jump closes out only after a later price and a r
   account.check_replay();
 }
 
+TEST_CASE("On the live clock, a gap of the size of a small split waits for the broker's position, but not for long") {
+  GuardedPool account(3);
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules, true});
+  account.signal("cy", 1);
+  const Time before_gap = account.rig.now + 1;
+  account.price("75");
+  REQUIRE(account.holds());
+  CHECK(account.alerts("CLOSE_OUT_WAITING") == 1);
+  SECTION("the position is unchanged") {
+    account.reconcile();
+    CHECK_FALSE(account.holds());
+  }
+  SECTION("the broker does not report it") {
+    account.broker_responds = false;
+    account.rig.advance(60 * ns_per_s);
+    account.price("74");
+    CHECK_FALSE(account.holds());
+  }
+  SECTION("it has split 4 for 3") {
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(200));
+    account.reconcile();
+    account.rig.advance(120 * ns_per_s);
+    for (const char* price : {"74", "75"}) account.price(price);
+    const AccountFact split{
+        .kind = FactKind::split, .effective_at = before_gap, .product = account.product, .new_shares = 4, .old_shares = 3};
+    REQUIRE(account.submit(BookFact{account.key(), OperatorId("ada"), split}).empty());
+    account.price("76");
+    CHECK(account.of("cy").position == Quantity::whole(800));
+    CHECK(account.rig.last<MarginUpdated>().status == MarginStatus::sufficient);
+  }
+  account.check_replay();
+}
+
+TEST_CASE("A close-out values futures, options and foreign shares by their multiplier, strike and exchange rate") {
+  GuardedPool account;
+  const ProductId product("Q");
+  ProductDefined defined{product, Quantity::whole(1), Price::parse("0.01"), 10, one_cent};
+  const Time expiry = account.rig.now + 30 * ns_per_day;
+  const auto show = [&](const char* price, const char* rate = "2") {
+    account.rig.advance(ns_per_s);
+    scenario::Market& market = account.rig.market[product] = {Price::parse(price), Price::parse("0.01")};
+    if (!defined.currency.empty()) market.rate = ExchangeRate{Price::parse(rate), "test", account.rig.now};
+    const MarkCaptured mark{product, market.mark, "test", account.rig.now, {}, market.rate};
+    account.rig.host().watches().see({&mark, 1});
+    account.price(price);  // the broker fills at this one
+  };
+  // Dee invests 20,000 at a price of 100.
+  const auto enter = [&](std::int8_t direction, std::int64_t leverage) {
+    account.submit(defined);
+    show("100");
+    account.deposit("dee", 20'000);
+    AddSubscription add = account.subscription("dee", 20'000, leverage);
+    add.product = product;
+    account.submit(add);
+    account.submit(SendSignal{account.key(), add.source, product, {direction}, Ratio::parse("0.001")});
+    return account.of("dee").position.text();
+  };
+  const auto holds_at = [&](const char* price, const char* rate = "2") {
+    show(price, rate);
+    return account.holds("dee");
+  };
+  SECTION("a long future") {  // 20,000 + 800 (p - 100) < 800 p / 8
+    defined.contract = ContractTerms{ContractKind::future, expiry};
+    defined.margin = MarginTerms{Money::whole(50)};
+    REQUIRE(enter(1, 4) == "80");
+    CHECK(holds_at("85.72"));
+    CHECK_FALSE(holds_at("85.71"));
+  }
+  SECTION("a written call") {  // 20,000 - 40 (p - 100) < 40 (400 + p) / 2
+    defined.contract = ContractTerms{ContractKind::call, expiry, account.product, Price::whole(400)};
+    REQUIRE(enter(-1, 1) == "-4");
+    CHECK(holds_at("266.66"));
+    CHECK_FALSE(holds_at("266.67"));
+  }
+  SECTION("a written put") {  // 20,000 - 50 (p - 100) < 50 x 400 / 2
+    defined.contract = ContractTerms{ContractKind::put, expiry, account.product, Price::whole(400)};
+    REQUIRE(enter(-1, 1) == "-5");
+    CHECK(holds_at("300"));
+    CHECK_FALSE(holds_at("300.01"));
+  }
+  SECTION("a bought option is paid in full") {
+    defined.contract = ContractTerms{ContractKind::call, expiry, account.product, Price::whole(400)};
+    REQUIRE(enter(1, 1) == "20");
+    CHECK(holds_at("0.01"));
+  }
+  SECTION("a short in euros, whose rate rises") {  // 20,000 - 100 x 20 r < 100 x 120 r / 2
+    defined.currency = "EUR";
+    REQUIRE(enter(-1, 1) == "-10");
+    CHECK(holds_at("120", "2.5"));
+    CHECK_FALSE(holds_at("120", "2.51"));
+  }
+  CHECK(account.alerts("CLOSED_OUT") == (account.holds("dee") ? 0 : 1));
+  account.check_replay();
+}
+
 TEST_CASE("If longs and shorts cancel out, a jump waits for an operator's confirmation") {
   GuardedPool account;
   const bool by_stop = GENERATE(false, true);
