@@ -55,7 +55,7 @@ inline std::uint32_t failures_of(const State& state, std::string_view obstacle) 
 void see_price(State& state, Price price, std::string source, Time at);
 // To be called after the position changed. `side_before` is the sign that held() had.
 void note_position(State& state, int side_before, std::optional<Ratio> stop_loss_ratio);
-// Holds it flat as a signal would, but on a person's instruction.
+// Sets the target direction to flat on an operator's instruction, and ends any pending entry.
 void hold_flat(State& state, const IdempotencyKey& key, Subscription::MissedEntry why);
 
 // ---- protective stops (protective_stop.cpp) ----

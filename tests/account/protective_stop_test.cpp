@@ -148,6 +148,30 @@ TEST_CASE_METHOD(LongWithStop, "A stop is restored if the exit is rejected") {
   CHECK(resting() == "sell 100 at 95");
 }
 
+TEST_CASE_METHOD(LongWithStop, "A stop that yields to an entry is restored at once if the risk check denies that entry") {
+  blocks_opposite = GENERATE(false, true);  // otherwise, a short entry conflicts by reducing the net position
+  report_broker_terms();
+  report_instrument(0);
+  join("b1", 40);
+  RiskLimits limits;
+  limits.order_quantity_max = Quantity::whole(10);
+  if (GENERATE(false, true))
+    submit(HaltTrading{pool.key(), OperatorId("ada"), "test"});
+  else
+    submit(ChangeLimits{pool.key(), OperatorId("ada"), limits, {}, {"order_quantity_max"}});
+  input(signal_of("b", blocks_opposite ? 1 : -1));
+  REQUIRE(take_request());
+  REQUIRE(resting().empty());
+  SECTION("the price stays") {
+    settle();
+    CHECK(position("b1") + ' ' + resting() == "0 sell 100 at 95");
+  }
+  SECTION("the price crosses the level meanwhile") {
+    price("94");
+    CHECK(at_broker().text() + resting() == "0");
+  }
+}
+
 TEST_CASE_METHOD(LongWithStop, "While a cancel is in doubt, only the uncovered quantity is sold") {
   join("c1", 5);
   signal("c", 1);
