@@ -10,11 +10,14 @@
 #include "gateway/users/audit_log.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/users/users.hpp"
+#include "messages/nearest_name.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "persistence/atomic_file.hpp"
 #include "node/core/account_choice.hpp"
 #include "gateway/wire/api_json.hpp"
 #include "node/access/node_access.hpp"
+#include "node/storage/known_investors.hpp"
+#include "node/storage/starting_point.hpp"
 #include "node/users/user_sync.hpp"
 
 namespace tally {
@@ -83,6 +86,23 @@ std::string account_for_role(const CommandLine& line, const UserOptions& options
     std::cerr << "tally: without --account, this login works only if '" << options.of
               << "' exists in exactly one account. Otherwise, choose the account with `tally user assign`.\n";
   return accounts.size() == 1 ? std::string(accounts.front().text()) : "";
+}
+
+// It is no error, because a login may precede the first deposit.
+void warn_of_unknown_investor(const CommandLine& line, const UserOptions& options) try {
+  if (options.role != "investor" || line.json || !data_directory(line.where).has_journal()) return;
+  const OpenedJournal opened = open_journal(line.where);
+  const std::set<InvestorId> investors = starting_point(*opened.journal, opened.account).investors;
+  if (investors.size() >= KnownInvestors::names_max || investors.contains(InvestorId(options.of))) return;
+  std::vector<std::string_view> names;
+  names.reserve(investors.size());
+  for (const InvestorId investor : investors) names.push_back(investor.text());
+  const std::string nearest = nearest_name(options.of, names);
+  std::cerr << "tally: warning: the account has no deposit from an investor '" << options.of << "'. "
+            << (nearest.empty() ? "" : "Did you mean '" + nearest + "'? ")
+            << "If the name is wrong, correct it with `tally user role`.\n";
+} catch (const std::exception& error) {
+  std::cerr << "tally: warning: cannot check the investor's name: " << error.what() << '\n';
 }
 
 void list_users(const CommandLine& line, Users& users) {
@@ -202,6 +222,7 @@ void mention_remaining_tokens(const CommandLine& line, Users& users, const std::
 void invite_user(const CommandLine& line, Users& users, const UserOptions& options) {
   const AccessChange change{AccessChangeKind::invite, options.name, options.role, options.of, account_for_role(line, options)};
   print_password_link(line, users, options, users.submit(change, line.by));
+  warn_of_unknown_investor(line, options);
 }
 
 void reset_user(const CommandLine& line, Users& users, const UserOptions& options) {
@@ -215,6 +236,7 @@ void reset_user(const CommandLine& line, Users& users, const UserOptions& option
 void change_user_role(const CommandLine& line, Users& users, const UserOptions& options) {
   users.submit({AccessChangeKind::change_role, options.name, options.role, options.of, account_for_role(line, options)}, line.by);
   print_user(line, users, options.name);
+  warn_of_unknown_investor(line, options);
 }
 
 void assign_user_account(const CommandLine& line, Users& users, const UserOptions& options) {
@@ -288,6 +310,7 @@ void add_user_commands(Command app, CommandLine& line) {
         if (!given.no_password) password = prompt_for_password(given.name, given.password_file);
         users.add(given.name, *role_of(given.role), given.of, password, cli.by, account_for_role(cli, given));
         print_user(cli, users, given.name);
+        warn_of_unknown_investor(cli, given);
       });
   add.example("tally user add ada --role operator").example("tally user add charts --role provider --of tv-btc --no-password");
   name_option(add, *options);
