@@ -9,6 +9,7 @@
 #include "files/time_text.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
+#include "gateway/api/signal_deliveries.hpp"
 #include "gateway/api/user_policy.hpp"
 #include "gateway/reads/idle_cash.hpp"
 #include "node/admission/command_parties.hpp"
@@ -132,7 +133,9 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
     if (takes_idle_cash || context.who.role == Role::investor)
       return json_response(release_and_withdraw(context, account, *withdrawal));
   }
-  return json_response(submit_command(context, account, command));
+  const CommandTold response = submit_command(context, account, command);
+  if (const auto* sent = std::get_if<SendSignal>(&command); sent && response.repeated) record_duplicate(context, account, *sent);
+  return json_response(response);
 }
 
 HttpAnswer command(RequestContext& context) {
@@ -236,10 +239,7 @@ HttpAnswer reconciliation_response(RequestContext& context) {
   const auto completed = reconcile_and_wait(*node, {fresh_key(), "operator"}, "console:" + context.who.name);
   if (!completed)
     throw TryAgain("the broker did not respond within 15 s. The request is still pending. Check the broker's connection");
-  const std::string currency =
-      context.mirrors.with(account, {}, [](AccountMirror& mirror) { return mirror.books().account.currency; });
-  return json_response(
-      ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, currency)});
+  return json_response(ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, *node)});
 }
 
 // The funds are credited when an operator confirms the deposit.

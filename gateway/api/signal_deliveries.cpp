@@ -236,6 +236,22 @@ void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request,
   spdlog::error("console: cannot log a signal that was not accepted: {}", error.what());
 }
 
+void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal) try {
+  bool differs = false;
+  context.mirrors.synchronize(account);
+  context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+      if (state.source != signal.source || state.product != signal.product || !state.heard || state.heard->by_operator) return;
+      differs = differs || state.heard->direction != signal.direction;
+    });
+  });
+  record_delivery(context.users, context.mirrors, context.request,
+                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate,
+                  "it repeats an earlier signal. If it was meant as a new one, give each signal its own key");
+} catch (const std::exception& error) {
+  spdlog::warn("console: cannot check a repeated signal: {}", error.what());
+}
+
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
                                               const std::optional<std::string>& source) {
   const Users::Directory directory = users.directory();

@@ -37,6 +37,10 @@ bool is_meant_as_webhook(const HttpRequest& request);
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
                      const std::string& reason);
 
+// A late retry looks like a new signal with a fixed key. If the followers have another direction, an exit may be lost, so the
+// delivery counts as refused. Never throws.
+void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal);
+
 // Newest first. Without a source, those of all sources that have had a provider's token.
 std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
                                               const std::optional<std::string>& source);

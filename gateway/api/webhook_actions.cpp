@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
-#include "actors/subscription/subscription.hpp"
 #include "files/wall_time.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/signal_deliveries.hpp"
@@ -99,21 +98,6 @@ HttpAnswer list_deliveries(RequestContext& context) {
   for (SignalDelivery& row : list.rows)
     if (!all && !row.reason.empty()) row.reason = without_command_advice(row.reason);
   return json_response(list);
-}
-
-// A late retry cannot be told from a new alert with a fixed key. If the followers have another direction, an exit may be lost.
-void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal) {
-  bool differs = false;
-  context.mirrors.synchronize(account);
-  context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
-    mirror.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
-      if (state.source != signal.source || state.product != signal.product || !state.heard || state.heard->by_operator) return;
-      differs = differs || state.heard->direction != signal.direction;
-    });
-  });
-  record_delivery(context.users, context.mirrors, context.request,
-                  differs ? DeliveryOutcome::refused : DeliveryOutcome::duplicate,
-                  "it repeats an earlier signal. If it was meant as a new one, give each alert its own key");
 }
 
 HttpAnswer receive_alert(RequestContext& context) {

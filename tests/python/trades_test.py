@@ -105,6 +105,23 @@ class Trades(Account):
         self.assertEqual(alert["severity"], "critical")
         self.assertIn("source 'desk'", self.request("pat", "signals", {"source": "dsek", "product": "SPY", "direction": 0})[1])
 
+    def test_an_exit_that_repeats_its_key_through_the_api_raises_an_alert_too(self):
+        self.follow("ann", 20000)
+        self.serve("ada")
+        self.add_provider()
+        for direction, key, stop in ((0, "exit", None), (1, "entry", "0.5"), (0, "exit", None)):
+            self.ok("pat", "signals", {"product": "SPY", "direction": direction, "key": key, "stop_loss_ratio": stop})
+            self.bar()
+        alert, = self.eventually(lambda: self.read("ada", "alerts?rule=CONSOLE_SIGNAL_REFUSED"))
+        self.assertEqual(alert["severity"], "critical")
+
+    def test_an_invitation_warns_of_an_unknown_investor(self):
+        self.follow("ann", 20000)
+        for name in ("ann", "anne", "zoltan"):
+            invited = self.run_tally("user", "invite", name, "--role", "investor", "--of", name, "--data", "data")
+            self.assertEqual((invited.returncode, "no deposit" in invited.stderr, "Did you mean 'ann'" in invited.stderr),
+                             (0, name != "ann", name == "anne"), invited.stderr)
+
     def test_an_investor_withdraws_idle_cash_once_and_nothing_is_sold(self):
         self.follow("ann", 20000)
         self.trade("desk", "long")
