@@ -56,12 +56,13 @@ void alert_unsettled(const ReconciliationState& state, ProductId product, Time n
 }
 
 // The broker's balance in `currency` if nothing is unexplained. None if a margined position has no reference price.
-std::optional<Money> expected_balance(const ReconciliationState& state, const std::string& currency, Money ours) {
+std::optional<Money> expected_balance(const ReconciliationState& state, const std::string& currency, Money ours,
+                                      Quantity ComparedPosition::*quantity = &ComparedPosition::ours) {
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::cash && drift.currency == currency) ours += drift.amount;
   for (const auto& [product, position] : state.positions) {
-    if (!position.margined || position.currency != currency || position.ours == Quantity{}) continue;
-    const auto value = [&, held = &position] { return notional(*held->reference, held->ours, held->multiplier); };
+    if (!position.margined || position.currency != currency || position.*quantity == Quantity{}) continue;
+    const auto value = [&, held = &position] { return notional(*held->reference, held->*quantity, held->multiplier); };
     if (!position.reference || boundary::beyond_measure(value)) return std::nullopt;
     ours += value();
   }
@@ -142,8 +143,27 @@ Money unproven_cash(const ReconciliationState& state) {
   return unproven < cash_tolerance(state) ? Money{} : unproven;
 }
 
+// How much the balance lacks while positions differ, after the trades whose price the broker has reported. The treasury has the
+// marks to allow for the other trades. Accrued fees and rounding are not carried meanwhile, so they are allowed for here.
+Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees) {
+  std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
+  if (!state.balance || !expected || has_moved(state)) return {};
+  if (const NumberedDrift* open = cash_drift_of(state, {}, {})) *expected -= unexplained_in(open->second);
+  for (const auto& [product, position] : state.positions) {
+    const Quantity difference = position.reported - position.ours;
+    if (difference == Quantity{} || !position.currency.empty()) continue;
+    if (differs_anew(state, product, position))
+      *expected += position.unassigned == difference ? position.unassigned_cash : Money{};
+    else if (const auto& origin = drift_of(state, DriftKind::position, product)->second.origin)
+      *expected += origin->cash.value_or(Money{});
+  }
+  const Money noise = Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) +
+                      std::clamp(accrued_fees, Money{}, boundary::amount_max);
+  return *expected - *state.balance < noise ? Money{} : *expected - *state.balance;
+}
+
 // Whether the positions agree.
-bool compare(const ReconciliationState& state, bool unverified, const Moment& moment, Output& out) {
+bool compare(const ReconciliationState& state, const VenueStateFolded& report, const Moment& moment, Output& out) {
   std::uint64_t differences = 0;
   std::uint64_t numbered_up = 0;
   for (const auto& [product, position] : state.positions) {
@@ -170,9 +190,11 @@ bool compare(const ReconciliationState& state, bool unverified, const Moment& mo
   std::vector<Remainder> due;
   if (state.rules >= 8) due = due_remainders(state, cash && differences == 0);
   const bool skipped = state.rules >= 8 && state.balance && has_moved(state);
-  const Money unproven = state.rules >= 8 && cash ? unproven_cash(state) : Money{};
-  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), unverified, std::move(due),
-                              skipped, unproven});
+  Money unproven;
+  if (state.rules >= 8 && cash) unproven = unproven_cash(state);
+  if (state.rules >= 8 && !positions_agree) unproven = deficit_beside_drifts(state, report.notes.value_or({}).accrued_fees);
+  out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), report.unverified,
+                              std::move(due), skipped, unproven});
   return positions_agree;
 }
 
@@ -199,7 +221,7 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   if (!report.complete) return ask_later(state, moment, out);
   if (report.unverified && !state.sends_booked && state.rules >= 6) return ask_with_booked(state, moment, out);
   if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
-  const bool clean = compare(state, report.unverified, moment, out);
+  const bool clean = compare(state, report, moment, out);
   if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);
 }
 

@@ -3,9 +3,42 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/capital.hpp"
 #include "actors/venue_operator.hpp"
 
 namespace tally {
+namespace {
+
+// A trade may have an unreported fee of 1 %, and a purchase without a price may have cost 10 % more than its market value. The
+// cash of a foreign trade is not in `deficit`, but the broker may have converted it.
+void note_deficit_beside_drifts(TreasuryState& state, Money deficit) {
+  for (const auto& [number, drift] : state.drifts) {
+    if (drift.kind != DriftKind::position || deficit < state.minimum_unit) continue;
+    const auto market = state.markets.find(drift.product);
+    const bool is_counted = drift.origin.cash && (market == state.markets.end() || market->second.terms.currency.empty());
+    const Money value = is_counted ? *drift.origin.cash : value_of_drift(state, drift);
+    deficit -= Money::from_units(abs(value).units() / 100 * (!is_counted && value > Money{} ? 110 : 1));
+  }
+  for (auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position) drift.charges = whole_units(std::max(deficit, Money{}), state.minimum_unit).whole;
+}
+
+}  // namespace
+
+Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift) {
+  const auto market = state.markets.find(drift.product);
+  if (market == state.markets.end()) return {};
+  const std::string& currency = market->second.terms.currency;
+  const Money value = market_value(market->second, drift.quantity);
+  return currency.empty() ? value : in_account_currency(value, rate_of(state, currency));
+}
+
+Money missing_cash(const TreasuryState& state) {
+  Money missing = state.cash_check.missing;
+  for (const auto& [number, drift] : state.drifts)
+    if (drift.kind == DriftKind::position) missing = std::max(missing, drift.charges);
+  return missing;
+}
 
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
   const CashProof& proof = state.proof;
@@ -22,6 +55,10 @@ Money unconfirmed_income(const CashProof& proof, InvestorId investor) {
                                          : std::clamp(doubted->second + added->second, Money{}, doubted->second);
 }
 
+void note_new_income(TreasuryState& state, InvestorId investor, const std::string& currency, Money amount) {
+  state.proof.new_income[investor] += currency.empty() ? amount : in_account_currency(amount, rate_of(state, currency));
+}
+
 void note_in_proof(CashProof& proof, const FactRecorded& recorded) {
   const bool is_reported =
       recorded.by == venue_as_operator || (recorded.by.empty() && recorded.key.text().starts_with("remainder:"));
@@ -29,13 +66,14 @@ void note_in_proof(CashProof& proof, const FactRecorded& recorded) {
   if (!is_reported && !recorded.by.empty()) void_cash_proof(proof);
 }
 
-// While positions differ, the balance cannot be compared, so it confirms no income.
+// While positions differ, the comparison of the balance is not exact, so it confirms no income.
 void note_in_proof(TreasuryState& state, const ReconciliationCompleted& completed) {
   CashProof& proof = state.proof;
   proof.answered = completed.request;
   proof.reported_fact = 0;
   if (completed.cash_skipped) return;
   proof.compared = completed.request;
+  note_deficit_beside_drifts(state, completed.cash ? Money{} : completed.unproven);
   const bool confirms = completed.cash || completed.clean;
   for (const auto& [investor, amount] : std::exchange(proof.new_income, {}))
     proof.doubted_income[investor] += confirms ? std::min(amount, completed.unproven) : amount;

@@ -17,7 +17,7 @@ std::string open_breaks_text(const TreasuryState& state) {
   const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {
     if (abs(amount) >= state.minimum_unit) breaks.push_back(recorded_money_text(amount) + ' ' + currency + what);
   };
-  add_cash_break(state.cash_check.missing, state.currency, " is missing at the broker");
+  add_cash_break(missing_cash(state), state.currency, " is missing at the broker");
   add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position)
@@ -44,7 +44,7 @@ std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealChec
                        "the books changed while they were compared with the broker's cash. Close the period again"};
   const std::string breaks = open_breaks_text(state);
   if (breaks.empty() || check.reason.find_first_not_of(' ') != std::string::npos) return std::nullopt;
-  return FactRefusal{RuleId(state.cash_check.missing > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
+  return FactRefusal{RuleId(missing_cash(state) > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
                      breaks +
                          ". Resolve this first (see `tally drift list`), or give a reason with --reason. Every statement then "
                          "shows the break and your reason"};

@@ -15,15 +15,6 @@ namespace {
 
 using Solvencies = std::vector<InvestorSolvency>;
 
-// In the account's currency.
-Money value_of_drift(const TreasuryState& state, const UnassignedDrift& drift) {
-  const auto market = state.markets.find(drift.product);
-  if (market == state.markets.end()) return {};
-  const std::string& currency = market->second.terms.currency;
-  const Money value = market_value(market->second, drift.quantity);
-  return currency.empty() ? value : in_account_currency(value, rate_of(state, currency));
-}
-
 // The investors to whom an operator may assign a drift, ascending. If it has no holders, that is everybody.
 std::vector<InvestorIndex> possible_bearers(const TreasuryState& state, const UnassignedDrift& drift) {
   std::set<InvestorIndex> holders;
@@ -204,10 +195,13 @@ std::optional<PayoutHold> payout_hold(const TreasuryState& state, InvestorIndex 
     return PayoutHold{payout_rule::reconciliation_pending, "the books must first be reconciled with the broker",
                       state.unverified};
   const auto payout = state.payouts.find(state.accounts[investor].investor);
-  if (payout == state.payouts.end() || !payout->second.request.raised) return std::nullopt;
-  if (const auto check = awaited_cash_check(state, payout->second.requested_after))
+  const auto check = payout == state.payouts.end() ? std::nullopt : awaited_cash_check(state, payout->second.requested_after);
+  if (check && payout->second.request.raised)
     return PayoutHold{payout_rule::reconciliation_pending, "the broker must first confirm the account's cash", check};
-  return std::nullopt;
+  if (check || missing_cash(state) == Money{}) return std::nullopt;
+  return PayoutHold{payout_rule::cash_missing,
+                    "the broker's cash balance is lower than the books and the open position drifts explain. An operator must "
+                    "resolve them first (see `tally drift list`)"};
 }
 
 std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) {

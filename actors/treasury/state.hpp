@@ -109,7 +109,9 @@ struct UnassignedDrift {
   DriftOrigin origin;
   // If longs and shorts share it with opposite signs, one side pays more than the broker booked. This is what each would pay.
   std::map<InvestorIndex, Money> payable;
-  Money charges{};  // the sum of its costs on a product. Its income may belong to other holders, so it does not offset them
+  // Of a cash drift: the sum of its costs on a product. Its income may belong to other holders, so it does not offset them.
+  // Of a position drift: the cash that the balance lacks beyond the cost of all unassigned trades (cash_proof.hpp).
+  Money charges{};
 };
 BOOST_DESCRIBE_STRUCT(UnassignedDrift, (), (kind, product, quantity, amount, currency, origin, payable, charges))
 

@@ -66,7 +66,7 @@ void reconcile(const CommandLine& line, const std::string& key) {
                             {"drifts", rows},
                             {"cash", state_json(completed->cash)}});
   } else {
-    for (const std::string& text : reconciliation_lines(*completed, drifts.currency)) std::cout << text << '\n';
+    for (const std::string& text : reconciliation_lines(*completed, *node)) std::cout << text << '\n';
     if (!drifts.rows.empty()) print_drifts(line, drifts);
   }
   if (!completed->clean)

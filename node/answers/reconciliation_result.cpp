@@ -1,5 +1,7 @@
 #include "node/answers/reconciliation_result.hpp"
 
+#include <algorithm>
+
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/answers/await_event.hpp"
@@ -38,7 +40,12 @@ SealCheck reconcile_for_seal(NodeAccess& node, const std::string& reason, const 
   return check;
 }
 
-std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, const std::string& currency) {
+std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node) {
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const TreasuryState& treasury = reading.state<Treasury>(node.account());
+  const std::string& currency = treasury.currency;
+  const auto is_cash = [](const auto& drift) { return drift.second.kind == DriftKind::cash; };
   std::vector<std::string> lines;
   if (completed.unverified)
     lines.emplace_back(
@@ -46,8 +53,17 @@ std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& com
         "`tally reconcile --statement FILE`.");
   if (!completed.clean)
     lines.push_back("Reconciliation breaks found: " + std::to_string(completed.differences));
+  else if (!completed.unverified && std::ranges::any_of(treasury.drifts, is_cash))
+    lines.emplace_back("The broker's positions match the books, but a cash difference is open.");
   else if (!completed.unverified)
     lines.emplace_back("Reconciliation is clean: the broker's positions match the books.");
+  if (completed.cash_skipped)
+    lines.emplace_back("Cash was not compared, because it moved during the reconciliation. Reconcile again.");
+  else if (!completed.cash && completed.unproven > Money{})
+    lines.push_back("The broker's balance is " + money_for_people(completed.unproven) + ' ' + currency +
+                    " lower than the books and the reported trades. Resolve the position drifts for an exact comparison.");
+  else if (!completed.cash && completed.clean && treasury.balance_reported)
+    lines.emplace_back("Cash was not compared, because the broker's report lacks the balance or a settlement price.");
   const CashCheck cash = completed.cash.value_or(CashCheck{});
   if (cash.missing > Money{})
     lines.push_back("CASH MISSING: the broker's balance is " + money_for_people(cash.missing) + ' ' + currency +

@@ -9,7 +9,7 @@ namespace tally {
 std::optional<ReconciliationCompleted> reconcile_and_wait(NodeAccess& node, const RequestReconciliation& request,
                                                           const std::string& producer);
 
-std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, const std::string& currency);
+std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& completed, NodeAccess& node);
 
 // Compares the books with the broker's cash, if it reports any. Pass the result to prepare_close, with a journal that is opened
 // afterwards.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/transfers/transfers.hpp"
+#include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/leavers.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -114,9 +115,9 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
   for (const InvestorIndex index : treasury.insolvent)
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
                        tasks);
-  if (treasury.cash_check.missing > Money{})
+  if (const Money missing = missing_cash(treasury); missing > Money{})
     tasks.add("CASH_MISSING", "warning", treasury.currency,
-              money_text(treasury.cash_check.missing, treasury.minimum_unit) + ' ' + treasury.currency +
+              money_text(missing, treasury.minimum_unit) + ' ' + treasury.currency +
                   " is missing at the broker, so no withdrawal is paid.",
               "Compare the broker's statement with the recorded deposits and withdrawals, and run `tally reconcile`.");
   for (const auto& [number, drift] : treasury.drifts)

@@ -6,6 +6,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/stake_changes.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/views/present_prices.hpp"
@@ -266,7 +267,7 @@ AccountStatement statement_of(ShardReading& reading, const AccountBooks& books) 
   statement.at = books.at;
   for (const auto& [id, investor] : investors) statement.investors.push_back(investor);
   for (const InvestorStatement& investor : statement.investors) statement.shortfall += investor.shortfall;
-  statement.cash_missing = reading.state<Treasury>(statement.account.symbol()).cash_check.missing;
+  statement.cash_missing = missing_cash(reading.state<Treasury>(statement.account.symbol()));
   statement.instructions = reading.state<Treasury>(statement.account.symbol()).instructions.in_force;
   statement.guarantor = books.account.guarantor;
   statement.conservation = conservation_of(investors, books);
