@@ -387,6 +387,7 @@ using AccountTopology = Topology<
         folds<InvestorClosingStarted, Treasury, keys::of_account>,
         decides<InvestorClosed, Treasury, keys::of_account>,
         decides<WriteOffShortfall, Treasury, keys::of_account>,
+        decides<ShortfallWrittenOff, Investor, keys::of_investor>,
         decides<ReleaseReserve, Treasury, keys::of_account>,
         folds<VenueConnected, Treasury, keys::of_account>,
         // fees and periods

@@ -1,4 +1,5 @@
-// Withdrawals that no operator started. Only an operator can send the money, so each becomes a transfer even without a policy.
+// Withdrawals that no operator started, or that are booked after their command has returned. Only an operator can send the money,
+// so each becomes a transfer even without a policy.
 #pragma once
 
 #include "messages/ledger.hpp"
@@ -11,6 +12,14 @@ constexpr bool tracks_unattended_withdrawals(std::uint16_t rules) { return rules
 
 // The API names the investor as the requester if one of their logins sent the command.
 inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.text() == command.investor.text(); }
+
+// A repetition of an open withdrawal under this name makes it a transfer. It never starts a withdrawal.
+inline constexpr std::string_view unattended_requester = "tally:unattended";
+inline bool is_left_unattended(const WithdrawFunds& command) { return command.by.text() == unattended_requester; }
+inline WithdrawFunds left_unattended(WithdrawFunds command) {
+  command.by = OperatorId(unattended_requester);
+  return command;
+}
 
 inline bool is_loss_limit_withdrawal(const IdempotencyKey& key) { return key.text().starts_with(loss_limit_key_prefix); }
 

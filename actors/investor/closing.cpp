@@ -15,13 +15,14 @@ namespace {
 
 Investor::Content closing_content() { return {Investor::Asked::closing, {}, {}, {}, {}, false, {}}; }
 
-// The payout has left as much free cash as the subscriptions owe.
-void repay_subscription_debts(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
+// A payout or a write-off has left as much free cash as the subscriptions owe.
+void repay_subscription_debts(const Investor::State& state, const IdempotencyKey& cause, const auto& debt_in, Money unit,
+                              const Moment& moment, Out<Investor::Events>& out) {
   Money free = investor_checks::allottable(state);
-  const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(state.closing->key.text())));
+  const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(cause.text())));
   for (const auto& [subscription, holding] : state.holdings) {
-    const Money amount = whole_units(std::min(free, -holding.stake.cash), state.closing->minimum_unit).whole;
-    if (amount <= Money{} || holding.group) continue;
+    const Money amount = whole_units(std::min(free, debt_in(holding)), unit).whole;
+    if (amount <= Money{}) continue;
     out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
     free -= amount;
   }
@@ -30,7 +31,8 @@ void repay_subscription_debts(const Investor::State& state, const Moment& moment
 void finish_closing(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
   const Investor::Closing& closing = *state.closing;
   const Money remaining = virtual_capital(state);
-  repay_subscription_debts(state, moment, out);
+  const auto overdraft = [](const Investor::Holding& holding) { return holding.group ? Money{} : -holding.stake.cash; };
+  repay_subscription_debts(state, closing.key, overdraft, closing.minimum_unit, moment, out);
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
   const bool settled = abs(remaining) < closing.minimum_unit;
@@ -73,6 +75,14 @@ void Investor::decide(const State& state, const CloseInvestor& command, const Mo
     out(std::move(updated));
   }
   out(std::move(started));
+}
+
+// The risk limits leave free cash out, so they count the debt until the credit is in its subscription. The credit has been
+// folded, because it is in the same entry.
+void Investor::decide(const State& state, const ShortfallWrittenOff& written, const Moment& moment, Out<Events>& out) {
+  const auto negative_equity = [&](const Holding& holding) { return -equity(holding.stake, mark_of(state, holding.product)); };
+  // The event has no minimum unit, so the cents wait for the closing.
+  if (written.amount > Money{}) repay_subscription_debts(state, written.key, negative_equity, Money::whole(1), moment, out);
 }
 
 void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& out) {

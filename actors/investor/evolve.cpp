@@ -1,6 +1,7 @@
 // How an investor records what happened. Nothing here judges.
 #include "actors/investor/groups.hpp"
 #include "actors/stake_changes.hpp"
+#include "actors/transfer_keys.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -195,7 +196,9 @@ void Investor::evolve(State& state, const InvestorLedgerUpdated& updated) {
   TALLY_ASSERT(state.unallotted >= Money{} || updated.reason == LedgerReason::deposit || updated.reverses || updated.value_at ||
                updated.rebooked);  // corrections may overdraw
   fit_pools(state);
-  if (updated.reason != LedgerReason::deposit || updated.reverses) return;
+  if (updated.reason != LedgerReason::deposit) return;
+  if (updated.reverses || transfer_of_deposit_key(updated.key) != 0) note_recent_deposit(state.confirmed, updated);
+  if (updated.reverses) return;
   Content content;
   content.what = Asked::deposit;
   content.amount = updated.amount;
@@ -237,7 +240,8 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
   holding.stake.cash += allotted.amount;
   state.unallotted -= allotted.amount;
   TALLY_ASSERT(state.unallotted >= Money{});
-  if (holding.group) state.groups.at(*holding.group).pool -= allotted.amount;
+  Money* const pool = holding.group ? &state.groups.at(*holding.group).pool : nullptr;
+  if (pool) *pool -= std::min(*pool, allotted.amount);  // a write-off repays a member's debt from free cash
   else if (Content* addition = state.answered.find({allotted.subscription.symbol(), allotted.key})) addition->amount = allotted.amount;
   else remember(state, allotted.key, allotted.at, {Asked::allotment, allotted.subscription, {}, {}, allotted.amount, false, {}});
 }

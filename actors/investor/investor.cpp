@@ -93,6 +93,13 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (credits_existing_investor(state, ask, moment.rules))
     return deny(ask.key, {"INVESTOR_EXISTS", investor_exists_text(ask.investor)}, out);
+  for (const RecentDeposit& deposit : state.confirmed)
+    if (moment.rules >= 8 && deposit.resembles(ask.amount) && deposit.is_recent(moment.now))
+      return deny(ask.key,
+                  {"DEPOSIT_DUPLICATE", "an announced deposit of " + recorded_money_text(deposit.amount) +
+                                            " was confirmed in the last three days, and is credited already. If this is another "
+                                            "payment, record it with `tally investor deposit --date`"},
+                  out);
   if (state.unallotted > amount_max - ask.amount)
     return deny(ask.key,
                 {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,
@@ -103,6 +110,11 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
 }
 
 void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment& moment, Out<Events>& out) {
+  if (moment.rules >= 8 && is_left_unattended(ask)) {
+    if (state.withdrawal && state.withdrawal->key == ask.key && state.withdrawal->asked == ask.amount)
+      out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
+    return;
+  }
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);

@@ -28,6 +28,7 @@
 #include "actors/capital.hpp"
 #include "actors/entity.hpp"
 #include "actors/price_watch.hpp"
+#include "actors/recent_deposits.hpp"
 #include "messages/accounting.hpp"
 #include "messages/groups.hpp"
 #include "messages/holdings.hpp"
@@ -39,12 +40,12 @@ namespace tally {
 
 struct Investor {
   static constexpr EntityKind kind = EntityKind::investor;
-  static constexpr int reducer_version = 8;
+  static constexpr int reducer_version = 9;
   using Inputs = inputs<DepositFunds, BookingReversed, BooksAmended, WithdrawFunds, AddSubscription, ChangeSubscription, AllotCapital, CapitalReleased,
                         MarkCaptured, FillSplit, InternalNettingSettled, FillCorrected, DriftResolved, SetInvestorCeiling,
                         CancelWithdrawal, PayoutCleared, PayoutHeld, ShortfallUpdated, LossLimitReached, LossLimitClosed,
                         ProductTermsApplied, CashAttributed, PositionsConverted, PositionsSettled, LotsTransferred, AddGroup,
-                        BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated,
+                        BalancesImported, CloseInvestor, SubscriptionExited, MarginUpdated, ShortfallWrittenOff,
                         ChangeGroup, SlotUpdated, DeadlineReached, CommandApproved, TransferPolicyApplied>;
   using Events = events<InvestorLedgerUpdated, SubscriptionUpdated, CapitalAllotted, WithdrawalRequested, WithdrawalSettled,
                         BufferAdjusted, CommandDenied, InvestorCeilingSet, WithdrawalCancelled, PayoutRequested, LotsReceived,
@@ -156,6 +157,7 @@ struct Investor {
     TransferControl transfer_control = TransferControl::off;
     boost::container::flat_map<ProductId, Time> priced_at{};  // of the captured marks; kept only if there are groups
     std::optional<Closing> closing{};
+    RecentDeposits confirmed{};  // those that were announced
   };
 
   // The prices at which equity crosses zero, if it can. The treasury decides on them.
@@ -179,6 +181,7 @@ struct Investor {
   static void decide(const State&, const BalancesImported&, Row, const Moment&, Out<Events>&);
   static void decide(const State&, const CloseInvestor&, const Moment&, Out<Events>&);
   static void decide(const State&, const SubscriptionExited&, const Moment&, Out<Events>&) {}  // follow_up starts the payout
+  static void decide(const State&, const ShortfallWrittenOff&, const Moment&, Out<Events>&);
   static void decide(const State&, const AddGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const ChangeGroup&, const Moment&, Out<Events>&);
   static void decide(const State&, const SlotUpdated&, const Moment&, Out<Events>&);
@@ -241,7 +244,7 @@ BOOST_DESCRIBE_STRUCT(Investor::Withdrawal, (),
 BOOST_DESCRIBE_STRUCT(Investor::Closing, (), (key, minimum_unit, exiting, paid))
 BOOST_DESCRIBE_STRUCT(Investor::State, (),
                       (unallotted, buffer, holdings, withdrawal, marks, answered, released, leverage_ceiling, risk_ceiling,
-                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing))
+                       queued, insolvent, receivable, payable, groups, transfer_control, priced_at, closing, confirmed))
 
 // Content::digest of a new subscription, and of a ceiling.
 std::uint64_t digest_of_loss_limit(const std::optional<Money>& level);

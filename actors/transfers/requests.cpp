@@ -81,10 +81,32 @@ const Transfer* withdrawal_in_collection(const TransfersState& state, InvestorId
   return nullptr;
 }
 
+bool closes_its_investor(const TransfersState& state, InvestorId investor, const IdempotencyKey& key) {
+  const auto closing = state.closings.find(investor);
+  return closing != state.closings.end() && closing->second.first == key;
+}
+
+// The withdrawal is under way already. Those that are left out here become a transfer when they are paid.
+void track_open_withdrawal(const TransfersState& state, const WithdrawFunds& withdrawal, TransferSteps& steps) {
+  if (state.policy.enabled || is_loss_limit_withdrawal(withdrawal.key) ||
+      closes_its_investor(state, withdrawal.investor, withdrawal.key) ||
+      withdrawal_in_collection(state, withdrawal.investor, withdrawal.key))
+    return;
+  Transfer transfer = steps.create(TransferKind::withdrawal, withdrawal.investor);
+  transfer.key = withdrawal.key;
+  transfer.amount = withdrawal.amount;
+  transfer.payee = withdrawal.payee;
+  transfer.status = TransferStatus::approved;
+  transfer.command.withdrawal = withdrawal;
+  steps.record(transfer);
+}
+
 }  // namespace
 
 void Transfers::decide(const State& state, const ApprovalRequested& request, const Moment& moment, Out<Events>& out) {
   TransferSteps steps(state, moment, out);
+  if (moment.rules >= 8 && request.command.withdrawal && is_left_unattended(*request.command.withdrawal))
+    return track_open_withdrawal(state, *request.command.withdrawal, steps);
   if (request.command.withdrawal) return request_withdrawal(state, request, steps);
   request_change(request, steps);
 }
@@ -104,21 +126,21 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 // sent.
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
-  const auto closing = state.closings.find(settled.investor);
-  const bool closes_investor = closing != state.closings.end() && closing->second.first == settled.key;
+  const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
+  const bool was_left = requested && moment.rules >= 8 && is_left_unattended(*requested->command.withdrawal);
   // A closing may end days after its command.
   const bool unattended =
-      tracks_unattended_withdrawals(moment.rules) &&
-      (requested ? is_own_withdrawal(*requested->command.withdrawal) : closes_investor || is_loss_limit_withdrawal(settled.key));
+      tracks_unattended_withdrawals(moment.rules) && (requested ? was_left || is_own_withdrawal(*requested->command.withdrawal)
+                                                                : closes_investor || is_loss_limit_withdrawal(settled.key));
   if (!requested && (!(state.policy.enabled || unattended) || settled.paid == Money{})) return;
   TransferSteps steps(state, moment, out);
   if (settled.paid == Money{}) return steps.close(*requested, TransferStatus::cancelled, "nothing was paid");
   Transfer transfer = requested ? *requested : steps.create(TransferKind::withdrawal, settled.investor);
   transfer.key = settled.key;
   transfer.amount = settled.paid;
-  if (closes_investor) transfer.requested_by = closing->second.second;
+  if (closes_investor) transfer.requested_by = state.closings.at(settled.investor).second;
   transfer.status = TransferStatus::collected;
-  if (!requested) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
+  if (!requested || was_left) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.record(transfer);
   if (transfer.awaits_approval())
     return steps.alert("APPROVAL_NEEDED", Severity::warning, transfer,

@@ -1,6 +1,7 @@
 // The folds of the transfers entity. Its decisions are in transfers.cpp.
 #include <algorithm>
 
+#include "actors/transfer_keys.hpp"
 #include "actors/transfers/transfers.hpp"
 
 namespace tally {
@@ -30,6 +31,17 @@ const Transfer* TransfersState::find(std::uint64_t number) const {
   return found == closed.end() ? nullptr : &found->second;
 }
 
+// Without a policy, operators record deposits as they arrive, so the investor's announcement may come second.
+const RecentDeposit* TransfersState::recorded_as(const Transfer& announced) const {
+  const auto deposits = recorded.find(announced.investor);
+  if (deposits == recorded.end()) return nullptr;
+  for (const RecentDeposit& deposit : deposits->second)
+    if (deposit.resembles(announced.amount) &&
+        (deposit.transfers >= announced.number || (!policy.enabled && deposit.is_recent(announced.requested_at))))
+      return &deposit;
+  return nullptr;
+}
+
 std::uint64_t transfer_key_fingerprint(InvestorId scope, const IdempotencyKey& key) {
   return fingerprint_of(std::string(scope.text()) + ' ' + std::string(key.text()));
 }
@@ -39,7 +51,11 @@ Transfers::State Transfers::shown(State state) {
   return state;
 }
 
-void Transfers::evolve(State& state, const InvestorLedgerUpdated& moved) { note_transfer_party(state, moved.investor); }
+void Transfers::evolve(State& state, const InvestorLedgerUpdated& moved) {
+  note_transfer_party(state, moved.investor);
+  if (moved.reason == LedgerReason::deposit && transfer_of_deposit_key(moved.key) == 0)
+    note_recent_deposit(state.recorded[moved.investor], moved, state.transfers);
+}
 
 void Transfers::evolve(State& state, const SubscriptionUpdated& updated) { note_transfer_party(state, updated.investor); }
 
@@ -68,6 +84,11 @@ void Transfers::evolve(State& state, const TransferUpdated& updated) {
   if (transfer.kind == TransferKind::withdrawal) note_withdrawal_history(state.histories[transfer.investor], transfer, is_new);
   if (transfer.is_open()) return void(state.open.insert_or_assign(transfer.number, transfer));
   state.open.erase(transfer.number);
+  if (transfer.kind == TransferKind::deposit && transfer.status == TransferStatus::cancelled)
+    if (const RecentDeposit* deposit = state.recorded_as(transfer)) {  // it stands for only one announcement
+      RecentDeposits& deposits = state.recorded.at(transfer.investor);
+      deposits.erase(deposits.begin() + (deposit - deposits.data()));
+    }
   if (state.closed.size() >= closed_max && !state.closed.contains(transfer.number)) state.closed.erase(state.closed.begin());
   state.closed.insert_or_assign(transfer.number, transfer);
 }

@@ -108,8 +108,15 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
                       transfer_state_text(transfer) + (reverses ? ". Only a confirmed deposit can be reversed"
                                                                 : ". Only an announced deposit can be confirmed"));
   if (reverses && command.note.empty()) return steps.deny("REASON_MISSING", "specify why the deposit is reversed");
+  const RecentDeposit* recorded = state.recorded_as(transfer);
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
+  if (!recorded) recorded = state.recorded_as(transfer);  // by the amount that arrived
+  if (recorded && !reverses && moment.rules >= 8)
+    return steps.deny("DEPOSIT_DUPLICATE", "a deposit of " + recorded_money_text(recorded->amount) + " by " +
+                                               std::string(transfer.investor.text()) +
+                                               " is recorded already, so cancel this transfer. If it is another payment, cancel "
+                                               "it too, and record the payment as a deposit");
 
   const DepositFunds deposit{deposit_key_of(transfer.number, reverses), transfer.investor,
                              reverses ? -transfer.amount : transfer.amount, command.minimum_unit};

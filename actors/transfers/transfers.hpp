@@ -1,7 +1,7 @@
 // The account's list of deposits, withdrawals and changes that wait for an operator.
 //
 // Invariants
-//   off          without an enabled policy it tracks only an investor's own withdrawal, and a loss limit's
+//   off          without an enabled policy it tracks only an investor's own requests, and unattended withdrawals
 //   no money     it moves none. The investor entity books deposits and withdrawals, and validates them again first
 //   two people   a request that needs approval is passed on only if another operator approves it before it expires
 //   payable      a collected withdrawal stays open until an operator has seen it at the broker
@@ -13,6 +13,7 @@
 
 #include "actors/entity.hpp"
 #include "actors/key_fingerprints.hpp"
+#include "actors/recent_deposits.hpp"
 #include "messages/lifecycle.hpp"
 
 namespace tally {
@@ -41,16 +42,18 @@ struct TransfersState {
   std::uint64_t policies_applied = 0;
   KeyFingerprints answered;
   std::map<InvestorId, std::pair<IdempotencyKey, OperatorId>> closings{};  // the newest of each investor, and its requester
+  std::map<InvestorId, RecentDeposits> recorded{};                         // without a transfer
 
   const Transfer* find(std::uint64_t number) const;
+  const RecentDeposit* recorded_as(const Transfer& announced) const;  // a deposit that looks like the same payment, or null
 };
 BOOST_DESCRIBE_STRUCT(TransfersState, (),
                       (policy, investors, uninformed, histories, open, closed, transfers, steps, policies_applied, answered,
-                       closings))
+                       closings, recorded))
 
 struct Transfers {
   static constexpr EntityKind kind = EntityKind::transfers;
-  static constexpr int reducer_version = 2;
+  static constexpr int reducer_version = 3;
 
   static constexpr std::size_t open_max = 20'000;
   static constexpr std::size_t waiting_per_investor_max = 32;  // announced or requested

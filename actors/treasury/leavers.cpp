@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "actors/treasury/solvency.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -101,6 +102,9 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
                   "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
                       " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
                       "`tally reconcile`. It is then booked automatically, and you must send the money.");
+    const PayoutRequested& request = payout->second.request;  // its client may have been cut off
+    const WithdrawFunds open = left_unattended({request.key, investor, request.amount, request.immediate, request.minimum_unit});
+    draft(ApprovalRequested{open.key, open.by, {.withdrawal = open}, draft.now()});
     return;
   }
   if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor)) return;

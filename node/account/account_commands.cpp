@@ -27,7 +27,7 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   if (std::holds_alternative<ClosePeriod>(message) && live_marks_ && clock_status().verdict == ClockVerdict::checking)
     return done({false, "NOT_YET: the node is checking its clock, so no period can end. Try again in 30 seconds", 0, {}});
   if (auto* withdrawal = std::get_if<WithdrawFunds>(&message);
-      withdrawal && !(is_own_withdrawal(*withdrawal) && can_say(message))) {
+      withdrawal && !((is_own_withdrawal(*withdrawal) || is_left_unattended(*withdrawal)) && can_say(message))) {
     std::lock_guard lock(outlook_mutex_);
     if (!outlook_.tracks_transfers) withdrawal->by = {};  // keeps the version that older nodes read
   }
@@ -35,7 +35,8 @@ void AccountNode::command(Message message, const std::string& producer, Node::Do
   context.names = &subscription_names_;
   context.fetch_prices = [this](const Message& input) { fetch_prices_for(input); };
   context.venue = [this] {
-    return VenueCondition{link_->tells_prices(), unpriced_products(), venue_guard_->withdrawal_refusal(), venue_is_remote()};
+    return VenueCondition{link_->tells_prices(), unpriced_products(), venue_guard_->withdrawal_refusal(),
+                          venue_is_remote() && !profile_.service.simulated_broker};
   };
   if (auto refused = tally::admit(message, context)) return done(refused_with(refused->code, std::move(refused->text)));
   note_history_read(message, context);

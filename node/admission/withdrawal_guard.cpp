@@ -20,6 +20,7 @@ std::string equity_in_doubt(ShardReading& reading, Symbol account, const Withdra
                             const std::set<ProductId>& unpriced) {
   const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
   if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // it is told what became of it
+  if (investor.withdrawal && investor.withdrawal->key == withdrawal.key) return "";
   for (const auto& [name, holding] : investor.holdings)
     if (prices_known && holding.stake.position != Quantity{} && unpriced.contains(holding.product))
       return unpriced_refusal(holding.product);

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "actors/unattended_withdrawals.hpp"
 #include "messages/catalog.hpp"
 #include "messages/money_text.hpp"
 #include "node/answers/await_event.hpp"
@@ -89,6 +90,7 @@ std::vector<EntryPtr> first_answer(const Journal& journal, Symbol account, const
   const std::string key = idempotency_key(message);
   const auto asks = [&](const Event& event) {
     if (event.body.index() != message.index() || idempotency_key(event.body) != key) return false;
+    if (const auto* withdrawal = std::get_if<WithdrawFunds>(&event.body)) return !is_left_unattended(*withdrawal);
     const auto* signal = std::get_if<SendSignal>(&message);  // whose keys count by product, too
     return !signal || signal->product == std::get<SendSignal>(event.body).product;
   };
@@ -157,6 +159,24 @@ void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
   return;  // the answer says that the payout waits
 }
 
+// Nobody would see the payment of a withdrawal that still waits for the broker or a hold, so it becomes a transfer. If it was
+// paid in between, the answer says so instead.
+void track_waiting_payout(std::vector<EntryPtr>& answer, NodeAccess& node, const WithdrawFunds& withdrawal,
+                          const std::string& producer) try {
+  const auto waits = [&](const Event& event) {
+    const auto* cleared = std::get_if<PayoutCleared>(&event.body);
+    return (is_a<PayoutHeld>(event) || (cleared && cleared->sales_only)) && key_of(event.body) == withdrawal.key;
+  };
+  const auto needs_none = [&](const Event& event) {
+    return (is_a<WithdrawalSettled>(event) || is_a<TransferUpdated>(event)) && key_of(event.body) == withdrawal.key;
+  };
+  if (!any_event(answer, waits) || any_event(answer, needs_none) || denial_in(answer, withdrawal.key)) return;
+  const Offset end = node.submit(left_unattended(withdrawal), producer).cascade.back()->offset;
+  add_what_followed(answer, *node.journal(), node.account(), withdrawal, end + 1);
+} catch (const Failure&) {
+  return;  // the withdrawal itself is recorded, and the treasury does the same after a minute
+}
+
 }  // namespace
 
 std::vector<Waiting> waits_in(const CommandAnswer& answer) {
@@ -171,6 +191,8 @@ CommandResult submit_once(NodeAccess& node, const Message& message, const std::s
   CommandResult result{node.submit(message, producer)};
   if (std::holds_alternative<WithdrawFunds>(message) || std::holds_alternative<AdvanceTransfer>(message))
     add_checked_payout(result.answer.cascade, node);
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message))
+    track_waiting_payout(result.answer.cascade, node, *withdrawal, producer);
   const std::vector<EntryPtr>& cascade = result.answer.cascade;
   const bool repeats_request = cascade.size() == 2 && any_event(cascade, is_a<ApprovalRequested>);
   if ((cascade.size() > 1 && !repeats_request) || !result.answer.waits.empty()) return result;
@@ -273,9 +295,6 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         for (const CashRow& row : cash->rows)
           remarks.push_back(std::string(row.investor.text()) + (row.amount() < Money{} ? " bears " : " receives ") +
                             money_text(abs(row.amount())));
-      if (const auto* written = std::get_if<ShortfallWrittenOff>(&event.body); written && written->amount > Money{})
-        remarks.push_back("to clear the debt from the risk limits too, run tally investor close " +
-                          std::string(written->investor.text()));
       const auto* settled = std::get_if<WithdrawalSettled>(&event.body);
       if (!settled) continue;
       collecting.reset();

@@ -1,6 +1,7 @@
 // The checks before a payout or a seal, reserves, write-offs and the fractions that leavers hold.
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/seal_check.hpp"
+#include "actors/unattended_withdrawals.hpp"
 #include "tests/accounting/fact_account.hpp"
 
 using namespace tally;
@@ -133,7 +134,50 @@ TEST_CASE("A payout waits for a reconciliation that began after its request and 
   answer_newest();
   CHECK(account.paid("ann") == Money::whole(30'000));
   CHECK(account.alerts("WITHDRAWAL_BOOKED") == 1);
+  CHECK(account.alerts("WITHDRAWAL_COLLECTED") == account.alerts("WITHDRAWAL_WAITING"));
   account.check_books();
+}
+
+TEST_CASE("A withdrawal that outlasts its command becomes one transfer") {
+  CheckedAccount account;
+  account.broker_responds = false;
+  const WithdrawFunds command{account.key(), InvestorId("bob"), Money::whole(500)};
+  account.submit(left_unattended(command));
+  CHECK(account.treasury().payouts.empty());
+  account.submit(command);
+  account.submit(left_unattended(command));
+  CHECK(account.rig.last<TransferUpdated>().transfer.status == TransferStatus::approved);
+  account.days(1);
+  const bool cancels = GENERATE(false, true);
+  if (cancels) account.submit(CancelWithdrawal{account.key(), InvestorId("bob")});
+  account.broker_responds = true;
+  account.agree();
+  account.submit(left_unattended(command));
+  CHECK(account.rig.all<TransferUpdated>().size() == 2);
+  CHECK(account.rig.last<TransferUpdated>().transfer.status == (cancels ? TransferStatus::cancelled : TransferStatus::collected));
+  CHECK(account.paid("bob") == Money::whole(cancels ? 0 : 500));
+  account.check_books();
+}
+
+TEST_CASE("A position drift does not hide missing cash, and its own cost is not missing") {
+  const std::int64_t bought = GENERATE(100, -100), lost = GENERATE(0, 60'000);
+  const bool is_reported = GENERATE(true, false);
+  CAPTURE(bought, lost, is_reported);
+  CheckedAccount account;
+  account.broker_has(-bought * 103 - 5 - lost);
+  if (is_reported)
+    account.broker_trades(bought, 103);
+  else
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(bought));
+  account.withdraw("bob", "50000");
+  if (lost > 0) {
+    REQUIRE(account.paid("bob") == Money{});
+    CHECK(account.hold_of("bob") == "CASH_MISSING");
+    CHECK(account.submit(account.seal({})) == "CASH_MISSING");
+    account.broker_has(-bought * 103 - 5);
+    account.reconcile();
+  }
+  CHECK(account.paid("bob") == Money::whole(50'000));
 }
 
 TEST_CASE("A fill after the reconciliation does not void it") {
@@ -288,6 +332,8 @@ TEST_CASE("A shortfall is written off to the guarantor first, once, and can be u
     CHECK(account.equity(name) == Money::whole(equity));
     CHECK(account.solvency(name).held_back() == Money{});
   }
+  CHECK(account.of("cy").cash == Money{});
+  CHECK(account.rig.state<RiskAuthority>(account.rig.shard().text()).idle == Money::whole(297'000));
   account.broker_books("500", "refund");
   account.assign("cy");
   CHECK(account.withdraw("cy", "500", true) == "FUNDS_HELD_BACK");

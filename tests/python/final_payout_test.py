@@ -62,6 +62,10 @@ class FinalPayouts(lifecycle_test.Fund):
         self.broker.cash = "98000"
         self.assertIn("not paid yet (CASH_MISSING)", self.run_line("investor withdraw ann 1000"))
         self.await_task("WITHDRAWAL_WAITING")
+        self.broker.cash = "99500"
+        self.assertIn("but a cash difference is open", self.run_line("reconcile"))
+        self.await_task("MONEY_TO_SEND")
+        self.assertEqual([(row["amount"], row["status"]) for row in self.json("transfer list")], [("1000", "collected")])
         self.run_line("replay --verify")
 
     def test_a_debt_is_written_off_and_its_interest_is_reserved(self):
