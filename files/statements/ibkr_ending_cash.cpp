@@ -54,7 +54,7 @@ struct CashRowSums {
   bool settles_daily = false;
 };
 
-using CashPlace = std::pair<std::string, std::string>;  // account and currency
+using BrokerBalanceKey = std::pair<std::string, std::string>;  // account and currency
 
 class EndingCashProof {
  public:
@@ -66,7 +66,7 @@ class EndingCashProof {
   }
 
   void prove(ImportedCash& cash) {
-    CashPlace own = place(cash.account, cash.currency);
+    BrokerBalanceKey own = place(cash.account, cash.currency);
     const bool is_summary = cash.currency.empty() || !reports_.contains(own);
     const CashReportSums report = std::exchange(reports_[is_summary ? place(cash.account, "") : own], {});
     if (report.starts == 0 || report.starts != report.ends) return;
@@ -107,7 +107,7 @@ class EndingCashProof {
   }
 
   // Not every section names the account.
-  CashPlace place(const std::string& account, const std::string& currency) const {
+  BrokerBalanceKey place(const std::string& account, const std::string& currency) const {
     const bool is_only = accounts_.size() == 1 && (account.empty() || accounts_.contains(""));
     return {is_only ? *accounts_.begin() : account, name_key(currency).starts_with("base") ? "" : currency};
   }
@@ -159,8 +159,8 @@ class EndingCashProof {
 
   BrokerStatement& statement_;
   std::set<std::string> accounts_;
-  std::map<CashPlace, CashReportSums> reports_;  // the summary in the base currency has an empty currency
-  std::map<CashPlace, CashRowSums> rows_;
+  std::map<BrokerBalanceKey, CashReportSums> reports_;  // the summary in the base currency has an empty currency
+  std::map<BrokerBalanceKey, CashRowSums> rows_;
 };
 
 }  // namespace
