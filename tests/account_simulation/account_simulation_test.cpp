@@ -45,16 +45,6 @@ std::vector<std::string_view> produced_by(const Generators& all) {
   return names;
 }
 
-// A simulation that passes because nothing happens proves nothing.
-auto coverage_check(const Coverage& coverage) {
-  return [&coverage](const std::vector<std::string_view>& names, std::uint64_t least) {
-    for (const std::string_view name : names) {
-      INFO(name);
-      CHECK(coverage.of(name) >= least);
-    }
-  };
-}
-
 Coverage run_without_failure(const SeedRange& range, const std::string& test) {
   const RunSummary summary = run_seeds(range, TALLY_BINARY_DIR "/test_account_simulation '" + test + "'", std::cout);
   if (std::getenv("TALLY_SIMULATION_COVERAGE")) {
@@ -66,8 +56,27 @@ Coverage run_without_failure(const SeedRange& range, const std::string& test) {
   return summary.coverage;
 }
 
-void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
-  const auto check_reached = coverage_check(coverage);
+using CheckReached = std::function<void(const std::vector<std::string_view>& names, std::uint64_t least)>;
+
+// A simulation that passes because nothing happens proves nothing. A range below `seeds_min` is too short to reach everything.
+void run_with_coverage(SeedRange range, const std::string& test, std::uint64_t seeds_min,
+                       void (*expect)(const CheckReached&, std::uint64_t seeds)) {
+  const auto too_rare = [&](const Coverage& coverage) {
+    std::string rare;
+    const auto check_reached = [&](const std::vector<std::string_view>& names, std::uint64_t least) {
+      for (const std::string_view name : names)
+        if (coverage.of(name) * seed_rotation::shares() < least)
+          rare += std::string(name) + ": " + std::to_string(coverage.of(name)) + '\n';
+    };
+    expect(check_reached, range.count);
+    return rare;
+  };
+  range.covered = [&](const Coverage& coverage) { return too_rare(coverage).empty(); };
+  const Coverage reached = run_without_failure(range, test);
+  if (range.count >= seeds_min) CHECK(too_rare(reached) == "");
+}
+
+void check_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached(produced_by(generators()), 3);
   check_reached({"exit held back", "exit beside a stalled order", "peak reset", "CLOCK_UNCHECKED"}, 2);
   check_reached(
@@ -110,24 +119,10 @@ void check_coverage(const Coverage& coverage, std::uint64_t seeds) {
       2);
 }
 
-}  // namespace
-
-TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
-  const SeedRange range = seeds_from_environment(seeds_by_default);
-  const Coverage coverage = run_without_failure(range, "No investor*");
-  if (range.count >= seeds_for_coverage) check_coverage(coverage, range.count);
-}
-
-TEST_CASE(
-    "Each subscription gets what it would get alone at the broker, in random weeks of facts, fees, transfers and rotations") {
-  SeedRange range = seeds_from_environment(seeds_by_default / 3);
-  range.scenario = accounting_scenario_of;
-  const Coverage coverage = run_without_failure(range, "Each subscription*");
-  if (range.count < seeds_for_coverage / 3) return;
-  const auto check_reached = coverage_check(coverage);
+void check_accounting_coverage(const CheckReached& check_reached, std::uint64_t seeds) {
   check_reached(produced_by(accounting_generators()), 3);
   check_reached({"dividend", "funding", "split", "InternalNettingSettled", "partial fill", "FeesAssessed", "SlotAssigned"},
-                range.count / 2);
+                seeds / 2);
   check_reached({"return_of_capital",
                  "borrow_fee",
                  "interest",
@@ -139,6 +134,10 @@ TEST_CASE(
                  "expiry",
                  "exercise",
                  "assignment",
+                 "coupon",
+                 "lending_income shared by days",
+                 "interest shared by days",
+                 "dated withdrawal",
                  "fees checked",
                  "opening balances checked",
                  "closed investor checked",
@@ -157,6 +156,28 @@ TEST_CASE(
                  "LossLimitClosed",
                  "trade before a late split"},
                 3);
+}
+
+}  // namespace
+
+TEST_CASE("No investor can spend, lose or withdraw another investor's money, in random histories of a whole account") {
+  run_with_coverage(seeds_from_environment(seeds_by_default), "No investor*", seeds_for_coverage, check_coverage);
+}
+
+TEST_CASE(
+    "Each subscription gets what it would get alone at the broker, in random weeks of facts, fees, transfers and rotations") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 3);
+  range.scenario = accounting_scenario_of;
+  run_with_coverage(range, "Each subscription*", seeds_for_coverage / 3, check_accounting_coverage);
+}
+
+TEST_CASE("A close-out acts exactly below its level and completes, in random histories of a whole account") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 6);
+  range.scenario = close_out_scenario_of;
+  run_with_coverage(range, "A close-out*", seeds_for_coverage / 6, [](const CheckReached& check_reached, std::uint64_t) {
+    check_reached({"CLOSED_OUT"}, 10);
+    check_reached({"CLOSE_OUT_WAITING"}, 1);
+  });
 }
 
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {

@@ -73,4 +73,13 @@ Scenario scenario_of(std::uint64_t seed) {
   return scenario;
 }
 
+Scenario close_out_scenario_of(std::uint64_t seed) {
+  Scenario scenario = scenario_of(seed);
+  scenario.spot = false;
+  scenario.closes_out = true;
+  const auto gap = std::ranges::find(generators(), std::string_view("price gap"), &Generator::name) - generators().begin();
+  for (std::size_t i = 20; i < scenario.steps.size(); i += 8) scenario.steps[i].generator = static_cast<std::size_t>(gap);
+  return scenario;
+}
+
 }  // namespace tally::account_simulation

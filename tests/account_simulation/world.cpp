@@ -58,6 +58,9 @@ void World::start() {
     node_.show_price(product.product, broker_.price(product.product), BookState::two_sided);
   }
   submit(ChangeLimits{next_key(), universe().operator_name, generous_limits()});
+  if (scenario_.closes_out)
+    submit(SetInstructions{
+        next_key(), universe().operator_name, {}, true, fraction_of(Ratio::whole(1), CloseOutChecks::level_percent, 100)});
   if (scenario_.spot) submit(VenuePermissionsReported{universe().account, false, false});
   let_broker_catch_up();
   settling_ = false;
@@ -85,7 +88,7 @@ void World::settle() {
     fully_reconciled_ = false;
     command(RequestReconciliation{next_key(), "operator"});
     let_broker_catch_up();
-    if (is_settled()) return;
+    if (is_settled() && !close_outs_.has_open_exit()) return;
     assign_every_drift(*this);
     // A broker that held nothing at a price jump cannot rule out a split, so the operator does.
     const auto jumps = node_.state<Treasury>(node_.shard()).jumps;
@@ -97,7 +100,7 @@ void World::settle() {
   }
   // A quarantined input may be the one that a withdrawal was waiting for.
   if (!oracle_.input_was_quarantined())
-    violate("every drift can be assigned and every withdrawal ends",
+    violate("every drift can be assigned and every withdrawal and close-out ends",
             fully_reconciled_ ? "one is left" : "no reconciliation completes");
 }
 
@@ -262,6 +265,7 @@ void World::observe(const Message* input) {
     balances_.check_against_reports();
     solvency_.check_statement(now);
     mandates_.check_loss_limits();
+    if (scenario_.closes_out) close_outs_.check_at_rest();
     entries_.check_at_rest(node_);
     if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
     isolation_.check(input, events, now, tables_changed);
@@ -283,6 +287,7 @@ void World::take_event(const Message& event, Time at) {
   if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
     miss_revision(IdempotencyKey(alert->subject));
   mandates_.take(event);
+  if (scenario_.closes_out) close_outs_.take(event);
   entries_.take(event, at);
   balances_.take(event);
   solvency_.take(event);

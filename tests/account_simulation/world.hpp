@@ -3,6 +3,7 @@
 #pragma once
 
 #include "tests/account_simulation/balance_checks.hpp"
+#include "tests/account_simulation/close_out_checks.hpp"
 #include "tests/account_simulation/entry_checks.hpp"
 #include "tests/account_simulation/history_log.hpp"
 #include "tests/account_simulation/isolation_checks.hpp"
@@ -79,6 +80,7 @@ class World {
   IsolationChecks isolation_;
   ViewChecks views_;
   EntryChecks entries_{log_};
+  CloseOutChecks close_outs_{broker_, oracle_};
 
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;
