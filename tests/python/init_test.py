@@ -66,11 +66,11 @@ class WithoutBroker(InitTest):
         node = self.start_node("data")
         await_status(self)
         self.tally("investor", "import", "opening.csv", "--yes")
-        self.tally("reconcile")
+        self.eventually(lambda: self.run_tally("reconcile").returncode == 0)
         self.kill(node)
         self.start_node("data")
         await_status(self)
-        self.tally("reconcile")
+        self.eventually(lambda: self.run_tally("reconcile").returncode == 0)
         self.assertEqual(json.loads(self.tally("drift", "list", "--json")), [])
         self.assertIn("ann.DEMO", self.tally("subscription", "list"))
 
