@@ -22,6 +22,7 @@ struct Left {
   std::map<std::string, std::vector<std::vector<std::byte>>> journal;  // by shard, where it is kept: each entry
   std::uint64_t fills = 0;
   std::uint64_t fast_inputs = 0;  // inputs that no entity took at once
+  std::uint64_t steps = 0;        // of the engine
 };
 
 class World {
@@ -66,6 +67,29 @@ class World {
 
   Config& config() { return config_; }
 
+  // Keeps the first bars of the first product, and moves them to five days of each week.
+  void make_daily() {
+    const ProductId product = config_.bars.front().product;
+    config_.bars.resize(1);
+    config_.equity_every_ns = ns_per_day;
+    std::erase_if(config_.strategies, [&](const StrategyChoice& choice) { return choice.bind.front().product != product; });
+    std::erase_if(config_.subscriptions, [&](const AddSubscription& add) { return add.product != product; });
+    chunks_.resize(2);
+    std::int64_t day = 15'000;
+    for (MarketChunk& chunk : chunks_) {
+      MarketChunk daily;
+      for (std::size_t i = 0; i < chunk.bars.size() / 2; ++i) {
+        if (chunk.series[i] != 0) continue;
+        daily.append(chunk, i);
+        day += day % 7 == 0 ? 3 : 1;
+        daily.bars.back().opened_at = {day * ns_per_day};
+        daily.bars.back().closed_at = {(day + 1) * ns_per_day};
+        if (chunk.quotes_of(i)) daily.quotes.back().closed_at = daily.bars.back().closed_at;
+      }
+      chunk = std::move(daily);
+    }
+  }
+
   // `by_moment`: bars come a moment at a time, so that nobody can look ahead.
   Left run(By by, bool by_moment = false) const {
     Left left;
@@ -75,6 +99,10 @@ class World {
       left.lines.push_back(std::move(line));
     };
     Run::Listeners listeners;
+    listeners.stop = [&left] {
+      ++left.steps;
+      return false;
+    };
     listeners.record.trade = [&](const Trade& it) {
       say("trade", std::to_string(it.at.ns), it.id.text(), it.order, it.key.strategy, it.key.symbol,
           it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text());

@@ -107,6 +107,10 @@ class AccountPair {
   void take_next_deadline(Time now);
   void take(const Deadline& deadline) { take(deadline, deadline.at); }
   void take(const Deadline& deadline, Time now);
+  // Takes the leading daily bars for which the fast path has nothing to do, and returns their number (fast_path/account.hpp).
+  std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before) {
+    return way_ && !holds_prices_ && awaiting_open_.empty() ? way_->pass_quiet_days(bars, before) : 0;
+  }
 
   // Between two inputs: where its entities stand, and going on from where those of another pair stood (DeterministicHost::know).
   struct Known {

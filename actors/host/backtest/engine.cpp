@@ -26,6 +26,7 @@ bool has_intents_behind_order(AccountPair& pair, std::span<const ProductId> prod
 }
 
 constexpr std::size_t read_ahead = 256;  // bars: the processor foresees none beyond the page that it reads
+constexpr std::size_t read_behind = 16;
 
 // The first bar from `from` on that closes after `time`. It is near, mostly: steps are foreseen, halvings are not.
 [[gnu::always_inline]] inline std::size_t first_after(std::span<const BarObserved> bars, std::size_t from, Time time) {
@@ -129,9 +130,8 @@ bool Engine::run_to(const MarketChunk& chunk, Time to) {
       continue;
     }
     if (sample_every_ != 0 && stop == next_sample_) {
-      sample_at(stop);
-      next_sample_ = stop + sample_every_;
-      if (at_ < chunk.bars.size()) next_sample_ = std::max(next_sample_, boundary_from(chunk.bars[at_].closed_at, sample_every_));
+      end_sampling_interval(chunk);
+      if (sample_every_ == ns_per_day) pass_quiet_days(chunk, to);
     }
     if (stop == to) return true;
   }
@@ -219,6 +219,7 @@ bool Engine::open_bars(const MarketChunk& chunk, Time before) {
     const std::uint32_t series = chunk.series[index];
     if (std::exchange(found_[series], newest_.changes) == newest_.changes) continue;
     --missing;
+    __builtin_prefetch(&chunk.bars[index - std::min(index, read_behind)]);
     newest_.bars[series] = *bar;
     shown_[series] = false;
     if (const BarQuoted* quotes = chunk.quotes_of(index)) {
@@ -265,6 +266,27 @@ std::size_t Engine::first_awaited(const MarketChunk& chunk, std::size_t from, Ti
 void Engine::sample_at(Time at) {
   if (to_sample_ && hooks_.sample) hooks_.sample(at);
   to_sample_ = false;
+}
+
+[[gnu::always_inline]] inline void Engine::end_sampling_interval(const MarketChunk& chunk) {
+  sample_at(next_sample_);
+  next_sample_ = next_sample_ + sample_every_;
+  if (at_ < chunk.bars.size()) next_sample_ = std::max(next_sample_, boundary_from(chunk.bars[at_].closed_at, sample_every_));
+}
+
+// Each daily bar ends a day of the risk authority and a sampling interval, so run_to() would stop at every one.
+void Engine::pass_quiet_days(const MarketChunk& chunk, Time before) {
+  if (hooks_.market.next || hooks_.contracts.go_on || !hooks_.sample) return;
+  const std::span<const BarObserved> bars = std::span(chunk.bars).subspan(at_);
+  const std::size_t count = pair_.pass_quiet_days(bars, before);
+  if (count == 0) return;
+  for (const BarObserved& bar : bars.first(count - 1)) {
+    newest_.bars.front() = bar;
+    hooks_.sample(now_ = bar.closed_at);
+  }
+  next_sample_ = bars[count - 1].closed_at;
+  pass(chunk, next_sample_);
+  end_sampling_interval(chunk);
 }
 
 void Engine::act_on(StrategyIntent& intent) {

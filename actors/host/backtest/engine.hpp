@@ -128,7 +128,9 @@ class Engine {
   void pass(const MarketChunk& chunk, Time to);  // bars that closed no later
   std::optional<Time> next_reached(const MarketChunk& chunk, Time to);
   std::size_t first_awaited(const MarketChunk& chunk, std::size_t from, Time to);
+  void pass_quiet_days(const MarketChunk& chunk, Time before);
   void sample_at(Time at);
+  void end_sampling_interval(const MarketChunk& chunk);
   void act_on(StrategyIntent& intent);
   void capture(const Message& input, std::vector<Message>& captured);
   QuoteCaptured quote_of(ProductId product) const;

@@ -79,6 +79,10 @@ static Money gross_max_at(const Rules& rules, Money equity) {
   return limit_at(rules.limits.gross_notional_max, rules.equity_limits.gross_notional_fraction_max, equity);
 }
 
+static Money daily_loss_floor(const Rules& rules, Money day_start) {
+  return day_start - limit_at(rules.limits.daily_loss_max, rules.equity_limits.daily_loss_fraction_max, day_start);
+}
+
 void Account::renew_bounds() {
   risk_.drawdown_floor = risk_.peak - share_of(std::max(risk_.peak, Money{}), *rules_.limits.drawdown_max);
   risk_.most = risk_.peak + Money::from_units(risk_.peak.units() / peak_parts);
@@ -86,8 +90,7 @@ void Account::renew_bounds() {
 }
 
 void Account::renew_least() {
-  const Money loss_max = limit_at(rules_.limits.daily_loss_max, rules_.equity_limits.daily_loss_fraction_max, risk_.day_start);
-  risk_.least = std::max(risk_.drawdown_floor, risk_.day_start - loss_max);
+  risk_.least = std::max(risk_.drawdown_floor, daily_loss_floor(rules_, risk_.day_start));
   if (mutated(Mutation::ignores_the_daily_loss)) risk_.least = risk_.drawdown_floor;
 }
 
@@ -202,14 +205,15 @@ std::optional<SizedIntent> Account::wish(const TradedProduct& place, Direction d
 std::optional<SizedIntent> Account::signal(std::size_t which, Direction direction, const std::optional<Ratio>& stop, Time now) {
   return attempt(which, [&](TradedProduct& place) -> std::optional<SizedIntent> {
     if (place.subscription.empty() || place.order || place.price_at != now || place.price <= Price{}) return std::nullopt;
-    if (direction.value == sign(place.position) || !knows_enough(which)) return std::nullopt;
+    if ((place.holds() && direction.value == sign(place.position)) || !knows_enough(which)) return std::nullopt;
     std::optional<SizedIntent> wished = wish(place, direction, stop);
     if (!wished) return std::nullopt;
     mark(place);
     if (wished->trades() && day_of(now) > risk_.day) begin_day(now);
     if (!within_limits()) return std::nullopt;
-    ++place.intents;
     place.heard = place.price;
+    if (!wished->exists()) return wished;
+    ++place.intents;
     if (!wished->trades()) {
       ++place.returns;
       return wished;
@@ -310,6 +314,35 @@ std::optional<Traded> Account::trade(std::size_t which, const BarObserved& bar, 
   for (std::size_t i = 0; i < places_.size(); ++i) places_[i].mark = before_[i];
   risk_ = risk;
   return std::nullopt;
+}
+
+// The quiet bounds hold across days if there is no new peak, and the daily loss limit is never tighter than the drawdown limit.
+std::size_t Account::pass_quiet_days(std::span<const BarObserved> bars, Time before) {
+  if (places_.size() != 1 || risk_.held == 0 || risk_.orders > 0 || risk_.sweep_at != Time{}) return 0;
+  TradedProduct& place = places_.front();
+  if (bars.empty() || place.price_at + ns_per_day != risk_.day_at || day_of(place.price_at) != risk_.day) return 0;
+  std::size_t count = 0;
+  try {
+    const Money value_at_peak = risk_.peak - risk_.cash;
+    const auto sets_peak = [&](Price price) { return place.worth(price) > value_at_peak; };
+    if (sets_peak(place.price) || sets_peak(bars.front().close)) return 0;
+    if (daily_loss_floor(rules_, risk_.peak) > risk_.drawdown_floor) return 0;
+    const PriceWatches::Quiet closes = quiet(0), extremes = solvent(0);
+    for (Time previous = place.price_at; count < bars.size(); previous = bars[count++].closed_at) {
+      const BarObserved& bar = bars[count];
+      if (bar.closed_at <= previous || bar.closed_at >= before || bar.closed_at.ns % ns_per_day != 0) break;
+      if (!closes.holds(bar.close) || !extremes.holds(bar.low) || !extremes.holds(bar.high) || sets_peak(bar.close)) break;
+    }
+  } catch (const DecimalError&) {
+    return 0;
+  }
+  if (count == 0) return 0;
+  see(0, bars[count - 1]);
+  mark(place);
+  begin_day(place.price_at);
+  risk_.day_at = place.price_at + ns_per_day;
+  renew_quiet();
+  return count;
 }
 
 // ---- prices ----

@@ -12,6 +12,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "actors/host/backtest/fast_path/released_names.hpp"
@@ -112,6 +113,7 @@ struct SizedIntent {
   bool below_lot = false;  // its entry is refused, because it is less than one lot
 
   bool trades() const { return closes + opens != Quantity{}; }
+  bool exists() const { return trades() || below_lot; }  // an exit signal without a position creates no intent
 };
 struct Traded {
   Price price;
@@ -150,6 +152,9 @@ class Account {
   bool next_is_day() const { return risk_.day_at != Time{} && (risk_.sweep_at == Time{} || risk_.day_at <= risk_.sweep_at); }
   // With `prices_held`, the caller checks the newest prices later.
   std::optional<bool> deadline(bool prices_held = false);
+  // Takes the leading daily bars that change only the mark and the day, with the day starts up to their closes. Returns their
+  // number. It takes none unless the account has one product, and holds it.
+  std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
 
   // Who is to be told of the newest prices; none: not the usual way. `all`: every subscription is asked; else only the one that
   // `place` names, and the risk authority.

@@ -147,7 +147,8 @@ std::vector<Entry> EntryBuilder::of(const SignalValues& said, const Kind& kind) 
   log.step();
   if (flat)
     log.say(EntityKind::subscription, subscription, said.of_subscription + 1,
-            SignalForcedFlatHandled{place_.subscription, key, said.position, intent});
+            SignalForcedFlatHandled{place_.subscription, key, said.position, kind.trades ? std::optional(intent) : std::nullopt});
+  if (flat && !kind.trades) return log.entries();
   log.say(EntityKind::subscription, subscription, said.of_subscription + (flat ? 2 : 1), std::move(wish));
   if (kind.below_lot)
     log.say(EntityKind::subscription, subscription, said.of_subscription + 2, released_below_lot(place_, said.intent));

@@ -143,6 +143,11 @@ void EntryWriter::signal(std::size_t which, const SizedIntent& wished, const Str
   said.order = lane.order;
   say(shard_, lane.signals, which, kind, said);
   ++lane.of_signal;
+  if (!wished.exists()) {
+    of_account_ += 3;
+    ++lane.of_subscription;
+    return;
+  }
   lane.of_subscription += wished.opens != Quantity{} ? 1 : 2;
   if (!kind.trades) {
     of_account_ += 4;

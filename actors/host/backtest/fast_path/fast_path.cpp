@@ -16,6 +16,7 @@ namespace {
 constexpr std::uint64_t events_of_signal = 15, events_of_forced_flat = 1, events_of_trade = 4;  // plus the emitted fill
 constexpr std::uint64_t events_of_prices = 1, events_of_alert = 1;                              // plus the price, if it is new
 constexpr std::uint64_t events_without_order = 6;                                               // plus the emitted release
+constexpr std::uint64_t events_without_intent = 4, events_of_quiet_day = 3;
 constexpr int told_max = 4;  // consecutive deliveries of the same prices
 
 }  // namespace
@@ -90,7 +91,9 @@ bool FastPath::signal(std::size_t which, const StrategyIntent& intent) {
   if (pen_) pen_->signal(which, *wished, intent, place.position);
   ++untold_.signals;
   untold_.orders += wished->trades();
-  untold_.events += (wished->trades() ? events_of_signal : events_without_order) +
+  untold_.events += (wished->trades()   ? events_of_signal
+                     : wished->exists() ? events_without_order
+                                        : events_without_intent) +
                     (intent.direction.value == 0 ? events_of_forced_flat : 0) + wished->sets_sweep + wished->sets_day;
   if (wished->below_lot) {
     Entry refusal;
@@ -175,6 +178,27 @@ bool FastPath::deadline(bool prices_held) {
   }
   untold_.events += 1 + *next;
   return true;
+}
+
+std::size_t FastPath::pass_quiet_days(std::span<const BarObserved> bars, Time before) {
+  if (pen_) return 0;
+  look();
+  const Time first_day = account_.next_deadline();
+  const std::size_t count = account_.pass_quiet_days(bars, before);
+  if (count == 0) return 0;
+  const auto days = static_cast<std::uint32_t>((account_.next_deadline() - first_day) / ns_per_day);
+  note(BufferedInput::What::deadline, 0, first_day).is_day = true;
+  taken_.back().days = days;
+  inputs_ += days - 1;
+  untold_.events += events_of_quiet_day * days;
+  const BarObserved *newest = newest_.of(0), *next = bars.data();
+  for (Time day = first_day, end = account_.next_deadline(); day < end; day = day + ns_per_day) {
+    if (next->closed_at == day) newest = next++;
+    PriceAtDeadline& found = found_.emplace_back();
+    found.price = newest->close;
+    found.at = newest->closed_at;
+  }
+  return count;
 }
 
 bool FastPath::tell(Time now, bool all, std::size_t which) try {

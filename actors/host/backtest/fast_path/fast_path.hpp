@@ -74,6 +74,8 @@ class FastPath {
   bool signal(std::size_t place, const StrategyIntent& intent);
   bool trade(std::size_t place, const BarObserved& bar);
   bool deadline(bool prices_held = false);
+  // As in Account. It takes no bars while journal entries are written.
+  std::size_t pass_quiet_days(std::span<const BarObserved> bars, Time before);
   // Whether no liquidation is possible within the bars that close at `now`, even with all products at their worst prices.
   bool stays_solvent(Time now) const;
   // Delivers the latest prices to all price watchers or, right after an input for `place`, to those it affects.
