@@ -6,7 +6,9 @@
 
 namespace tally::strategy {
 
-void Memory::end_step() {
+void Memory::end_step() { end_step(true); }
+
+void Memory::end_step(bool with_ranks) {
   if (!std::exchange(step_is_open_, false)) return;
   if (clock_) clock_->move_to(step_);
   const auto got_value = [&](std::uint32_t stream) { return pushed_at_[stream] == step_; };
@@ -18,7 +20,7 @@ void Memory::end_step() {
         push_value(derived.stream, input_of(derived.inputs.front(), derived.stream, 0));
         break;
       case Derived::Kind::rank:
-        push_ranks(derived);
+        if (with_ranks) push_ranks(derived);
         break;
       case Derived::Kind::clock:
         push_value(derived.stream, clock_->value_of(derived.clock));
@@ -28,6 +30,36 @@ void Memory::end_step() {
         break;
     }
   }
+}
+
+std::optional<std::uint32_t> Memory::common_guard() const {
+  std::optional<std::uint32_t> guard;
+  for (const RoleProgram& rules : program_->roles) {
+    if (!rules.judged) continue;
+    if (!rules.guard || (guard && guard != rules.guard)) return std::nullopt;
+    guard = rules.guard;
+  }
+  const auto has_history = [](const StreamWork& work) {
+    return !work.indicators.empty() || std::ranges::any_of(work.fields, [](const FieldCells& to) { return to.mask != 0; });
+  };
+  const auto needs_every_rank = [&](const Derived& derived) {
+    if (derived.kind != Derived::Kind::rank) return derived.reads_rank;
+    return std::ranges::any_of(std::span(streams_).subspan(derived.stream, derived.inputs.size()), has_history);
+  };
+  return std::ranges::any_of(program_->derived, needs_every_rank) ? std::nullopt : guard;
+}
+
+bool Memory::skips_step(std::uint32_t guard) {
+  if (!step_is_open_) return false;
+  end_step(false);
+  const bool skips = is_zero(guard);
+  for (const Derived& rank : program_->derived) {
+    if (rank.kind != Derived::Kind::rank) continue;
+    if (!skips) push_ranks(rank);
+    for (std::uint32_t role = 0; skips && role < rank.inputs.size(); ++role)
+      if (pushed_at_[role] != INT64_MIN) ++positions_[rank.stream + role];
+  }
+  return skips;
 }
 
 // `back` moves the slots of the stream's own timeframe into the past. Other slots keep their newest value.

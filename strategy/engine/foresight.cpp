@@ -30,6 +30,11 @@ void Strategy::foresee(std::span<const AnchorBar> bars, std::vector<StrategyInte
   if (!columns_ && Columns::suit(*program_)) columns_.emplace(*program_);
   forget_words();
   batches_ = true;
+  const std::optional<std::uint32_t> guard = run_ || damping_ || !positions_.empty() ? std::nullopt : memory_->common_guard();
+  const auto end_step = [&] {  // the last one is never skipped, so that the state is complete afterwards
+    if (guard && moment_ < bars.back().closed_at && memory_->skips_step(*guard)) present_ = 0;
+    else judge_moment();
+  };
   while (!bars.empty()) {
     if (run_ && run_->failure()) break;
     const std::size_t moments = columns_ && between_moments() && positions_are_current() ? whole_moments(bars) : 0;
@@ -37,9 +42,9 @@ void Strategy::foresee(std::span<const AnchorBar> bars, std::vector<StrategyInte
     if (moments >= worthwhile) {
       judge_together(bars.first(taken));
     } else {
-      if (!between_moments() && bars.front().closed_at > moment_) judge_moment();
+      if (!between_moments() && bars.front().closed_at > moment_) end_step();
       take(bars.front());
-      if (moment_is_full()) judge_moment();
+      if (moment_is_full()) end_step();
     }
     bars = bars.subspan(taken);
   }

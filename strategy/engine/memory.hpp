@@ -30,6 +30,11 @@ class Memory {
   // Computes the derived series of the time step whose bars were taken last. The next evaluate() or later bar does so too.
   void end_step();
 
+  // The slot without which no rule of any role holds, if only these rules read ranks, and only the newest ones.
+  std::optional<std::uint32_t> common_guard() const;
+  // Ends the time step, and returns whether that slot is zero. The ranks are then not computed, so evaluate nothing in this step.
+  bool skips_step(std::uint32_t guard);
+
   // Converts everything that depends on the role's earlier bars. Call it between two time steps.
   void split(std::uint32_t role, indicators::Scale prices);
 
@@ -128,6 +133,7 @@ class Memory {
 
   // derived.cpp
   double input_of(const Routine& routine, std::uint32_t stream, std::uint32_t back) const;
+  void end_step(bool with_ranks);
   void push_value(std::uint32_t stream, double value);
   void push_ranks(const Derived& rank);
   double session_vwap(std::uint32_t role);

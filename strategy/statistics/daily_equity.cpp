@@ -8,6 +8,7 @@ namespace tally::statistics {
 
 void DailyEquity::add(std::int64_t day, const Written<Money>& equity) {
   TALLY_ASSERT(observed_.empty() || observed_.back().day <= day);
+  if (observed_.size() == observed_.capacity()) observed_.reserve(4 * observed_.size() + 2);  // a sweep pays for it in each run
   if (observed_.empty() || observed_.back().day != day) observed_.emplace_back();
   Observation& last = observed_.back();
   last.equity = equity.value;

@@ -46,7 +46,7 @@ void count_days(Performance& all, const std::vector<double>& returns) {
 
 }  // namespace
 
-Performance performance_of(const std::vector<DayClose>& closes, const PerformanceTerms& terms) {
+[[gnu::flatten]] Performance performance_of(const std::vector<DayClose>& closes, const PerformanceTerms& terms) {
   TALLY_ASSERT(!closes.empty());
   const double periods = terms.periods_per_year;
   const double days = static_cast<double>(closes.size());
