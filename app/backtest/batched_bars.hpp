@@ -33,6 +33,7 @@ class BatchedBars {
     else
       quotes.reset();
     if (++next_ == size_) return end_batch();
+    __builtin_prefetch(&bars_[next_]);
     __builtin_prefetch(&bars_[next_].closed_at);
     return true;
   }

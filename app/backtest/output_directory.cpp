@@ -10,7 +10,7 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::uint64_t piece = 1 << 20;  // that the disk is given at a time
+constexpr std::uint64_t piece = 1 << 18;  // that the disk is given at a time
 constexpr std::uint64_t first_piece = 1 << 16;  // so that a full disk is noticed early
 
 void check_free(const fs::path& directory, bool overwrite) {
@@ -35,9 +35,9 @@ OutputDirectory::OutputDirectory(const fs::path& directory, bool overwrite)
     : staged_(checked(directory, overwrite), {.replaces = true, .shared = true}) {}
 
 void OutputDirectory::write(const std::string& name, std::string_view content) const {
-  LineFile file(at(name));
-  file.bytes(content.data(), content.size());
-  file.finish();
+  OpenFile file(at(name), O_WRONLY | O_CREAT | O_TRUNC, 0666);
+  file.write(content);
+  ::sync_file_range(file.number(), 0, 0, SYNC_FILE_RANGE_WRITE);  // if this fails, so does commit()
 }
 
 LineFile::LineFile(const fs::path& file) : path_(file), file_(file, O_WRONLY | O_CREAT | O_TRUNC, 0666) {}

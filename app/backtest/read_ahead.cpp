@@ -8,7 +8,7 @@ ReadAhead::ReadAhead(const Config& config, std::size_t chunk_bars)
 ReadAhead::~ReadAhead() { finish(); }
 
 void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
-  constexpr std::size_t series_per_chunk = 256;  // with only a few bars of each series, the run would miss the CPU's cache
+  constexpr std::size_t series_per_chunk = 64;  // with only a few bars of each series, the run would miss the CPU's cache
   chunk_bars *= std::max<std::size_t>(1, config.bars.size() / series_per_chunk);
   std::exception_ptr error;
   try {

@@ -115,7 +115,7 @@ class Recorder {
   // Equity at that time, at these marks (0 where a product has none yet).
   using Mark = std::function<Price(ProductId)>;
   void sample(Time at, const Mark& mark);
-  void price(std::size_t series, Time at, Price close);
+  void add_to_price_curves(const strategy::Closes& closes, Time until);
   // The bars that have closed by `until`, after everything that they led to.
   void pass(const MarketChunk& chunk, const strategy::Closes& closes, Time until);
   // The same bars, for gaps() alone.

@@ -25,7 +25,13 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
   return conduct;
 }
 
-void Recorder::price(std::size_t series, Time at, Price close) { prices_[series].add(at.ns, number_of(close)); }
+[[gnu::flatten]] void Recorder::add_to_price_curves(const strategy::Closes& closes, Time until) {
+  for (std::uint32_t series = 0; series < prices_.size(); ++series) {
+    const strategy::Closes::Series* const its = closes.of(series);
+    for (std::size_t i = 0; its && i < its->size() && its->closed_at[i] <= until.ns; ++i)
+      prices_[series].add(its->closed_at[i], number_of(Price::from_units(its->units[i])));
+  }
+}
 
 Money Recorder::in_account(Money amount, const std::string& currency) const {
   return currency.empty() ? amount : in_account_currency(amount, rate_of_(currency));
@@ -51,7 +57,9 @@ Money Recorder::worth(const InvestorResult& investor, const Mark& mark) const {
 Money Recorder::equity(const Mark& mark) const {
   if (!other_.cash.empty() || !other_.owed.empty()) return equity_in_currencies(mark);
   Money equity = cash_;
-  for (const auto& [id, held] : held_) {
+  auto next = held_.begin();
+  for (std::size_t i = 0; i < held_.size(); ++i) {  // finding the end of the table takes longer than valuing one product
+    const auto& [id, held] = i == 0 ? *next : *++next;
     if (held.position == Quantity{}) continue;
     if (!held.product->currency.empty()) return equity_in_currencies(mark);
     equity += notional(mark(id), held.position, multiplier_of(*held.product));
@@ -77,7 +85,9 @@ void Recorder::advance_sample_day() {
   Time previous_close;
   for (const BarSource& source : config_.bars) {
     const BarObserved* bar = source.of == BarsOf::contract ? nullptr : bar_of_(source.product);
-    if (!bar || (previous && bar->closed_at == previous_close && have_same_trading_days(source, *previous))) continue;
+    if (!bar) continue;
+    const bool same_close = previous && bar->closed_at == previous_close;
+    if (same_close && (previous_close.ns % ns_per_day == 0 || have_same_trading_days(source, *previous))) continue;
     sample_day_ = std::max(sample_day_.value_or(INT64_MIN), trading_day_of(config_, source, bar->closed_at));
     previous = &source;
     previous_close = bar->closed_at;

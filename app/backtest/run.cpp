@@ -57,7 +57,7 @@ Symbol venue_shard(const Profile& profile) { return venue_shard_of(profile.venue
 
 Run::Run(const Config& config, std::vector<strategy::ProgramPtr> programs, std::string run_id, Listeners listeners)
     : config_(config), programs_(std::move(programs)), run_id_(std::move(run_id)), listeners_(std::move(listeners)),
-      record_(config, listeners_.record, [this](ProductId product) { return last_bar(product); },
+      record_(config, listeners_.record, [this](ProductId product) __attribute__((flatten)) { return last_bar(product); },
               [this](ProductId product) { return engine_.last_quotes(product); },
               [this](const std::string& currency) { return rate_of(currency).value_or(ExchangeRate{}).price; }),
       engine_(config.profile.account.account.symbol(), venue_shard(config.profile), products(), config.equity_every_ns,
@@ -71,10 +71,10 @@ bool Run::take(const MarketChunk& chunk) {
   if (chunk.bars.empty()) return true;
   if (!began_) begin(chunk);
   for (WarmUpCheck& check : warm_up_checks_) check.take(chunk, true);
-  if (listeners_.warm_up) input_checks_.take(chunk);
   bars_ = chunk.bars;
   if (!next_visit_) plan_visit(engine_.bars() == 0 ? *began_ : engine_.now());
   const bool went = engine_.take(chunk);
+  if (listeners_.warm_up) input_checks_.take(chunk);
   const fast_path::SkippedCounts untold = engine_.pair().untold();
   record_.happened().events += untold.events;
   record_.happened().signals += untold.signals;
@@ -84,9 +84,7 @@ bool Run::take(const MarketChunk& chunk) {
   record_.pass(chunk, closes, engine_.now());
   if (listeners_.record.detail >= Detail::statistics) record_.benchmark().pass(chunk, engine_.now(), record_.first_prices());
   if (listeners_.gaps) record_.look_for_gaps(chunk, closes, engine_.now());
-  if (listeners_.curves)
-    for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at <= engine_.now(); ++i)
-      record_.price(chunk.series[i], chunk.bars[i].closed_at, chunk.bars[i].close);
+  if (listeners_.curves) record_.add_to_price_curves(closes, engine_.now());
   return went;
 }
 
@@ -119,8 +117,9 @@ std::vector<std::string> Run::warnings() const {
 
 const BarObserved* Run::last_bar(ProductId product) const { return engine_.last_bar(engine_.series_of(product)); }
 
-Price Run::mark(ProductId product) const {
+[[gnu::flatten]] Price Run::mark(ProductId product) const {
   const BarObserved* bar = last_bar(product);
+  if (bar && restated_.empty()) return bar->close;
   if (const auto restated = restated_.find(product); restated != restated_.end())
     if (!bar || bar->closed_at <= restated->second.first) return restated->second.second;
   return bar ? bar->close : Price{};

@@ -23,7 +23,7 @@ namespace json = boost::json;
 
 namespace {
 
-constexpr std::size_t trades_per_batch = 512;
+constexpr std::size_t trades_per_batch = 512, equity_rows_per_batch = 1'024;
 
 std::string csv(std::initializer_list<std::string_view> cells) {
   std::string line;
@@ -118,7 +118,8 @@ Run::Listeners RunFiles::listeners() {
   listeners.record.trip = [this](const RoundTrip& it) { rows_.filling().trips.push_back(it); };
   if (equity_)
     listeners.record.equity = [this](Time at, Money now, Money cash, std::optional<std::int64_t> day) {
-      equity(at, now, cash, day);
+      if (rows_.filling().equity.size() == equity_rows_per_batch) rows_.submit();
+      rows_.filling().equity.push_back({at, now, cash, day});
     };
   if (journal_) {
     listeners.journal = [this](Symbol shard, const Entry& entry) { journal_->of(shard).append(entry); };
@@ -132,6 +133,8 @@ void RunFiles::write(TradeBatch& batch) {
   for (const Trade& it : batch.trades) trade(it);
   for (const auto& [index, closed] : batch.segments) segment(batch.trades[index], closed);
   for (const RoundTrip& it : batch.trips) trip(it);
+  for (const EquityRow& row : batch.equity) equity(row);
+  batch.equity.clear();
   batch.trades.clear();
   batch.segments.clear();
   batch.trips.clear();
@@ -160,7 +163,8 @@ void RunFiles::trip(const RoundTrip& it) {
                    it.income.text(), it.exit_reason}));
 }
 
-void RunFiles::equity(Time at, Money now, Money cash, std::optional<std::int64_t> day) {
+void RunFiles::equity(const EquityRow& row) {
+  const auto& [at, now, cash, day] = row;
   equity_->line(exact_iso_time(at) + ',' + now.text() + ',' + cash.text() + ',' + (day ? date_text(*day) : ""));
 }
 
@@ -260,6 +264,7 @@ void RunFiles::write_manifest(Run& run, const Summary& summary) const {
   const std::filesystem::path root = directory_.at("");
   std::vector<const LineFile*> hashed = journal_ ? journal_->files() : std::vector<const LineFile*>();
   hashed.insert(hashed.end(), {&matches_, &trades_, &trips_});
+  if (equity_) hashed.push_back(equity_.get());
   for (const LineFile* file : hashed) files[file->path().lexically_relative(root).generic_string()] = to_hex(file->sha256());
   for (const auto& found : std::filesystem::recursive_directory_iterator(root))
     if (const std::string name = found.path().lexically_relative(root).generic_string();

@@ -71,18 +71,24 @@ class RunFiles {
   Summary finish(Run& run, bool complete, std::vector<std::string> warnings = {});
 
  private:
+  struct EquityRow {
+    Time at;
+    Money equity, cash;
+    std::optional<std::int64_t> day;
+  };
   // Rows of the CSV files, which another thread formats.
   struct TradeBatch {
     std::vector<Trade> trades;
     std::vector<std::pair<std::size_t, Segment>> segments;  // each with the index of its trade
     std::vector<RoundTrip> trips;
+    std::vector<EquityRow> equity;
   };
 
   void write(TradeBatch& batch);
   void trade(const Trade& trade);
   void segment(const Trade& trade, const Segment& segment);
   void trip(const RoundTrip& trip);
-  void equity(Time at, Money equity, Money cash, std::optional<std::int64_t> day);
+  void equity(const EquityRow& row);
   void write_configuration() const;
   void write_open_lots(const Run& run) const;
   void write_manifest(Run& run, const Summary& summary) const;
