@@ -134,7 +134,8 @@ export class Fixture {
 
   /** A page with its own cookies, at the login form. */
   async blank_page(url, options = {}) {
-    const context = await this.browser.newContext({ timezoneId: 'UTC', ...options });
+    // Without a GPU, each frame of a loading animation costs processor time.
+    const context = await this.browser.newContext({ timezoneId: 'UTC', reducedMotion: 'reduce', ...options });
     context.setDefaultTimeout(timeout_ms);
     for (const file of page_dir ? ['page.js', 'page.css'] : [])
       await context.route(`**/${file}`, (route) => route.fulfill({ path: join(page_dir, file) }));

@@ -6,7 +6,8 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 skip() { echo "SKIPPED: $1"; exit 77; }
 command -v node > /dev/null || skip "nodejs is not installed"
 command -v npm > /dev/null || skip "npm is not installed"
-TALLY_CHROMIUM=${TALLY_CHROMIUM:-$(command -v chromium || true)}
+# The headless shell needs less processor time, because it draws no window around each page.
+TALLY_CHROMIUM=${TALLY_CHROMIUM:-$(command -v chromium-headless-shell || command -v chromium || true)}
 [ -n "$TALLY_CHROMIUM" ] || skip "chromium is not installed"
 built=$1/browser
 mkdir -p "$built"
