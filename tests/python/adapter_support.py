@@ -8,6 +8,8 @@ import struct
 import subprocess
 import sys
 import tempfile
+import unittest
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from support import ROOT, main
@@ -38,6 +40,7 @@ def isolate_with(*names):
     """Installs the adapters, and restarts the program in the namespace, where this returns. TALLY_ADAPTERS has installed ones."""
     if os.environ.get("TALLY_OUTER_NAMESPACE") not in (None, os.readlink("/proc/self/ns/net")):
         bring_up_loopback()
+        os.environ.pop("NODE_EXTRA_CA_CERTS", None)  # only npm needs them, and each Node.js process would parse them
         return
     if subprocess.run("unshare -rn true", shell=True).returncode != 0:
         skip("this user cannot create a network namespace")
@@ -50,9 +53,22 @@ def isolate_with(*names):
         sys.exit(subprocess.run(["unshare", "-rn", sys.executable, "-B", *sys.argv]).returncode)
 
 
-def adapter_main(name):
+def adapter_main(name, processes=1):
+    """Unless the command line selects tests, they are divided among this many processes, which share one installation."""
     isolate_with(name)
-    main()
+    if processes == 1 or sys.argv[1:]:
+        main()
+    suites = unittest.defaultTestLoader.loadTestsFromName("__main__")
+    tests = [test.id().removeprefix("__main__.") for suite in suites for test in suite]
+
+    def run(share):
+        finished = subprocess.run([sys.executable, "-B", sys.argv[0], *tests[share::processes]], stdout=subprocess.PIPE,
+                                  stderr=subprocess.STDOUT, text=True)
+        print(finished.stdout)
+        return finished.returncode
+    with ThreadPoolExecutor(processes) as pool:
+        codes = set(pool.map(run, range(processes)))
+    sys.exit(max(codes) if codes <= {0, 77} else 1)
 
 
 def compiled(name):

@@ -1,6 +1,6 @@
 """The ccxt adapter with ccxt's own classes for Binance, Bybit, Kraken, OKX and Coinbase, against the mocks in adapters/ccxt/mock.
 
-TALLY_KILLS sets the number of random kills in each conformance run.
+TALLY_KILLS sets the number of random kills in each conformance run. TALLY_TURN selects the markets of those runs.
 """
 
 import datetime
@@ -17,7 +17,7 @@ from adapter_soak import Soak
 from adapter_support import MockProcess, adapter_main, compiled
 from setup_support import NO_PROTECTION, Terminal
 from stop_cases import StopTest
-from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port
+from support import ROOT, TALLY, ProgramTest, children_of, contents, free_port, in_turn
 
 SPOT, PERPETUAL = "BTC/USDT", "BTC/USDT:USDT"
 MARKETS = [("binance", SPOT), ("binance", PERPETUAL), ("bybit", SPOT), ("bybit", PERPETUAL), ("kraken", SPOT), ("okx", SPOT),
@@ -114,8 +114,9 @@ class CcxtTest(AccountTest):
             return subprocess.run([TALLY, "broker", "conformance", "--config", config, "--json", "--kills",
                                    os.environ.get("TALLY_KILLS", "2"), "--mock", f"exec node '{compiled('ccxt')}/mock/main.js'"],
                                   capture_output=True, text=True)
-        with ThreadPoolExecutor(len(MARKETS)) as pool:
-            for market, finished in zip(MARKETS, pool.map(run, MARKETS)):
+        markets = in_turn(MARKETS)
+        with ThreadPoolExecutor(len(markets)) as pool:
+            for market, finished in zip(markets, pool.map(run, markets)):
                 with self.subTest(market):
                     self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
                     unpassed = [row["scenario"] for row in json.loads(finished.stdout) if row["result"] != "passed"]
@@ -301,4 +302,4 @@ class SoakTest(ProgramTest):
 
 
 if __name__ == "__main__":
-    adapter_main("ccxt")
+    adapter_main("ccxt", processes=2)
