@@ -151,6 +151,9 @@ def check_other_parts(seen: Observation, stack: Stack, backtest: AccountRecord, 
 def check_strategies(seen: Observation, broker: MockBroker, backtest: AccountRecord) -> Iterator[Violation]:
     for strategy in seen.strategies:
         name = strategy["strategy"]
+        if not strategy["roles"]:
+            yield Violation("recovery" if seen.problems else "green status", f"{name} has not started", strategy["detail"])
+            continue
         due = min(broker.published_until[role["product"]] for role in strategy["roles"])
         if name in broker.plan.period_ends:
             due = max((end for end in broker.plan.period_ends[name] if end <= seen.time), default=0)
