@@ -57,7 +57,7 @@ packages_to_test=(
 # Tests that lack one of these say so, too. Only CI installs them: ./test brings no browser, nor a service that would start.
 # shellcheck disable=SC2034  # .ci/run takes them
 packages_of_ci=(
-  "chromium|opens the console's page"
+  "chromium-headless-shell/chromium|opens the console's page"
   "lintian|checks the Debian package"
   "prometheus|promtool checks the alert rules"
   "caddy|serves the public address in a test of a failover"
