@@ -12,6 +12,7 @@ namespace {
 // Beyond this many changes and marks, or after booking_age_max_ns, the oldest month is dropped.
 constexpr std::size_t accrued_rows_max = 150'000;
 constexpr std::size_t accrued_days_min = 93;
+constexpr std::size_t days_between_row_counts = 16;
 constexpr std::int64_t ended_mark_age_ns = 7 * ns_per_day;  // the reversal of a settlement restores the price in these marks
 
 using VisitAmounts = std::function<void(const AccrualKey&, const std::vector<FactHolder>&)>;
@@ -51,6 +52,8 @@ void add_balance_rows(const accounting::DatedChange& change, std::vector<PeriodC
                     change.cash});
 }
 
+auto place_of_balance(const PeriodChange& row) { return std::tie(row.investor, row.subscription, row.product, row.currency); }
+
 // Leaves one row for each balance, and none for zero.
 void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<PeriodChange>& more, bool subtracts = false) {
   std::map<std::tuple<InvestorId, SubscriptionId, ProductId, std::string>, PeriodChange> sums;
@@ -89,7 +92,12 @@ AccruedDay ended_day(const TreasuryState& books, Time end) {
     for (const FactHolder& holder : present_holders(books, product))
       add_balance_rows({{}, holder.investor, holder.subscription, product, {}, holder.position}, day.changes);
   }
-  merge_balance_rows(day.changes, books.facts.accrued.balances, true);
+  const std::vector<PeriodChange>& before = books.facts.accrued.balances;
+  std::ranges::sort(day.changes, {}, place_of_balance);
+  if (day.changes == before)
+    day.changes.clear();
+  else
+    merge_balance_rows(day.changes, before, true);
   return day;
 }
 
@@ -105,7 +113,8 @@ void drop_old_month(TreasuryState& state) {
   AccrualLedger& ledger = state.facts.accrued;
   if (ledger.days.size() <= accrued_days_min) return;
   std::size_t rows = 0;
-  for (const auto& [end, day] : ledger.days) rows += day.changes.size() + day.marks.size();
+  if (ledger.days.size() % days_between_row_counts == 0)
+    for (const auto& [end, day] : ledger.days) rows += day.changes.size() + day.marks.size();
   const Time until = end_of_month(state, ledger.days.begin()->first + -1);
   if (rows <= accrued_rows_max && ledger.days.rbegin()->first - until <= booking_age_max_ns) return;
   std::vector<PeriodChange> dropped;

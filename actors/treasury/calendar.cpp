@@ -63,18 +63,32 @@ void post_accruals(const TreasuryState& state, Time month_end, TreasuryDraft& dr
   }
 }
 
+// Whether the day may charge a fee. Any other day only accrues, and reads nothing but the present balances.
+bool fees_need_history(const TreasuryState& state, Time day_end) {
+  const auto has_outflow = [](const auto& payer) {
+    return std::ranges::any_of(payer.second.lines, [](const FeeLine& line) { return line.outflow != Money{}; });
+  };
+  return !state.fees.delayed.empty() || month_number(state, day_end) != month_number(state, state.fees.charged_until) ||
+         std::ranges::any_of(state.fees.balances, has_outflow);
+}
+
 void accrue_day(Time at, const ClosingMarksRecorded* close, TreasuryDraft& draft) {
   const TreasuryState& state = draft.state();
   const bool waited = state.waiting.ends.contains(at), has_fees = !state.fees.terms.empty();
   if (end_of_day(state, at + -1) == at) {  // otherwise the clock was reset, or the time zone has changed
+    const bool accrues = state.facts.accrued.began || !state.facts.accruals.empty();
     const bool ends_month = month_number(state, at) != month_number(state, at + -1);
     if (close || (waited && keeps_accrued_days(state.rules) && !state.waiting.overflowed()))
       accrue_holding_costs(books_at_close(state, close ? *close : ClosingMarksRecorded{at, {}}), at, draft);
     else
       accrue_holding_costs(state, at, draft);
-    if (is_posted_ahead(draft.base(), at)) book_accruals_again(at + -1, draft, at);
-    if (ends_month) post_accruals(draft.state(), at, draft);
-    if (has_fees) assess_fees_at_day_end(at, draft, close);
+    const bool is_posted = is_posted_ahead(draft.base(), at);
+    if (is_posted) book_accruals_again(at + -1, draft, at);
+    if (ends_month) post_accruals(is_posted ? draft.state() : draft.present_books(), at, draft);
+    if (has_fees && (is_posted || ends_month || waited || close || !accrues || fees_need_history(state, at)))
+      assess_fees_at_day_end(draft.state(), at, draft, close);
+    else if (has_fees)
+      assess_fees_at_day_end(draft.present_books(), at, draft, close);
   }
   if (waited) draft(DayAccrued{at});
 }

@@ -8,7 +8,7 @@ namespace tally {
 // Months since the year 0. Midnight belongs to the month that it begins.
 std::int64_t month_number(const TreasuryState& state, Time at);
 
-// Of the day or the month that contains `at`.
+// The bounds of the day or month that contains `at`. An end is the first instant of the next one.
 Time start_of_day(const TreasuryState& state, Time at);
 Time end_of_day(const TreasuryState& state, Time at);
 Time start_of_month(const TreasuryState& state, Time at);

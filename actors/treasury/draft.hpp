@@ -28,6 +28,9 @@ class TreasuryDraft {
     unfolded_.clear();
     return copy_ ? *copy_ : base_;
   }
+  // A cheap copy of state() without past facts, bookings, assessments and accrued days. Since the last call of state(), the draft
+  // may have emitted only daily accruals.
+  TreasuryState present_books() const;
   const TreasuryState& base() const { return base_; }  // before this decision
   const Moment& moment() const { return moment_; }
   Time now() const { return moment_.now; }

@@ -64,7 +64,8 @@ std::optional<FactRefusal> check_fee_command(const TreasuryState& state, const S
 void begin_fee_terms(const FeeTermsSet& set, TreasuryDraft& draft);
 void assess_fees_now(InvestorId investor, TreasuryDraft& draft);  // ends no period
 // `close` is null if the day did not wait for its closing marks, or did not get them.
-void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close = nullptr);
+void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft,
+                            const ClosingMarksRecorded* close = nullptr);
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft);
 
 }  // namespace tally

@@ -171,8 +171,7 @@ void assess_fees_now(InvestorId investor, TreasuryDraft& draft) {
   assessment.emit(draft);
 }
 
-void assess_fees_at_day_end(Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
-  const TreasuryState& state = draft.state();
+void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDraft& draft, const ClosingMarksRecorded* close) {
   // The terms were set before a clock of bars began.
   const bool is_first_day = state.fees.charged_until.ns < ns_per_day && (day_end > Time{} || !trades_before_1970(state.rules));
   const std::int64_t month = month_number(state, day_end);

@@ -1,0 +1,27 @@
+#include "actors/treasury/draft.hpp"
+
+namespace tally {
+namespace {
+
+template <class Part>
+void copy_without_history(const Part& from, Part& to) {
+  using Histories = events<decltype(FactRegister::records), decltype(FactRegister::by_product), decltype(AccrualLedger::days),
+                           decltype(AccrualLedger::spans), decltype(FeeHistory::kept), decltype(BookingRegister::kept),
+                           decltype(BookingRegister::serials)>;
+  if constexpr (is_one_of<Part, events<TreasuryState, FactRegister, AccrualLedger, FeeRegister, FeeHistory, BookingRegister>>)
+    boost::mp11::mp_for_each<boost::describe::describe_members<Part, boost::describe::mod_public>>(
+        [&](auto member) { copy_without_history(from.*member.pointer, to.*member.pointer); });
+  else if constexpr (!is_one_of<Part, Histories>)
+    to = from;
+}
+
+}  // namespace
+
+TreasuryState TreasuryDraft::present_books() const {
+  TreasuryState books;
+  copy_without_history(copy_ ? *copy_ : base_, books);
+  for (const auto& fold : unfolded_) fold(books);
+  return books;
+}
+
+}  // namespace tally
