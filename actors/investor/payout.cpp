@@ -45,8 +45,16 @@ std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Inv
   return rows;
 }
 
-Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity) {
-  return whole_units(std::max(Money{}, withdrawable(state, due.minimum_unit, equity, due.immediate)), due.minimum_unit).whole;
+// A closing joins the buffer and the free cash, because their fractions may add up to a whole unit.
+bool empties_buffer(const Investor::State& state, const Moment& moment) {
+  return moment.rules >= 8 && state.closing && state.buffer > Money{};
+}
+
+Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity, const Moment& moment) {
+  std::optional<Investor::State> joined;
+  if (empties_buffer(state, moment)) Investor::evolve(joined.emplace(state), from_buffer(state, due.key, moment, state.buffer));
+  const Money cash = withdrawable(joined ? *joined : state, due.minimum_unit, equity, due.immediate);
+  return whole_units(std::max(Money{}, cash), due.minimum_unit).whole;
 }
 
 // After a round of releases, each subscription knows a newer price than the investor.
@@ -94,7 +102,10 @@ void pay(const Investor::State& state, const IdempotencyKey& key, Money asked, M
          Out<Investor::Events>& out) {
   const InvestorId self(moment.self);
   const Money cash = state.unallotted - state.payable - (immediate ? Money{} : pooled_cash(state));
-  if (paid > Money{} && paid > cash) out(from_buffer(state, key, moment, paid - cash));
+  if (empties_buffer(state, moment))
+    out(from_buffer(state, key, moment, state.buffer));
+  else if (paid > Money{} && paid > cash)
+    out(from_buffer(state, key, moment, paid - cash));
   if (paid > Money{}) out(InvestorLedgerUpdated{key, self, {}, LedgerReason::withdrawal, -paid, moment.now});
   out(WithdrawalSettled{key, self, asked, paid, immediate, moment.now});
 }
@@ -125,9 +136,9 @@ void Investor::decide(const State& state, const PayoutCleared& cleared, const Mo
   if (moment.since < moment.now) return out(payout::clearance_for(due, moment));  // it was queued, and may be out of date
 
   const Money equity = virtual_capital(state) - cleared.held_back;
-  const Money payable = payout::payable_from(state, due, equity);
+  const Money payable = payout::payable_from(state, due, equity, moment);
   const Money covered =
-      guards_currency_debts(moment.rules) ? payout::payable_from(state, due, equity - currency_reserve(state)) : payable;
+      guards_currency_debts(moment.rules) ? payout::payable_from(state, due, equity - currency_reserve(state), moment) : payable;
   const bool first = due.requests == 0;
   std::vector<WithdrawalRow> rows;
   if (due.immediate)

@@ -64,7 +64,13 @@ void release_for_loss_limit(const State& state, const Moment& moment, Outlet& ou
   if (!state.loss_exit || !(is_closed(state) || lot_unknown)) return;
   const auto& [key, unit, closes_investor, by] = *state.loss_exit;
   const SubscriptionId self(moment.self);
-  if (closes_investor) return out(SubscriptionExited{key, state.investor, self});
+  if (closes_investor) {
+    // The payout releases only whole units.
+    const Money fraction = moment.rules >= 8 && unit > Money{} ? whole_units(state.cash, unit).residual : Money{};
+    if (fraction > Money{} && fraction <= std::min(state.cash, free_cash(state)))
+      out(CapitalReleased{key, state.investor, self, fraction, true, moment.now});
+    return out(SubscriptionExited{key, state.investor, self});
+  }
   const Money amount = whole_units(std::min(free_cash(state), std::max(state.cash, Money{})), unit).whole;
   if (amount > Money{}) out(CapitalReleased{key, state.investor, self, amount, true, moment.now});
   out(LossLimitClosed{key, state.investor, self, amount, unit});

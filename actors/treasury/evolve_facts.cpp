@@ -98,7 +98,7 @@ void Treasury::evolve(State& state, const CashAttributed& cash) {
     record_fee_rows(state.fees, cash);
   else if (cash.kind == FactKind::write_off)
     record_write_off(state, cash);
-  else if (cash.fact == 0 && cash.kind != FactKind::conversion)
+  else if (cash.fact == 0 && cash.kind != FactKind::conversion && cash.kind != FactKind::account_charge)
     record_accrual(state.facts, cash);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
@@ -47,6 +48,25 @@ std::vector<ConvertedRow> pooled_rows(const TreasuryState& state, const HeldMark
   return {};
 }
 
+// Each leaver keeps less than one unit of cash. The last investor gets these if they add a unit, which empties the account.
+void pool_cash_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
+  if (state.payouts.size() > 1) return;
+  std::vector<CashRow> rows;
+  Money sum;
+  for (const auto& [investor, index] : state.account_index) {
+    if (investor == closing) continue;
+    const Money equity = equity_of(state, index);
+    if (equity < Money{} || equity >= state.minimum_unit) return;
+    if (!is_idle_leaver(state, investor) || unallotted_cash(state, state.accounts[index]) != equity) continue;
+    rows.emplace_back(CashRow{investor, {}}).cash = -equity;
+    sum += equity;
+  }
+  if (whole_units(equity_of(state, state.account_index.at(closing)), state.minimum_unit).residual + sum < state.minimum_unit)
+    return;
+  rows.insert(std::ranges::lower_bound(rows, closing, {}, &CashRow::investor), CashRow{closing, {}})->cash = sum;
+  emit_cash(state, 0, {FactKind::account_charge, draft.now()}, accounting::row_differences({}, rows, state.minimum_unit), draft);
+}
+
 }  // namespace
 
 bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
@@ -71,6 +91,7 @@ bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraf
     draft(std::move(pooled));
     return true;
   }
+  pool_cash_fractions(state, closing, draft);
   return false;
 }
 
@@ -83,10 +104,7 @@ bool is_leaving(const TreasuryState& state, InvestorId investor, Time now) {
 
 Money payable_to_leaver(const TreasuryState& state, InvestorIndex investor, Money held_back) {
   const InvestorAccount& account = state.accounts[investor];
-  const auto fraction = [&](Money amount) { return whole_units(std::max(amount, Money{}), state.minimum_unit).residual; };
-  Money fractions = fraction(account.buffer);  // the buffer and each subscription release only whole units
-  for (const SubscriptionId subscription : account.subscriptions) fractions += fraction(state.book_of(subscription).cash);
-  const Money cash = std::min(account.cash - fractions + std::min(account.unpaid, Money{}),
+  const Money cash = std::min(account.cash + std::min(account.unpaid, Money{}),
                               equity_of(state, investor) - std::max(account.unpaid, Money{}) - held_back);
   return whole_units(std::max(cash, Money{}), state.minimum_unit).whole;
 }

@@ -104,6 +104,31 @@ TEST_CASE("A deposit with a value date earns its interest and pays its fees from
   check_same_outcome(late, control, "0.05");
 }
 
+TEST_CASE("A closing leaves less than a cent, and the last one empties the account") {
+  FactAccount a;
+  const OperatorId ada("ada");
+  a.hold({{"ann", "1"}, {"bob", "1"}, {"cy", "1"}});
+  AccountFact coupon = a.fact(FactKind::coupon);  // leaves two thirds of a cent in each buffer
+  coupon.broker_amount = money("2");
+  REQUIRE(a.book(coupon).empty());
+  for (const char* name : {"ann", "bob", "cy"}) a.trade(name, "-1");
+  if (GENERATE(false, true)) {  // and half a cent each in a subscription's cash
+    for (const char* name : {"ann", "bob"}) {
+      a.trade(name, "1", "99.995");
+      a.trade(name, "-1");
+    }
+  } else {  // or two thirds in the free cash
+    REQUIRE(a.book({.kind = FactKind::interest, .effective_at = a.rig.now, .broker_amount = money("2")}).empty());
+  }
+  for (const char* name : {"ann", "bob", "cy"}) {
+    REQUIRE(a.submit(CloseInvestor{a.key(), ada, InvestorId(name), one_cent}).empty());
+    a.days(1);
+    CHECK(equity_of(a.treasury(), a.treasury().account_index.at(InvestorId(name))) < one_cent);
+  }
+  for (const auto& [investor, index] : a.treasury().account_index) CHECK(equity_of(a.treasury(), index) == Money{});
+  a.check_books();
+}
+
 TEST_CASE("A withdrawal that is dated back or moved to the right investor charges the fees of its day") {
   const int way = GENERATE(0, 1, 2, 3);  // dated, moved from Bob, moved from a later day, dated and undone
   CAPTURE(way);
