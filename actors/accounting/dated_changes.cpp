@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/capital.hpp"
+
 namespace tally::accounting {
 
 std::vector<DatedChange> dated_changes(const Message& event, Time recorded_at, const DriftDates& drifts,
@@ -27,6 +29,11 @@ std::vector<DatedChange> dated_changes(const Message& event, Time recorded_at, c
     add(std::max(at, std::min(*pay_at, recorded_at)), change.currency, {}, change.cash, -change.cash);
   });
   return dated;
+}
+
+Money past_value(const PeriodMark& mark, std::string_view currency, Money balance, Quantity quantity, Multiplier multiplier) {
+  const Money value = balance + notional(mark.price, quantity, multiplier);
+  return currency.empty() ? value : in_account_currency(value, mark.rate);
 }
 
 }  // namespace tally::accounting

@@ -32,4 +32,8 @@ inline constexpr Time paid_when_booked{INT64_MAX};
 std::vector<DatedChange> dated_changes(const Message& event, Time recorded_at, const DriftDates& drifts,
                                        const PayDates& pay_dates);
 
+// The amount that a balance and a quantity add to a past equity, at that valuation's price and exchange rate. Fees, returns and
+// paper scores all restate with it. An empty currency is the account's, in which the result is.
+Money past_value(const PeriodMark& mark, std::string_view currency, Money balance, Quantity quantity, Multiplier multiplier);
+
 }  // namespace tally::accounting

@@ -112,8 +112,7 @@ class FeeReplay {
 
   Money value_at(const PeriodMark& mark, Quantity position, Money balance) const {
     const HeldMarket& market = state_.markets.at(mark.product);
-    const Money value = notional(mark.price, position, market.multiplier) + balance;
-    return market.terms.currency.empty() ? value : in_account_currency(value, mark.rate);
+    return accounting::past_value(mark, market.terms.currency, balance, position, market.multiplier);
   }
 
   // A product that had no price at the time has its present one.

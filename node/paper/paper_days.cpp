@@ -1,6 +1,6 @@
 #include "node/paper/paper_days.hpp"
 
-#include "actors/capital.hpp"
+#include "actors/accounting/dated_changes.hpp"
 
 namespace tally {
 
@@ -11,9 +11,11 @@ bool restate_paper_days(std::vector<PaperDay>& days, ProductId product, const Le
     if (own == day->marks.end()) continue;
     // A price from before a dividend or a split still includes it.
     if (own->second.at <= change.effective_at && (change.row || change.kind < FactKind::exercise)) continue;
-    const Price price = moved == day->marks.end() ? change.price : moved->second.price;
-    const Money value = change.cash + change.unpaid + notional(price, change.quantity, change.multiplier);
-    day->equity += change.currency.empty() ? value : in_account_currency(value, own->second.rate);
+    PeriodMark mark = own->second;
+    mark.price = moved == day->marks.end() ? change.price : moved->second.price;
+    const Money value =
+        accounting::past_value(mark, change.currency, change.cash + change.unpaid, change.quantity, change.multiplier);
+    day->equity += value;
     changed = changed || value != Money{};
   }
   return changed;

@@ -2,6 +2,7 @@
 #include "node/statements/equity_history.hpp"
 #include "node/storage/cached_rows.hpp"
 #include "node/storage/stored_forms.hpp"
+#include "persistence/sha256.hpp"
 
 namespace tally {
 namespace {
@@ -16,8 +17,9 @@ struct EquityCacheHead {
 };
 BOOST_DESCRIBE_STRUCT(EquityCacheHead, (), (prices, lots, late))
 
-CachedRows equity_cache_file(const ReportSource& source, const ClockHistory& clock) {
+CachedRows equity_cache_file(const ReportSource& source, const ClockHistory& clock, const ValueDates& dates) {
   std::string name = "equity-history/1/" + std::string(wire::text_of(store_state(clock.corrections)));
+  name += std::to_string(state_hash(store_state(dates)));
   kept_fold::add_layout<EquityCacheHead>(name);
   kept_fold::add_layout<EquityHistory>(name);
   return {source.journal_directory, source.account, name};
@@ -34,7 +36,7 @@ EquityCacheHead read_equity_cache(const Bytes& bytes, EquityHistory& history) {
 }  // namespace
 
 void EquityHistory::resume(const ReportSource& source) {
-  const auto row = equity_cache_file(source, clock_history_).end(*source.journal);
+  const auto row = equity_cache_file(source, clock_history_, value_dates_).end(*source.journal);
   if (!row) return;
   try {
     EquityHistory trial;
@@ -51,7 +53,7 @@ void EquityHistory::resume(const ReportSource& source) {
 
 void EquityHistory::save(const ReportSource& source) const {
   if (books_.offset == 0 || samples_.all().size() * all_.size() > cached_valuations_max) return;
-  CachedRows file = equity_cache_file(source, clock_history_);
+  CachedRows file = equity_cache_file(source, clock_history_, value_dates_);
   if (!file.begin_anew()) return;
   StoreWriter out;
   stored::store(EquityCacheHead{prices_.progress(), lots_.state(), late_.state()}, out);

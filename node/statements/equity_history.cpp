@@ -36,8 +36,13 @@ bool EquityHistory::is_outdated(const ReportSource& source) {
   const Offset end = source.journal->committed(source.account);
   if (books_.offset == 0 || end < books_.offset) return end < books_.offset;
   ClockHistory newer = clock_history_;
-  for_each_entry(*source.journal, source.account, clock_read_ + 1, end, [&](const Entry& entry) { newer.fold(entry); });
-  if (newer.corrections != clock_history_.corrections) return true;
+  ValueDates dates = value_dates_;
+  for_each_entry(*source.journal, source.account, clock_read_ + 1, end, [&](const Entry& entry) {
+    newer.fold(entry);
+    for (const Event& event : entry.events)
+      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body)) note_value_date(dates, *moved, entry.offset);
+  });
+  if (newer.corrections != clock_history_.corrections || dates != value_dates_) return true;
   clock_history_ = std::move(newer);
   clock_read_ = end;
   return false;
@@ -48,6 +53,7 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
   if (books_.offset == 0) {
     const AccountBooks index = account_books(*source.journal, source.account, {});
     clock_history_ = index.clock;
+    value_dates_ = index.value_dates;
     clock_read_ = index.offset;
     clock_ = BookingClock({}, {}, index.clock.corrections);
   }
@@ -86,12 +92,15 @@ void EquityHistory::fold(const Entry& entry) {
   const Time at = clock_.advance(entry);
   newest_ = std::max(newest_, at);
   if (started_at_ == Time{}) started_at_ = sampled_through_ = at;
-  for (Time next = samples_.next_after(sampled_through_, newest_); next <= at; next = samples_.next_after(next, newest_)) {
-    samples_.add(sample(prices_, next), newest_);
-    if (const EquitySample* added = samples_.find(next); added && added->ends_day) accruing_.emplace_back(next);
-    late_.keep_prices(next);
-    sampled_through_ = next;
-  }
+  const auto value = [this](Time date, InvestorId investor) {
+    sample_until(date);
+    update_prices(prices_, date);
+    late_.keep_prices(date);
+    for (Book* book : {&book_of(investor), &all_.front()}) book->period.add_valuation(date, books_.offset + 1, prices_);
+    now_ = date + 1;
+  };
+  for_each_value_date(value_dates_, clock_read_, started_at_, now_, at, value);
+  sample_until(at);
   const auto is_flow = [](const Event& event) {
     return std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<CapitalAllotted>(event.body) ||
            std::holds_alternative<CapitalReleased>(event.body);
@@ -107,6 +116,15 @@ void EquityHistory::fold(const Entry& entry) {
   if (corrected_time(clock_history_.corrections, entry) != entry.at) books_.date_prices_by(at);
   for (const auto& [index, since] : restated_) restate_growth(index, since);
   restated_.clear();
+}
+
+void EquityHistory::sample_until(Time at) {
+  for (Time next = samples_.next_after(sampled_through_, newest_); next <= at; next = samples_.next_after(next, newest_)) {
+    samples_.add(sample(prices_, next), newest_);
+    if (const EquitySample* added = samples_.find(next); added && added->ends_day) accruing_.emplace_back(next);
+    late_.keep_prices(next);
+    sampled_through_ = next;
+  }
 }
 
 void EquityHistory::fold(const Message& event) {
@@ -162,6 +180,7 @@ void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
   book.net_deposits += amount;
   if (book.first_flow.amount == Money{}) {
     book.first_flow = book.period.flows.back();
+    if (book.first_flow.role == FlowRole::unmeasured) book.first_flow.equity -= amount;
     book.first_prices = product_prices(prices_, first_prices_max);
   } else if (now_ <= std::max(book.first_flow.at, started_at_)) {
     book.first_flow.amount += amount;  // the first point has all deposits of its moment
@@ -170,9 +189,7 @@ void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
 
 void EquityHistory::close_flows(Book& book) const {
   std::vector<CashFlow>& flows = book.period.flows;
-  if (flows.size() < open_flows_max) return;
-  book.chain.add(flows.front(), books_.account.minimum_unit);
-  flows.erase(flows.begin());
+  for (; flows.size() >= open_flows_max; flows.erase(flows.begin())) book.chain.add(flows.front(), books_.account.minimum_unit);
 }
 
 void EquityHistory::open_book() {

@@ -67,7 +67,8 @@ class EquityHistory {
   // Reads the entries and bars that are new. If it throws or is cancelled, the next call continues from there.
   // The first call starts from the journal's cache, and updates it.
   void follow(const ReportSource& source, const std::atomic<bool>& cancelled);
-  // Whether a new history must replace this one, because the journal was restored or its clock was corrected.
+  // Whether a new history must replace this one, because the journal was restored, its clock was corrected or it has a new value
+  // date.
   bool is_outdated(const ReportSource& source);
 
   // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
@@ -101,6 +102,7 @@ class EquityHistory {
   void save(const ReportSource& source) const;
 
   void fold(const Entry& entry);
+  void sample_until(Time at);
   void fold(const Message& event);
   void fold_change(const LedgerChange& change);
   void add_flow(Book& book, const InvestorLedgerUpdated& flow);
@@ -124,6 +126,7 @@ class EquityHistory {
   std::vector<AccrualWindow> accruing_;
   BookingClock clock_{{}, {}};
   ClockHistory clock_history_;
+  ValueDates value_dates_;
   Offset clock_read_ = 0;
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/accounting/dated_changes.hpp"
 #include "actors/capital.hpp"
+#include "node/statements/period_ledger.hpp"
 
 namespace tally {
 namespace {
@@ -63,6 +65,16 @@ PastPrice past_price(const std::map<Key, PastPriceSeries>& all, const Key& key, 
 
 }  // namespace
 
+void for_each_value_date(const ValueDates& dates, Offset through, Time start, Time from, Time to,
+                         const std::function<void(Time, InvestorId)>& visit) {
+  for (auto date = from <= start ? dates.begin() : dates.lower_bound(from); date != dates.end(); ++date) {
+    const Time at = std::max(date->first, start);
+    if (at >= to) return;
+    for (const auto& [investor, entry] : date->second)
+      if (entry <= through) visit(at, investor);
+  }
+}
+
 void LateAmounts::keep_prices(Time at, bool at_bound) {
   const auto keep = [&](PastPriceSeries& series, const DatedPrice& used) {
     series.add({at, used.price, used.at, prices_.horizon(), at_bound});
@@ -74,6 +86,7 @@ void LateAmounts::keep_prices(Time at, bool at_bound) {
 
 void LateAmounts::begin(const Message& event, Offset entry) {
   if (entry != entry_ || std::holds_alternative<FeesAssessed>(event)) fee_costs_ = {};
+  if (entry != entry_) reaccrued_from_.reset();
   event_ = &event;
   entry_ = entry;
   if (const auto* reversed = std::get_if<BookingReversed>(&event)) {
@@ -84,12 +97,41 @@ void LateAmounts::begin(const Message& event, Offset entry) {
     if (found->kind == DriftKind::position) state_.disputable.insert(found->product);
   } else if (const auto* resolved = std::get_if<DriftResolved>(&event)) {
     accounting::record_drift(state_.drift_dates, *resolved);
+  } else if (const auto* days = std::get_if<AccrualsRecorded>(&event)) {
+    take_accrued_days(*days);
   } else if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) {
     take_corrected_fees(*basis);
   } else if (const auto* split = std::get_if<PositionsConverted>(&event); split && split->kind == FactKind::split) {
     before_split_ = state_.prices[split->product];
     state_.prices[split->product].convert(*split, entry);
   }
+}
+
+void LateAmounts::take_accrued_days(const AccrualsRecorded& recorded) {
+  Time& until = state_.accrued_until;
+  if (recorded.drops_future_days) until = std::min(until, recorded.at);
+  if (recorded.days.empty() || !recorded.days.front().carried.empty()) return;
+  if (recorded.days.front().end > until) {
+    until = recorded.days.back().end;
+    return reaccrued_from_.reset();
+  }
+  reaccrued_from_ = Time{account_zone(books_).day_start(recorded.days.front().end.ns - 1)};
+}
+
+// If so, the treasury has also restated the fees of each of those days.
+bool LateAmounts::corrects_accrued_days() const {
+  const auto* cash = std::get_if<CashAttributed>(event_);
+  return reaccrued_from_ && cash && (cash->kind == FactKind::interest || cash->kind == FactKind::borrow_fee);
+}
+
+// A day's accruals are booked after its end, but precede a value date that begins there. Its valuation has already estimated the
+// performance fee.
+void LateAmounts::add_daily_accrual(const CashRow& row, PeriodBook& book) const {
+  const auto* cash = std::get_if<CashAttributed>(event_);
+  if (!cash || cash->fact != 0 || (cash->kind == FactKind::performance_fee && book.performance_fee.rate != Ratio{})) return;
+  for (auto flow = book.flows.rbegin(); flow != book.flows.rend() && flow->at >= cash->effective_at; ++flow)
+    if (flow->at == cash->effective_at && flow->amount == Money{} && flow->role == FlowRole::unmeasured)
+      flow->equity += book.net_gain(in_account_currency(row.amount(), prices_.rate(cash->currency)), prices_);
 }
 
 // None if the change counts when it is booked.
@@ -101,10 +143,17 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
   if (recorded == books_.facts.end()) {
     // An opening balance is taken back with its foreign cash, and a deposit or a withdrawal with its interest.
     if (change.reversal || (change.kind == FactKind::conversion && at == state_.mistake_at)) return EarningTime{at, at, entry_};
+    if (corrects_accrued_days()) {  // of the open month. Earlier months have facts
+      const Zone zone = account_zone(books_);
+      Time first = *reaccrued_from_;
+      while (next_month_start(first, zone) <= state_.accrued_until) first = next_month_start(first, zone);
+      return EarningTime{first, state_.accrued_until, entry_};
+    }
     if (change.kind == FactKind::interest && at == state_.reversed_at) return EarningTime{state_.mistake_at, at, entry_};
     return std::nullopt;
   }
-  const Time from = std::min(recorded->second.fact->period_from.value_or(at), at);
+  Time from = std::min(recorded->second.fact->period_from.value_or(at), at);
+  if (corrects_accrued_days() && *reaccrued_from_ < at) from = std::max(from, *reaccrued_from_);
   return EarningTime{from,
                      change.kind == FactKind::withholding_tax ? from : at,
                      first_booking(state_.facts, change.fact, {entry_}).entry,
@@ -115,6 +164,7 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
 
 void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
   if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return;
+  if (change.row) add_daily_accrual(*change.row, investor);
   if (change.row && change.kind == FactKind::provider_share && !change.row->earned)
     return restate_provider_share(change.row->amount(), investor, prices_);
   Amounts amounts{{}, std::string(change.currency), change.product, multiplier, change.cash + change.unpaid, change.quantity};
@@ -182,7 +232,8 @@ void LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBo
     sum->quantity += amounts.quantity;
     sum->split += amounts.split;
   }
-  const Time estimated_until = fees_estimated_until(state_, *event_, amounts.earned, entry_);
+  const Time estimated_until =
+      corrects_accrued_days() ? Time{INT64_MIN} : fees_estimated_until(state_, *event_, amounts.earned, entry_);
   bool estimates = true;  // in every valuation
   const bool changed = investor.restate(amounts.earned, [&](Time at) {
     estimates = estimates && at <= estimated_until;
@@ -197,15 +248,16 @@ Money LateAmounts::value_at(const Amounts& amounts, Time at) const {
   // Until the parent has a new price, a spin-off only divides its value.
   if (const auto* spun = std::get_if<PositionsConverted>(event_); spun && spun->kind == FactKind::spin_off)
     if (past_price(state_.prices, books_.facts.at(spun->fact).fact->product, at).quoted_at <= spun->effective_at + 1) return {};
-  const Money value =
-      amounts.cash - notional(before_split_.at(at).price, amounts.split, amounts.multiplier) +
-      notional(past_price(state_.prices, amounts.product, at).price, amounts.split + amounts.quantity, amounts.multiplier);
-  if (amounts.currency.empty()) return value;
-  const Price rate = past_price(state_.rates, amounts.currency, at).price;
-  return in_account_currency(value, rate != Price{} ? rate : prices_.rate(amounts.currency));
+  PeriodMark mark{amounts.product, at, past_price(state_.prices, amounts.product, at).price,
+                  past_price(state_.rates, amounts.currency, at).price};
+  if (mark.rate == Price{}) mark.rate = prices_.rate(amounts.currency);
+  const Money balance = amounts.cash - notional(before_split_.at(at).price, amounts.split, amounts.multiplier);
+  return accounting::past_value(mark, amounts.currency, balance, amounts.split + amounts.quantity, amounts.multiplier);
 }
 
 void LateAmounts::finish(PeriodBook& account) {
+  if (const auto* cash = std::get_if<CashAttributed>(event_))
+    for (const CashRow& row : cash->rows) add_daily_accrual(row, account);
   for (const Amounts& sum : sums_) account.restate(sum.earned, [&](Time at) { return value_at(sum, at); });
   sums_.clear();
 }

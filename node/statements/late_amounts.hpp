@@ -6,6 +6,8 @@
 //   a bust or a corrected price     the fill
 //   an assigned drift               the broker's reports. Cash counts by the investor's last exit if they have withdrawn since
 //   a reversal                      as the booking that it takes back
+//   a deposit or a withdrawal       its value date
+//   corrected daily accruals        the days that the treasury has computed again
 //   a corrected fee                 the assessment that the treasury has computed again
 #pragma once
 
@@ -36,9 +38,16 @@ struct LateAmountsState {
   FirstBookings assessments{};
   Time mistake_at{};  // when the most recently reversed booking was made
   Time reversed_at{};
+  Time accrued_until{INT64_MIN};  // the end of the last day in the treasury's dated ledger
 };
 BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
-                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at))
+                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at,
+                       accrued_until))
+
+// Visits the value dates from `from` until before `to` that the entries up to `through` have used, oldest first. A date before
+// the account's `start` counts as that time.
+void for_each_value_date(const ValueDates& dates, Offset through, Time start, Time from, Time to,
+                         const std::function<void(Time, InvestorId)>& visit);
 
 class LateAmounts {
  public:
@@ -72,6 +81,9 @@ class LateAmounts {
 
   std::optional<EarningTime> earning_time(const LedgerChange& change);
   void take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
+  void take_accrued_days(const AccrualsRecorded& recorded);
+  bool corrects_accrued_days() const;
+  void add_daily_accrual(const CashRow& row, PeriodBook& book) const;
   void take_corrected_fees(const FeeBasisRecorded& basis);
   void restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
   Money value_at(const Amounts& amounts, Time at) const;
@@ -81,6 +93,7 @@ class LateAmounts {
   FindBook find_book_;
   LateAmountsState state_;
   RestatedFeeCosts fee_costs_;
+  std::optional<Time> reaccrued_from_;  // the start of the first day that the present entry has computed again
 
   // These describe the event that is being processed.
   const Message* event_ = nullptr;

@@ -70,6 +70,37 @@ Money record_fact_part(PeriodBook& book, const EarningTime& earned, ValuationId 
   return amount;
 }
 
+// This function and the next return the position of the flow that they have changed.
+std::optional<std::size_t> undo_flow(PeriodBook& book, const InvestorLedgerUpdated& reversal) {
+  const auto mistake = std::find_if(book.flows.rbegin(), book.flows.rend(), [&](const CashFlow& flow) {
+    return flow.booked_at == reversal.reverses && flow.invested() == -reversal.amount;
+  });
+  if (mistake == book.flows.rend()) return std::nullopt;
+  if (mistake->role == FlowRole::last) book.closed_at.reset();
+  if (mistake->role == FlowRole::dated) mistake->amount = {};
+  mistake->role = FlowRole::mistake;
+  return static_cast<std::size_t>(book.flows.rend() - mistake) - 1;
+}
+
+// A flow never precedes a closing. A withdrawal counts only from when the equity covers it, such as after a deposit on its day.
+std::optional<std::size_t> insert_dated_flow(PeriodBook& book, const InvestorLedgerUpdated& moved) {
+  if (!moved.value_at || (book.closed_at && moved.amount < Money{})) return std::nullopt;
+  std::vector<CashFlow>& flows = book.flows;
+  auto place =
+      std::ranges::find_if(flows, [&](const CashFlow& flow) { return flow.at >= moved.value_at && flow.is_valuation(); });
+  const auto is_short = [&](Money equity) { return moved.amount < Money{} && equity < -moved.amount; };
+  for (auto flow = place; flow != flows.end(); ++flow) {
+    if (flow->role == FlowRole::last || is_short(flow->equity)) place = flow;
+    if (is_short(flow->equity + flow->invested())) place = flow + 1;
+  }
+  if (place == flows.end()) return std::nullopt;
+  for (PeriodBound* bound : {&book.period, &book.year, &book.end})
+    if (std::cmp_greater(bound->flows, place - flows.begin())) ++bound->flows;
+  const CashFlow dated{place->at, place->equity + place->invested(), moved.amount, moved.at, FlowRole::dated, place->entry};
+  place = flows.insert(place->is_valuation() ? place : place + 1, dated);
+  return static_cast<std::size_t>(place - flows.begin());
+}
+
 }  // namespace
 
 Money PeriodBook::net_equity(const ValuationPrices& prices) const {
@@ -87,15 +118,15 @@ void PeriodBook::add_shortfall(Time at, Offset entry, Money amount) {
 }
 
 void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices) {
-  const bool reverses = moved.reverses && undo_flow(moved);
+  const bool is_past = restate_flow(moved), reverses = is_past && moved.reverses;
   const bool deposits = moved.amount > Money{} && !reverses;
-  awaits_assessment = !reverses;
+  awaits_assessment = !is_past;
   if (deposits) closed_at.reset();
   CashFlow flow{at, deposits ? net_equity(prices) : portfolio.value(prices).equity(), moved.amount, moved.at};
   flow.entry = entry;
   if (closed_at) flow.role = FlowRole::last;
-  if (reverses) {
-    flow.role = FlowRole::reversal;
+  if (is_past) {
+    flow.role = reverses ? FlowRole::reversal : FlowRole::unmeasured;
     flow.equity += moved.amount;
   }
   flows.push_back(flow);
@@ -103,17 +134,17 @@ void PeriodBook::add_flow(Time at, Offset entry, const InvestorLedgerUpdated& mo
   portfolio.balances[""].cash += moved.amount;
 }
 
-bool PeriodBook::undo_flow(const InvestorLedgerUpdated& reversal) {
-  const auto mistake = std::find_if(flows.rbegin(), flows.rend(), [&](const CashFlow& flow) {
-    return flow.booked_at == reversal.reverses && flow.invested() == -reversal.amount;
-  });
-  if (mistake == flows.rend()) return false;
-  if (std::exchange(mistake->role, FlowRole::mistake) == FlowRole::last) closed_at.reset();
-  const auto next = static_cast<std::size_t>(flows.rend() - mistake);
-  for (std::size_t i = next; i < flows.size(); ++i) flows[i].equity += reversal.amount;
+void PeriodBook::add_valuation(Time at, Offset entry, const ValuationPrices& prices) {
+  flows.push_back({at, net_equity(prices), {}, {}, FlowRole::unmeasured, entry});
+}
+
+bool PeriodBook::restate_flow(const InvestorLedgerUpdated& moved) {
+  const auto index = moved.reverses ? undo_flow(*this, moved) : insert_dated_flow(*this, moved);
+  if (!index) return false;
+  for (std::size_t i = *index + 1; i < flows.size(); ++i) flows[i].equity += moved.amount;
   for (PeriodBound* bound : {&period, &year, &end})
-    if (bound->flows >= next) add_late(*bound, reversal.amount);
-  if (on_restated) on_restated({mistake->at, mistake->at}, [&](Time) { return reversal.amount; });
+    if (bound->flows > *index) add_late(*bound, moved.amount);
+  if (on_restated) on_restated({flows[*index].at, flows[*index].at}, [&](Time) { return moved.amount; });
   return true;
 }
 

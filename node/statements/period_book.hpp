@@ -84,8 +84,10 @@ struct PeriodBook {
   void add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
   // Equity below zero makes the time-weighted return undefined, even between two cash flows.
   void add_shortfall(Time at, Offset entry, Money amount);
-  // Takes the reversed flow out of the returns. Returns false if it is not listed.
-  bool undo_flow(const InvestorLedgerUpdated& reversal);
+  // Keeps the equity on a value date, for a flow that is still to be booked.
+  void add_valuation(Time at, Offset entry, const ValuationPrices& prices);
+  // Takes a reversed flow out of the returns, or adds a flow on its value date. Returns false if it counts from its booking.
+  bool restate_flow(const InvestorLedgerUpdated& moved);
   // Returns true if it assesses the flow that was just booked. Call revalue_flow() at the end of that entry.
   bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
   // The treasury assesses fees just after a flow. They belong to the time before it. Otherwise a large deposit would dilute them,

@@ -1,5 +1,5 @@
 // A PeriodLedger's state at the end of a closed period, in the journal's cache. The state depends only on what that close has
-// recorded, so a report gives the same bytes with and without it.
+// recorded and on the value dates before it, so a report gives the same bytes with and without it.
 //
 // Returns since inception also cache their state at the journal's end. It is used only if nothing since then changes the past.
 #include <algorithm>
@@ -45,11 +45,11 @@ BOOST_DESCRIBE_STRUCT(RunningReturns, (), (ledger, prices, horizon, next_boundar
 // parts.
 class CachedClose {
  public:
-  CachedClose(const ReportSource& source, std::size_t number, const ClosedPeriod& period, const std::string& time_zone)
+  CachedClose(const ReportSource& source, std::size_t number, const ClosedPeriod& period, const std::string& version)
       : source_(source),
         slot_(number % cached_closes_max),
         offset_(period.command),
-        version_("/1/" + period.closed.seal.root + time_zone) {
+        version_("/1/" + period.closed.seal.root + version) {
     kept_fold::add_layout<StateAtClose>(version_);
   }
 
@@ -90,11 +90,18 @@ class CachedClose {
 
 }  // namespace
 
+// A new value date needs a valuation that the cached state lacks.
+std::string PeriodLedger::cache_version(Time until) const {
+  std::size_t count = 0;
+  for_each_value_date(index_.value_dates, through_, start_, start_, until, [&count](Time, InvestorId) { ++count; });
+  return seal_.time_zone + ':' + std::to_string(count);
+}
+
 bool PeriodLedger::resume_from(std::size_t number) {
   const ClosedPeriod& period = earlier_[number];
   std::optional<StateAtClose> cached;
   try {
-    cached = CachedClose(source_, number, period, seal_.time_zone).read();
+    cached = CachedClose(source_, number, period, cache_version(period.closed.seal.to)).read();
   } catch (const StoredError&) {  // written by another version
     return false;
   }
@@ -139,7 +146,7 @@ void PeriodLedger::cache_close(std::size_t number) {
   const ClosedPeriod& period = earlier_[number];
   StateAtClose at_close = state();
   at_close.tape = prices_.tape_position(period.closed.seal.to);
-  CachedClose(source_, number, period, seal_.time_zone).write(at_close);
+  CachedClose(source_, number, period, cache_version(period.closed.seal.to)).write(at_close);
 }
 
 // A close, a split or a corrected clock changes earlier valuations.
@@ -152,7 +159,8 @@ std::string PeriodLedger::running_cache_name() const {
        index_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
     for (const auto& [split, entry] : bookings)
       if (entry <= through_) changed_at = std::max(changed_at, entry);
-  std::string name = "returns/1/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
+  std::string name =
+      "returns/1/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + cache_version(Time{INT64_MAX});
   name += wire::text_of(store_state(index_.clock.corrections));
   kept_fold::add_layout<RunningReturns>(name);
   return name;

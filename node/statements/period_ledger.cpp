@@ -140,6 +140,11 @@ PeriodLedger::PeriodLedger(const ReportSource& source, const AccountBooks& index
   if (is_first_layout()) return;
   share_shortfalls();
   read_later_bookings();
+  // An investor who has only a value date in the period gets no statement for it.
+  std::erase_if(investors_, [this](const auto& one) {
+    const PeriodBook& book = one.second;
+    return book.portfolio.balances.empty() && !book.flows.empty() && !index_.value_dates.empty();
+  });
   if (seal_.layout >= 3 && request.purpose != LedgerPurpose::returns) paper_ = is_paper_through(source, through_);
 }
 
@@ -168,9 +173,8 @@ void PeriodLedger::read_later_bookings() {
       const Message& event = entry.events[i].body;
       if (pulled_.contains({entry.offset, i})) continue;
       if (std::holds_alternative<FactRecorded>(event)) books_.fold(event);
-      if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event);
-          flow && flow->reverses && investors_.contains(flow->investor))
-        for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->undo_flow(*flow);
+      if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && investors_.contains(flow->investor))
+        for (PeriodBook* book : {&investors_.at(flow->investor), &account_}) book->restate_flow(*flow);
       late_.begin(event, entry.offset);
       for_each_ledger_change(event, take_change);
       late_.finish(account_);
@@ -201,10 +205,22 @@ void PeriodLedger::read_journal() {
 // Returns false once the period has ended.
 bool PeriodLedger::cross_boundaries(Time until) {
   while (now_ < seal_.to && next_boundary_ <= until) {
+    pass_value_dates(next_boundary_);
     cross(next_boundary_);
     next_boundary_ = boundary_after(now_);
   }
-  return now_ < seal_.to;
+  if (now_ >= seal_.to) return false;
+  pass_value_dates(until);
+  return true;
+}
+
+void PeriodLedger::pass_value_dates(Time until) {
+  for_each_value_date(index_.value_dates, through_, start_, now_, until, [this](Time at, InvestorId investor) {
+    update_prices(at, false);
+    late_.keep_prices(at);
+    for (PeriodBook* book : {&investors_[investor], &account_}) book->add_valuation(at, next_entry_, prices_);
+    now_ = at + 1;
+  });
 }
 
 // After the last entry, the prices go on. A provisional period that is still running ends with the last of either.

@@ -81,6 +81,7 @@ class PeriodLedger {
   // `number` is a position in `earlier_` (period_cache.cpp).
   bool resume_from(std::size_t number);
   void cache_close(std::size_t number);
+  std::string cache_version(Time until) const;
   StateAtClose state() const;
   void restore(StateAtClose&& state);
   // The same at the journal's end, for returns since inception. The name is empty for any other report.
@@ -91,6 +92,7 @@ class PeriodLedger {
   void read_later_bookings();
   void share_shortfalls();
   bool cross_boundaries(Time until);
+  void pass_value_dates(Time until);
   void finish();
   Time boundary_after(Time at) const;
   bool is_closed_end(Time at) const;

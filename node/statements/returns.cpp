@@ -123,6 +123,7 @@ PeriodReturns period_returns(const CashFlow& opening, std::span<const CashFlow> 
   returns.opening = opening.equity;
   returns.closing = closing.equity;
   for (const CashFlow& flow : flows) {
+    if (flow.role == FlowRole::dated) continue;
     if ((flow.amount > Money{}) != (flow.role == FlowRole::reversal))
       returns.deposits += flow.amount;
     else

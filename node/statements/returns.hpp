@@ -14,9 +14,11 @@ enum class FlowRole : std::uint8_t {
   ordinary,
   last,     // the investor is closed, so the remainder is not invested
   mistake,  // this and its reversal count towards the totals, but not towards a return
-  reversal
+  reversal,
+  dated,      // a flow on its value date. It counts towards a return, but not towards the totals
+  unmeasured  // the booking of such a flow, which counts only towards the totals, or a valuation without an amount
 };
-BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal)
+BOOST_DESCRIBE_ENUM(FlowRole, ordinary, last, mistake, reversal, dated, unmeasured)
 
 // Equity just before a deposit (> 0) or withdrawal.
 struct CashFlow {
@@ -27,7 +29,8 @@ struct CashFlow {
   FlowRole role = FlowRole::ordinary;
   std::uint64_t entry = 0;  // the last one of the journal that `equity` includes
 
-  bool is_undone() const { return role >= FlowRole::mistake; }
+  bool is_undone() const { return role >= FlowRole::mistake && role != FlowRole::dated; }
+  bool is_valuation() const { return amount == Money{} && is_undone(); }
   Money invested() const { return is_undone() ? Money{} : amount; }
 };
 BOOST_DESCRIBE_STRUCT(CashFlow, (), (at, equity, amount, booked_at, role, entry))

@@ -14,6 +14,7 @@ void fold(AccountBooks& books, const InvestorLedgerUpdated& moved) {
   if (moved.reason != LedgerReason::deposit && (moved.amount < Money{} || moved.reverses)) flows.withdrawals -= moved.amount;
   else flows.deposits += moved.amount;
   books.cash += moved.amount;
+  note_value_date(books.value_dates, moved, books.offset);
 }
 
 Money& broker_cash(AccountBooks& books, const std::string& currency) {
@@ -227,6 +228,10 @@ std::string AccountBooks::name_of(InvestorId investor, Offset as_of) const {
   if (history == names.end()) return {};
   const auto later = history->second.upper_bound(as_of);
   return later == history->second.begin() ? std::string() : std::prev(later)->second;
+}
+
+void note_value_date(ValueDates& dates, const InvestorLedgerUpdated& moved, Offset entry) {
+  if (moved.value_at && !moved.reverses) dates[*moved.value_at].try_emplace(moved.investor, entry);
 }
 
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue) {

@@ -67,6 +67,10 @@ struct FactTotal {
 };
 BOOST_DESCRIBE_STRUCT(FactTotal, (), (first_key, broker_cash))
 
+// The value dates of deposits and withdrawals, each with its investors and the first entry that used it.
+using ValueDates = std::map<Time, std::map<InvestorId, Offset>>;
+void note_value_date(ValueDates& dates, const InvestorLedgerUpdated& moved, Offset entry);
+
 struct AccountBooks {
   Offset offset = 0;
   Time at;
@@ -92,6 +96,7 @@ struct AccountBooks {
   std::map<std::uint64_t, FactTotal> fact_totals{};
   std::map<SignalSourceId, Money> provider_shares{};  // charged so far, less refunds
   ClockHistory clock{};
+  ValueDates value_dates{};
 
   void fold(const Entry& entry);
   void fold(const Message& event);        // one event of the entry at `offset`
@@ -104,7 +109,7 @@ struct AccountBooks {
 BOOST_DESCRIBE_STRUCT(AccountBooks, (),
                       (offset, at, account, cash, positions, products, marks, flows, drifts, started_at, foreign_cash, rates,
                        rate_quotes, splits, facts, income, high_water_marks, names, periods, corrections, closing,
-                       fact_totals, provider_shares, clock))
+                       fact_totals, provider_shares, clock, value_dates))
 
 // Reads the whole shard. `venue` empty: marks are what the account captured; else its bars count as marks, too.
 AccountBooks account_books(const Journal& journal, Symbol account, Symbol venue);

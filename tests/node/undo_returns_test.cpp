@@ -105,6 +105,53 @@ void check_same_returns(const ReportedAccount& undone, const ReportedAccount& co
 
 }  // namespace
 
+TEST_CASE("Returns count a deposit or a withdrawal from its value date") {
+  const std::string way = GENERATE("deposit", "newcomer", "withdrawal", "undone");
+  const bool closes = GENERATE(false, true);
+  CAPTURE(way, closes);
+  const char* name = way == "newcomer" ? "zoe" : "ann";
+  const BookingKind kind = way == "withdrawal" ? BookingKind::withdrawal : BookingKind::deposit;
+  ReportedAccount dated, control;
+  const std::string first = control.month();
+  std::string date;
+  for (ReportedAccount* a : {&dated, &control}) {
+    a->account.interest = {{"", Ratio::parse("0.036"), Ratio::parse("0.072")}};
+    a->configure();
+    a->deposit("ann", 900'000);
+    if (kind == BookingKind::deposit) a->set_fees();  // a dated withdrawal pays its fee at the day's end
+    a->next_day("110");
+    a->days(1);
+    date = Zone("UTC").date(a->rig.now.ns);
+    if (a == &control && kind == BookingKind::withdrawal) a->withdraw(name, "800000");
+    if (a == &control && kind == BookingKind::deposit && way != "undone") a->deposit(name, 800'000);
+    a->mark("120");
+    a->next_day("105");
+    if (closes) a->close(first);
+    a->next_day("101");
+  }
+  EquityHistory history;
+  history.follow(dated.source(), std::atomic<bool>{false});
+  returns_report(dated.source(), {}, "all");  // fills the cache
+  REQUIRE(dated.submit(AmendBooks{dated.key(), dated.ada, kind, InvestorId(name), money("800000"), date}) == "");
+  CHECK(history.is_outdated(dated.source()));
+  if (way == "undone") dated.undo({kind, dated.treasury().bookings.newest.at(kind)});
+  for (ReportedAccount* a : {&dated, &control}) a->next_day("104");
+
+  if (closes) CHECK_NOTHROW(statement_proof(dated.source(), InvestorId("ann"), first));
+  for (const std::string& period : {first, control.month(), std::string("all")}) {
+    if (period == first && (closes || way == "newcomer")) continue;
+    CAPTURE(period);
+    const ReturnsReport report = returns_report(dated.source(), InvestorId(name), period);
+    const PeriodReturns is = report.investors.at(0).returns;
+    const PeriodReturns expected = returns_report(control.source(), InvestorId(name), period).investors.at(0).returns;
+    check_console_returns(dated, report);
+    CHECK(gap(is.time_weighted, expected.time_weighted) <= 2);
+    CHECK(gap(is.money_weighted, expected.money_weighted) <= 2);
+    CHECK(is.opening + is.deposits - is.withdrawals + is.profit == is.closing);
+    if (period == "all") CHECK(is.deposits - is.withdrawals == expected.deposits - expected.withdrawals);
+  }
+}
+
 TEST_CASE("A mistake that outlasts deposits and a month's end leaves the returns of an account without it") {
   const std::string mistake = GENERATE("split", "reverse split", "small split", "dividend", "cash offer", "delisting", "deposit",
                                        "withdrawal", "fee", "charge");
