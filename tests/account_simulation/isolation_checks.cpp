@@ -51,7 +51,7 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
   const InvestorId actor = investor_among<DepositFunds, WithdrawFunds, CancelWithdrawal, AddSubscription, ChangeSubscription,
                                           AllotCapital, ReleaseCapital, SetInvestorCeiling>(*input);
 
-  // The prices that are recorded with a command can complete a cross, a loss limit or a withdrawal that was already waiting.
+  // The prices that are recorded with a command can complete a waiting cross, loss limit, close-out or withdrawal.
   std::set<InvestorId> excused;
   bool denied = false;
   bool trading_went_on = false;
@@ -61,6 +61,8 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
       excused.insert(cleared->investor);
     if (const InvestorId closing = investor_among<LossLimitReached, LossLimitClosed>(*event); !closing.empty())
       excused.insert(closing);
+    if (const auto* margin = std::get_if<MarginUpdated>(event); margin && margin->status == MarginStatus::closed_out)
+      excused.insert(margin->investor);
     if (const auto* released = std::get_if<CapitalReleased>(event); released && released->key != key)
       excused.insert(released->investor);
     if (const auto* cross = std::get_if<InternalNettingSettled>(event))

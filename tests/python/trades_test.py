@@ -109,8 +109,8 @@ class Trades(Account):
         self.follow("ann", 20000)
         self.serve("ada")
         self.add_provider()
-        for direction, key, stop in ((0, "exit", None), (1, "entry", "0.5"), (0, "exit", None)):
-            self.ok("pat", "signals", {"product": "SPY", "direction": direction, "key": key, "stop_loss_ratio": stop})
+        for direction, key in ((0, "exit"), (1, "entry"), (0, "exit")):
+            self.ok("pat", "signals", {"product": "SPY", "direction": direction, "key": key, "stop_loss_ratio": "0.5"})
             self.bar()
         alert, = self.eventually(lambda: self.read("ada", "alerts?rule=CONSOLE_SIGNAL_REFUSED"))
         self.assertEqual(alert["severity"], "critical")
