@@ -285,6 +285,7 @@ std::map<AccountingOracle::Holder, long double> AccountingOracle::shares_of(cons
   long double per_unit = approximately(fact.per_unit.value_or(Money{}));
   if (fact.kind == FactKind::funding)
     per_unit = -approximately(traded_value(fact.product, *fact.price, Quantity::whole(1))) * approximately(*fact.rate);
+  if (fact.kind == FactKind::coupon) per_unit = approximately(*fact.broker_amount) / net;
   const long double rest = approximately(fact.broker_amount.value_or(Money{})) - net * per_unit;
   const long double tax = approximately(fact.broker_tax.value_or(Money{}));
   std::map<Holder, long double> shares;
@@ -305,7 +306,7 @@ void AccountingOracle::check_shares(const AccountFact& fact) const {
         violate(invariant, holder.first, "gets", amount, "of a charge");
     return;
   }
-  const bool is_cash = fact.kind <= FactKind::borrow_fee;
+  const bool is_cash = fact.kind <= FactKind::borrow_fee || fact.kind == FactKind::coupon;
   std::map<Holder, long double> errors = is_cash ? shares_of(fact) : std::map<Holder, long double>{};
   for (const auto& [holder, amount] : booked) errors[holder] -= approximately(amount);
   for (const auto& [holder, error] : errors)

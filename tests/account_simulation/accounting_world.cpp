@@ -176,8 +176,9 @@ void AccountingWorld::advance(std::int64_t ns) {
       now_ = std::max(now_, next);
       action();
     } else {
-      if (accrues() && !fees_.day_waits()) accruals_.check();
-      if (accrues()) accruals_.end_day(midnight);
+      if (midnight <= reconciles_until_) reconcile();
+      if (!accrues() || !fees_.day_waits()) accruals_.check();
+      accruals_.end_day(midnight);
       fees_.end_day(midnight);
       run_deadlines(next, true);
     }
@@ -227,7 +228,7 @@ bool AccountingWorld::observe() {
     for (const Event& event : entry->events) {
       fees_.take(event.body);
       oracle_.take(event.body, entry->at);
-      if (accrues()) accruals_.take(event.body, entry->at);
+      accruals_.take(event.body, entry->at);
       check_event(event.body);
       entries_.take(event.body, entry->at);
       broker_.take_effect(event.body);
@@ -310,6 +311,7 @@ void AccountingWorld::check_entry(const IntentCreated& intent) const {
 
 void AccountingWorld::check_transfer(const InvestorLedgerUpdated& transfer) {
   if (transfer.reason != LedgerReason::withdrawal) return;
+  if (transfer.value_at) log_.coverage.count("dated withdrawal");
   const Money paid_in_cash = oracle_.equity(transfer.investor) - oracle_.receivables(transfer.investor);
   if (paid_in_cash < -one_cent)
     violate("nobody withdraws a receivable, or more than their equity", transfer.investor, "was paid", -transfer.amount,

@@ -40,6 +40,8 @@ class AccountingWorld {
   }
   void restart(bool from_new_snapshot);
   void reconcile();
+  // Without rates or fees, the account records no closing prices by itself.
+  void reconcile_daily_until(Time until) { reconciles_until_ = std::max(reconciles_until_, until); }
   void set_splitting(bool splitting) { splitting_ = splitting; }  // no price moves meanwhile
   // False if a fact of this kind took effect in the product so recently that the next would be taken for its repetition.
   bool begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns);
@@ -78,11 +80,12 @@ class AccountingWorld {
   AccountingBroker broker_;
   SimulatedNode node_;
   AccountingOracle oracle_;
-  AccrualOracle accruals_{broker_};
+  AccrualOracle accruals_{broker_, accrues()};
   FeeChecks fees_;
   AccountingViews views_;
   EntryChecks entries_{log_};
 
+  Time reconciles_until_;
   Offset observed_ = 0;
   std::uint64_t keys_ = 0;
   std::uint64_t orders_ = 0;

@@ -55,7 +55,7 @@ std::optional<Ratio> AccrualOracle::borrow_rate(ProductId product) {
   return product == acme || product == euro_share ? std::optional(Ratio::parse("0.12")) : std::nullopt;
 }
 
-// Interest and fees move cash when they are booked, and a dividend on its pay date.
+// Accrued interest and fees move cash when they are booked, and a dividend on its pay date.
 void AccrualOracle::take(const Message& event, Time at) {
   if (const auto* recorded = std::get_if<FactRecorded>(&event)) pay_dates_[recorded->number] = recorded->fact->pay_at;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
@@ -63,11 +63,15 @@ void AccrualOracle::take(const Message& event, Time at) {
     const std::string currency(change.currency);
     Time value_at = change.effective_at;
     if (change.row && pay_dates_[change.fact]) value_at = std::max(value_at, std::min(*pay_dates_[change.fact], at));
-    if (value_at == Time{} || is_accrual(change) || (change.row && change.fact == 0)) value_at = at;
+    const bool accrues = has_rates_ && is_accrual(change);
+    if (value_at == Time{} || accrues || (change.row && change.fact == 0)) value_at = at;
     changes_.insert(
         {value_at, {holder, change.product, currency, change.base_currency.empty() ? change.quantity : Quantity{}, change.cash}});
     if (!change.base_currency.empty()) changes_.insert({value_at, {holder, {}, euro, {}, Money::parse(change.quantity.text())}});
-    if (is_accrual(change)) booked_[{change.product, currency}][holder] += approximately(change.cash + change.unpaid);
+    for (auto& [fact, booked] : shared_)
+      if (fact.kind == change.kind && fact.product == change.product && fact.effective_at == change.effective_at)
+        booked[holder] += approximately(change.cash + change.unpaid);
+    if (accrues) booked_[{change.product, currency}][holder] += approximately(change.cash + change.unpaid);
     computed_.reset();
   });
 }
@@ -78,11 +82,10 @@ void AccrualOracle::end_day(Time midnight) {
   computed_.reset();
 }
 
-std::map<AccrualOracle::Cost, AccrualOracle::Days> AccrualOracle::daily_amounts() const {
+void AccrualOracle::for_each_day(const std::function<void(Time, DayBooks&)>& visit) const {
   const auto owner_of = [](const Holder& holder, const std::string& currency) {
     return currency.empty() ? Holder{holder.first, {}} : holder;
   };
-  std::map<Cost, Days> all;
   std::map<std::string, Amounts> cash;
   std::map<ProductId, Amounts> positions;
   auto next = changes_.begin();
@@ -92,20 +95,50 @@ std::map<AccrualOracle::Cost, AccrualOracle::Days> AccrualOracle::daily_amounts(
       cash[change.currency][owner_of(change.holder, change.currency)] += approximately(change.cash);
       if (change.quantity != Quantity{}) positions[change.product][change.holder] += approximately(change.quantity);
     }
-    std::map<std::string, Amounts> balances = cash;
+    DayBooks day{cash, positions};
     for (const auto& [product, held] : positions) {
       const ProductDefined& terms = accounting_universe().definition(product);
       const long double unit_value = approximately(traded_value(product, prices.at(product), Quantity::whole(1)));
       for (const auto& [holder, position] : held)
         if (terms.margin || (position < 0 && !terms.contract))
-          balances[terms.currency][owner_of(holder, terms.currency)] += position * unit_value;
-      if (const auto rate = borrow_rate(product))
-        all[{product, terms.currency}][end] = borrow_fee_of_day(held, prices.at(product), *rate);
+          day.balances[terms.currency][owner_of(holder, terms.currency)] += position * unit_value;
     }
-    for (const InterestTerms& terms : interest_terms())
-      all[{{}, terms.currency}][end] = interest_of_day(balances[terms.currency], terms);
+    visit(end, day);
   }
+}
+
+std::map<AccrualOracle::Cost, AccrualOracle::Days> AccrualOracle::daily_amounts() const {
+  std::map<Cost, Days> all;
+  if (!has_rates_) return all;
+  for_each_day([&](Time end, DayBooks& day) {
+    for (const auto& [product, held] : day.positions)
+      if (const auto rate = borrow_rate(product))
+        all[{product, accounting_universe().definition(product).currency}][end] =
+            borrow_fee_of_day(held, closes_.at(end).at(product), *rate);
+    for (const InterestTerms& terms : interest_terms())
+      all[{{}, terms.currency}][end] = interest_of_day(day.balances[terms.currency], terms);
+  });
   return all;
+}
+
+// A day counts by the account's net balance or market value, if that is on the amount's side. The holders on that side share it.
+AccrualOracle::Amounts AccrualOracle::shares_of(const AccountFact& fact) const {
+  const long double amount = approximately(*fact.broker_amount);
+  Amounts weights, shares;
+  for_each_day([&](Time end, DayBooks& day) {
+    if (end <= *fact.period_from || end > fact.effective_at) return;
+    const Amounts& held = fact.product.empty() ? day.balances[fact.currency] : day.positions[fact.product];
+    const long double net = sum_of_holders(held) * (fact.product.empty() ? 1 : approximately(closes_.at(end).at(fact.product)));
+    if (net * amount > 1e-6L) share_by_net_side(std::abs(net), held, weights);
+  });
+  share_by_net_side(amount, weights, shares);
+  return shares;
+}
+
+bool AccrualOracle::expect_shared(const AccountFact& fact) {
+  if (shares_of(fact).empty()) return false;
+  shared_.push_back({fact});
+  return true;
 }
 
 // Each line's difference to the accruals of its own side counts on the last day of its period.
@@ -157,6 +190,13 @@ void AccrualOracle::check() const {
       if (std::abs(error) > 1e-6L)
         violate("interest and borrow fees follow each day's balances", holder.first, holder.second, "has", std::to_string(error),
                 "too much in", cost.first, cost.second);
+  for (auto [fact, surplus] : shared_) {
+    for (const auto& [holder, share] : shares_of(fact)) surplus[holder] -= share;
+    for (const auto& [holder, error] : surplus)
+      if (std::abs(error) > 1e-6L)
+        violate("an amount without a rate is shared by each day's balances", holder.first, holder.second, "has",
+                std::to_string(error), "too much of the", boost::describe::enum_to_string(fact.kind, "?"), fact.product);
+  }
 }
 
 long double AccrualOracle::expected(InvestorId investor, Time until, long double euro_rate) const {

@@ -87,6 +87,42 @@ void post_amount(AccountingWorld& world, Random& random) {
   world.oracle().check_reversed(fact);
 }
 
+// Lending income, or interest or a borrow fee that the profile has no rate for. It covers the next days, and is reported late.
+void post_for_period(AccountingWorld& world, Random& random) {
+  const std::array kinds{FactKind::lending_income, FactKind::interest, FactKind::borrow_fee};
+  AccountFact fact{world.accrues() ? FactKind::lending_income : random.one_of(kinds), {}};
+  const bool in_euros = random.chance(30), is_debit = fact.kind == FactKind::interest && random.chance(30);
+  if (fact.kind != FactKind::interest) fact.product = in_euros ? euro_share : acme;
+  if (in_euros) fact.currency = euro;
+  fact.period_from = Time{world.now().ns / ns_per_day * ns_per_day};
+  fact.effective_at = *fact.period_from + (1 + random.below(4)) * ns_per_day;
+  fact.broker_amount = fraction_of(some_amount(random, 30), is_debit || fact.kind == FactKind::borrow_fee ? -1 : 1, 1);
+  fact.reference = world.next_key().text();
+  world.reconcile_daily_until(fact.effective_at);
+  world.schedule(fact.effective_at + (1 + random.below(20)) * ns_per_hour, [&world, fact, in_euros] {
+    if (!world.begin_fact(fact.kind, fact.product, 2 * ns_per_day) || !world.accruals().expect_shared(fact)) return;
+    world.broker().book(in_euros ? euro_share : ProductId{}, {}, *fact.broker_amount);
+    world.book(fact, true);
+    world.log().coverage.count(std::string(boost::describe::enum_to_string(fact.kind, "?")) + " shared by days");
+  });
+}
+
+// The broker reports only its total, when the positions may have changed.
+void pay_coupon(AccountingWorld& world, Random& random) {
+  const ProductId product = random.chance(70) ? acme : euro_share;
+  world.deliver_reports();
+  world.advance(ns_per_ms);
+  const Quantity net = world.broker().position(product);
+  if (net == Quantity{} || !world.begin_fact(FactKind::coupon, product, 7 * ns_per_day)) return;
+  AccountFact fact{FactKind::coupon, world.now(), product};
+  fact.broker_amount = fraction_of(some_amount(random, 30), sign(net), 1);
+  world.schedule(world.now() + (1 + random.below(100)) * ns_per_hour, [&world, fact] {
+    world.broker().book(fact.product, {}, *fact.broker_amount);
+    world.book(fact, true);
+    world.oracle().check_shares(fact);
+  });
+}
+
 // ---- positions
 
 // The broker drops the fraction of the account's new position, and pays for it.
@@ -303,6 +339,8 @@ std::vector<AccountingGenerator> fact_generators() {
       {"dividend", 9, {"BookFact", "FactReported"}, declare_dividend},
       {"funding", 4, {"FactReported"}, pay_funding},
       {"borrow fee, interest or charge", 5, {"BookFact", "ReverseFact"}, post_amount},
+      {"income or cost of a period", 4, {"FactReported"}, post_for_period},
+      {"coupon", 2, {"FactReported"}, pay_coupon},
       {"split", 5, {"BookFact", "FactReported"}, split_shares},
       {"spin-off or exchange", 2, {"BookFact"}, deliver_shares},
       {"cash offer or delisting", 1, {"BookFact"}, end_listing},

@@ -33,6 +33,11 @@ struct FeeChecks::Expected {
   void end_day(const Valuation& value) {
     last_day = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
     management += last_day;
+    if (value.withdrawn > 0) {
+      const long double own_fee = last_day;
+      withdraw({Occasion::withdrawal, value.at, value.terms, value.equity + value.withdrawn, -value.withdrawn});
+      last_day = own_fee;
+    }
     const CivilDay next = civil_day(value.at.ns / ns_per_day);
     if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
   }
@@ -91,7 +96,7 @@ void FeeChecks::take(const Message& event) {
   if (!has_terms()) return;
   if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
   if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
-  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return take_dated_deposit(*flow);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return take_dated_flow(*flow);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
     return value(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal, flow->at,
                  flow->amount);
@@ -101,11 +106,15 @@ void FeeChecks::take(const Message& event) {
     check_charge(closed->investor, Occasion::charge, assessed_at_);
 }
 
-void FeeChecks::take_dated_deposit(const InvestorLedgerUpdated& deposit) {
-  std::vector<Valuation>& all = payers_[deposit.investor].valuations;
-  const auto next = std::ranges::find_if(all, [&](const Valuation& valuation) { return valuation.at > *deposit.value_at; });
-  for (auto later = next; later != all.end(); ++later) later->equity += approximately(deposit.amount);
-  Valuation dated{Occasion::deposit, *deposit.value_at, {}, 0, approximately(deposit.amount)};
+void FeeChecks::take_dated_flow(const InvestorLedgerUpdated& flow) {
+  std::vector<Valuation>& all = payers_[flow.investor].valuations;
+  const auto next = std::ranges::find_if(all, [&](const Valuation& valuation) { return valuation.at > *flow.value_at; });
+  for (auto later = next; later != all.end(); ++later) later->equity += approximately(flow.amount);
+  if (flow.amount < Money{}) {
+    if (next != all.end()) next->withdrawn -= approximately(flow.amount);
+    return;
+  }
+  Valuation dated{Occasion::deposit, *flow.value_at, {}, 0, approximately(flow.amount)};
   for (const ProductDefined& product : accounting_universe().products) dated.unit_values[product.product] = 0;
   all.insert(next, dated);
 }

@@ -41,6 +41,7 @@ class FeeChecks {
     long double euro_rate = 0;
     std::map<ProductId, long double> unit_values{};
     bool leaves = false;
+    long double withdrawn = 0;  // with this day as its value date. `equity` is without it
   };
   struct Payer {
     long double performance_booked = 0;
@@ -50,7 +51,7 @@ class FeeChecks {
   struct Expected;
 
   void value(InvestorId investor, Occasion occasion, Time at, Money amount = {});
-  void take_dated_deposit(const InvestorLedgerUpdated& deposit);
+  void take_dated_flow(const InvestorLedgerUpdated& flow);
   void take_terms(const FeeTermsSet& set);
   void take_change(const LedgerChange& change);
   void take_restated(const FeeBasisRecorded& basis);

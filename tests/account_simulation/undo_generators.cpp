@@ -175,7 +175,7 @@ void undo_a_mistake(AccountingWorld& world, Random& random) {
 }
 
 // The investor has been in the account since before the value date. tests/node has the cases of new ones.
-void deposit_with_value_date(AccountingWorld& world, Random& random) {
+void transfer_with_value_date(AccountingWorld& world, Random& random) {
   const std::int64_t day = world.now().ns / ns_per_day - random.below(8);
   const InvestorId investor = random.one_of(universe().investors);
   AccountCopy copy(world);
@@ -183,9 +183,18 @@ void deposit_with_value_date(AccountingWorld& world, Random& random) {
     return kept.second.at.ns < day * ns_per_day && kept.second.rows.contains({investor, {}});
   };
   if (std::ranges::none_of(copy.treasury().bookings.kept, is_earlier)) return;
+  // A withdrawal pays its fee at the next assessment. FeeChecks knows the equity at the day's end, so that must be the next.
+  const auto is_within_day = [&](const auto& kept) {
+    return kept.second.occasion != FeeOccasion::day_end && kept.second.effective_at.ns / ns_per_day == day &&
+           std::ranges::count(kept.second.rows, investor, &FeeBasis::investor) > 0;
+  };
+  const bool withdraws = random.chance(60) && day + 1 < world.now().ns / ns_per_day &&
+                         std::ranges::none_of(copy.treasury().fees.history.kept, is_within_day);
   world.show_all_prices();
-  world.command(AmendBooks{world.next_key(), universe().operator_name, BookingKind::deposit, investor, some_amount(random, 9'000),
-                           date_text(day)});
+  if (withdraws) world.reconcile();
+  const BookingKind kind = withdraws ? BookingKind::withdrawal : BookingKind::deposit;
+  world.command(
+      AmendBooks{world.next_key(), universe().operator_name, kind, investor, some_amount(random, 9'000), date_text(day)});
 }
 
 void post_accruals(AccountingWorld& world, Random& random) {
@@ -204,7 +213,7 @@ void post_accruals(AccountingWorld& world, Random& random) {
 
 std::vector<AccountingGenerator> undo_generators() {
   return {{"undo a mistake", 4, {"ReverseBooking"}, undo_steps::undo_a_mistake},
-          {"deposit with a value date", 2, {"AmendBooks"}, undo_steps::deposit_with_value_date},
+          {"transfer with a value date", 4, {"AmendBooks"}, undo_steps::transfer_with_value_date},
           {"post the accruals", 2, {}, undo_steps::post_accruals}};
 }
 
