@@ -52,8 +52,6 @@ void add_balance_rows(const accounting::DatedChange& change, std::vector<PeriodC
                     change.cash});
 }
 
-auto place_of_balance(const PeriodChange& row) { return std::tie(row.investor, row.subscription, row.product, row.currency); }
-
 // Leaves one row for each balance, and none for zero.
 void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<PeriodChange>& more, bool subtracts = false) {
   std::map<std::tuple<InvestorId, SubscriptionId, ProductId, std::string>, PeriodChange> sums;
@@ -72,6 +70,8 @@ void merge_balance_rows(std::vector<PeriodChange>& rows, const std::vector<Perio
 
 AccruedDay ended_day(const TreasuryState& books, Time end) {
   AccruedDay day{.end = end, .interest = books.interest, .bookings = books.bookings.count};
+  const std::vector<PeriodChange>& before = books.facts.accrued.balances;
+  day.changes.reserve(before.size());
   for (const InvestorAccount& account : books.accounts)
     add_balance_rows({.investor = account.investor, .cash = account.cash}, day.changes);
   for (const SubscriptionBook& book : books.subscriptions)
@@ -92,10 +92,13 @@ AccruedDay ended_day(const TreasuryState& books, Time end) {
     for (const FactHolder& holder : present_holders(books, product))
       add_balance_rows({{}, holder.investor, holder.subscription, product, {}, holder.position}, day.changes);
   }
-  const std::vector<PeriodChange>& before = books.facts.accrued.balances;
-  std::ranges::sort(day.changes, {}, place_of_balance);
-  if (day.changes == before)
-    day.changes.clear();
+  const auto is_unchanged = [&before](const PeriodChange& row) {
+    auto kept = std::ranges::lower_bound(before, row.investor, {}, &PeriodChange::investor);
+    while (kept != before.end() && kept->investor == row.investor && *kept != row) ++kept;
+    return kept != before.end() && kept->investor == row.investor;
+  };
+  if (day.changes.size() == before.size() && std::ranges::all_of(day.changes, is_unchanged))
+    day.changes = std::vector<PeriodChange>();
   else
     merge_balance_rows(day.changes, before, true);
   return day;

@@ -167,6 +167,13 @@ bool may_change_accruals(const TreasuryState& state, ChangeCause cause, Time at)
          (cause != ChangeCause::fill || has_postings(state) || state.awaits_postings || state.instructions.live_clock);
 }
 
+// Such a payment has its fact's effective time, but moves cash only now.
+bool is_paid_on_time(const TreasuryState& state, std::uint64_t fact, Time now) {
+  const auto record = state.facts.records.find(fact);
+  return record != state.facts.records.end() && !record->second.paid && !record->second.accrued &&
+         record->second.fact.pay_at == now;
+}
+
 bool precedes_a_fact_or_fee(const TreasuryState& state, ProductId product, Time at) {
   if (at < state.fees.history.newest) return true;
   if (state.facts.count == 0) return false;
@@ -233,7 +240,7 @@ void TreasuryDraft::note(Message event) {
   bool is_late = false;
   for_each_ledger_change(event, [&](const LedgerChange& change) {
     is_late = is_late || change.effective_at == base_.fees.history.newest ||
-              may_change_accruals(base_, change.cause, change.effective_at) ||
+              (may_change_accruals(base_, change.cause, change.effective_at) && !is_paid_on_time(base_, change.fact, now())) ||
               precedes_a_fact_or_fee(base_, change.moves_position() ? change.product : ProductId{}, change.effective_at);
   });
   if (is_late) late_events.push_back(std::move(event));
