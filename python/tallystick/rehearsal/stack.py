@@ -84,6 +84,7 @@ class Stack:
         self.failed_part: PartFailure | None = None
         self.was_recovering = False  # from the previous fault, when the current one struck
         self.last_alarm_at = 0  # when the status was last seen not to be green
+        self.while_settling: Callable[[], object] | None = None  # called once a second
         self.part_failures: list[str] = []  # the names of all so far
         self._broker_restarts = 0
         self.node = Program([str(programs / "tallyd"), "--data", "node", "--profile", "profile.yaml"],
@@ -208,10 +209,20 @@ class Stack:
         if not self.node.running and not self.broker_process.running:
             return
         time.sleep(CLOCK_CHECK_SECONDS)
+        called_at = time.monotonic()
+        pids: list[int] = []
+
+        def are_idle() -> bool:
+            nonlocal called_at
+            if self.while_settling and self.node.running and time.monotonic() - called_at >= 1:
+                self.while_settling()
+                called_at = time.monotonic()
+            # Work may pass to a thread that a scan has already visited, so one scan is not enough.
+            return self._threads.are_idle(pids) and self._threads.are_idle(pids)
+
         while True:
             pids, requests = self._pids(), self.broker.requests
-            # Work may pass to a thread that a scan has already visited, so one scan is not enough.
-            self.wait("the processes to become idle", lambda: self._threads.are_idle(pids) and self._threads.are_idle(pids))
+            self.wait("the processes to become idle", are_idle)
             if (pids, requests) == (self._pids(), self.broker.requests):
                 return
 

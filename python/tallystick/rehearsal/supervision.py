@@ -105,6 +105,7 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
             stack.last_alarm_at = now()
         return not arguments_of(pid)
 
+    stack.while_settling = has_ended  # a slow restart outlasts the five seconds for which the status shows the problem
     switch(True)
     yield until - now()
     if now() >= until:  # otherwise the time for faults has ended
@@ -115,4 +116,5 @@ def await_restart(stack: Stack, name: str, pid: int, switch: Callable[[bool], No
         # A worker updates the status, and on a slow machine the restart is faster.
         stack.wait(f"the status to show that the {name} did not respond", lambda: has_ended() and stack.last_alarm_at >= began)
         stack.wait(f"the status to show that the {name} is back", lambda: "PROCESS_DOWN" not in problem_codes(stack))
+    stack.while_settling = None
     switch(False)
