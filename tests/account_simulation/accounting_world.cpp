@@ -64,8 +64,7 @@ void AccountingWorld::finish() {
   random_ = Random(scenario_.seed);
   fill_and_deliver();
   advance(6 * ns_per_day);  // every dividend is paid
-  const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
-  for (int round = 0; round == 0 || std::ranges::any_of(views_.statement().investors, waits); ++round) {
+  for (int round = 0; round == 0 || has_open_withdrawal(); ++round) {
     if (round == 20) violate("every withdrawal ends", "one is left");
     advance(130 * ns_per_s);
     show_all_prices();
@@ -204,9 +203,11 @@ void AccountingWorld::reconcile() {
   log_.coverage.count("books compared with the true balances");
 }
 
-bool AccountingWorld::is_quiet() {
+bool AccountingWorld::is_quiet() { return !node_.has_open_intents() && !has_open_withdrawal(); }
+
+bool AccountingWorld::has_open_withdrawal() {
   const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
-  return !node_.has_open_intents() && std::ranges::none_of(views_.statement().investors, waits);
+  return std::ranges::any_of(views_.statement().investors, waits);
 }
 
 bool AccountingWorld::begin_fact(FactKind kind, ProductId product, std::int64_t spacing_ns) {

@@ -59,6 +59,7 @@ class AccountingWorld {
   const Journal& journal() const { return node_.journal(); }
   bool accrues() const { return scenario_.seed % 3 == 0; }  // interest and borrow fees, daily
   bool is_quiet();                                          // no intent and no withdrawal is open
+  bool has_open_withdrawal();
   bool charge_was_deferred() const { return charge_deferred_; }
 
  private:

@@ -82,7 +82,9 @@ void post_amount(AccountingWorld& world, Random& random) {
   world.oracle().check_shares(fact);
   if (!random.chance(25)) return;
   world.broker().book(fact.product, {}, -*fact.broker_amount);
-  world.command(ReverseFact{world.next_key(), universe().operator_name, world.oracle().number_of(fact), "refunded"});
+  const ReverseFact refund{world.next_key(), universe().operator_name, world.oracle().number_of(fact), "refunded"};
+  if (!world.command(refund) && world.has_open_withdrawal())  // WITHDRAWAL_IN_PROGRESS
+    return world.broker().book(fact.product, {}, *fact.broker_amount);
   approve_reversal(world);
   world.oracle().check_reversed(fact);
 }
