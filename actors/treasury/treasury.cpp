@@ -301,7 +301,9 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
     return;
   const bool delays_fees = !state.fees.terms.empty() && (is_mark_stale(state, command.product, moment.now) ||
                                                          may_have_split(state, command.product, moment.now));
-  if (!state.jumps.contains(command.product) && !delays_fees)
+  const bool delays_close_out = state.instructions.in_force.close_out.enabled &&
+                                std::ranges::count(investor_margins(state), command.product, &InvestorMargin::doubted) > 0;
+  if (!state.jumps.contains(command.product) && !delays_fees && !delays_close_out)
     return deny(command.key, "NO_PRICE_JUMP",
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
 

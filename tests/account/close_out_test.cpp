@@ -254,6 +254,23 @@ TEST_CASE("If longs and shorts cancel out, a jump waits for an operator's confir
   CHECK_FALSE(account.holds());
 }
 
+TEST_CASE("An operator can confirm a price for which a close-out still waits after the reconciliation") {
+  GuardedPool account;
+  const bool has_drift = GENERATE(false, true);
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, newest_rules, true});
+  account.signal("cy", -1);
+  if (has_drift) account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(-1));
+  account.price("170");
+  account.reconcile();
+  if (has_drift) account.price("171");
+  REQUIRE(account.alerts("CLOSED_OUT") == 0);
+  CHECK(account.submit(ConfirmPrice{account.key(), OperatorId("ada"), account.product}).empty());
+  account.price("172");
+  CHECK(account.alerts("CLOSED_OUT") == 1);
+  CHECK_FALSE(account.holds());
+  account.check_replay();
+}
+
 TEST_CASE("A mark from before the entry's fill closes nothing out") {
   GuardedPool account(3);
   account.broker_fills = false;
