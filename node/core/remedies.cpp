@@ -42,7 +42,9 @@ constexpr ProblemRemedy problem_remedies[] = {
     {"EXIT_OVERDUE", exit_by_hand},
     {"ENTRY_DELAYED", "The node keeps trying. `tally order list` shows the broker's response."},
     {"KEY_EXPIRING", "Create a new key at the broker, put it in the key file on every node, and restart tallyd."},
-    {"PRICE_UNCONFIRMED", "Wait for the next quote or bar. If it was a stock split, book it: see `tally fact --help`."},
+    {"PRICE_UNCONFIRMED",
+     "If it was a stock split, book it: see `tally fact --help`. Otherwise resolve any reconciliation break in the product, and "
+     "wait for the next quote or bar. Stops that the node watches do not trigger until then."},
     {"STRATEGY_WARMING_UP", "Wait, or give the strategy a price file with `history` in the profile."},
     {"STRATEGY_PAUSED", "Fix the cause, or close its positions with `tally flatten --source {}`."},
     {"STRATEGY_STALLED", "Restore its prices, or close its positions with `tally flatten --source {}`."},
