@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/investor/checks.hpp"
 
 namespace tally {
 namespace {
@@ -54,10 +55,12 @@ void Investor::decide(const State& state, const BookingReversed& reversed, const
                             !reversed.rebooked_to.empty()});
 }
 
-void Investor::decide(const State&, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
+void Investor::decide(const State& state, const BooksAmended& amended, const Moment& moment, Out<Events>& out) {
   const LedgerReason reason = amended.kind == BookingKind::withdrawal ? LedgerReason::withdrawal : LedgerReason::deposit;
   out(InvestorLedgerUpdated{
       amended.key, amended.investor, {}, reason, amended.amount, moment.now, {}, amended.value_at, amended.rebooked});
+  if (amended.kind == BookingKind::deposit && !amended.rebooked)
+    investor_checks::warn_of_duplicate_deposit(state, amended.amount, moment, out);
 }
 
 void Investor::decide(const State& state, const CommandApproved& approved, const Moment& moment, Out<Events>& out) {

@@ -96,6 +96,17 @@ Money unfunded_deliveries(const State& state) {
   return sum;
 }
 
+void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out) {
+  const auto matches = [&](const RecentDeposit& deposit) { return deposit.resembles(amount) && deposit.is_recent(moment.now); };
+  if (moment.rules < 8 || std::ranges::none_of(state.confirmed, matches)) return;
+  const std::string name(moment.self.text());
+  out(AlertTriggered{
+      RuleId("DEPOSIT_DUPLICATE"), Severity::warning, name,
+      "The deposit of " + recorded_money_text(amount) + " by " + name +
+          " resembles a transfer that is confirmed already. If they are one payment, reverse one with `tally undo`.",
+      moment.now});
+}
+
 Money allottable(const State& state) {
   return state.unallotted - pooled_cash(state) - state.payable - unfunded_deliveries(state);
 }

@@ -93,13 +93,6 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (credits_existing_investor(state, ask, moment.rules))
     return deny(ask.key, {"INVESTOR_EXISTS", investor_exists_text(ask.investor)}, out);
-  for (const RecentDeposit& deposit : state.confirmed)
-    if (moment.rules >= 8 && deposit.resembles(ask.amount) && deposit.is_recent(moment.now))
-      return deny(ask.key,
-                  {"DEPOSIT_DUPLICATE", "an announced deposit of " + recorded_money_text(deposit.amount) +
-                                            " was confirmed in the last three days, and is credited already. If this is another "
-                                            "payment, record it with `tally investor deposit --date`"},
-                  out);
   if (state.unallotted > amount_max - ask.amount)
     return deny(ask.key,
                 {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,
@@ -107,6 +100,7 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
                 out);
 
   out(InvestorLedgerUpdated{ask.key, ask.investor, {}, LedgerReason::deposit, ask.amount, moment.now});
+  warn_of_duplicate_deposit(state, ask.amount, moment, out);
 }
 
 void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment& moment, Out<Events>& out) {

@@ -112,11 +112,16 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
   if (!recorded) recorded = state.recorded_as(transfer);  // by the amount that arrived
-  if (recorded && !reverses && moment.rules >= 8)
+  const bool may_be_duplicate = recorded && !reverses && moment.rules >= 8;
+  // Under a policy, operators confirm what they see at the broker, and may record an equal payment beside it.
+  if (may_be_duplicate && !state.policy.enabled)
     return steps.deny("DEPOSIT_DUPLICATE", "a deposit of " + recorded_money_text(recorded->amount) + " by " +
                                                std::string(transfer.investor.text()) +
                                                " is recorded already, so cancel this transfer. If it is another payment, cancel "
                                                "it too, and record the payment as a deposit");
+  if (may_be_duplicate)
+    steps.alert("DEPOSIT_DUPLICATE", Severity::warning, transfer,
+                "resembles a deposit that is recorded already. If they are one payment, reverse one with `tally undo`");
 
   const DepositFunds deposit{deposit_key_of(transfer.number, reverses), transfer.investor,
                              reverses ? -transfer.amount : transfer.amount, command.minimum_unit};

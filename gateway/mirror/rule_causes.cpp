@@ -90,6 +90,7 @@ std::string cause_of_rule(RuleId rule) {
       {"APPROVAL_EXPIRED", "the request was not approved in time"},
       {"APPROVAL_NEEDED", "your request is waiting for an operator's approval"},
       {"DEPOSIT_ANNOUNCED", "your deposit is announced, and will be credited when an operator confirms its arrival"},
+      {"DEPOSIT_DUPLICATE", "two of your deposits look like one payment, so an operator must check them"},
       {"DEPOSIT_REVERSED", "a deposit was taken back, and is no longer part of your equity"},
       {"WITHDRAWAL_COLLECTED", "your withdrawal was taken from your equity, and is waiting to be sent to you"},
       // Alerts

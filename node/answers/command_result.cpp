@@ -289,6 +289,8 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         waiting_payouts.erase(cleared->investor);
         held_back[cleared->investor] = cleared->held_back;
       }
+      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && alert->rule.text() == "DEPOSIT_DUPLICATE")
+        remarks.push_back(alert->text);
       if (const auto* released = std::get_if<ReserveReleased>(&event.body))
         remarks.push_back("released a reserve of " + money_for_people(released->amount));
       if (const auto* cash = std::get_if<CashAttributed>(&event.body); cash && cash->kind == FactKind::write_off)

@@ -8,6 +8,17 @@ class TransfersTest(AccountTest):
     def statuses(self):
         return {row["number"]: row["status"] for row in self.read("transfer list --all") if row["kind"] != "policy"}
 
+    def test_a_deposit_that_resembles_a_confirmed_one_prints_a_warning(self):
+        self.open_account()
+        self.play(1, SPY=100)
+        self.do("transfer policy --on")
+        self.do("transfer announce ann 5000")
+        self.do("transfer confirm 2")
+        self.play(2, SPY=100)
+        for options in "", " --date 2026-03-02":
+            self.assertIn("If they are one payment", self.do("investor deposit ann 5000" + options))
+        self.assertEqual(self.equity(), {"ann": 15000})
+
     def test_a_deposit_and_a_withdrawal_pass_through_their_states(self):
         self.open_account(more="transfers: {approvalAbove: 1000}\n")
         self.play(1, SPY=100)

@@ -94,29 +94,32 @@ TEST_CASE("A large withdrawal is requested, approved, collected, sent and confir
   account.check_replay();
 }
 
-TEST_CASE("A payment is credited once if it is both announced and recorded, in any order") {
-  const std::string order = GENERATE("announce record confirm", "record announce confirm", "announce confirm record");
-  CAPTURE(order);
+TEST_CASE("Without a policy, the announcement of a recorded deposit cannot be confirmed") {
+  const bool is_recorded_first = GENERATE(false, true);
   account::PooledAccount account;
-  const InvestorId ann("ann");
-  const auto announce = [&] { account.submit(AnnounceDeposit{account.key(), OperatorId("ann"), ann, Money::whole(5'000)}); };
-  const auto record = [&] { return account.submit(DepositFunds{account.key(), ann, Money::whole(4'990)}); };
   const auto confirm = [&] { return account.submit(AdvanceTransfer{account.key(), OperatorId("ada"), 1, Action::confirm}); };
-  if (order.starts_with("record")) record();
-  announce();
-  if (order.starts_with("announce record")) record();
-  if (order.ends_with("record")) confirm();
-  const auto last_step = [&] { return order.ends_with("record") ? record() : confirm(); };
-  CHECK(last_step() == "DEPOSIT_DUPLICATE");
+  if (is_recorded_first) account.deposit("ann", 4'990);
+  account.submit(AnnounceDeposit{account.key(), OperatorId("ann"), InvestorId("ann"), Money::whole(5'000)});
+  if (!is_recorded_first) account.deposit("ann", 4'990);
+  account.rig.advance(7 * ns_per_day);
+  CHECK(confirm() == "DEPOSIT_DUPLICATE");
   CHECK(account.rig.all<InvestorLedgerUpdated>().size() == 1);
-  SECTION("The first booking is undone") {
-    REQUIRE(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::deposit, 1, "a mistake"}).empty());
-    CHECK(last_step().empty());
-  }
-  SECTION("A week later, only the old announcement is still a duplicate") {
-    account.rig.advance(7 * ns_per_day);
-    CHECK(last_step().empty() == order.ends_with("record"));
-  }
+  REQUIRE(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::deposit, 1, "a mistake"}).empty());
+  CHECK(confirm().empty());
+  account.check_replay();
+}
+
+TEST_CASE("A second equal payment is credited, with a warning") {
+  const std::string recorded = GENERATE("before the confirmation", "after it", "a week later");
+  CAPTURE(recorded);
+  GuardedAccount account;
+  account.announce("ann", "500");
+  if (recorded.starts_with("before")) account.deposit("ann", 500);
+  CHECK(account.advance(Action::confirm).empty());
+  if (recorded == "a week later") account.rig.advance(7 * ns_per_day);
+  if (!recorded.starts_with("before")) account.deposit("ann", 500);
+  CHECK(account.cash("ann") == Money::whole(101'000));
+  CHECK(account.alerts("DEPOSIT_DUPLICATE") == (recorded == "a week later" ? 0 : 1));
   account.check_replay();
 }
 
@@ -127,9 +130,9 @@ TEST_CASE("A recorded deposit stands for one announcement, and only the newest a
   account.announce("ann", "500");
   account.announce("ann", "500");
   account.deposit("ann", 500);
-  CHECK(account.advance(Action::confirm) == "DEPOSIT_DUPLICATE");
   account.submit(CancelTransfer{account.key(), OperatorId("ada"), account.newest().number - 1});
   CHECK(account.advance(Action::confirm).empty());
+  CHECK(account.alerts("DEPOSIT_DUPLICATE") == 0);
 }
 
 TEST_CASE("The announcement and the reversal of a deposit each raise an alert") {
