@@ -16,12 +16,13 @@ namespace {
 Investor::Content closing_content() { return {Investor::Asked::closing, {}, {}, {}, {}, false, {}}; }
 
 // A payout or a write-off has left as much free cash as the subscriptions owe.
-void repay_subscription_debts(const Investor::State& state, const IdempotencyKey& cause, const auto& debt_in, Money unit,
+void repay_subscription_debts(const Investor::State& state, const IdempotencyKey& cause, const auto& debt_in,
                               const Moment& moment, Out<Investor::Events>& out) {
   Money free = investor_checks::allottable(state);
   const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(cause.text())));
   for (const auto& [subscription, holding] : state.holdings) {
-    const Money amount = whole_units(std::min(free, debt_in(holding)), unit).whole;
+    Money amount = std::min(free, debt_in(holding));
+    if (moment.rules < 8 && state.closing) amount = whole_units(amount, state.closing->minimum_unit).whole;
     if (amount <= Money{}) continue;
     out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
     free -= amount;
@@ -32,7 +33,7 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   const Investor::Closing& closing = *state.closing;
   const Money remaining = virtual_capital(state);
   const auto overdraft = [](const Investor::Holding& holding) { return holding.group ? Money{} : -holding.stake.cash; };
-  repay_subscription_debts(state, closing.key, overdraft, closing.minimum_unit, moment, out);
+  repay_subscription_debts(state, closing.key, overdraft, moment, out);
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
   const bool settled = abs(remaining) < closing.minimum_unit;
@@ -81,8 +82,7 @@ void Investor::decide(const State& state, const CloseInvestor& command, const Mo
 // folded, because it is in the same entry.
 void Investor::decide(const State& state, const ShortfallWrittenOff& written, const Moment& moment, Out<Events>& out) {
   const auto negative_equity = [&](const Holding& holding) { return -equity(holding.stake, mark_of(state, holding.product)); };
-  // The event has no minimum unit, so the cents wait for the closing.
-  if (written.amount > Money{}) repay_subscription_debts(state, written.key, negative_equity, Money::whole(1), moment, out);
+  if (written.amount > Money{}) repay_subscription_debts(state, written.key, negative_equity, moment, out);
 }
 
 void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& out) {

@@ -348,6 +348,23 @@ TEST_CASE("A shortfall is written off to the guarantor first, once, and can be u
   account.check_books();
 }
 
+TEST_CASE("A write-off or a closing repays a subscription's debt exactly") {
+  const bool is_written_off = GENERATE(true, false);
+  LeavingAccount account;
+  account.deposit("bob", 100'000);
+  account.ruin_cy();
+  account.signal("cy", 0);
+  account.broker_books("-100.755", "fee");
+  REQUIRE(account.assign("cy").empty());
+  REQUIRE(account.equity("cy") == Money::parse("-4100.755"));
+  if (!is_written_off) account.deposit("cy", 5'000);
+  REQUIRE((is_written_off ? account.write_off("cy") : account.close("cy")).empty());
+  CHECK(account.of("cy").cash == Money{});
+  account.close("bob");
+  CHECK(account.equity("cy") + account.equity("bob") < one_cent);
+  account.check_books();
+}
+
 TEST_CASE("A write-off refunds the fees on the lost money") {
   LeavingAccount account;
   account.deposit("bob", 104'000);
