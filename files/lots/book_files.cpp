@@ -1,8 +1,11 @@
 #include "files/lots/book_files.hpp"
 
+#include <utility>
+
 #include "files/csv_text.hpp"
 #include "files/lots/fill_file.hpp"
 #include "files/lots/fraction_text.hpp"
+#include "files/lots/row_problems.hpp"
 #include "files/lots/statement_books.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
@@ -173,7 +176,17 @@ BookFilesReport write_book_files(const std::filesystem::path& fills, const std::
   std::filesystem::create_directories(directory);
   BookFileSet files(directory, file.owner_columns(), [&](const BookKey& key) { return file.owner_cells(key); });
   TradeBooks books;
-  for (Trade trade; file.next(trade);) files.add(trade, book(books, file, trade), report);
+  RowProblems problems;
+  Trade trade;
+  bool books_are_valid = true;  // after a failure, later rows are only read
+  problems.read_rows([&] {
+    const bool books_row = std::exchange(books_are_valid, false);
+    if (!file.next(trade)) return false;
+    if (books_row) files.add(trade, book(books, file, trade), report);
+    books_are_valid = books_row;
+    return true;
+  });
+  problems.throw_if_any();
   files.commit(books, report);
   return report;
 }

@@ -128,6 +128,14 @@ TEST_CASE("A bad fill is refused by kind and line, and leaves the files of befor
   }
 }
 
+TEST_CASE("One run lists every invalid row of the standard layout") {
+  const std::string rows =
+      "2,2024-01-02T09:00:00Z,SPY,buy,five,100.00,1.00,USD,1\n"
+      "3,2024-01-02T09:00:00Z,SPY,buy,5,100.00,1.00,USD,1\n"
+      "4,2024-01-02T09:00:00Z,SPY,buy,0,100.00,1.00,USD,1\n";
+  CHECK_THROWS_WITH(BookRun(head + row_1 + rows), ContainsSubstring("five") && ContainsSubstring("\nline 5: qty must be"));
+}
+
 TEST_CASE("A list without a name has an empty one, and its columns stay where they are") {
   const BookRun run(head + row_1, "_trades.csv");
   CHECK(run.report.list.empty());
