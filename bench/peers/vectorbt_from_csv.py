@@ -2,6 +2,7 @@
 
 It runs once for each line on standard input, which names a folder of CSV files, and prints the seconds and the number of orders.
 """
+import gc
 import itertools
 import sys
 import time
@@ -66,4 +67,6 @@ clock = time.perf_counter if workload in (crossover, investors) else time.proces
 for line in sys.stdin:
     began = clock()
     orders = len(workload(Path(line.rstrip("\n"))).orders.values)
-    print(clock() - began, orders, flush=True)
+    seconds = clock() - began
+    gc.collect()  # the arrays of 100 portfolios take gigabytes, and may be in reference cycles
+    print(seconds, orders, flush=True)
