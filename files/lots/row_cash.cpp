@@ -36,8 +36,8 @@ bool names_a_contract(const TableFile& rows, const std::string& symbol) {
       return true;
     std::istringstream words{std::string(rows.cell(i))};
     for (std::string word; words >> word;)
-      if (place_among("call put option* opt bto sto stc bond* bill* treasury future* fut cfd", name_key(word)) !=
-          std::string_view::npos)
+      if (word != symbol && place_among("call put option* opt bto sto stc bond* bill bills treasury future* fut cfd",
+                                        name_key(word)) != std::string_view::npos)
         return true;
   }
   return false;
@@ -59,7 +59,7 @@ RowCash::RowCash(const TableFile& rows) : rows_(rows), amount_(rows.column("tota
     };
     if (is_named("exchangerate fxrate fxratetobase wechselkurs vekslingskurs")) rate_ = i;
     const auto has_word = [&](const char* word) { return name_key(rows.written()[i]).find(word) != std::string::npos; };
-    if (i != rows.column("fee") &&
+    if (i != rows.column("fee") && !is_named("taxlot* taxid* taxyear") &&
         std::ranges::any_of(std::array{"fee", "commission", "tax", "duty", "levy", "charge"}, has_word))
       other_fees_.push_back(i);
     if (!amount_ && i != rows.column("qty") &&

@@ -168,6 +168,8 @@ class StatementChecksTest(ProgramTest):
         sold = "Sell,10,120,1,1199"
         for price in 10, 1, 50, 10000:
             self.refused(listed(f"Buy,10,{price},1,-1001"), "s.csv:2: the amount")
+        self.refused(listed("Buy,10,50,1,-1001").replace(",A,", ",BILL,"), "s.csv:2: the amount")
+        self.books(listed("Buy,10,100,1,-1001.5," + "1" * 24, more=",Tax lot"), A=(10, 0))
         typo = listed("Buy,10,10,1,-1001", sold)
         self.assertNotIn("s.csv:3", self.books(typo, "--ignore-mismatches", A=(0, 1100)))
         self.refused(listed("Buy,10,10,1,-1000").replace("Amount", "Proceeds"), "add a column `multiplier`")
