@@ -109,18 +109,31 @@ def in_zone_of(bars: Any, values: Any) -> Any:
     return values
 
 
+def _time_columns_of(file: Any) -> Any:
+    """Falls back to the first column, without the further header rows that yfinance writes."""
+    import pandas  # type: ignore[import]
+    named = pandas.read_csv(file, usecols=lambda name: name.lower() in TIME_NAMES)
+    if not named.empty:
+        return named
+    first = pandas.read_csv(file, usecols=[0], index_col=0).index
+    return pandas.DataFrame(index=first[first.astype(str).str.match(r"\d")])
+
+
 def _times_of(table: Any) -> Any:
     """The times of the rows, under the name of their index or column. None if pandas cannot read them."""
-    import pandas  # type: ignore[import]
+    import pandas
     try:
         if isinstance(table, (str, os.PathLike)) and os.path.isfile(table):
-            table = pandas.read_csv(table, usecols=lambda name: name.lower() in TIME_NAMES)
+            table = _time_columns_of(table)
         if not hasattr(table, "columns"):
             return None
         levels = [table.index.get_level_values(level) for level in range(table.index.nlevels)]
         candidates = [*levels, *(column for _, column in table.items())]
         named = [times for name in TIME_NAMES for times in candidates if str(times.name).lower() == name]
         for times in named + [level for level in levels if level.dtype.kind in "MO"]:
+            if times.dtype.kind in "iu":  # since 1970
+                unit = next((unit for unit, end in (("s", 1e11), ("ms", 1e14), ("us", 1e17)) if times.max() < end), "ns")
+                times = pandas.to_datetime(times, unit=unit, utc=True)
             return pandas.DatetimeIndex(times if times.dtype.kind == "M" else pandas.to_datetime(times, utc=True))
     except (ValueError, TypeError):
         pass  # the command reads more forms, and reports those that it cannot
@@ -139,8 +152,11 @@ def has_bar_stamps(signals: Any, bars: Mapping[str, Any]) -> bool:
     import numpy  # type: ignore[import]
     mine, theirs = numpy.unique(own.values), numpy.unique(numpy.concatenate([times.values for times in indexes]))
     same_name = own.name is not None and own.name == indexes[0].name
-    if own.name == "ts_utc":  # the documented name of explicit times
-        return bool(same_name and numpy.array_equal(mine, theirs))
+    has_prices = any(str(name).lower() in PRICE_COLUMNS for name in signals.columns)
+    if own.name == "ts_utc":  # the documented name of explicit times, but also that of downloaded bars
+        shared = theirs[(theirs >= mine[0]) & (theirs <= mine[-1])]
+        is_slice = numpy.array_equal(mine, shared) and len(mine) > max(3, len(theirs) // 2)  # as after dropna()
+        return bool(same_name and (is_slice or numpy.isin(theirs, mine).all() or (has_prices and numpy.isin(mine, theirs).all())))
     if len(theirs) < 2 or numpy.diff(theirs).min() >= numpy.timedelta64(23, "h"):
         return False  # the command joins daily signals to their bars by itself
     if (own.tz is None) != (indexes[0].tz is None) and own.tz_localize(None).equals(indexes[0].tz_localize(None)):
@@ -149,7 +165,6 @@ def has_bar_stamps(signals: Any, bars: Mapping[str, Any]) -> bool:
         return bool(numpy.isin(theirs, mine).all())  # the bars are a slice of those that gave the signals
     spanned = numpy.count_nonzero((theirs >= mine[0]) & (theirs <= mine[-1]))
     is_dense = len(mine) == len(theirs) or (len(mine) > 3 and 5 * len(mine) >= 4 * spanned)
-    has_prices = any(str(name).lower() in PRICE_COLUMNS for name in signals.columns)
     return bool(is_dense or has_prices or (same_name and own.name in signals.index.names))
 
 

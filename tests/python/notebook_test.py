@@ -87,6 +87,19 @@ class Notebook(ProgramTest):
             self.assertEqual(filled_rows(bars, explicit), [row - 1 for row in after])
         self.assertEqual(self.printed.getvalue().count("each acts after its bar"), 9)
 
+    def test_a_frame_acts_after_the_bars_of_a_download_even_without_its_first_rows(self):
+        for step in "1D", "60min":
+            bars = prices(pandas.date_range("2024-03-04", periods=30, freq=step, tz="UTC", name="ts_utc"))
+            risen = (bars.Close > bars.Open) & (bars.Open > 1005)
+            frame, after = risen.to_frame("direction"), rows_after_changes(risen)
+            for table, signals in ((bars, frame.iloc[5:]), (bars.iloc[3:], frame), (bars, frame.shift(freq=step))):
+                self.assertEqual(filled_rows(table, signals), after)
+        of_yfinance = pandas.concat({"SPY": bars.rename_axis("Datetime")}, axis=1, names=["Ticker", "Price"]).swaplevel(axis=1)
+        of_ccxt = bars.set_axis([int(time.timestamp()) * 1000 for time in bars.index]).rename_axis("timestamp")
+        for table in of_yfinance, of_ccxt:
+            table.to_csv(self.folder / "bars.csv")
+            self.assertEqual(filled_rows(self.folder / "bars.csv", frame.rename_axis("Datetime")), after)
+
     def test_an_ambiguous_index_is_refused_and_the_remedy_works(self):
         bars = prices(days(130))
         risen = bars.Close > bars.Open
