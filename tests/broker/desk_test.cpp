@@ -66,6 +66,19 @@ TEST_CASE("An order of which the adapter is certain that it never left is reject
   CHECK(desk->node.open_orders().empty());
 }
 
+TEST_CASE("An order is refused after its deadline, or if it was created for another broker process") {
+  const std::pair<Placement, const char*> cases[] = {{Placement{"o-1", Time{1}, ""}, "DEADLINE_PASSED"},
+                                                     {Placement{"o-1", Time{INT64_MAX}, "other"}, "OTHER_SENDER"}};
+  for (const auto& [placement, code] : cases) {
+    const auto desk = DeskAtHome::open();
+    REQUIRE(desk->ask(PlacementDecided{ClientOrderId("o-1"), 1, placement, AccountId("demo")}).accepted);
+    const Outcome refused = desk->ask(order_of("o-1"));
+    CHECK_FALSE(refused.accepted);
+    CHECK_THAT(refused.refusal, ContainsSubstring(code));
+    CHECK(desk->adapter.placed.empty());
+  }
+}
+
 TEST_CASE("An adapter that throws harms one order, on record, and no other") {
   const auto desk = DeskAtHome::open();
   desk->adapter.on_place = [](const OrderCommanded& order) -> std::optional<std::string> {

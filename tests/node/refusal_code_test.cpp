@@ -3,9 +3,13 @@
 #include <future>
 
 #include "actors/host/live/outcome.hpp"
+#include "node/admission/admit.hpp"
+#include "node/admission/opening_comparison.hpp"
 #include "node/core/failure.hpp"
+#include "node/storage/shard_reading.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/venue/venue_protocol.hpp"
+#include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 #include "tests/venue_process/venue_at_home.hpp"
@@ -44,6 +48,17 @@ Outcome outcome_of_showing(AccountNode& node, const BarObserved& bar) {
 }
 
 }  // namespace
+
+TEST_CASE("Opening balances are refused before the broker's first report, unless they may differ") {
+  const MemoryJournal journal;
+  ShardReading entities(journal, Symbol("demo"), ShardReading::FromNothing{});
+  AdmissionContext context{.journal = &journal, .account = Symbol("demo"), .now = Time{}, .entities = &entities};
+  context.venue = [] { return VenueCondition{.external = true}; };
+  ImportBalances table{IdempotencyKey("opening"), OperatorId("ada"), {}};
+  CHECK(refusal_of_import(table, context).starts_with("OPENING_UNVERIFIED"));
+  table.allow_difference = true;
+  CHECK(refusal_of_import(table, context).empty());
+}
 
 TEST_CASE("A bar that the boundary refuses has the rule as its code, and the refusal is permanent") {
   BarObserved in_2099 = bar_of(1), high_below_low = bar_of(1);

@@ -241,6 +241,7 @@ class Guard(Console, ProgramTest):
             self.audited(limit, "products/SPY/prices", base="1", base64=base64.b64encode(content).decode())
         self.audited("10 million", "config", **self.edit(profile("p.csv"), {"p.csv": ascii_zip_of_newlines()}))
         self.audited("10 million", "opening-balances", csv=ascii_zip_of_newlines())
+        self.assertIn("UPLOAD_TOO_LARGE", self.audit()[0]["text"])
         (self.folder / "SPY.csv.gz").write_bytes(many_lines)
         result = self.tally("backtest", "--bars", "SPY.csv.gz", "--strategy", self.write("t.yaml", TREND), "--json")
         self.assertEqual(json.loads(result)["happened"]["bars"], 90)

@@ -288,6 +288,8 @@ class SingleNode(ConfigTest):
         self.begin(policy)
         self.do("investor deposit manager 100")
         dearer = PROFILE.replace("9000", "500") + policy + "fees: [{to: manager, management: 0.02}]\n"
+        self.write("both.yaml", dearer.replace("approvalAbove: 100", "approvalAbove: 200"))
+        self.assertIn("TWO_APPROVALS", self.refusal("config apply both.yaml --by ada"))
         self.do(f"transfer cancel {json.loads(self.apply(dearer, '--by ada --key first --json'))['transfer']}")
         self.eventually(lambda: self.history()[0]["status"] == "dropped")
         self.assertIn("CONFIG_DROPPED", self.refusal("config apply next.yaml --by ada --key first"))

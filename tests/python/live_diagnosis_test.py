@@ -84,10 +84,12 @@ class OldAdapterTest(ProgramTest):
 
 
 class RealTradesTest(ExternalTest):
-    def test_an_account_with_real_trades_refuses_a_shifted_clock_even_in_a_rehearsal_directory(self):
+    def test_an_account_with_real_trades_refuses_a_simulated_venue_and_a_shifted_clock_even_in_a_rehearsal(self):
         self.edit("adapter.py", '"simulated": True', '"simulated": False')
         self.start_account()
         self.buy()
+        self.write("paper.yaml", (self.folder / "profile.yaml").read_text().replace(f"  address: 127.0.0.1:{self.port}", ""))
+        self.assertIn("REAL_MONEY", self.run_tally("config", "apply", "paper.yaml", "--data", "data").stderr)
         self.kill(self.node_process)
         self.kill(self.host)
         self.edit("adapter.py", '"simulated": False', '"simulated": True')

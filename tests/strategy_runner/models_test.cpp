@@ -289,6 +289,7 @@ TEST_CASE("After a rollback the next advice is the old model's, and intents name
   CHECK(intents[said].evidence.back().name == "advice of calm (" + std::string(old.text().substr(0, 12)) + ")");
   CHECK(world.facts<ModelAdopted>().size() == 3);
   CHECK_THROWS_AS(world.decide(StrategyRunner::ModelChange::roll_back, "again"), Denied);
+  CHECK_THROWS_WITH(world.decide(StrategyRunner::ModelChange::roll_back, "again"), ContainsSubstring("NO_MODEL_BEFORE"));
 }
 
 TEST_CASE("What cannot be adopted is refused with its reason, and nothing is recorded") {
