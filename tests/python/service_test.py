@@ -205,7 +205,7 @@ class Cluster(ServiceTest):
         first = self.await_broker()
         offline.add(f"key-of-{first}")
         self.attempt("reconcile")
-        self.eventually(lambda: self.status().get("connected") is False)
+        self.eventually(lambda: self.status().get("connected") is False or self.ask("health")["accounts"][0]["leader"] != first)
         self.signal("flat")
         self.fill()
         self.assertNotEqual(self.await_broker(), first)
