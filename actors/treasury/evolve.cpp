@@ -185,8 +185,12 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
   if (moved.value_at && state.cash_check.missing > Money{}) state.unverified = BrokerDoubt{moved.at, 0};
   note_booking(state, moved);
   const InvestorIndex investor = open_account(state, moved.investor);
+  // An uncovered reserve is shared like a shortfall, so a withdrawal must not shift its shares either.
+  if (state.insolvent.empty() && uncovered_reserves(state, moved.at).empty())
+    state.flows.clear();
+  else
+    state.flows[investor] += moved.amount;
   book_cash(state, investor, moved.amount);
-  if (!state.insolvent.empty()) state.flows[investor] += moved.amount;
   if (moved.reason != LedgerReason::deposit) state.waiting.note_revalued(moved.investor);
   if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || state.rules >= 8))
     state.waiting.note(
@@ -348,13 +352,14 @@ void Treasury::evolve(State& state, const PayoutHeld& held) {
 void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
   const InvestorIndex investor = state.account_index.at(updated.investor);
   if (updated.amount > Money{}) {
+    if (state.insolvent.empty()) state.flows.clear();  // they were kept for an uncovered reserve
     state.insolvent.insert(investor);
     state.shortfalls.since[updated.investor] = updated.at;
   } else {
     state.insolvent.erase(investor);
     state.shortfalls.since.erase(updated.investor);
   }
-  if (state.insolvent.empty()) state.flows.clear();
+  if (state.insolvent.empty() && uncovered_reserves(state, updated.at).empty()) state.flows.clear();
 }
 
 void Treasury::evolve(State& state, const PriceConfirmed& confirmed) {

@@ -193,15 +193,23 @@ InvestorAmounts reserves_of(const TreasuryState& state, Time now) {
   return reserves;
 }
 
+InvestorAmounts uncovered_reserves(const TreasuryState& state, Time now) {
+  InvestorAmounts reserves = reserves_of(state, now);
+  for (auto& [investor, reserve] : reserves) reserve -= std::max(equity_of(state, state.account_index.at(investor)), Money{});
+  std::erase_if(reserves, [&](const auto& reserve) { return reserve.second < state.minimum_unit; });
+  return reserves;
+}
+
 void Treasury::decide(const State& state, const ReleaseReserve& command, const Moment& moment, Out<Events>& out) {
   TreasuryDraft draft(state, moment, out);
   const KeyStanding standing = standing_in(state.confirmed, command.key, release_digest(command.investor));
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const Money reserve = reserves_of(state, moment.now)[command.investor];
   if (reserve == Money{})
-    return deny(
-        command.key, "NO_RESERVE",
-        "nothing is reserved for '" + std::string(command.investor.text()) + "'. Check the name, and see `tally statement`", out);
+    return deny(command.key, "NO_RESERVE",
+                "nothing is reserved for '" + std::string(command.investor.text()) +
+                    "'. Check the name. `tally status` names the reserves that delay a closing",
+                out);
 
   out(ReserveReleased{command.key, command.by, command.investor, reserve, moment.now});
 }

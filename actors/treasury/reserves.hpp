@@ -22,4 +22,7 @@ void forget_days_after(ReserveRegister& reserves, Time now);
 // In whole minimum units of the account's currency, without zeros.
 InvestorAmounts reserves_of(const TreasuryState& state, Time now);
 
+// The parts of the reserves that exceed their investors' equity, which are held back from the others.
+InvestorAmounts uncovered_reserves(const TreasuryState& state, Time now);
+
 }  // namespace tally

@@ -100,7 +100,7 @@ Money share_shortfall(Money shortfall, const std::vector<Money>& weights, Solven
 
 // The first weights leave out deposits and withdrawals since the shortfall began. Otherwise each withdrawal would shift a part of
 // the investor's share to the others, and the last to leave would bear it all.
-void hold_back_shortfall(const TreasuryState& state, Money shortfall, Solvencies& all) {
+void hold_back_shortfall(const TreasuryState& state, Money shortfall, bool counts_flows, Solvencies& all) {
   if (shortfall == Money{}) return;
   const auto guarantor = state.guarantor ? state.account_index.find(*state.guarantor) : state.account_index.end();
   if (guarantor != state.account_index.end()) shortfall -= bear_shortfall(all[guarantor->second], shortfall);
@@ -108,7 +108,8 @@ void hold_back_shortfall(const TreasuryState& state, Money shortfall, Solvencies
   std::vector<Money> weights(all.size());
   const auto weigh_by_equity = [&] { std::ranges::transform(all, weights.begin(), &InvestorSolvency::available); };
   weigh_by_equity();
-  for (const auto& [investor, flow] : state.flows) weights[investor] = std::max(weights[investor] - flow, Money{});
+  if (counts_flows)
+    for (const auto& [investor, flow] : state.flows) weights[investor] = std::max(weights[investor] - flow, Money{});
   shortfall = share_shortfall(shortfall, weights, all);
   weigh_by_equity();
   share_shortfall(shortfall, weights, all);
@@ -118,7 +119,7 @@ void hold_back_shortfall(const TreasuryState& state, Money shortfall, Solvencies
 void hold_back_uncovered_reserves(const TreasuryState& state, Money uncovered, Solvencies& all) {
   if (uncovered == Money{}) return;
   Solvencies after = all;
-  hold_back_shortfall(state, uncovered, after);
+  hold_back_shortfall(state, uncovered, /*counts_flows=*/true, after);
   for (std::size_t i = 0; i < all.size(); ++i) all[i].available = after[i].available;
 }
 
@@ -215,7 +216,7 @@ std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) 
   for (InvestorSolvency& investor : all) hold_back(investor, uncovered);
   Money shortfall;
   for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
-  hold_back_shortfall(state, shortfall, all);
+  hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);  // other flows concern only an uncovered reserve
   if (state.rules >= 8) hold_back_own_amounts(state, now, all);
   return all;
 }

@@ -5,6 +5,7 @@
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/leavers.hpp"
+#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "market/calendar/zone.hpp"
@@ -71,18 +72,43 @@ void add_shortfall_task(const std::string& investor, Money shortfall, Money unit
                 "`. If it cannot be collected, see `tally investor write-off --help`.");
 }
 
-void add_leaver_task(const TreasuryState& treasury, InvestorId investor, const std::vector<InvestorSolvency>& solvency,
-                     TaskList& tasks) {
-  const InvestorIndex index = treasury.account_index.at(investor);
-  const std::string name(investor.text());
+void add_reserve_task(const std::string& investor, const std::string& text, TaskList& tasks) {
+  tasks.add("RESERVE_HELD", "info", investor, text,
+            "Book the broker's next posting. If none will come, run `tally investor release-reserve " + investor + "`.");
+}
+
+// A share of an uncovered reserve moves with the others' equity. A smaller payout waits for it, or each price would cause one.
+void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorSolvency>& solvency, TaskList& tasks) {
+  if (treasury.leavers.empty()) return;
   const auto shown = [&](Money amount) { return money_text(amount, treasury.minimum_unit) + ' ' + treasury.currency; };
-  if (const Money amount = payable_to_leaver(treasury, index, solvency[index].held_back()); amount > Money{})
-    tasks.add("LEAVER_TO_PAY", "info", name, name + " is closed, and " + shown(amount) + " can now be paid out.",
-              "Run `tally investor close " + name + "`.");
-  else if (solvency[index].reserve > Money{})
-    tasks.add("RESERVE_HELD", "info", name,
-              name + " is closed, and " + shown(solvency[index].reserve) + " is reserved for borrow fees and interest.",
-              "Book the broker's next posting. If none will come, run `tally investor release-reserve " + name + "`.");
+  const InvestorAmounts uncovered = uncovered_reserves(treasury, {});
+  Money total;
+  for (const auto& [debtor, amount] : uncovered) total += amount;
+  bool delays_leaver = false;
+  for (const auto& [investor, closed] : treasury.leavers) {
+    if (!closed || treasury.payouts.contains(investor)) continue;
+    const InvestorIndex index = treasury.account_index.at(investor);
+    const InvestorSolvency& own = solvency[index];
+    const std::string name(investor.text());
+    const Money share = std::min(total, own.held_back() - own.shortfall_share - own.reserve - own.unconfirmed);
+    delays_leaver = delays_leaver || share > Money{};
+    if (const Money amount = payable_to_leaver(treasury, index, own.held_back()); amount > share)
+      tasks.add("LEAVER_TO_PAY", "info", name, name + " is closed, and " + shown(amount) + " can now be paid out.",
+                "Run `tally investor close " + name + "`.");
+    else if (own.reserve > Money{} && uncovered.contains(investor))
+      delays_leaver = true;
+    else if (own.reserve > Money{})
+      add_reserve_task(name, name + " is closed, and " + shown(own.reserve) + " is reserved for borrow fees and interest.",
+                       tasks);
+  }
+  if (!delays_leaver) return;
+  for (const auto& [debtor, amount] : uncovered) {
+    const std::string name(debtor.text());
+    add_reserve_task(name,
+                     "A closed investor's payout waits for the reserve for " + name + "'s borrow fees and interest, of which " +
+                         shown(amount) + " is held back from the other investors.",
+                     tasks);
+  }
 }
 
 // Only the operator knows whose money it is, if there are several investors and it concerns no product.
@@ -110,8 +136,7 @@ std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t numbe
 void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
   const auto solvency =
       treasury.insolvent.empty() && treasury.leavers.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
-  for (const auto& [investor, closed] : treasury.leavers)
-    if (closed && !treasury.payouts.contains(investor)) add_leaver_task(treasury, investor, solvency, tasks);
+  add_leaver_tasks(treasury, solvency, tasks);
   for (const InvestorIndex index : treasury.insolvent)
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
                        tasks);

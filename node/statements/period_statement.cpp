@@ -153,6 +153,8 @@ void PeriodLedger::share_shortfalls() {
   treasury.guarantor = books_.account.guarantor;
   for (const InvestorId investor : investors())
     book_cash(treasury, open_account(treasury, investor), book_of(investor).portfolio.value(prices_).equity());
+  for (const auto& [investor, index] : treasury.account_index)
+    if (shortfalls_.insolvent.contains(investor)) treasury.insolvent.insert(index);
   for (const auto& [investor, flow] : shortfalls_.flows) treasury.flows[treasury.account_index.at(investor)] = flow;
   const std::vector<InvestorSolvency> solvency = solvency_of(treasury);
   for (const auto& [investor, index] : treasury.account_index) held_back_[investor] = solvency[index].shortfall_share;

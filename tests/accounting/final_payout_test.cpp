@@ -290,6 +290,33 @@ TEST_CASE("A reserve that a debtor cannot cover is held back from the guarantor,
   account.check_books();
 }
 
+TEST_CASE("A payout shifts no share of an uncovered reserve, so a repeated closing pays nothing") {
+  const bool leaves_first = GENERATE(false, true);
+  LeavingAccount account;
+  account.at_real_broker();
+  account.deposit("ann", 100'000);
+  account.deposit("bob", 50'000);
+  account.join("cy", 9'000, 10);
+  account.signal("cy", -1);
+  account.days(30);
+  account.price("114");
+  account.signal("cy", 0);
+  if (leaves_first) account.close("bob");
+  REQUIRE(account.write_off("cy").empty());
+  for (int round = 0; round < 2; ++round) {
+    for (const char* name : {"bob", "ann"}) account.close(name);
+    CHECK(account.equity("ann") == Money::whole(750));
+    CHECK(account.equity("bob") == Money::whole(375));
+  }
+  REQUIRE(account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")}).empty());
+  for (const char* name : {"bob", "ann"}) {
+    account.close(name);
+    CHECK(account.equity(name) == Money{});
+  }
+  CHECK(account.treasury().flows.empty());
+  account.check_books();
+}
+
 TEST_CASE("The simulated exchange needs no reserve") {
   LeavingAccount account;
   account.join("cy", 90'000);

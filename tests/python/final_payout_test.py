@@ -83,6 +83,20 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual(self.json("investor close cy --yes")["paid"], "150")
         self.assertEqual(self.equity(), {"ann": 100000, "cy": 0})
 
+    def test_the_status_names_the_debtor_whose_reserve_delays_a_leaver(self):
+        self.book("investor deposit bob 100000", 100000)
+        self.book("investor deposit cy 1000", 1000)
+        self.book("fact charge 37000 --investor cy", -37000)
+        self.day("2026-03-12")
+        self.run_line("investor write-off cy --reason gone")
+        self.assertEqual(self.json("investor close bob --yes")["remaining"], "75")
+        self.await_task("RESERVE_HELD")
+        status = self.run_tally("status", "--data", "data").stdout
+        self.assertIn("tally investor release-reserve cy", status)
+        self.assertNotIn("LEAVER_TO_PAY", status)
+        self.run_line("investor release-reserve cy")
+        self.assertEqual(self.json("investor close bob --yes")["paid"], "75")
+
 
 if __name__ == "__main__":
     main()
