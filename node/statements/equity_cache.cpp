@@ -1,8 +1,7 @@
 // An EquityHistory in a file of the journal's cache, so that the console reads only the newest entries and bars after a start.
 #include "node/statements/equity_history.hpp"
-#include "node/storage/cached_rows.hpp"
 #include "node/storage/stored_forms.hpp"
-#include "persistence/sha256.hpp"
+#include "persistence/wire.hpp"
 
 namespace tally {
 namespace {
@@ -17,12 +16,11 @@ struct EquityCacheHead {
 };
 BOOST_DESCRIBE_STRUCT(EquityCacheHead, (), (prices, lots, late))
 
-CachedRows equity_cache_file(const ReportSource& source, const ClockHistory& clock, const ValueDates& dates) {
-  std::string name = "equity-history/1/" + std::string(wire::text_of(store_state(clock.corrections)));
-  name += std::to_string(state_hash(store_state(dates)));
+ReportCache equity_cache(const ReportSource& source, const ClockHistory& clock, const ValueDates& dates) {
+  std::string name = "equity-history/2/" + std::string(wire::text_of(store_state(clock.corrections)));
   kept_fold::add_layout<EquityCacheHead>(name);
   kept_fold::add_layout<EquityHistory>(name);
-  return {source.journal_directory, source.account, name};
+  return {source, name, dates};
 }
 
 EquityCacheHead read_equity_cache(const Bytes& bytes, EquityHistory& history) {
@@ -36,31 +34,26 @@ EquityCacheHead read_equity_cache(const Bytes& bytes, EquityHistory& history) {
 }  // namespace
 
 void EquityHistory::resume(const ReportSource& source) {
-  const auto row = equity_cache_file(source, clock_history_, value_dates_).end(*source.journal);
-  if (!row) return;
-  try {
-    EquityHistory trial;
-    if (!prices_.resume(read_equity_cache(row->state, trial).prices, *source.journal, source.account)) return;
-  } catch (const StoredError&) {  // written by another version
-    return;
-  }
-  EquityCacheHead head = read_equity_cache(row->state, *this);
-  lots_.restore(head.lots);
-  late_.restore(std::move(head.late));
-  samples_.set_zone(account_zone(books_));
-  for (std::size_t index = 0; index < all_.size(); ++index) watch_book(index);
+  equity_cache(source, clock_history_, value_dates_).resume([&](const kept_fold::Row& row) {
+    if (EquityHistory trial; !prices_.resume(read_equity_cache(row.state, trial).prices, *source.journal, source.account))
+      return false;
+    EquityCacheHead head = read_equity_cache(row.state, *this);
+    lots_.restore(head.lots);
+    late_.restore(std::move(head.late));
+    samples_.set_zone(account_zone(books_));
+    for (std::size_t index = 0; index < all_.size(); ++index) watch_book(index);
+    return true;
+  });
 }
 
-void EquityHistory::save(const ReportSource& source) const {
-  if (books_.offset == 0 || samples_.all().size() * all_.size() > cached_valuations_max) return;
-  CachedRows file = equity_cache_file(source, clock_history_, value_dates_);
-  if (!file.begin_anew()) return;
+void EquityHistory::save(const ReportSource& source, const ReportSlots& slots) const {
+  if (slots.empty() || books_.offset == 0 || samples_.all().size() * all_.size() > cached_valuations_max) return;
   StoreWriter out;
   stored::store(EquityCacheHead{prices_.progress(), lots_.state(), late_.state()}, out);
   stored::store(*this, out);
-  kept_fold::Row row{books_.offset, {}};
+  kept_fold::Row row{std::max(books_.offset, prices_.progress().closes_read), {}};  // closing marks are read ahead
   out.append_to(row.state);
-  file.finish(*source.journal, row);
+  equity_cache(source, clock_history_, value_dates_).save(slots, started_at_, now_, row);
 }
 
 }  // namespace tally

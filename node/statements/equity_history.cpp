@@ -61,7 +61,7 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
   if (may_save) resume(source);
   const auto position = [this] { return books_.offset + prices_.progress().tape_next; };
   const auto save_once = [&, resumed_at = position()] {
-    if (std::exchange(may_save, false) && position() >= resumed_at + kept_fold::worth_keeping) save(source);
+    if (std::exchange(may_save, false) && position() >= resumed_at + kept_fold::worth_keeping) save(source, {newest_report_slot});
   };
   const Offset end = source.journal->committed(source.account);
   if (books_.offset < end) prices_.read_closing_marks(*source.journal, source.account);
@@ -75,6 +75,8 @@ void EquityHistory::follow(const ReportSource& source, const std::atomic<bool>& 
     if (entries.empty() || cancelled) return;
     for (const EntryPtr& entry : entries) {
       if (entry->at <= newest_ && newest_ < entry->at + price_delay_ns) save_once();
+      if (may_save && position() >= kept_fold::worth_keeping)
+        save(source, checkpoint_slots(now_, BookingClock(clock_).advance(*entry), newest_));
       fold(*entry);
     }
   }

@@ -99,7 +99,7 @@ class EquityHistory {
   void take_accrual(const Message& event);
   void close_month(const PeriodSeal& seal);
   void resume(const ReportSource& source);  // these two are in equity_cache.cpp
-  void save(const ReportSource& source) const;
+  void save(const ReportSource& source, const ReportSlots& slots) const;
 
   void fold(const Entry& entry);
   void sample_until(Time at);

@@ -1,11 +1,10 @@
 // A PeriodLedger's state at the end of a closed period, in the journal's cache. The state depends only on what that close has
 // recorded and on the value dates before it, so a report gives the same bytes with and without it.
 //
-// Returns since inception also cache their state at the journal's end. It is used only if nothing since then changes the past.
+// Returns since inception also cache their state in a ReportCache. It is used only if nothing since then changes its past.
 #include <algorithm>
 
 #include "node/statements/period_ledger.hpp"
-#include "node/storage/cached_rows.hpp"
 #include "persistence/wire.hpp"
 #include "persistence/sha256.hpp"
 
@@ -159,8 +158,7 @@ std::string PeriodLedger::running_cache_name() const {
        index_.splits.empty() ? SplitBookings() : split_bookings(*source_.journal, source_.account))
     for (const auto& [split, entry] : bookings)
       if (entry <= through_) changed_at = std::max(changed_at, entry);
-  std::string name =
-      "returns/1/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + cache_version(Time{INT64_MAX});
+  std::string name = "returns/2/" + std::to_string(changed_at) + '/' + std::to_string(start_.ns) + '/' + seal_.time_zone;
   name += wire::text_of(store_state(index_.clock.corrections));
   kept_fold::add_layout<RunningReturns>(name);
   return name;
@@ -168,17 +166,14 @@ std::string PeriodLedger::running_cache_name() const {
 
 bool PeriodLedger::resume_running() {
   const std::string name = running_cache_name();
-  const auto row =
-      name.empty() ? std::nullopt : CachedRows(source_.journal_directory, source_.account, name).end(*source_.journal);
-  if (!row || row->offset > through_) return false;
-  RunningReturns cached;
-  try {
-    cached = read_state<RunningReturns>(row->state);
-  } catch (const StoredError&) {  // written by another version
-    return false;
-  }
+  const auto take = [this](const kept_fold::Row& row) { return row.offset <= through_ && restore_running(row); };
+  return !name.empty() && ReportCache{source_, name, index_.value_dates}.resume(take);
+}
+
+bool PeriodLedger::restore_running(const kept_fold::Row& row) {
+  auto cached = read_state<RunningReturns>(row.state);
   if (!prices_.resume(std::move(cached.prices), *source_.journal, source_.account)) return false;
-  const auto extended = [&](Offset horizon) { return horizon == row->offset ? through_ : horizon; };
+  const auto extended = [&](Offset horizon) { return horizon == row.offset ? through_ : horizon; };
   const auto extend = [&](auto& all) {
     for (auto& [subject, series] : all)
       for (PastPrice& point : series.points) point.horizon = extended(point.horizon);
@@ -194,15 +189,26 @@ bool PeriodLedger::resume_running() {
 }
 
 void PeriodLedger::cache_running() {
-  const std::string name = running_cache_name();
-  if (name.empty() || awaits_accruals_ || next_entry_ != through_ + 1) return;
+  if (running_cache_name().empty() || next_entry_ != through_ + 1) return;
   prices_.bars_end(now_);
   const PriceProgress& prices = prices_.progress();
   if (next_entry_ + prices.tape_next < resumed_at_ + kept_fold::worth_keeping) return;
   if (prices.awaits_bars() && now_ < prices.valued_at + price_delay_ns) return;
-  if (CachedRows file(source_.journal_directory, source_.account, name); file.begin_anew())
-    file.finish(*source_.journal,
-                {through_, store_state(RunningReturns{state(), prices, prices_.horizon(), next_boundary_, priced_at_})});
+  save_running({newest_report_slot});
+}
+
+// The states at the closes serve as checkpoints up to the last one.
+void PeriodLedger::cache_checkpoint(Time next) {
+  if (next_entry_ + prices_.progress().tape_next < kept_fold::worth_keeping) return;
+  if (!earlier_.empty() && next_entry_ <= earlier_.back().command) return;
+  if (const ReportSlots slots = checkpoint_slots(now_, next, index_.at); !slots.empty()) save_running(slots);
+}
+
+void PeriodLedger::save_running(const ReportSlots& slots) {
+  const ReportCache cache{source_, running_cache_name(), index_.value_dates};
+  if (cache.name.empty() || awaits_accruals_) return;
+  const RunningReturns running{state(), prices_.progress(), prices_.horizon(), next_boundary_, priced_at_};
+  cache.save(slots, start_, now_, {through_, store_state(running)});
 }
 
 }  // namespace tally

@@ -187,6 +187,7 @@ void PeriodLedger::read_journal() {
   BookingClock clock(now_, earlier_, index_.clock.corrections);
   read_entries_while(source_, next_entry_, through_, [&](const Entry& entry) {
     const Time at = clock.advance(entry);
+    cache_checkpoint(at);
     data_end_ = std::min(at, seal_.to);
     if (!cross_boundaries(at)) return false;
     now_ = at;

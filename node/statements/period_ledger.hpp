@@ -10,6 +10,7 @@
 #include "node/statements/corrections.hpp"
 #include "node/statements/late_amounts.hpp"
 #include "node/statements/period.hpp"
+#include "node/statements/report_cache.hpp"
 #include "node/statements/reports.hpp"
 
 namespace tally {
@@ -87,7 +88,10 @@ class PeriodLedger {
   // The same at the journal's end, for returns since inception. The name is empty for any other report.
   std::string running_cache_name() const;
   bool resume_running();
+  bool restore_running(const kept_fold::Row& row);
   void cache_running();
+  void cache_checkpoint(Time next);
+  void save_running(const ReportSlots& slots);
   void read_journal();
   void read_later_bookings();
   void share_shortfalls();

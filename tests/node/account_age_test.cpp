@@ -70,6 +70,11 @@ class AgedAccount : public FactAccount {
     return json_of(history.performance({})) + json_of(history.performance({InvestorId("ann")})) +
            json_of(history.performance({.source = SignalSourceId("cat")}));
   }
+  void deposit_dated(const char* investor, int days_ago) {
+    const std::string date = Zone("UTC").date(rig.now.ns - days_ago * ns_per_day);
+    REQUIRE(submit(AmendBooks{key(), OperatorId("ada"), BookingKind::deposit, InvestorId(investor), money("500000"), date}) ==
+            "");
+  }
   AccountFact cost(FactKind kind, int from_days_ago) const {
     return {.kind = kind,
             .effective_at = rig.now + -ns_per_s,
@@ -145,6 +150,9 @@ std::map<std::string, std::size_t> reads_at_age(int age) {
   count("metrics", [&] { LedAccounts({aged.bars, &journal}, 5).at({shard}, aged.rig.now); });
   count("returns", [&] { aged.returns(); });
   count("chart", [&] { aged.performance(); });
+  aged.deposit_dated("ann", 3);
+  count("returns after a value date", [&] { aged.returns(); });
+  count("chart after a value date", [&] { aged.performance(); });
   return reads;
 }
 
@@ -202,6 +210,18 @@ TEST_CASE("Cached returns and charts equal those from the whole journal, whateve
   aged.live(2);
   CHECK(aged.returns() == aged.returns(false));
   CHECK(aged.performance() == aged.performance(false));
+}
+
+TEST_CASE("After each value date, returns and charts from a checkpoint equal those from the whole journal") {
+  AgedAccount aged(40);
+  aged.returns();
+  aged.performance();
+  for (const auto& [investor, days_ago] : {std::pair{"ann", 2}, {"zoe", 15}, {"ann", 7}, {"bob", 41}, {"ann", 1}}) {
+    aged.deposit_dated(investor, days_ago);
+    aged.live(1);
+    CHECK(aged.returns() == aged.returns(false));
+    CHECK(aged.performance() == aged.performance(false));
+  }
 }
 
 TEST_CASE("Statements stay the same when the archive removes their bars") {
