@@ -2,6 +2,7 @@
 #include "app/commands/investor_close.hpp"
 #include "app/commands/opening_import.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/transfer_amount.hpp"
 #include "node/answers/reconciliation_result.hpp"
 
 namespace tally {
@@ -17,7 +18,7 @@ void book_with_value_date(const CommandLine& line, const FundsAsked& asked, Book
     throw CommandFailed(exit_usage, "--date records a withdrawal that was already paid. Leave out --immediate and --payee.");
   AmendBooks command = dated_amendment(line, key_or_fresh(asked.key), kind, asked.date);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = parsed<Money>(asked.amount, "AMOUNT");
+  command.amount = transfer_amount(asked.amount, "AMOUNT");
   const auto node = kind == BookingKind::deposit ? open_node(line.where) : open_account(line.where);
   if (kind == BookingKind::withdrawal) reconcile_for_seal(*node, "", line.producer());
   submit_and_print(line, *node, command);
@@ -28,7 +29,7 @@ void deposit(const CommandLine& line, const FundsAsked& asked) {
   DepositFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = parsed<Money>(asked.amount, "AMOUNT");
+  command.amount = transfer_amount(asked.amount, "AMOUNT");
   submit_and_print(line, command);
 }
 
@@ -37,7 +38,7 @@ void withdraw(const CommandLine& line, const FundsAsked& asked) {
   WithdrawFunds command;
   command.key = key_or_fresh(asked.key);
   command.investor = parsed<InvestorId>(asked.investor, "INVESTOR");
-  command.amount = parsed<Money>(asked.amount, "AMOUNT");
+  command.amount = transfer_amount(asked.amount, "AMOUNT");
   command.immediate = asked.immediate;
   command.by = parsed<OperatorId>(line.by, "--by");
   command.payee = asked.payee;

@@ -4,6 +4,7 @@
 #include "actors/transfers/transfer_steps.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
+#include "app/commands/transfer_amount.hpp"
 #include "files/time_text.hpp"
 #include "node/answers/accounting_answers.hpp"
 #include "node/answers/state_after.hpp"
@@ -73,7 +74,7 @@ void advance_transfer(const CommandLine& line, TransferAction action, const Tran
                           parsed<OperatorId>(line.by, "--by"),
                           options.transfer,
                           action,
-                          parsed_if<Money>(options.amount, "--amount"),
+                          options.amount.empty() ? std::nullopt : std::optional(transfer_amount(options.amount, "--amount")),
                           options.payee,
                           options.note};
   if (action == TransferAction::approve) {
@@ -209,7 +210,7 @@ void add_transfer_commands(Command app, CommandLine& line) {
   announce.callback([options, &line] {
     submit_and_print(line, AnnounceDeposit{key_or_fresh(options->key), parsed<OperatorId>(line.by, "--by"),
                                            parsed<InvestorId>(options->investor, "INVESTOR"),
-                                           parsed<Money>(options->amount, "AMOUNT"), options->reference});
+                                           transfer_amount(options->amount, "AMOUNT"), options->reference});
   });
   add_transfer_steps(group, line);
 }
