@@ -80,7 +80,8 @@ void add_init_command(Command app, CommandLine& line) {
   command.add_option("--product", answers->products, "The broker's symbol, or NAME=SYMBOL. Repeatable, or separated by commas.");
   command.add_option("--strategy", answers->strategies,
                      "Strategy file or bundled example. Append =PRODUCT,... unless it trades all products. Repeatable.");
-  command.add_option("--investor", answers->investor, "Name of the first investor (default: me)");
+  command.add_option("--investor", answers->investor,
+                     "Name of the first investor (default: me, or the only one in --opening-balances)");
   command.add_option("--deposit", answers->deposit, "Their deposit (default: the cash at the broker, or else 100000)");
   command.add_option(
       "--opening-balances", answers->opening_balances,

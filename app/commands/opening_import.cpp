@@ -55,8 +55,9 @@ void print_opening_preview(const OpeningPreview& preview) {
 void import_opening_balances(const CommandLine& line, const OpeningImport& options) {
   auto node = open_node(line.where);
   const DataDirectory data = data_directory(line.where);
-  const OpeningFile file =
+  OpeningFile file =
       read_opening_file(options.table, options.format, opening_account_of(account_books(*node->journal(), node->account(), {})));
+  if (options.prepare) options.prepare(file.rows);
   // Admission cannot repeat a comparison with holdings that the caller has fetched.
   const ImportBalances command{key_or_fresh(options.key), parsed<OperatorId>(line.by, "--by"), file.rows,
                                options.allow_difference || options.broker.has_value()};

@@ -15,6 +15,7 @@ struct OpeningImport {
   std::string key{};
   std::optional<BrokerHoldings> broker{};  // none: the node queries its broker
   TableOptions format{};
+  std::function<void(std::vector<OpeningRow>&)> prepare{};  // may complete the rows or throw, before the preview
 };
 
 // Prints the preview, asks for confirmation and books the table.

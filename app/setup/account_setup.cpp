@@ -4,9 +4,9 @@
 
 #include <algorithm>
 #include <iostream>
+#include <set>
 
 #include "actors/investor/investor.hpp"
-#include "actors/treasury/treasury.hpp"
 #include "app/broker/adapter_install.hpp"
 #include "app/broker/adapters.hpp"
 #include "app/commands/config_commands.hpp"
@@ -367,8 +367,47 @@ class AccountSetup {
                    });
   }
 
-  void import_table() const {
+  // The account has no market data yet.
+  void add_broker_prices(std::vector<OpeningRow>& rows) const {
+    for (const BrokerProduct& listed : plan_.products) {
+      const ProductId product = listed.defined.product;
+      const auto lot = std::ranges::find(rows, product, &OpeningRow::product);
+      const auto has_price = [&](const OpeningRow& row) { return row.product == product && row.price; };
+      if (lot == rows.end() || std::ranges::any_of(rows, has_price)) continue;
+      const auto held = plan_.survey.holdings.find(product);
+      if (held == plan_.survey.holdings.end() || !held->second.price)
+        throw BadRequest("the broker reports no position or no price for " + std::string(product.text()) +
+                         ". Check its rows, and give today's price in the column `price`");
+      lot->price = held->second.price;
+    }
+  }
+
+  // The strategies will trade this investor's cash, so there is no default among several.
+  void choose_investor_of(const std::vector<OpeningRow>& rows) {
+    std::set<InvestorId> investors;
+    for (const OpeningRow& row : rows)
+      if (!row.investor.empty()) investors.insert(row.investor);
+    if (investors.empty()) return;  // the import refuses the table
+    if (investors.size() == 1 && answers_.investor.empty() && !interactive_) plan_.investor = *investors.begin();
+    const auto require_balance = [&] {
+      if (!investors.contains(plan_.investor))
+        throw BadRequest("the table has no investor '" + std::string(plan_.investor.text()) +
+                         "'. Name the one whose cash the strategies trade, as in --investor " +
+                         std::string(investors.begin()->text()));
+    };
+    until_it_works(require_balance, [this](const std::string&) -> Questions {
+      if (!answers_.investor.empty()) return nullptr;
+      return [this] { ask_for_investor(); };
+    });
+    first_subscriptions(plan_, {});  // their names must be valid too
+  }
+
+  void import_table() {
     OpeningImport opening{opening_table_, !interactive_};
+    opening.prepare = [this](std::vector<OpeningRow>& rows) {
+      add_broker_prices(rows);
+      choose_investor_of(rows);
+    };
     BrokerHoldings& held = opening.broker.emplace();
     held.cash[""] = plan_.survey.cash;
     for (const auto& [product, holding] : plan_.survey.holdings) held.positions[product] = holding.quantity;
@@ -381,15 +420,6 @@ class AccountSetup {
     const auto node = open_node(line_.where);
     const auto journal = node->journal();
     ShardReading reading(*journal, node->account());
-    const auto require_balance = [&] {
-      if (!reading.state<Treasury>(node->account()).account_index.contains(plan_.investor))
-        throw BadRequest("--investor: " + std::string(plan_.investor.text()) +
-                         " has no opening balance. Name an investor of the table");
-    };
-    until_it_works(require_balance, [this](const std::string&) -> Questions {
-      if (!answers_.investor.empty()) return nullptr;
-      return [this] { ask_for_investor(); };
-    });
     const Money capital = ask_for_capital(std::max(reading.state<Investor>(plan_.investor.symbol()).unallotted, Money{}));
     for (ChosenStrategy& strategy : plan_.strategies)
       if (interactive_ && !strategy.risk && !strategy.slots) ask_for_entry_size(strategy, capital);

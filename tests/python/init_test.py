@@ -36,6 +36,13 @@ class InitTest(ProgramTest):
 
 
 class WithoutBroker(InitTest):
+    def test_a_deposit_warns_if_its_point_may_separate_thousands(self):
+        self.init()
+        self.assertIn("read as 35, not as 35000", self.run_tally("investor", "deposit", "bob", "35.000").stderr)
+        for amount in ("35", "35.00", "1000.000"):
+            self.assertNotIn("read as", self.run_tally("investor", "deposit", "bob", amount).stderr)
+        self.assertEqual(self.investors()["bob"]["virtual_capital"], "1105")
+
     def test_the_defaults_trade_and_the_status_follows_the_operator(self):
         self.assertIn("tally init", self.run_tally("status").stderr)
         self.init()
@@ -307,6 +314,18 @@ class WithBroker(InitTest):
         self.assertIn("\nexternal:\n", (self.folder / "data/broker.yaml").read_text())
         holders = [file for file in (self.folder / "data").rglob("*") if file.is_file() and b"key-of-the-mock" in contents(file)]
         self.assertEqual([(file.name, file.stat().st_mode & 0o777) for file in holders], [("broker.key", 0o600)])
+
+    def test_an_opening_table_needs_no_price_and_its_only_investor_subscribes(self):
+        self.options = [option for option in INIT_OPTIONS if option not in ("--investor", "ann")]
+        self.exchange.positions["BBB"] = Decimal(10)
+        table = "investor,cash,product,quantity,cost,date\nbob,60000,BBB,4,90,2021-02-01\n{},40000,BBB,6,80,2021-03-01\n"
+        self.write("two.csv", table.format("cy"))
+        ended = self.run_tally("init", "--yes", *self.options, "--opening-balances", "two.csv")
+        self.assertIn("--investor bob", ended.stderr)
+        self.assertNotIn("Imported", ended.stderr)
+        self.write("one.csv", table.format("bob"))
+        self.assertIn("bob follows", self.init("--opening-balances", "one.csv"))
+        self.assertEqual(self.investors()["bob"]["virtual_capital"], "101000")
 
     def test_real_money_with_a_holding_needs_its_owner_and_an_approval(self):
         initialize = Connection.on_initialize
