@@ -134,7 +134,8 @@ std::vector<FactCommand> cash_fact_commands() {
         currency}},
       {"charge",
        FactKind::account_charge,
-       "Book an account charge, such as market data or custody. It is shared by equity * days, or borne by one investor.",
+       "Book an account charge, such as market data or custody. It is shared by equity (with --from, by equity * days), or borne "
+       "by one investor.",
        {"14.50 --from 2026-04-01 --date 2026-05-01", "25 --investor ann"},
        {cost,
         from,
