@@ -51,8 +51,8 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
     bars        a DataFrame, a Series of closes or a file, or a dict of them by product, or a frame of yfinance with several
                 tickers. Parquet, Feather and Excel files are read with pandas
     signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
-                with a column for each product. Or a signal file or its DataFrame, whose times are when the signals are known,
-                unless the DataFrame has the bars' index. options={"signal_stamp": "open"} or "end" settles that
+                with a column for each product. Or a signal file or its DataFrame, whose column of times has those at which the
+                signals are known. options={"signal_stamp": "open"} or "end" overrides either
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
@@ -68,7 +68,8 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
         command = [_find_tally(tally), "backtest", "--json", "--out", str(output), *request.arguments(work, [sys.executable])]
         finished = subprocess.run(command, capture_output=True, text=True, errors="replace")
         if finished.returncode != 0:
-            raise BacktestError(_without_folder(finished.stderr, work).strip() or f"tally ended with code {finished.returncode}")
+            error = request.explained(_without_folder(finished.stderr, work).strip())
+            raise BacktestError(error or f"tally ended with code {finished.returncode}")
         result = _read_result(output)
         _print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", [])) + request.notes, work)
         return result
@@ -124,16 +125,37 @@ class _Request:
         return _arguments_of(inputs) + _arguments_of(options)
 
     def signal_table(self, bars: Mapping[str, Any], options: dict[str, object]) -> Any:
-        """Adds the meaning of the table's times to `options`, if it has the rows of the bars."""
-        if series := frames.signals_by_product(self.signals, bars):
-            options.setdefault("signal-stamp", "open")
-            return frames.signal_table(series)
-        if options.get("signal-stamp") or not frames.has_bar_stamps(self.signals, bars):
-            return _loaded(self.signals)
-        options["signal-stamp"] = "open"
-        self.notes.append("The signals have their bars' timestamps, so each acts after its bar. If they are known at those "
-                          "times, pass options={'signal_stamp': 'end'}.")
-        return frames.in_zone_of(next(iter(bars.values())), self.signals) if len(bars) == 1 else self.signals
+        """Adds the meaning of the table's times to `options`, unless it is an event table."""
+        series, stamp = frames.signals_by_product(self.signals, bars), options.get("signal-stamp")
+        if stamp == "end" or not (series or hasattr(self.signals, "columns")):
+            return frames.signal_table(series) if series else _loaded(self.signals)
+        from .signal_times import BarTimes, SignalTimes  # it needs pandas
+        bar_times = BarTimes(() if options.get("file-zone") else bars.values())
+        if series:
+            parts = [SignalTimes(values, bar_times) for values in series.values()]
+        else:
+            table = SignalTimes(frames.on_same_index(next(iter(bars.values()), None), self.signals), bar_times)
+            if not stamp and table.are_events():
+                return self.signals
+            if not stamp:
+                self.notes.append("The signals have their bars' timestamps, so each acts after its bar. If they are known at "
+                                  "those times, pass options={'signal_stamp': 'end'}.")
+            parts = [table]
+        for part in parts:
+            if not stamp and (ambiguity := part.ambiguity()):
+                raise BacktestError(ambiguity)
+        options["signal-stamp"] = stamp or "open"
+        labelled = [part.labelled() for part in parts]
+        return frames.signal_table(dict(zip(series, labelled))) if series else labelled[0]
+
+    def explained(self, error: str) -> str:
+        """The command cannot know that the columns of a DataFrame may also be products."""
+        if "column 'direction' is missing" not in error or not hasattr(self.signals, "columns"):
+            return error
+        products = frames.by_product(self.bars)
+        unknown = ", ".join(repr(name) for name in self.signals.columns if name not in products)
+        return (f"the signals have columns that match no product: {unknown}. "
+                f"Name each after its product ({', '.join(products)}), or pass a column 'direction'")
 
 
 def _without_folder(text: str, work: Path) -> str:

@@ -1,11 +1,9 @@
 """Converts the pandas objects of a notebook to the tables that `tally backtest` reads."""
 
-import os
 import re
 from typing import Any, Mapping
 
 PRICE_COLUMNS = ("open", "high", "low", "close")
-TIME_NAMES = ("ts_utc", "timestamp", "datetime", "open_time", "date", "time", "index", "unnamed: 0")
 
 
 def is_series(value: Any) -> bool:
@@ -90,84 +88,31 @@ def _on_index(values: Any, bars: Any) -> Any:
     if hasattr(values.index, "end_time"):  # periods: the last day of each, or its last second
         last_days = values.index.end_time.normalize()
         values = values.set_axis(last_days if last_days.is_unique else values.index.end_time.floor("s"))
-    return in_zone_of(bars, values)
-
-
-def in_zone_of(bars: Any, values: Any) -> Any:
-    """Gives the signals their bars' index, if only one of the two has a time zone."""
-    own, theirs = values.index, getattr(bars, "index", None)
-    if theirs is None or not hasattr(own, "tz") or not hasattr(theirs, "tz"):
-        return values
-    if (own.tz is None) == (theirs.tz is None):
-        return values
-    naive, zoned = (own, theirs) if own.tz is None else (theirs, own)
-    if naive.equals(zoned.tz_localize(None)) or naive.equals(zoned.tz_convert(None)):
-        return values.set_axis(theirs)
-    if not has_daily_rows(values):
+    values = on_same_index(bars, values)
+    if _only_one_has_a_zone(bars, values) and not has_daily_rows(values):
         raise ValueError("only one of the bars and the signals has a time zone, so their rows cannot be matched. "
                          "Use tz_localize() to give the other its zone")
     return values
 
 
-def _time_columns_of(file: Any) -> Any:
-    """Falls back to the first column, without the further header rows that yfinance writes."""
-    import pandas  # type: ignore[import]
-    named = pandas.read_csv(file, usecols=lambda name: name.lower() in TIME_NAMES)
-    if not named.empty:
-        return named
-    first = pandas.read_csv(file, usecols=[0], index_col=0).index
-    return pandas.DataFrame(index=first[first.astype(str).str.match(r"\d")])
+def _only_one_has_a_zone(bars: Any, values: Any) -> bool:
+    indexes: list[Any] = [values.index, getattr(bars, "index", None)]
+    return {index.tz is None for index in indexes if hasattr(index, "tz")} == {True, False}
 
 
-def _times_of(table: Any) -> Any:
-    """The times of the rows, under the name of their index or column. None if pandas cannot read them."""
-    import pandas
-    try:
-        if isinstance(table, (str, os.PathLike)) and os.path.isfile(table):
-            table = _time_columns_of(table)
-        if not hasattr(table, "columns"):
-            return None
-        levels = [table.index.get_level_values(level) for level in range(table.index.nlevels)]
-        candidates = [*levels, *(column for _, column in table.items())]
-        named = [times for name in TIME_NAMES for times in candidates if str(times.name).lower() == name]
-        for times in named + [level for level in levels if level.dtype.kind in "MO"]:
-            if times.dtype.kind in "iu":  # since 1970
-                unit = next((unit for unit, end in (("s", 1e11), ("ms", 1e14), ("us", 1e17)) if times.max() < end), "ns")
-                times = pandas.to_datetime(times, unit=unit, utc=True)
-            return pandas.DatetimeIndex(times if times.dtype.kind == "M" else pandas.to_datetime(times, utc=True))
-    except (ValueError, TypeError):
-        pass  # the command reads more forms, and reports those that it cannot
-    return None
-
-
-def has_bar_stamps(signals: Any, bars: Mapping[str, Any]) -> bool:
-    """Whether a DataFrame of signals has the rows of its bars, rather than the times at which the signals are known.
-
-    A few rows at the times of bars may be either. They count as the bars' only if they keep their prices or their index's name.
-    """
-    own = _times_of(signals) if hasattr(signals, "columns") else None
-    indexes = [] if own is None else [times for times in map(_times_of, bars.values()) if times is not None]
-    if own is None or own.empty or not indexes:
-        return False
-    import numpy  # type: ignore[import]
-    mine, theirs = numpy.unique(own.values), numpy.unique(numpy.concatenate([times.values for times in indexes]))
-    same_name = own.name is not None and own.name == indexes[0].name
-    has_prices = any(str(name).lower() in PRICE_COLUMNS for name in signals.columns)
-    if own.name == "ts_utc":  # the documented name of explicit times, but also that of downloaded bars
-        shared = theirs[(theirs >= mine[0]) & (theirs <= mine[-1])]
-        is_slice = numpy.array_equal(mine, shared) and len(mine) > max(3, len(theirs) // 2)  # as after dropna()
-        return bool(same_name and (is_slice or numpy.isin(theirs, mine).all() or (has_prices and numpy.isin(mine, theirs).all())))
-    if len(theirs) < 2 or numpy.diff(theirs).min() >= numpy.timedelta64(23, "h"):
-        return False  # the command joins daily signals to their bars by itself
-    if (own.tz is None) != (indexes[0].tz is None) and own.tz_localize(None).equals(indexes[0].tz_localize(None)):
-        return True
-    if not numpy.isin(mine, theirs).all():
-        return bool(numpy.isin(theirs, mine).all())  # the bars are a slice of those that gave the signals
-    spanned = numpy.count_nonzero((theirs >= mine[0]) & (theirs <= mine[-1]))
-    is_dense = len(mine) == len(theirs) or (len(mine) > 3 and 5 * len(mine) >= 4 * spanned)
-    return bool(is_dense or has_prices or (same_name and own.name in signals.index.names))
+def on_same_index(bars: Any, values: Any) -> Any:
+    """Gives the signals their bars' index, if the two differ only in that one has a time zone."""
+    if not _only_one_has_a_zone(bars, values):
+        return values
+    naive, zoned = (values.index, bars.index) if values.index.tz is None else (bars.index, values.index)
+    if naive.equals(zoned.tz_localize(None)) or naive.equals(zoned.tz_convert(None)):
+        return values.set_axis(bars.index.rename(values.index.name))
+    if values.index.tz is None and not has_daily_rows(values) and naive.isin(zoned.tz_localize(None)).all():
+        if not naive.isin(zoned.tz_convert(None)).all():  # some of the bars' local times
+            return values.tz_localize(zoned.tz, ambiguous=False)
+    return values
 
 
 def signal_table(series: Mapping[str, Any]) -> Any:
-    import pandas
+    import pandas  # type: ignore[import]
     return pandas.concat([values.to_frame("direction").assign(product=product) for product, values in series.items()])

@@ -59,7 +59,8 @@ def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optiona
     batches     into how many parts the runs are divided for the executor
     files       further files or folders that the workers need: those that a configuration or a strategy program names
 
-    The other arguments are those of backtest(). The result is a DataFrame if pandas is installed, or else a list of dicts.
+    The other arguments are those of backtest(), except for `signals`, which have no parameters to vary.
+    The result is a DataFrame if pandas is installed, or else a list of dicts.
     """
     axes = {name: _values(name, values) for name, values in (ranges or {}).items()}
     if not axes or batches < 1:

@@ -1,6 +1,7 @@
 """backtest() and sweep() with the objects of a notebook: no look-ahead, the same inputs, and each warning once."""
 
 import io
+import itertools
 import random
 import subprocess
 import sys
@@ -60,6 +61,50 @@ class Notebook(ProgramTest):
                 self.assertEqual([row for row in first if row <= cut], [row for row in second if row <= cut])
                 if step == "60min":
                     self.assertEqual(filled_rows(bars, (bars.Close > bars.Open).to_frame("direction")), first)
+
+    def test_later_prices_never_change_an_earlier_fill_of_sparse_or_resampled_signals(self):
+        for seed, (rule, hours) in enumerate(itertools.product(("60min", "240min", "D", "3D", "W-FRI"), (7, 24))):
+            draws = random.Random(seed)
+            count = 24 * (100 if rule in ("3D", "W-FRI") else 18)
+            index = pandas.date_range("2021-03-01", periods=count, freq="60min", tz=draws.choice(("UTC", *ZONES)))
+            bars = prices(index[(index.hour - 9) % 24 < hours], seed)
+
+            def fills(table, name, form, is_sparse):
+                table = table.rename_axis(name)
+                risen = (table.Close - table.Open).resample(rule).last().dropna().head(60) > 0
+                risen = risen[risen != risen.shift()] if is_sparse else risen
+                return filled_rows({"X": table}, risen.to_frame(form) if form else risen)
+            for form in None, "X", "direction":
+                case = draws.choice(("ts_utc", "ts_utc", None)), form, draws.random() < 0.7
+                with self.subTest(seed=seed, rule=rule, hours=hours, case=case):
+                    if rule in ("240min", "3D"):
+                        self.assertRaisesRegex(tallystick.BacktestError, r"shift\(1\)", fills, bars, *case)
+                        continue
+                    first = fills(bars, *case)
+                    cut = draws.choice(first)
+                    changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
+                    self.assertEqual([row for row in fills(changed, *case) if row <= cut], [row for row in first if row <= cut])
+
+    def test_a_few_rows_act_after_their_bars_and_events_at_their_times(self):
+        bars = prices(pandas.date_range("2024-03-04", periods=96, freq="60min", name="ts_utc")).between_time("09:00", "15:00")
+        few = pandas.DataFrame({"direction": [1, 0, 1]}, index=bars.index[[1, 6, 10]])
+        split = bars.assign(Date=bars.index.date, Time=bars.index.time).reset_index(drop=True)[["Date", "Time", *bars]]
+        rows = split.loc[[1, 6, 10], ["Date", "Time"]].assign(direction=[1, 0, 1])
+        news = few.set_axis(pandas.to_datetime(["2024-03-04 10:17", "2024-03-04 22:00", "2024-03-05 13:00"]))
+        closes = few.shift(freq="60min")
+        for table, signals in ((bars, few), (bars, few.rename_axis(None)), (split, few.rename_axis("Datetime")), (split, rows),
+                               (bars, closes), (bars, closes.reset_index()), (bars, news),
+                               (bars.tz_localize("America/New_York"), few),
+                               (split.assign(Date=bars.index.strftime("%d.%m.%Y")), few.rename_axis(None))):
+            self.assertEqual(filled_rows(table, signals), [11, 33, 37])
+        self.assertEqual(filled_rows(bars, few.reset_index()), [10, 15, 36])
+        with self.assertRaisesRegex(tallystick.BacktestError, "no bar has the signal's timestamp 2024-03-04 15:00"):
+            filled_rows(bars.drop(bars.index[5:7]), few)
+
+    def test_a_mistyped_product_is_named(self):
+        bars = prices(days())
+        with self.assertRaisesRegex(tallystick.BacktestError, r"match no product: 'SPYY'\..*\(SPY\)"):
+            filled_rows({"SPY": bars}, (bars.Close > 0).to_frame("SPYY"))
 
     def test_every_form_of_the_same_signals_gives_the_same_fills(self):
         local = prices(days(zone="Europe/Berlin"))
