@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/open_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "market/boundary/possible.hpp"
@@ -94,7 +95,7 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return std::nullopt;
   const NumberedDrift* open = cash_drift_of(state, {}, {});
-  auto [found, before] = *difference;
+  auto [found, before, transfers] = state.rules >= 8 ? least_favourable(state, *difference) : *difference;
   const Money ignored = state.rules >= 8 ? cash_tolerance(state) : state.balance_rounding;
   if (abs(found + before) < ignored)
     found = -before;
@@ -106,6 +107,7 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   const bool agrees = open && open->second.amount + found == Money{};
   const Money unexplained = agrees ? Money{} : found + before;
   CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
+  if (state.rules >= 8) await_hidden_deposits(state, *difference, now, check);
   if (check.missing > state.transit.missing)
     out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
                        "The broker's cash balance is " + recorded_money_text(check.missing) +
@@ -130,16 +132,14 @@ void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered
             now));
 }
 
-// A balance that matches the books, apart from whole withdrawals, proves them. Otherwise any transfer that may be at the broker
+// A balance that matches the books, apart from whole transfers, proves them. Otherwise any transfer that may be at the broker
 // can hide a deficit of its size. The balance must be comparable.
 Money unproven_cash(const ReconciliationState& state) {
-  const Money excess =
-      *state.balance - *expected_balance(state, {}, state.cash + state.remainder.total()) + cash_difference(state)->before;
-  const TransfersInTransit unsent{{}, state.open_transfers.withdrawals};
-  if (abs(excess - unsent.explained(excess)) < cash_tolerance(state)) return {};
+  const Money excess = cash_difference(state)->excess();
+  if (is_whole_transfers(state, excess)) return {};
   Money unproven = state.transit.withdrawals - excess;
   for (const auto& [number, amount] : state.open_transfers.deposits) unproven += amount;
-  for (const auto& [number, amount] : unsent.withdrawals) unproven += amount;
+  for (const auto& [number, amount] : state.open_transfers.withdrawals) unproven += abs(amount);
   return unproven < cash_tolerance(state) ? Money{} : unproven;
 }
 
@@ -149,6 +149,7 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
   std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
   if (!state.balance || !expected || has_moved(state)) return {};
   if (const NumberedDrift* open = cash_drift_of(state, {}, {})) *expected -= unexplained_in(open->second);
+  for (const auto& [number, amount] : state.open_transfers.withdrawals) *expected += std::max(amount, Money{});
   for (const auto& [product, position] : state.positions) {
     const Quantity difference = position.reported - position.ours;
     if (difference == Quantity{} || !position.currency.empty()) continue;
@@ -210,7 +211,8 @@ std::optional<CashDifference> cash_difference(const ReconciliationState& state) 
   const NumberedDrift* open = cash_drift_of(state, {}, {});
   const Money unbooked = *state.balance - *known;
   const Money before = open ? unexplained_in(open->second) : Money{};
-  return CashDifference{unbooked - state.open_transfers.explained(unbooked + before), before};
+  const Money transfers = open_transfers_of(state).explained(unbooked + before);
+  return CashDifference{unbooked - transfers, before, transfers};
 }
 
 }  // namespace reconciling

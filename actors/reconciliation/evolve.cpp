@@ -3,9 +3,11 @@
 
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
+#include "actors/reconciliation/open_transfers.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/transfer_keys.hpp"
 
 namespace tally {
 
@@ -124,7 +126,11 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   state.cash += moved.amount;
   note_credit(state, moved.amount);
   if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
-  note_transfer(state.transit, moved, state.transit_ms);
+  // An operator confirms a deposit when the broker shows it, so it is not in transit.
+  if (state.rules >= 8 && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
+    state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
+  else
+    note_transfer(state.transit, moved, state.transit_ms);
   note_cash_moved(state);
 }
 
@@ -275,7 +281,9 @@ void Reconciliation::evolve(State& state, const FactMismatched& mismatch) {
   position.moved = true;
 }
 
-void Reconciliation::evolve(State& state, const TransferUpdated& updated) { state.open_transfers.take(updated.transfer); }
+void Reconciliation::evolve(State& state, const TransferUpdated& updated) {
+  reconciling::note_open_transfer(state, updated.transfer);
+}
 
 void Reconciliation::evolve(State& state, const TransferPolicyApplied& applied) {
   state.second_approval = applied.policy.control() == TransferControl::second_approval;
@@ -316,6 +324,7 @@ void Reconciliation::evolve(State& state, const ReconciliationCompleted& complet
   state.clean = completed.clean;
   if (completed.clean) state.clean_to = state.folded_to;
   if (completed.cash) note_check(state.transit, *completed.cash);
+  if (completed.cash && state.rules >= 8) reconciling::note_departed_withdrawals(state);
   for (const Remainder& booked : completed.remainders) reconciling::drop_remainder(state, booked);
 }
 

@@ -60,7 +60,10 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 }
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
-  const bool may_join = state.rules < 8 || request.cause != price_jump_cause;
+  // A request during which cash moved is repeated only once, so a booking cannot rely on one that may be the repetition.
+  const bool misses_booking =
+      request.cause == booking_cause && state.request && state.request->cause != booking_cause && has_moved(state);
+  const bool may_join = state.rules < 8 || (request.cause != price_jump_cause && !misses_booking);
   if (state.request && state.request->asked && may_join) return;
   ask(state, request.cause, moment, out);
 }
@@ -171,7 +174,7 @@ void Reconciliation::decide(const State& state, const PayoutHeld&, const Moment&
 void Reconciliation::decide(const State& state, const CashAttributed& attributed, const Moment& moment, Out<Events>& out) {
   const NumberedDrift* balance = cash_drift_of(state, {}, attributed.currency);
   if (attributed.broker_cash != Money{} && balance && unexplained_in(balance->second) != Money{})
-    ask_at_once(state, "cash booked", moment, out);
+    ask_at_once(state, booking_cause, moment, out);
 }
 
 void Reconciliation::decide(const State& state, const PositionsConverted& converted, const Moment& moment, Out<Events>& out) {

@@ -11,8 +11,11 @@ inline const RuleId fee_outside_books("FEE_OUTSIDE_BOOKS");
 
 // The difference in the account's own cash balance (comparison.cpp).
 struct CashDifference {
-  Money found;   // by this report
-  Money before;  // in the open drift
+  Money found;      // by this report
+  Money before;     // in the open drift
+  Money transfers;  // explained by open transfers
+
+  Money excess() const { return found + before + transfers; }
 };
 std::optional<CashDifference> cash_difference(const ReconciliationState& state);
 bool has_moved(const ReconciliationState& state);

@@ -5,6 +5,8 @@
 
 namespace tally::reconciling {
 
+inline constexpr const char* booking_cause = "cash booked";
+
 // The positions in the books, including open drifts.
 std::vector<VenuePosition> booked_positions(const ReconciliationState& state);
 

@@ -4,6 +4,7 @@
 #include "actors/capital.hpp"
 #include "actors/denial.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/reconciliation/open_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
 #include "market/boundary/possible.hpp"
@@ -175,6 +176,8 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
     return deny(command.key, "DRIFT_UNKNOWN",
                 worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
                 out);
+  if (std::string why = withdrawal_doubt(state, drift->second); !why.empty())
+    return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
   if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
     return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
 

@@ -50,6 +50,7 @@ void World::start() {
   settling_ = true;
   AccountConfigured account{
       universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
+  account.cash_transit_ms = 600'000;  // settle() outlasts it, because a surplus cannot be assigned during a withdrawal's transit
   if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
   node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
   node_.submit(account);

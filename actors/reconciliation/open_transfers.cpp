@@ -1,0 +1,93 @@
+#include "actors/reconciliation/open_transfers.hpp"
+
+#include <algorithm>
+
+namespace tally::reconciling {
+namespace {
+
+constexpr std::size_t matched_transfers_max = 12;  // TransfersInTransit::explained tries no combinations of more
+
+Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
+  Money sum;
+  for (const auto& [number, amount] : amounts) sum += std::max(amount, Money{});
+  return sum;
+}
+
+Money pending_sum(const TransfersInTransit& open) { return pending_sum(open.deposits) + pending_sum(open.withdrawals); }
+
+}  // namespace
+
+TransfersInTransit open_transfers_of(const ReconciliationState& state) {
+  TransfersInTransit open = state.open_transfers;
+  for (auto& [number, amount] : open.withdrawals) amount = abs(amount);
+  return open;
+}
+
+bool is_whole_transfers(const ReconciliationState& state, Money amount) {
+  TransfersInTransit whole = open_transfers_of(state);
+  whole.withdrawals.merge(whole.deposits);
+  if (whole.withdrawals.size() > matched_transfers_max)
+    whole.withdrawals = {{1, pending_sum(state.open_transfers.deposits)}, {2, pending_sum(state.open_transfers.withdrawals)}};
+  return abs(amount - whole.explained(amount)) < cash_tolerance(state);
+}
+
+CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest) {
+  if (is_whole_transfers(state, nearest.excess())) return nearest;
+  const Money unbooked = nearest.found + nearest.transfers;
+  const bool is_same_drift = is_whole_transfers(state, unbooked);
+  const Money transfers = is_same_drift ? unbooked : std::max(nearest.transfers, pending_sum(state.open_transfers.withdrawals));
+  return {unbooked - transfers, nearest.before, transfers};
+}
+
+void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
+  if (is_whole_transfers(state, difference.excess())) return;
+  const Money lowest = difference.excess() - pending_sum(state.open_transfers);
+  CashCheck worst = check_cash(state.transit, lowest, cash_tolerance(state), state.transit_ms, now);
+  if (worst.deposits - check.deposits >= cash_tolerance(state)) {
+    check.deposits = worst.deposits;
+    check.depositors = std::move(worst.depositors);
+  }
+  if (check.deposits >= cash_tolerance(state)) check.awaited = check.deposits;
+}
+
+std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {
+  if (state.rules < 8 || drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty()) return "";
+  const Money unexplained = unexplained_in(drift);
+  if (std::min(unexplained - state.transit.surplus, state.transit.withdrawals) >= cash_tolerance(state))
+    return "This may be a withdrawal that has not left the broker, so it cannot be assigned until account.cashTransitMs has "
+           "passed. Send the payment, and reconcile. Book other income with `tally fact` or `tally investor deposit`, and "
+           "reverse a "
+           "wrong booking with `tally undo`.";
+  for (const auto& [number, amount] : state.open_transfers.withdrawals)
+    if (amount > Money{} && abs(unexplained + amount) < abs(unexplained))
+      return "This counts an open withdrawal as still at the broker, so it cannot be assigned yet. When the payment has left, "
+             "run "
+             "`tally transfer confirm " +
+             std::to_string(number) + "`. Reverse a wrong booking with `tally undo`, and book a charge with `tally fact`.";
+  return "";
+}
+
+// A withdrawal that becomes a transfer leaves CashTransit, or it would explain a surplus twice.
+void note_open_transfer(ReconciliationState& state, const Transfer& transfer) {
+  const auto known = state.open_transfers.withdrawals.extract(transfer.number);
+  state.open_transfers.take(transfer);
+  const auto open = state.open_transfers.withdrawals.find(transfer.number);
+  if (state.rules < 8 || open == state.open_transfers.withdrawals.end()) return;
+  if (known)
+    open->second = known.mapped();
+  else
+    state.transit.withdrawals -= std::min(state.transit.withdrawals, transfer.amount);
+}
+
+void note_departed_withdrawals(ReconciliationState& state) {
+  const std::optional<CashDifference> difference = cash_difference(state);
+  if (!difference) return;
+  const Money at_broker = difference->found + difference->transfers;
+  const bool one_is_back = at_broker - pending_sum(state.open_transfers) >= cash_tolerance(state);
+  for (auto& [number, amount] : state.open_transfers.withdrawals) {
+    if (one_is_back) amount = abs(amount);
+    if (amount - at_broker >= cash_tolerance(state)) amount = -amount;
+  }
+}
+
+}  // namespace tally::reconciling

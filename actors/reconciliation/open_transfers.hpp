@@ -1,0 +1,30 @@
+// The part of the broker's balance that open transfers explain, from rules 8 on.
+//
+// Only a balance that matches whole transfers shows which of them have happened. Any other balance is read in the least
+// favourable way, so that a wrong booking cannot pass for a payment. In ReconciliationState::open_transfers, a withdrawal that a
+// comparison has seen leave is negative.
+#pragma once
+
+#include "actors/reconciliation/remainders.hpp"
+
+namespace tally::reconciling {
+
+// With positive amounts.
+TransfersInTransit open_transfers_of(const ReconciliationState& state);
+
+bool is_whole_transfers(const ReconciliationState& state, Money amount);
+
+// `nearest` assumes the transfers that leave the smallest difference.
+CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest);
+
+// Keeps a recorded deposit awaited while an announced deposit or an unsent withdrawal may stand in for it.
+void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check);
+
+// Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.
+std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);
+
+void note_open_transfer(ReconciliationState& state, const Transfer& transfer);
+// The state already has the drifts of the comparison.
+void note_departed_withdrawals(ReconciliationState& state);
+
+}  // namespace tally::reconciling

@@ -1,0 +1,127 @@
+// Wrong bookings while transfers are in transit.
+#include "tests/accounting/fact_account.hpp"
+
+using namespace tally;
+using namespace tally::account;
+
+namespace {
+
+// Ann has 1,000 shares, and Bob and Cy have 50,000 each. The broker agrees.
+struct TransitAccount : FactAccount {
+  const OperatorId ada{"ada"};
+
+  explicit TransitAccount(bool tracks_transfers = true) {
+    deposit("bob", 50'000);
+    deposit("cy", 50'000);
+    join("ann", 100'000);
+    signal("ann", 1);
+    rig.advance(ns_per_s);
+    REQUIRE(drift_at(100'000) == Money{});
+    if (tracks_transfers) REQUIRE(submit(SetTransferPolicy{key(), ada, {true}}).empty());
+  }
+  Money drift_at(std::int64_t cash) {
+    balance = Money::whole(cash);
+    reconcile();
+    return treasury().drifts.empty() ? Money{} : treasury().drifts.begin()->second.amount;
+  }
+  std::uint64_t newest() { return rig.last<TransferUpdated>().transfer.number; }
+  std::uint64_t announce(std::int64_t amount) {
+    REQUIRE(submit(AnnounceDeposit{key(), ada, InvestorId("ann"), Money::whole(amount)}).empty());
+    return newest();
+  }
+  void advance(std::uint64_t transfer, TransferAction action) {
+    REQUIRE(submit(AdvanceTransfer{key(), ada, transfer, action}).empty());
+  }
+};
+
+}  // namespace
+
+TEST_CASE("An open withdrawal does not turn a mistyped dividend into a surplus") {
+  const std::string beside = GENERATE("nothing", "sent", "announced", "confirmed", "many");
+  CAPTURE(beside);
+  TransitAccount account;
+  for (int i = 0; i < (beside == "many" ? 15 : 1); ++i) account.withdraw("cy", beside == "many" ? "2000" : "30000");
+  REQUIRE(account.paid("cy") == Money::whole(30'000));
+  if (beside == "sent") account.advance(account.newest(), TransferAction::send);
+  if (beside == "announced") account.announce(40'000);
+  if (beside == "confirmed") account.advance(account.announce(40'000), TransferAction::confirm);
+  const std::int64_t cash = beside == "confirmed" ? 140'000 : 100'000;
+  REQUIRE(account.book(account.dividend("19")).empty());
+  for (const std::int64_t left : {0, 0, 30'000}) {
+    CHECK(account.drift_at(cash - left) == Money::whole(-19'000));
+    CHECK(account.treasury().cash_check.missing == Money::whole(19'000));
+    if (left == 0) CHECK(account.assign("ann") == "RESOLUTION_REFUSED");
+    account.withdraw("bob", "100");
+    CHECK(account.paid("bob") == Money{});
+  }
+  REQUIRE(account.reverse(1).empty());
+  CHECK(account.drift_at(cash - 30'000) == Money{});
+  account.check_replay();
+}
+
+TEST_CASE("A withdrawal counts as at the broker until it is confirmed or the balance shows that it has left") {
+  TransitAccount account;
+  account.withdraw("cy", "30000");
+  std::int64_t cash = 70'012;
+  SECTION("Still there") { cash = 100'012; }
+  SECTION("Shown") {
+    CHECK(account.drift_at(70'000) == Money{});
+    account.advance(account.newest(), TransferAction::send);
+  }
+  SECTION("Confirmed") {
+    CHECK(account.drift_at(cash) == Money::whole(-29'988));
+    CHECK(account.assign("ann") == "RESOLUTION_REFUSED");
+    account.advance(account.newest(), TransferAction::confirm);
+  }
+  SECTION("Returned by the bank") {
+    CHECK(account.drift_at(70'000) == Money{});
+    CHECK(account.drift_at(100'000) == Money{});
+    CHECK(account.drift_at(81'000) == Money::whole(-19'000));
+    cash = 100'012;
+  }
+  REQUIRE(account.drift_at(cash) == Money::whole(12));
+  CHECK(account.assign("ann").empty());
+  account.check_replay();
+}
+
+TEST_CASE("A surplus that an untracked withdrawal may explain cannot be assigned while it is in transit") {
+  TransitAccount account(false);
+  account.withdraw("cy", "30000");
+  const std::int64_t cash = GENERATE(100'000, 81'000, 100'012);
+  REQUIRE(account.drift_at(cash) > Money{});
+  CHECK(account.assign("ann") == "RESOLUTION_REFUSED");
+  account.rig.advance(default_cash_transit_ms * ns_per_ms);
+  REQUIRE(account.drift_at(70'012) == Money::whole(12));
+  CHECK(account.assign("ann").empty());
+}
+
+TEST_CASE("Another transfer does not stand in for a mistyped deposit") {
+  const std::string other = GENERATE("announced", "collected", "untracked");
+  CAPTURE(other);
+  TransitAccount account(other != "untracked");
+  if (other == "announced")
+    account.announce(30'000);
+  else
+    account.withdraw("cy", "30000");
+  account.deposit("bob", 20'000);  // 2,000 has arrived
+  for (int i = 0; i < 2; ++i) {
+    account.drift_at(other == "announced" ? 132'000 : 102'000);
+    CHECK(account.solvency("bob").available == Money::whole(52'000));
+  }
+}
+
+TEST_CASE("The last of several quick bookings is compared with the broker's balance") {
+  TransitAccount account(false);
+  account.broker_responds = false;
+  const auto respond = [&] {
+    VenueStateReported report = account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now);
+    report.cash = account.balance;
+    account.submit(report);
+  };
+  for (int i = 0; i < 3; ++i) {
+    account.deposit("bob", 100);
+    account.submit(RequestReconciliation{account.key(), "cash booked"});
+    if (i > 0) respond();
+  }
+  CHECK(account.treasury().cash_check.awaited == Money::whole(300));
+}
