@@ -1,13 +1,16 @@
 #include "node/marks/live_marks.hpp"
 
+#include <algorithm>
+
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/entry_obstacles.hpp"
 #include "actors/investor/investor.hpp"
-#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/reconciliation/requests.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
+#include "actors/venue_operator.hpp"
 #include "messages/never_refused.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/marks/fact_prices.hpp"
@@ -39,6 +42,16 @@ ProductId product_traded_in(const Message& event) {
   return converted ? converted->into : ProductId{};
 }
 
+// Whether an operator has changed the cash that the broker should have. A new payout has not been sent yet, so it does not count.
+bool is_manual_booking(const Event& event) {
+  if (const auto* fact = std::get_if<FactRecorded>(&event.body)) return !fact->by.empty() && fact->by != venue_as_operator;
+  if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body))
+    return moved->reason == LedgerReason::deposit || moved->reverses || moved->value_at;
+  const auto* step = std::get_if<TransferUpdated>(&event.body);
+  return step && step->transfer.status ==
+                     (step->transfer.kind == TransferKind::deposit ? TransferStatus::cancelled : TransferStatus::confirmed);
+}
+
 // The products of the groups whose entries wait for an exit from `exited`.
 void add_rotating_products(const Investor::State& investor, ProductId exited, std::set<ProductId>& products) {
   for (const auto& [name, leaving] : investor.holdings) {
@@ -60,6 +73,7 @@ std::shared_ptr<void> LiveMarks::start() {
   const RiskState& risk = reading.state<RiskAuthority>(ports_.account());
   const TreasuryState& treasury = reading.state<Treasury>(ports_.account());
   if (ports_.venue_is_remote() && !reading.state<BrokerSession>(ports_.account()).sender.empty()) at_broker_ = true;
+  if (treasury.balance_reported) balance_reported_ = true;
   quotes_.set_mark_age_max(risk.limits.mark_age_ms_max);
   for (const auto& [product, state] : risk.products)
     if (state.closure != MarketClosure{}) ports_.market.set(MarketHoursReported{product, state.closure, {}});
@@ -101,6 +115,8 @@ void LiveMarks::capture(const Message& input, std::vector<Message>& captured) {
 }
 
 void LiveMarks::take_committed(const Entry& entry) {
+  if (balance_reported_ && std::ranges::any_of(entry.events, is_manual_booking) && !cash_check_queued_.exchange(true))
+    ports_.record(RequestReconciliation{fresh_key(), reconciling::booking_cause}, nullptr);
   std::set<ProductId> denied;
   for (const Event& event : entry.events) {
     take_event(event.body);
@@ -118,11 +134,14 @@ void LiveMarks::take_committed(const Entry& entry) {
 
 void LiveMarks::take_event(const Message& event) {
   if (std::holds_alternative<BrokerTermsReported>(event)) at_broker_ = true;
+  if (std::holds_alternative<RequestReconciliation>(event) || std::holds_alternative<ReconciliationCompleted>(event))
+    cash_check_queued_ = false;
   if (const auto* deferred = std::get_if<EntryDeferred>(&event); deferred && needs_new_quote(*deferred))
     return quotes_.refresh({deferred->product}, PriceNeed::cap);
   if (const auto* limits = std::get_if<LimitsChanged>(&event)) return quotes_.set_mark_age_max(limits->limits.mark_age_ms_max);
   if (std::holds_alternative<InstrumentReported>(event)) return quotes_.expire_hours();
-  if (std::holds_alternative<ReconciliationCompleted>(event)) {
+  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
+    if (completed->cash) balance_reported_ = true;
     quotes_.take_reconciliation();
     return closings_.set_reconciling(false);
   }

@@ -40,6 +40,8 @@ class LiveMarks {
 
   const MarkPorts ports_;
   std::atomic<bool> at_broker_{false};
+  std::atomic<bool> balance_reported_{false};
+  std::atomic<bool> cash_check_queued_{false};  // so that an import requests one reconciliation
 
   std::mutex mutex_;                        // of the four below
   std::set<ProductId> held_;                // may include products that were sold since the state was read
