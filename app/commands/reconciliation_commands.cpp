@@ -41,8 +41,10 @@ void print_drifts(const CommandLine& line, const Drifts& drifts) {
   json::array rows;
   for (const DriftView& drift : drifts.rows) {
     rows.push_back(state_json(drift));
+    const bool is_cash = drift.kind == DriftKind::cash;
     table.row({std::to_string(drift.drift), std::string(shape::enumerator_name(drift.kind)), std::string(drift.product.text()),
-               drift.expected.text(), drift.reported.text(), size_of(drift, drifts.currency), iso_time(drift.first_seen),
+               is_cash ? "-" : drift.expected.text(), is_cash ? "-" : drift.reported.text(),
+               size_of(drift, drifts.currency), iso_time(drift.first_seen),
                drift.cause, drift.resolution ? std::string(shape::enumerator_name(*drift.resolution)) : "open",
                drift.resolution ? drift.reason : drift.playbook});
   }

@@ -35,7 +35,7 @@ export const screen_for = ({ code, is_alert }: StatusProblem): string =>
 const remedies: Record<string, string> = {
   DRIFT_OPEN: 'Reconcile again, and assign the break if it remains.',
   NOT_RECONCILED: 'Reconcile, and assign any breaks.',
-  CASH_UNASSIGNED: 'If it is a deposit or withdrawal, record it and reconcile again. Otherwise assign the break.',
+  CASH_UNASSIGNED: 'Undo a wrong booking, record a missing one, or wait for a transfer. Otherwise assign the break.',
   CASH_MISSING: 'Compare the broker’s statement with the recorded deposits and withdrawals, and reconcile again.',
   LEAVER_TO_PAY: 'Close the investor again.',
   RESERVE_HELD: 'Book the broker’s next posting, or release the reserve on the investor’s page.',
