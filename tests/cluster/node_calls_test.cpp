@@ -3,8 +3,12 @@
 
 #include <boost/json.hpp>
 
+#include "node/cluster/fitness.hpp"
+#include "node/cluster/peer_clocks.hpp"
 #include "node/core/failure.hpp"
+#include "persistence/rocksdb_journal.hpp"
 #include "tests/catch.hpp"
+#include "tests/temporary_directory.hpp"
 
 using namespace tally;
 namespace json = boost::json;
@@ -65,4 +69,14 @@ TEST_CASE("Who went away is not reached, and what it was asked ends as unknown")
   CHECK(nodes.one.reachable() == std::set<replication::NodeId>{2});
   nodes.one.went_away(2);
   CHECK_FALSE(nodes.one.reaches(2));
+}
+
+TEST_CASE("A node that does not respond declines the leadership") {
+  const TemporaryDirectory directory;
+  const RocksDbJournal journal(directory.path() / "journal");
+  Two nodes;
+  const PeerClocks clocks(
+      "one", [] { return Time{}; }, nodes.one);
+  nodes.two.stop();
+  CHECK(Fitness(journal, clocks, nodes.one).declines(consensus::NodeId{2}) == "NO_ANSWER: that node does not respond");
 }

@@ -25,7 +25,7 @@ void for_each_compound_word(const std::string& text, const Take& take) {
 }  // namespace
 
 TEST_CASE("A test names each rule code of the entities, and each code that begins a refusal") {
-  std::set<std::string> named{"NO_ANSWER"};  // it only explains why a node is no successor
+  std::set<std::string> named;
   for (const auto& file : tally::test::files_in({"tests", "python/tallystick/rehearsal"}, {".hpp", ".cpp", ".py"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t) { named.insert(word); });
   std::size_t codes = 0;
