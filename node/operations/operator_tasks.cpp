@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/reconciliation/open_transfers.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/leavers.hpp"
@@ -42,7 +43,8 @@ class TaskList {
   std::map<std::string, std::pair<std::size_t, std::size_t>> codes_;  // the number of tasks, and the index of the last listed one
 };
 
-void add_transfer_task(const Transfer& transfer, TaskList& tasks) {
+// An unconfirmed transfer may hide a wrong booking, so it is a warning while the balance leaves cash in doubt.
+void add_transfer_task(const Transfer& transfer, bool is_cash_in_doubt, TaskList& tasks) {
   const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
   if (transfer.awaits_approval())
     tasks.add("APPROVAL_PENDING", "info", number, name + ", waits for a second operator.",
@@ -52,7 +54,7 @@ void add_transfer_task(const Transfer& transfer, TaskList& tasks) {
               "Order the payment at your broker, and run `tally transfer sent " + number + "`.");
   else if (transfer.status != TransferStatus::approved)
     tasks.add(
-        "TRANSFER_OPEN", "info", number, name + ", is not confirmed yet.",
+        "TRANSFER_OPEN", is_cash_in_doubt ? "warning" : "info", number, name + ", is not confirmed yet.",
         "When the broker shows it, run `tally transfer confirm " + number + "`." +
             (transfer.kind == TransferKind::deposit ? " If you have already recorded this deposit, cancel the transfer instead."
                                                     : ""));
@@ -125,15 +127,30 @@ std::string cash_drift_remedy(const TreasuryState& treasury, std::uint64_t numbe
       present.push_back(account.investor);
   const std::string investor(present.size() == 1 ? present.front().text() : "INVESTOR");
   const bool is_outflow = treasury.drifts.at(number).amount < Money{};
-  const std::string transfer = std::string(is_outflow ? "If it is a withdrawal, record it with `tally investor withdraw --date`"
-                                                      : "If it is a deposit, record it once") +
-                               ", and the next reconciliation closes the break. Otherwise ";
+  const std::string transfer =
+      std::string("Reverse a wrong booking with `tally undo`. Book ") +
+      (is_outflow ? "a charge with `tally fact`, and an unrecorded withdrawal with `tally investor withdraw --date`"
+                  : "income with `tally fact`, and an unrecorded deposit with `tally investor deposit`") +
+      ". Otherwise ";
   if (is_foreign) return transfer + "assign it as `tally drift resolve --help` describes.";
   return transfer + "run `tally drift resolve " + std::to_string(number) +
          (!product.empty() ? " --pro-rata" : " --investor " + investor) + " --reason 'booked by the broker'`.";
 }
 
-void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
+// Empty unless a new booking or a transfer in transit may explain the drift.
+std::string pending_cash_remedy(const TreasuryState& treasury, const ReconciliationState& books, std::uint64_t number) {
+  const auto drift = books.drifts.find(number);
+  if (drift == books.drifts.end() || reconciling::unexplained_in(drift->second) == Money{}) return "";
+  if (books.request && awaited_cash_check(treasury, 0))
+    return "The books have changed since this was found. Run `tally reconcile` before you book anything else.";
+  const CashCheck& check = treasury.cash_check;
+  if (drift->second.currency.empty() && drift->second.amount < Money{} && check.awaited > Money{} && check.missing == Money{})
+    return "A recorded deposit may still be in transit. When it has arrived, run `tally reconcile`. Reverse a wrong booking "
+           "with `tally undo`, and confirm any payout that has left.";
+  return reconciling::withdrawal_doubt(books, drift->second);
+}
+
+void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState& books, TaskList& tasks) {
   const auto solvency =
       treasury.insolvent.empty() && treasury.leavers.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
   add_leaver_tasks(treasury, solvency, tasks);
@@ -144,14 +161,16 @@ void add_treasury_tasks(const TreasuryState& treasury, TaskList& tasks) {
     tasks.add("CASH_MISSING", "warning", treasury.currency,
               money_text(missing, treasury.minimum_unit) + ' ' + treasury.currency +
                   " is missing at the broker, so no withdrawal is paid.",
-              "Compare the broker's statement with the recorded deposits and withdrawals, and run `tally reconcile`.");
-  for (const auto& [number, drift] : treasury.drifts)
-    if (drift.kind != DriftKind::position)
-      tasks.add("CASH_UNASSIGNED", "warning", std::to_string(number),
-                "A cash difference of " + drift.amount.text() + ' ' +
-                    (drift.currency.empty() ? treasury.currency : drift.currency) +
-                    " with the broker belongs to no investor yet.",
-                cash_drift_remedy(treasury, number, drift.product, !drift.currency.empty()));
+              "Compare the broker's statement with the bookings that `tally undo` lists, confirm the transfers that have "
+              "left, and run `tally reconcile`.");
+  for (const auto& [number, drift] : treasury.drifts) {
+    if (drift.kind == DriftKind::position) continue;
+    const std::string pending = pending_cash_remedy(treasury, books, number);
+    tasks.add("CASH_UNASSIGNED", "warning", std::to_string(number),
+              "A cash difference of " + drift.amount.text() + ' ' +
+                  (drift.currency.empty() ? treasury.currency : drift.currency) + " with the broker belongs to no investor yet.",
+              pending.empty() ? cash_drift_remedy(treasury, number, drift.product, !drift.currency.empty()) : pending);
+  }
   for (const auto& [investor, payout] : treasury.payouts)
     if (!payout.hold.empty()) add_payout_task(std::string(investor.text()), payout.hold, tasks);
 }
@@ -179,8 +198,11 @@ std::string period_label_at(Time at, const std::string& like, const Zone& zone) 
 
 std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, const std::vector<PositionMismatch>& mismatches) {
   TaskList tasks;
-  add_treasury_tasks(reading.state<Treasury>(account), tasks);
-  for (const auto& [number, transfer] : reading.state<Transfers>(account).open) add_transfer_task(transfer, tasks);
+  const TreasuryState& treasury = reading.state<Treasury>(account);
+  add_treasury_tasks(treasury, reading.state<Reconciliation>(account), tasks);
+  const bool is_cash_in_doubt = !treasury.proof.doubted_income.empty() || treasury.cash_check.awaited > Money{};
+  for (const auto& [number, transfer] : reading.state<Transfers>(account).open)
+    add_transfer_task(transfer, is_cash_in_doubt, tasks);
   for (const PositionMismatch& mismatch : mismatches) {
     const std::string_view rule = mismatch.rule.text();
     const bool has_left =
