@@ -56,13 +56,11 @@ std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& 
   if (std::min(unexplained - state.transit.surplus, state.transit.withdrawals) >= cash_tolerance(state))
     return "This may be a withdrawal that has not left the broker, so it cannot be assigned until account.cashTransitMs has "
            "passed. Send the payment, and reconcile. Book other income with `tally fact` or `tally investor deposit`, and "
-           "reverse a "
-           "wrong booking with `tally undo`.";
+           "reverse a wrong booking with `tally undo`.";
   for (const auto& [number, amount] : state.open_transfers.withdrawals)
     if (amount > Money{} && abs(unexplained + amount) < abs(unexplained))
       return "This counts an open withdrawal as still at the broker, so it cannot be assigned yet. When the payment has left, "
-             "run "
-             "`tally transfer confirm " +
+             "run `tally transfer confirm " +
              std::to_string(number) + "`. Reverse a wrong booking with `tally undo`, and book a charge with `tally fact`.";
   return "";
 }
