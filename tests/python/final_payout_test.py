@@ -68,22 +68,6 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertEqual([(row["amount"], row["status"]) for row in self.json("transfer list")], [("1000", "collected")])
         self.run_line("replay --verify")
 
-    def test_a_manual_booking_is_reconciled_at_once(self):
-        def await_text(text, shown=True):
-            self.eventually(lambda: (text in self.run_tally("status", "--json", "--data", "data").stdout) == shown)
-
-        self.run_line("fact charge 500 --investor ann")
-        await_text("Reverse a wrong booking with `tally undo`")
-        self.run_line("undo fact 1 --reason typo")
-        await_text("CASH_UNASSIGNED", False)
-        self.broker.cash = "99500"
-        self.refused("reconcile")
-        await_text("withdraw --date")
-        self.run_line("investor withdraw ann 500 --date 2026-03-02")
-        await_text("CASH_UNASSIGNED", False)
-        self.run_line("investor deposit ann 700")
-        await_text("may still be in transit")
-
     def test_a_debt_is_written_off_and_its_interest_is_reserved(self):
         self.book("investor deposit cy 1000", 1000)
         self.book("fact charge 37000 --investor cy", -37000)
@@ -112,6 +96,28 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertNotIn("LEAVER_TO_PAY", status)
         self.run_line("investor release-reserve cy")
         self.assertEqual(self.json("investor close bob --yes")["paid"], "75")
+
+
+class LiveClock(lifecycle_test.Fund):
+    def test_a_manual_booking_is_reconciled_at_once(self):
+        def await_text(text, shown=True):
+            self.eventually(lambda: (text in self.run_tally("status", "--json", "--data", "data").stdout) == shown)
+
+        broker = self.open_at_broker(cash="100000", spy="0")
+        self.run_line("investor deposit ann 100000")
+        self.eventually(lambda: self.run_tally("reconcile", "--data", "data").returncode == 0)
+        await_text("CASH_UNASSIGNED", False)
+        self.run_line("fact charge 500 --investor ann")
+        await_text("Reverse a wrong booking")
+        self.run_line("undo fact 1 --reason typo")
+        await_text("CASH_UNASSIGNED", False)
+        broker.cash = "99500"
+        self.refused("reconcile")
+        await_text("withdraw --date")
+        self.run_line(f"investor withdraw ann 500 --date {self.json('time')['now'][:10]}")
+        await_text("CASH_UNASSIGNED", False)
+        self.run_line("investor deposit ann 700")
+        await_text("may still be in transit")
 
 
 if __name__ == "__main__":

@@ -42,6 +42,16 @@ class Fund(Account):
             self.bar()
         return self.json(f"investor close {investor} --yes --key {key}")
 
+    def open_at_broker(self, cash="20000", spy="400"):
+        broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldingBroker)
+        broker.daemon_threads, broker.cash, broker.spy = True, cash, spy
+        self.addCleanup(broker.server_close)
+        self.addCleanup(broker.shutdown)
+        threading.Thread(target=broker.serve_forever, daemon=True).start()
+        address = f"\nvenue:\n  address: 127.0.0.1:{broker.server_address[1]}\n  #"
+        self.open(replace=[("\nvenue:", address), ("clock: bars", "clock: live")])
+        return broker
+
 
 class HoldingBroker(socketserver.StreamRequestHandler):
     """Speaks the venue protocol, and holds its server's SPY and cash."""
@@ -159,16 +169,6 @@ class OpeningBalances(Fund):
 
 
 class BrokerComparison(Fund):
-    def open_at_broker(self):
-        broker = socketserver.ThreadingTCPServer(("127.0.0.1", 0), HoldingBroker)
-        broker.daemon_threads, broker.cash, broker.spy = True, "20000", "400"
-        self.addCleanup(broker.server_close)
-        self.addCleanup(broker.shutdown)
-        threading.Thread(target=broker.serve_forever, daemon=True).start()
-        address = f"\nvenue:\n  address: 127.0.0.1:{broker.server_address[1]}\n  #"
-        self.open(replace=[("\nvenue:", address), ("clock: bars", "clock: live")])
-        return broker
-
     def test_the_table_must_agree_with_the_broker(self):
         self.open_at_broker()
         table = "Owner;Cash;Symbol;Shares;Cost basis;Acquired;Price\nann;{};SPY;{};40000;17.05.2021;{}\n"
