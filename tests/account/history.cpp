@@ -452,6 +452,14 @@ void History::settle() {
   for (auto& [name, at] : rig.market) at.book = BookState::two_sided, at.age_ms = 0;
   while (stopped()) help_who_stopped();
   rig.host().on_fault(nullptr);
+  // The venue pays at once, but an unconfirmed payout may count as part of its balance. Returns whether one was confirmed.
+  const auto confirm_payouts = [this] {
+    const auto open = [this] { return rig.state<Reconciliation>(rig.shard().text()).open_transfers.withdrawals; };
+    const auto before = open();
+    for (const auto& [number, amount] : before)
+      rig.submit(AdvanceTransfer{fresh_key(), OperatorId("operator"), number, TransferAction::confirm});
+    return open() != before;
+  };
   for (int round = 0; round < 2'000; ++round) {  // a large intent may take many orders of the venue's maximum size
     if (round == 1) rig.restart();
     for (; !rig.to_venue.empty(); rig.to_venue.pop_front()) {
@@ -474,6 +482,7 @@ void History::settle() {
       reports_.push_back(fill(id, order.leaves(), rig.market.at(of.product).mark, of));
     }
     for (const Message& report : std::exchange(reports_, {})) rig.submit(report);
+    if (confirm_payouts()) rig.submit(RequestReconciliation{fresh_key(), "operator"});
     if (round > 5) {  // else what a flat cannot close waits for ever
       const auto drifts = rig.state<Reconciliation>(rig.shard().text()).drifts;
       for (const auto& [number, drift] : drifts) resolve(number, drift);
@@ -481,9 +490,11 @@ void History::settle() {
     rig.advance(10 * ns_per_s);
     if (round > 10 && rig.to_venue.empty() && rig.venue.open_orders().empty() && !waits_for_a_deadline()) break;
   }
-  rig.submit(RequestReconciliation{fresh_key(), "operator"});
-  for (; !rig.to_venue.empty(); rig.to_venue.pop_front())
-    if (const auto* request = std::get_if<VenueStateRequested>(&rig.to_venue.front())) answer_state_request(*request, true);
+  do {
+    rig.submit(RequestReconciliation{fresh_key(), "operator"});
+    for (; !rig.to_venue.empty(); rig.to_venue.pop_front())
+      if (const auto* request = std::get_if<VenueStateRequested>(&rig.to_venue.front())) answer_state_request(*request, true);
+  } while (confirm_payouts());
 }
 
 const ProductDefined& History::definition(ProductId product) const {
