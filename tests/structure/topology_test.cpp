@@ -87,7 +87,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
   //  - LateEntryRequested: passes on one command, once.
   //  - ReconciliationCompleted: spends one response of the broker.
   //  - StopLevelCrossed: the book asks again only after a back-off, whose deadline is a new input.
-  //  - BooksAmended: follows once from one command.
+  //  - BooksAmended, ShortfallWrittenOff: follow once from one command.
   static const std::set<std::string> spend = {
       "IntentCreated",   "IntentCancelRequested", "IntentsReturned", "RiskRejected",      "NettingBatchFormed",
       "RiskApproved",    "WithdrawalRequested",   "CapitalReleased", "NetOrderRequested", "OrderRejected",
@@ -96,7 +96,7 @@ TEST_CASE("A cascade ends: every cycle of deciders is one of those that spend so
       "LossLimitReached", "LossLimitClosed",      "CashAttributed",  "PositionsConverted", "PositionsSettled",
       "FactMismatched",  "LotsTransferred",       "SlotUpdated",     "CommandApproved",
       "EntryDeferred",   "EntryExpired",          "EntriesUnblocked", "EntriesCancelled", "LateEntryRequested",
-      "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended"};
+      "ReconciliationCompleted", "StopLevelCrossed", "BooksAmended", "ShortfallWrittenOff"};
   std::set<Edge> rest;
   for (const Edge& edge : edges<AccountTopology>())
     if (!spend.contains(edge.event)) rest.insert(edge);
