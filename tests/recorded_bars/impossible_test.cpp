@@ -54,6 +54,8 @@ TEST_CASE("A fill that cannot have been is refused; one at zero can, as where an
                                             row.row + "\n");
     const Ended ended = here.tally("lots --fills " + fills + " --out " + here.path("books").string());
     CHECK(ended.code == (row.why.empty() ? 0 : 2));
-    if (!row.why.empty()) CHECK(ended.err == "tally: " + fills + ":3: " + row.why + "\n");
+    const std::string note = "tally: " + fills + ": multiplier 1 assumed\n";
+    const std::string error = "tally: " + fills + ":3: " + row.why + "\n";
+    if (!row.why.empty()) CHECK(ended.err == note + error);
   }
 }
