@@ -15,6 +15,15 @@ using namespace reconciling;
 
 namespace {
 
+// Time for the second half of a correction, or for a payment that is made together with its booking.
+constexpr std::int64_t booking_wait_ms = 30'000;
+
+// A request during which cash moved is repeated only once, so a booking cannot rely on one that may be the repetition.
+void ask_after_booking(const ReconciliationState& state, const Moment& moment, Output& out) {
+  const bool joins = state.request && state.request->asked && (state.request->cause == booking_cause || !has_moved(state));
+  if (!joins) ask(state, booking_cause, moment, out);
+}
+
 bool in_doubt(const ReconciliationState& state) {
   return std::ranges::any_of(state.orders, [](const auto& order) { return order.second.in_doubt; });
 }
@@ -60,10 +69,11 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 }
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
-  // A request during which cash moved is repeated only once, so a booking cannot rely on one that may be the repetition.
-  const bool misses_booking =
-      request.cause == booking_cause && state.request && state.request->cause != booking_cause && has_moved(state);
-  const bool may_join = state.rules < 8 || (request.cause != price_jump_cause && !misses_booking);
+  if (state.rules >= 8 && request.cause == booking_cause) {
+    if (cash_drift_of(state, {}, {})) return ask_after_booking(state, moment, out);
+    return set_deadline("booking", booking_wait_ms, moment, out);
+  }
+  const bool may_join = state.rules < 8 || request.cause != price_jump_cause;
   if (state.request && state.request->asked && may_join) return;
   ask(state, request.cause, moment, out);
 }
@@ -75,13 +85,13 @@ void Reconciliation::decide(const State& state, const DeadlineReached& reached, 
     if (!state.request) ask(state, "schedule", moment, out);
     return;
   }
+  if (reached.name == "booking") return ask_after_booking(state, moment, out);
   if (reached.name == "doubt" && in_doubt(state)) {
     if (!state.request) return ask(state, "order in doubt", moment, out);
     return set_deadline("doubt", doubt_wait_ms, moment, out);  // what is asked now was asked before
   }
   if (!state.request) return;
-  if (state.request->asked && reached.name == numbered("answer", state.request->number))
-    return ask_later(state, moment, out);
+  if (state.request->asked && reached.name == numbered("answer", state.request->number)) return ask_later(state, moment, out);
   if (!state.request->asked && reached.name == numbered("retry", state.request->number))
     return ask(state, state.request->cause, moment, out);
 }
@@ -109,12 +119,13 @@ void Reconciliation::decide(const State& state, const OrderCanceled& canceled, c
   restate_residual(state, canceled.batch.product, DriftResolution::superseded, "The order was closed.", moment, out);
 }
 
-// What the venue took back may have been a drift: then openings wait for a comparison that finds none. A fill is the whole lots of
-// its trade: what became of the rest only the venue tells.
+// What the venue took back may have been a drift: then openings wait for a comparison that finds none. A fill is the whole lots
+// of its trade: what became of the rest only the venue tells.
 void Reconciliation::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
   if (corrected.rows.empty()) {  // nobody had it: it is real, and was never taken back
     const DriftFact trade = trade_fact(state, corrected.product, corrected.quantity, corrected.was, {});
-    return take_report(state, {corrected.product, corrected.quantity, trade, corrected.fee, corrected.currency, {}, corrected.reason},
+    return take_report(state,
+                       {corrected.product, corrected.quantity, trade, corrected.fee, corrected.currency, {}, corrected.reason},
                        moment.now, out);
   }
   if (state.rules >= 5) return ask_at_once(state, "fill corrected", moment, out);
@@ -137,10 +148,12 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
   take_report(state, {report.product, report.quantity, trade, cash, currency, fee_fact(state, report), report.reason}, moment.now,
               out);
   const bool unknown = report.rule == unknown_order && !report.product.empty();
-  if (unknown) ask_at_once(state, "unknown order", moment, out);
+  if (unknown)
+    ask_at_once(state, "unknown order", moment, out);
   else if (state.rules >= 5 && told_in_part(report))
     ask_at_once(state, worded(state.rules, legacy::incomplete_report, "incomplete report"), moment, out);
-  else if (state.rules >= 5 && explained && awaits_comparison(state, drift->first)) ask(state, "drift explained", moment, out);
+  else if (state.rules >= 5 && explained && awaits_comparison(state, drift->first))
+    ask(state, "drift explained", moment, out);
 }
 
 void Reconciliation::decide(const State& state, const VenueFactReported& fact, const Moment& moment, Out<Events>& out) {
@@ -189,7 +202,8 @@ void Reconciliation::decide(const State& state, const PositionsSettled& settled,
 
 void Reconciliation::decide(const State& state, const FactMismatched& mismatch, const Moment& moment, Out<Events>& out) {
   const std::string currency = mismatch.currency == state.currency ? "" : mismatch.currency;
-  take_report(state, {mismatch.product, mismatch.quantity, {mismatch.at}, mismatch.amount, currency, {mismatch.at}, mismatch.cause},
+  take_report(state,
+              {mismatch.product, mismatch.quantity, {mismatch.at}, mismatch.amount, currency, {mismatch.at}, mismatch.cause},
               moment.now, out);
 }
 

@@ -112,6 +112,8 @@ TEST_CASE("Another transfer does not stand in for a mistyped deposit") {
 
 TEST_CASE("The last of several quick bookings is compared with the broker's balance") {
   TransitAccount account(false);
+  account.deposit("bob", 100);
+  REQUIRE(account.drift_at(100'000) == Money::whole(-100));
   account.broker_responds = false;
   const auto respond = [&] {
     VenueStateReported report = account.rig.venue.state(account.rig.last<VenueStateRequested>(), account.rig.now);
@@ -123,5 +125,16 @@ TEST_CASE("The last of several quick bookings is compared with the broker's bala
     account.submit(RequestReconciliation{account.key(), "cash booked"});
     if (i > 0) respond();
   }
-  CHECK(account.treasury().cash_check.awaited == Money::whole(300));
+  CHECK(account.treasury().cash_check.awaited == Money::whole(400));
+}
+
+TEST_CASE("Without an open difference, a booking is compared after 30 seconds") {
+  TransitAccount account;
+  const std::uint64_t before = account.rig.last<VenueStateRequested>().request;
+  account.deposit("bob", 100);
+  account.submit(RequestReconciliation{account.key(), "cash booked"});
+  account.rig.advance(29 * ns_per_s);
+  CHECK(account.rig.last<VenueStateRequested>().request == before);
+  account.rig.advance(ns_per_s);
+  CHECK(account.rig.last<VenueStateRequested>().request == before + 1);
 }

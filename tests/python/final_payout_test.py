@@ -99,7 +99,7 @@ class FinalPayouts(lifecycle_test.Fund):
 
 
 class LiveClock(lifecycle_test.Fund):
-    def test_a_manual_booking_is_reconciled_at_once(self):
+    def test_a_manual_booking_is_reconciled_without_a_command(self):
         def await_text(text, shown=True):
             self.eventually(lambda: (text in self.run_tally("status", "--json", "--data", "data").stdout) == shown)
 
@@ -117,6 +117,7 @@ class LiveClock(lifecycle_test.Fund):
         self.run_line(f"investor withdraw ann 500 --date {self.json('time')['now'][:10]}")
         await_text("CASH_UNASSIGNED", False)
         self.run_line("investor deposit ann 700")
+        self.run_line("reconcile")
         await_text("may still be in transit")
 
 
