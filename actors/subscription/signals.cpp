@@ -228,7 +228,10 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   }
   if (state.loss_exit) schedule_loss_payout(moment, out);
   WithdrawalStep step;
-  const bool refused = why == given_back::order_unfilled && over.filled == Quantity{};
+  // If the book holds back the whole lots of a reduction, it returns the remaining fraction last.
+  const bool lots_held_back =
+      moment.rules >= 8 && why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
+  const bool refused = (why == given_back::order_unfilled || lots_held_back) && over.filled == Quantity{};
   if (state.withdrawal && refused && state.flat_retries < Subscription::reduction_retries_max) {
     retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);
   } else if (state.withdrawal) {

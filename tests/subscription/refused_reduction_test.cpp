@@ -83,3 +83,12 @@ TEST_CASE("A signal that comes while a refused reduction waits is acted on, and 
   CHECK(world.paid() == Money::whole(50));
   CHECK_FALSE(world.state().withdrawal);
 }
+
+TEST_CASE("An unfilled reduction of whole lots waits, also if the last part to return is less than a lot") {
+  Withdrawing world;
+  const auto later = one<DeadlineSet>(world.give_back(world.reduction().intent, "BELOW_MIN_LOT"));
+  CHECK(world.orders.empty());
+  world.reach(later);
+  world.fill_all(hundred);
+  CHECK(world.paid() == Money::whole(50));
+}
