@@ -17,7 +17,7 @@ bool is_whole_transfers(const ReconciliationState& state, Money amount);
 // `nearest` assumes the transfers that leave the smallest difference.
 CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest);
 
-// Keeps a recorded deposit awaited while an announced deposit or an unsent withdrawal may stand in for it.
+// Keeps a recorded deposit in transit while an announced deposit or an unsent withdrawal could explain the balance.
 void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check);
 
 // Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.

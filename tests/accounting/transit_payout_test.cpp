@@ -95,7 +95,7 @@ TEST_CASE("A surplus that an untracked withdrawal may explain cannot be assigned
   CHECK(account.assign("ann").empty());
 }
 
-TEST_CASE("Another transfer does not stand in for a mistyped deposit") {
+TEST_CASE("Another transfer does not hide a mistyped deposit") {
   const std::string other = GENERATE("announced", "collected", "untracked");
   CAPTURE(other);
   TransitAccount account(other != "untracked");
