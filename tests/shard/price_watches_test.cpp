@@ -130,7 +130,7 @@ TEST_CASE("An entity that does nothing about a price is told again with the next
   CHECK(told());
 }
 
-TEST_CASE("Who is stopped is not told; who goes on says anew what it waits for") {
+TEST_CASE("A stopped entity receives a price beyond its bounds when it resumes") {
   PriceWatches watches;
   const EntityRef entity{EntityKind::subscription, Symbol("stopped")};
   PriceWatch watch;
@@ -140,7 +140,7 @@ TEST_CASE("Who is stopped is not told; who goes on says anew what it waits for")
   const MarkCaptured mark{ProductId("SPY"), Price::whole(80), "bar", {1}, {}};
   watches.see({&mark, 1});
   CHECK(watches.reached([](const EntityRef&) { return true; }).empty());
-  watch.cash = Money::whole(1);
+  watch.cash = Money::whole(GENERATE(0, 1));  // the same watch, or another
   watches.set(entity, watch);
   CHECK(watches.reached([](const EntityRef&) { return false; }).size() == 2);
 }

@@ -379,15 +379,13 @@ PriceReached PriceWatches::reached_by(const Watcher& watcher, const Watched& hel
 
 std::vector<Message> PriceWatches::reached(const std::function<bool(const EntityRef&)>& stopped) {
   std::vector<Message> input;
-  if (beyond_.empty()) return input;
-  std::erase_if(beyond_, [&](std::uint32_t index) {
-    if (!stopped(watchers_[index].entity)) return false;
-    watchers_[index].beyond = false;
-    return true;
-  });
-  std::sort(beyond_.begin(), beyond_.end(),
+  // A stopped entity stays on the list, because it may resume with the same bounds at the same price.
+  const auto running_end =
+      std::partition(beyond_.begin(), beyond_.end(), [&](std::uint32_t index) { return !stopped(watchers_[index].entity); });
+  if (running_end == beyond_.begin()) return input;
+  std::sort(beyond_.begin(), running_end,
             [this](std::uint32_t a, std::uint32_t b) { return watchers_[a].entity < watchers_[b].entity; });
-  const std::size_t count = std::min(beyond_.size(), told_max);
+  const std::size_t count = std::min(static_cast<std::size_t>(running_end - beyond_.begin()), told_max);
   std::map<ProductId, const MarkCaptured*> marks;
   std::vector<Message> told;
   for (std::size_t i = 0; i < count; ++i) {
