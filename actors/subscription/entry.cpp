@@ -49,8 +49,10 @@ Quantity within_split_size(const State& state, Quantity size) {
 // An entry that waited for a quote keeps its size, as an order that waited at the broker would.
 Quantity attempt_size(const State& state, const Opening& opening, bool will_convert) {
   const Subscription::Heard& signal = *state.heard;
-  const Quantity size = signal.uncapped_size != Quantity{} ? in_whole_lots(state, signal.uncapped_size)
-                                                           : size_of(opening, sizing_terms(state, will_convert));
+  const bool has_waited = signal.uncapped_size != Quantity{};
+  Quantity size = has_waited ? in_whole_lots(state, signal.uncapped_size) : size_of(opening, sizing_terms(state, will_convert));
+  // A retry that is due while the node starts has no quote, and so no cash cap.
+  if (has_waited && !state.quote) size = std::min(size, size_of(opening, sizing_terms(state, will_convert)));
   return signal.funded_size == Quantity{} ? size : std::min(size, in_whole_lots(state, signal.funded_size));
 }
 

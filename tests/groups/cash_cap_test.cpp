@@ -92,6 +92,16 @@ TEST_CASE("A full entry waits for the opening quote, also across a restart and a
   }
 }
 
+TEST_CASE("A waiting entry that is retried without a quote stays within its leverage at the new price") {
+  QuotedAccount account;
+  account.quote(QuoteStatus::queueing, "0");
+  account.submit(account.timed("A", 1));
+  account.price("A", "125");
+  account.rig.market[ProductId("A")].quote.reset();
+  account.wait_seconds(3'600);
+  CHECK(account.position("A") == "80");
+}
+
 TEST_CASE("An entry that waits for the open is not sent after a halt") {
   QuotedAccount account;
   account.quote(QuoteStatus::queueing, "0");
