@@ -110,6 +110,17 @@ void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& d
     if (holder.held_since(at)) drift.payable[holder.investor] = boundary::amount_max;
 }
 
+// The `amount` of a position drift without a price: the worst result that its trades may have had, <= 0. Its net quantity does
+// not show that, because trades in both directions cancel out and their losses remain.
+Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& before, UnassignedDrift change) {
+  change.quantity -= before.quantity;
+  const auto worst = [&] {
+    const Money earlier = before.origin.cash ? *before.origin.cash + value_of_drift(state, before) : before.amount;
+    return std::min(earlier, -abs(value_of_drift(state, change)));
+  };
+  return boundary::beyond_measure(worst) ? -boundary::amount_max : worst();
+}
+
 }  // namespace
 
 // ---- inputs ----
@@ -250,6 +261,8 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     added -= before.mapped().amount;
     drift.payable = std::move(before.mapped().payable);
     drift.charges = before.mapped().charges;
+    if (state.rules >= 8 && found.kind == DriftKind::position && !origin.cash)
+      drift.amount = worst_drift_result(state, before.mapped(), drift);
   }
   const auto market = state.markets.find(found.product);
   const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();

@@ -41,7 +41,7 @@ std::optional<Money> expected_cost(const TreasuryState& state, const UnassignedD
   const auto loss = [](Money result) { return std::max(-result, Money{}); };
   if (drift.kind == DriftKind::position) {
     const Money value = value_of_drift(state, drift);
-    return drift.origin.cash ? loss(*drift.origin.cash + value) : abs(value);
+    return drift.origin.cash ? loss(*drift.origin.cash + value) : std::max(abs(value), loss(drift.amount));
   }
   if (drift.charges > Money{}) return drift.charges;
   if (drift.currency.empty()) return loss(drift.amount - drift.origin.unexplained);  // CashCheck covers the unexplained part

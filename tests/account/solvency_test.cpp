@@ -62,6 +62,26 @@ TEST_CASE("A position drift stops its holders, and the others only for the loss 
   }
 }
 
+TEST_CASE("A trade without a price does not hide the loss of a liquidation that it offsets") {
+  LeveragedAnn account;
+  const auto buy_unreported = [&](std::int64_t quantity) {
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(quantity));
+    account.reconcile();
+  };
+  SECTION("It follows the liquidation in small steps") {
+    account.broker_trades(-50, 70);
+    for (int step = 0; step < 7; ++step) buy_unreported(7);
+    CHECK(account.solvency("bob").available == Money::whole(2'500));
+  }
+  SECTION("It comes first") {
+    buy_unreported(49);
+    account.broker_trades(-50, 70);
+  }
+  REQUIRE(account.rig.last<DriftDetected>().difference == Quantity::whole(-1));
+  CHECK(account.withdraw("bob", "2500.01") == "FUNDS_HELD_BACK");
+  account.check_replay();
+}
+
 TEST_CASE("The loss of two outside trades that cancel out remains as a cost") {
   LeveragedAnn account;
   account.broker_trades(-50, 90);
