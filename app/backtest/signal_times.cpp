@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cmath>
+#include <numeric>
 
 #include "app/backtest/scheduled_facts.hpp"
 #include "files/bar_rows.hpp"
@@ -14,6 +16,7 @@ namespace {
 using SignalRows = std::span<const SignalFileRow>;
 
 constexpr std::int64_t zone_offset_ns_max = 14 * 3'600 * ns_per_s;
+constexpr std::int64_t night_ns_min = 12 * 3'600 * ns_per_s;
 
 std::int64_t whole_days_of(std::int64_t ns) {
   return std::chrono::floor<std::chrono::days>(std::chrono::nanoseconds(ns)).count();
@@ -71,25 +74,66 @@ std::int64_t signal_grid_ns(SignalRows rows) {
   return regular ? shortest : 0;
 }
 
+// Whether a Sunday on which daylight saving time starts or ends in some market may lie between the two rows.
+bool may_span_clock_change(const SignalFileRow& earlier, const SignalFileRow& later) {
+  namespace chrono = std::chrono;
+  const chrono::sys_days first{chrono::days(whole_days_of(earlier.at.ns))}, last{chrono::days(latest_day_of(later))};
+  for (auto sunday = first + (chrono::Sunday - chrono::weekday(first)); sunday <= last; sunday += chrono::weeks(1)) {
+    const chrono::year_month_day date(sunday);
+    const chrono::month_day day = date.month() / date.day();
+    if ((day >= chrono::March / 8 && day <= chrono::April / 7) || (day >= chrono::September / 24 && day <= chrono::November / 7))
+      return true;
+  }
+  return false;
+}
+
+// The longest period that divides all steps, or 0 if signals of single units could share it by accident.
+std::int64_t common_period_ns(std::span<const std::int64_t> steps, std::int64_t unit_ns) {
+  constexpr double chance_max = 0.001;
+  std::int64_t period_ns = 0;
+  for (const std::int64_t step : steps) period_ns = std::gcd(period_ns, step);
+  if (period_ns <= unit_ns) return 0;
+  const double chance = std::pow(static_cast<double>(unit_ns) / static_cast<double>(period_ns), std::ssize(steps) - 1);
+  return chance < chance_max ? period_ns : 0;
+}
+
+// The grid of a file that keeps only some of its rows, such as the changes of direction. It is 0 if there is none.
+std::int64_t sparse_signal_grid_ns(SignalRows rows, std::int64_t bar_ns) {
+  const bool by_day =
+      bar_ns >= ns_per_day || std::ranges::all_of(rows, [](const auto& row) { return stated_day_of(row).has_value(); });
+  std::vector<std::int64_t> steps, undisturbed;  // by a clock change, or by the latest quote in the last row
+  for (std::size_t i = 1; i < rows.size(); ++i) {
+    const std::int64_t step = stamp_ns_of(rows[i]) - stamp_ns_of(rows[i - 1]);
+    if (step <= 0) continue;
+    steps.push_back(by_day ? whole_days_of(step + ns_per_day / 2) * ns_per_day : step);
+    if (i + 1 < rows.size() && (by_day || !may_span_clock_change(rows[i - 1], rows[i]))) undisturbed.push_back(steps.back());
+  }
+  const std::int64_t unit_ns = by_day ? std::max(bar_ns, ns_per_day) : bar_ns;
+  const std::int64_t period_ns = common_period_ns(steps, unit_ns);
+  return period_ns != 0 ? period_ns : common_period_ns(undisturbed, unit_ns);
+}
+
 // What the rows appear to label with its start, if that is longer than a bar. Otherwise null.
-const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_the_bars) {
+const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_the_bars, bool label_bars) {
   namespace chrono = std::chrono;
   const auto date = [](const SignalFileRow& row) { return chrono::sys_days(chrono::days(latest_day_of(row))); };
   const auto day_of_month = [&](const SignalFileRow& row) {
     return static_cast<unsigned>(chrono::year_month_day(date(row)).day());
   };
   if (rows.size() < 2 || bar_ns >= 28 * ns_per_day) return nullptr;
-  if (date(rows.back()) - date(rows.front()) >= chrono::days(25 * (std::ssize(rows) - 1))) {
-    if (lead_the_bars && rows.size() > 2 &&
-        holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) >= 26; }))
-      return "months";
+  const bool months_apart = date(rows.back()) - date(rows.front()) >= chrono::days(25 * (std::ssize(rows) - 1));
+  if (months_apart) {
+    if (holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) >= 26; }))
+      return lead_the_bars && rows.size() > 2 ? "months" : nullptr;
     const unsigned last_start = rows.size() > 2 ? 5 : 1;  // a month's first trading day may follow a weekend and holidays
-    return holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; }) ? "months" : nullptr;
+    if (holds_for_most_signals(rows, [&](const auto& row) { return day_of_month(row) <= last_start; })) return "months";
   }
   const auto starts_half = [&](const SignalFileRow& row) { return day_of_month(row) == 1 || day_of_month(row) == 15; };
-  if (rows.size() > 3 && date(rows.back()) - date(rows.front()) > chrono::days(40) && holds_for_most_signals(rows, starts_half))
+  if (!months_apart && rows.size() > 3 && date(rows.back()) - date(rows.front()) > chrono::days(40) &&
+      holds_for_most_signals(rows, starts_half))
     return "months or half months";
-  const std::int64_t grid_ns = signal_grid_ns(rows);
+  std::int64_t grid_ns = months_apart ? 0 : signal_grid_ns(rows);
+  if (label_bars) grid_ns = std::max(grid_ns, sparse_signal_grid_ns(rows, bar_ns));
   if (grid_ns <= bar_ns) return nullptr;
   if (grid_ns == ns_per_day)
     return holds_for_most_signals(rows, [](const auto& row) { return stated_day_of(row).has_value(); }) ? nullptr : "days";
@@ -137,6 +181,14 @@ class SignalTimes {
   bool lead_the_bars(SignalRows rows) const {
     return rows.size() > 1 && !bars_.empty() && stamp_ns_of(rows[0]) < bars_.front().stamp_ns &&
            stamp_ns_of(rows[1]) >= bars_.front().stamp_ns && stamp_ns_of(rows.back()) < bars_.back().stamp_ns;
+  }
+
+  // True if each row has the timestamp of the last intraday bar before a night. No period starts there.
+  bool end_sessions(SignalRows rows) const {
+    return !daily_ && !midnights_are_dates_ && std::ranges::all_of(rows, [&](const SignalFileRow& row) {
+      const StampedBar* bar = row.day ? nullptr : bar_by(row.at.ns);
+      return bar && bar->stamp_ns == row.at.ns && bar == bar_by(bar->span.end + night_ns_min - 1);
+    });
   }
 
   // True if the dates are those of the days before the bars, as after dropping the time of an index in UTC.
@@ -196,7 +248,8 @@ class SignalTimes {
 std::vector<ScheduledSignal> schedule_signals(Config& config, const SignalFileSource& source, SignalRows rows) {
   const SignalTimes times(config, source, rows);
   std::string doubt;
-  if (const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows)))
+  const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows), source.stamp == "open");
+  if (periods && !times.end_sessions(rows))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
             "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used";

@@ -52,7 +52,8 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
                 tickers. Parquet, Feather and Excel files are read with pandas
     signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
                 with a column for each product. Or a signal file or its DataFrame, whose column of times has those at which the
-                signals are known. options={"signal_stamp": "open"} or "end" overrides either
+                signals are known, unless it is named like the bars' times and not ts_utc. options={"signal_stamp": "open"} or
+                "end" overrides either
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
     lookback    for a Python file, the time steps in its window. Its roles are the products' names, or "main" for one product
@@ -136,6 +137,9 @@ class _Request:
         else:
             table = SignalTimes(frames.on_same_index(next(iter(bars.values()), None), self.signals), bar_times)
             if not stamp and table.are_events():
+                if table.may_look_ahead_as_events():
+                    self.notes.append("The signals act at their times. If those are the starts of the bars that they use, the "
+                                      "result is wrong: pass options={'signal_stamp': 'open'}. Otherwise confirm with 'end'.")
                 return self.signals
             if not stamp:
                 self.notes.append("The signals have their bars' timestamps, so each acts after its bar. If they are known at "

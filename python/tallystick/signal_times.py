@@ -1,7 +1,7 @@
 """The meaning of the times of signals in pandas.
 
 An index labels bars or whole days, and each signal acts after its bar or day. An index that may label longer periods is refused.
-An event table has the times at which its signals are known instead.
+So is a column that was made from such an index. An event table has the times at which its signals are known instead.
 """
 
 import os
@@ -16,6 +16,7 @@ from . import frames
 TIME_NAMES = ("ts_utc", "timestamp", "datetime", "open_time", "date", "time", "index", "unnamed: 0")
 HOUR_NS = 3600 * 10**9
 DAY_NS = 24 * HOUR_NS
+NIGHT_NS_MIN = 12 * HOUR_NS
 FRIDAY = 4
 CHANCE_MAX = 0.001  # that signals of single bars lie on a coarser grid by accident
 REMEDY = ("Give every bar a row: signals.shift(1).reindex(bars.index, method='ffill'). Shift before you drop repeated values, "
@@ -32,6 +33,7 @@ class BarTimes:
         self.stamps = numpy.unique(numpy.concatenate([_stamps_of(times) for times in self.indexes] or [[]]))
         steps = numpy.sort(numpy.diff(self.stamps))
         self.length = int(steps[len(steps) // 4]) if len(steps) else 0  # neither a gap nor a shortened bar
+        self.are_daily = self.length >= DAY_NS - HOUR_NS
 
     def between(self, first: int, last: int) -> Any:
         return self.stamps[(self.stamps >= first) & (self.stamps <= last)]
@@ -63,23 +65,22 @@ class SignalTimes:
             return True
         if self._are_rows_of_bars():
             return False
-        if frames.has_row_numbers(self.signals) or self.times.name in self.signals.columns:
-            return True
-        if not len(self.unmatched):
-            return False
-        # Times that match no bar are the work of resample(), or were chosen on purpose.
-        if self._are_closes():
-            return not (numpy.isin(self.stamps, self.bars.stamps).any() and (self._have_longer_period() or self._are_months()))
-        return not self.times.is_normalized and self.period <= self.bars.length and 2 * len(self.unmatched) >= len(self.stamps)
+        return (self._are_in_column() and not self._have_name_of_bars()) or not self._may_be_labels()
+
+    def may_look_ahead_as_events(self) -> bool:
+        """Whether only their name marks the times as those of events. The command itself joins days to bars."""
+        return self.is_comparable and self._may_be_labels() and (self.times.name == "ts_utc" or not self.bars.are_daily)
 
     def ambiguity(self) -> Optional[str]:
         """Why the times cannot be joined to bars. The command also checks the calendar, for example for starts of months."""
         if not self.is_comparable or self.is_dense:
             return None
-        by_day = self.are_dates or self.bars.length >= DAY_NS - HOUR_NS
+        by_day = self.are_dates or self.bars.are_daily
         if len(self.unmatched) and not by_day:
             time = pandas.Timestamp(self.unmatched[0], tz="UTC").tz_convert(self.times.tz)
             return f"no bar has the signal's timestamp {time}, so it may be the start of a period and look ahead. {REMEDY}"
+        if not by_day and self._end_sessions():
+            return None
         are_weeks = self.period % (7 * DAY_NS) == 0
         weekday = (self.times.min() + pandas.Timedelta(hours=14)).weekday()  # it may be a midnight east of UTC
         if not self._have_longer_period() or (by_day and (self._are_months() or (are_weeks and weekday >= FRIDAY))):
@@ -94,6 +95,28 @@ class SignalTimes:
             renamed = self.signals.rename_axis(index=names)
             return renamed if frames.is_series(renamed) else renamed.rename(columns=names)
         return self.signals
+
+    def _are_in_column(self) -> bool:
+        return frames.has_row_numbers(self.signals) or self.times.name in self.signals.columns
+
+    def _have_name_of_bars(self) -> bool:
+        """Whether reset_index() may have made the column. A column ts_utc keeps its meaning in a signal file."""
+        return self.is_comparable and self.times.name in {times.name for times in self.bars.indexes} - {"ts_utc"}
+
+    def _may_be_labels(self) -> bool:
+        if not len(self.unmatched):
+            return True
+        # Times that match no bar are the work of resample(), or were chosen on purpose.
+        if self._are_closes():
+            return bool(numpy.isin(self.stamps, self.bars.stamps).any()) and (self._have_longer_period() or self._are_months())
+        if self._are_in_column():
+            return self.times.is_normalized or self._have_longer_period()
+        return self.times.is_normalized or self.period > self.bars.length or 2 * len(self.unmatched) < len(self.stamps)
+
+    def _end_sessions(self) -> bool:
+        """Whether each time is that of the last bar before a night. No period starts there."""
+        continued = self.bars.stamps[:-1][numpy.diff(self.bars.stamps) < self.bars.length + NIGHT_NS_MIN]
+        return not numpy.isin(self.stamps, continued).any()
 
     def _are_rows_of_bars(self) -> bool:
         """Whether the table was cut from the bars: it has most of their rows, their prices or their row numbers."""

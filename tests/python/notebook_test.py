@@ -49,6 +49,10 @@ class Notebook(ProgramTest):
         super().setUp()
         self.printed = self.enterContext(mock.patch("sys.stderr", io.StringIO()))
 
+    def filled_rows_of_file(self, bars, signals):
+        file = self.write("signals.csv", signals.astype(int).rename("direction").to_csv(index_label="time"))
+        return filled_rows(bars, file, options={"signal_stamp": "open"})
+
     def test_later_prices_never_change_an_earlier_fill_in_any_zone_or_timeframe(self):
         for seed, (zone, step) in enumerate((zone, step) for zone in ZONES for step in ("B", "D", "W-MON", "MS", "60min")):
             draws = random.Random(seed)
@@ -73,9 +77,14 @@ class Notebook(ProgramTest):
                 table = table.rename_axis(name)
                 risen = (table.Close - table.Open).resample(rule).last().dropna().head(60) > 0
                 risen = risen[risen != risen.shift()] if is_sparse else risen
+                if form == "column":
+                    return filled_rows(table, risen.reset_index(name="direction"))
+                if form == "file":
+                    return self.filled_rows_of_file(table, risen)
                 return filled_rows({"X": table}, risen.to_frame(form) if form else risen)
-            for form in None, "X", "direction":
-                case = draws.choice(("ts_utc", "ts_utc", None)), form, draws.random() < 0.7
+            for form in None, "X", "direction", "column", "file":
+                names = ("Datetime", "timestamp", "time") if form == "column" else ("ts_utc", "ts_utc", None)
+                case = draws.choice(names), form, draws.random() < 0.7 or form in ("column", "file")
                 with self.subTest(seed=seed, rule=rule, hours=hours, case=case):
                     if rule in ("240min", "3D"):
                         self.assertRaisesRegex(tallystick.BacktestError, r"shift\(1\)", fills, bars, *case)
@@ -84,6 +93,23 @@ class Notebook(ProgramTest):
                     cut = draws.choice(first)
                     changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
                     self.assertEqual([row for row in fills(changed, *case) if row <= cut], [row for row in first if row <= cut])
+
+    def test_the_command_refuses_rare_rows_of_longer_periods_but_not_of_bars(self):
+        bars = prices(pandas.date_range("2021-01-04", periods=24 * 360, freq="60min", tz="UTC"))
+        local = bars.index.tz_convert("America/New_York")
+        for seed, (hours, count) in enumerate(itertools.product((1, 4, 24), (13, 60))):
+            rows = sorted(random.Random(seed).sample(list(numpy.flatnonzero(local.hour % hours == 0)), count))
+            signals = pandas.Series(numpy.arange(count) % 2 == 0, bars.index[rows])
+            with self.subTest(seed=seed, hours=hours, count=count):
+                if hours == 1:
+                    self.assertEqual(self.filled_rows_of_file(bars, signals), [row + 1 for row in rows])
+                else:
+                    self.assertRaisesRegex(tallystick.BacktestError, "starts of", self.filled_rows_of_file, bars, signals)
+
+    def test_signals_at_the_last_bar_of_each_session_act_at_the_next_open(self):
+        bars = prices(pandas.date_range("2024-03-04", periods=240, freq="60min")).between_time("09:00", "15:00")
+        risen = (bars.Close > bars.Open).at_time("15:00")
+        self.assertEqual(filled_rows(bars, risen), [24 * day + 9 for day in rows_after_changes(risen)])
 
     def test_a_few_rows_act_after_their_bars_and_events_at_their_times(self):
         bars = prices(pandas.date_range("2024-03-04", periods=96, freq="60min", name="ts_utc")).between_time("09:00", "15:00")
@@ -94,10 +120,14 @@ class Notebook(ProgramTest):
         closes = few.shift(freq="60min")
         for table, signals in ((bars, few), (bars, few.rename_axis(None)), (split, few.rename_axis("Datetime")), (split, rows),
                                (bars, closes), (bars, closes.reset_index()), (bars, news),
+                               (bars.rename_axis("time"), news.rename_axis("time").reset_index()),
+                               (bars.rename_axis("time"), few.rename_axis("time").reset_index()),
+                               (split, rows.reset_index(drop=True)),
                                (bars.tz_localize("America/New_York"), few),
                                (split.assign(Date=bars.index.strftime("%d.%m.%Y")), few.rename_axis(None))):
             self.assertEqual(filled_rows(table, signals), [11, 33, 37])
         self.assertEqual(filled_rows(bars, few.reset_index()), [10, 15, 36])
+        self.assertEqual(self.printed.getvalue().count("act at their times"), 1)
         with self.assertRaisesRegex(tallystick.BacktestError, "no bar has the signal's timestamp 2024-03-04 15:00"):
             filled_rows(bars.drop(bars.index[5:7]), few)
 
@@ -131,6 +161,7 @@ class Notebook(ProgramTest):
             explicit = changes.tz_convert("UTC").rename_axis(name).reset_index()
             self.assertEqual(filled_rows(bars, explicit), [row - 1 for row in after])
         self.assertEqual(self.printed.getvalue().count("each acts after its bar"), 9)
+        self.assertEqual(self.printed.getvalue().count("act at their times"), 2)
 
     def test_a_frame_acts_after_the_bars_of_a_download_even_without_its_first_rows(self):
         for step in "1D", "60min":
