@@ -8,10 +8,12 @@
 namespace tally::netting {
 namespace {
 
-// An acknowledged order that waits for the open has not stalled.
-Time bypassed_from(const NettingBook::State& state, const Batch& stalled) {
-  if (stalled.in_doubt) return stalled.formed_at;
-  return time_after_open(stalled.formed_at, order_stall_ns, std::span(&state.closure, 1));
+// An acknowledged order that waits for the open has not stalled. If the clock was set back, `formed_at` may be in the future,
+// but the broker session has timed the stall correctly.
+Time bypassed_from(const NettingBook::State& state, const Batch& stalled, Time now) {
+  if (stalled.in_doubt) return now;
+  const Time sent_at = stalled.formed_at > now ? now + -order_stall_ns : stalled.formed_at;
+  return time_after_open(sent_at, order_stall_ns, std::span(&state.closure, 1));
 }
 
 std::optional<Time> expiry_in_doubt(const Batch& batch) {
@@ -51,7 +53,7 @@ bool must_replace_stalled(const NettingBook::State& state, const Batch& ordered,
   if (ordered.blocked_exit && only_enters(ordered)) return true;
   if (ordered.in_doubt) return false;
   if (ordered.side == Side::buy && !ordered.patient && !state.may_be_halted && is_cash_bound(ordered)) return true;
-  return bypassed_from(state, ordered) <= now && only_enters(ordered) && has_opposite_exit(state, ordered);
+  return bypassed_from(state, ordered, now) <= now && only_enters(ordered) && has_opposite_exit(state, ordered);
 }
 
 bool is_being_replaced(const Batch& ordered) {
@@ -67,7 +69,7 @@ bool opposes_bypass(const NettingBook::State& state, const Member& member) {
 
 bool exits_may_bypass(const NettingBook::State& state, Time now) {
   return shared_batch(state) && std::ranges::all_of(state.open, [&](const Batch& batch) {
-           return batch.is_withdrawal() || (batch.stalled && bypassed_from(state, batch) <= now);
+           return batch.is_withdrawal() || (batch.stalled && bypassed_from(state, batch, now) <= now);
          });
 }
 
@@ -83,7 +85,7 @@ void watch_stalled_orders(const NettingBook::State& state, const Moment& moment,
   };
   for (const Batch& batch : state.open) {
     if (!batch.stalled) continue;
-    if (!state.shared.waiting.empty()) await(bypassed_from(state, batch));
+    if (!state.shared.waiting.empty()) await(bypassed_from(state, batch, moment.now));
     await(expiry_in_doubt(batch).value_or(moment.now));
   }
   if (next && (state.stall_check_at <= moment.now || *next < state.stall_check_at))

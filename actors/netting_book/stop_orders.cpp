@@ -65,7 +65,9 @@ std::optional<Time> watched_trigger_time(const NettingBook::State& state, const 
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
   if (!order || order->leaves() < held_under(state, stop)) return now;
-  return time_after_open(std::max(*stop.crossed_at, order->batch.formed_at), order_stall_ns, std::span(&state.closure, 1));
+  const bool clock_set_back = now < order->batch.formed_at;
+  const Time from = clock_set_back ? *stop.crossed_at : std::max(*stop.crossed_at, order->batch.formed_at);
+  return time_after_open(from, order_stall_ns, std::span(&state.closure, 1));
 }
 
 class StopUpkeep {
@@ -106,7 +108,9 @@ class StopUpkeep {
     if (may_hide_split(state_)) return false;  // the old level could trigger at once
     if (state_.bounds && state_.bounds->stop_blocks_opposite && intents_.along(stop.terms.direction) != Quantity{}) return false;
     if (state_.open.empty()) return true;
-    return has_come(std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now)) + fill_gathering_ns);
+    const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
+    const bool clock_set_back = moment_.now < since;
+    return clock_set_back || has_come(since + fill_gathering_ns);
   }
 
   bool place(const WantedStop& wanted) {

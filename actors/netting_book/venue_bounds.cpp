@@ -15,11 +15,23 @@ const RuleId lot_not_of_venue{"LOT_NOT_OF_VENUE"};
 constexpr std::int64_t order_cap_ns = 3'600 * ns_per_s;
 constexpr std::int64_t halved_parts_max = 16;  // of an entry
 
+// One stray rejection of a small order must not cut a large one into thousands. An order that would need many parts is
+// therefore tried whole, unless one of about its size was rejected or capped. Probing in between would trip the rejection limit.
+bool order_cap_applies(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
+  if (state.order_cap == Quantity{}) return false;
+  const Time learned_at = state.order_cap_until + -order_cap_ns;
+  if (batch.formed_at < learned_at || batch.formed_at >= state.order_cap_until) return false;
+  const std::int64_t cap = whole_lots(state.order_cap, batch.lot);
+  const auto is_precedent = [&](const Batch& ended) {
+    return ended.weight - ended.crossed >= lots / 2 && (ended.formed_at == learned_at || ended.ordered <= cap);
+  };
+  return (lots - 1) / halved_parts_max < cap || std::ranges::any_of(state.ended, is_precedent);
+}
+
 // The venue values an order at its own price, so a tenth of the maximum is left for a move since the mark.
 std::int64_t lots_per_order_max(const NettingBook::State& state, const Batch& batch, std::int64_t lots) {
   Int128 most = lots;
-  if (state.order_cap > Quantity{} && batch.formed_at < state.order_cap_until)
-    most = std::min<Int128>(most, whole_lots(state.order_cap, batch.lot));
+  if (order_cap_applies(state, batch, lots)) most = std::min<Int128>(most, whole_lots(state.order_cap, batch.lot));
   if (state.bounds && state.bounds->notional_max > Money{})
     if (const Money per_lot = abs(notional(state.mark, batch.lot, batch.multiplier)); per_lot != Money{})
       most = std::min(most, state.bounds->notional_max.units() / 10 * 9 / per_lot.units());

@@ -1,5 +1,6 @@
 // Exits that are held back for an unassigned trade, that bypass a stalled order, or that exceed the venue's maximum.
 #include "actors/netting_book/held_exits.hpp"
+#include "actors/netting_book/stop_folds.hpp"
 #include "tests/catch.hpp"
 #include "tests/netting_book/book.hpp"
 
@@ -140,6 +141,60 @@ TEST_CASE("Exits bypass a stalled order one side at a time, and entries wait") {
   CHECK(book.give({book.fill(2, Side::sell, "40")}) == Lines{"split P#2 -40 a=-40", "returned P#0 QUOTE_MISSING d#1=5"});
 }
 
+TEST_CASE("Exits bypass a stalled order from before the clock was set back") {
+  for (const bool in_doubt : {false, true}) {
+    TwoHolders book;
+    book.exit("a");
+    book.approve(2);
+    book.exit("b");
+    book.wait_ms(-600'000);
+    CHECK(book.stall(in_doubt) == Lines{"formed P#w1 b#2:-40/0"});
+  }
+}
+
+TEST_CASE("An expiry's deadline is set again if it came early because the clock was set back") {
+  TwoHolders book;
+  for (const char* name : {"c", "d"}) {
+    IntentCreated entry = book.wish(name, "0", "5");
+    entry.expires_at = book.now + 60 * ns_per_s;
+    book.give({entry});
+  }
+  book.approve(2);
+  book.stall();
+  for (const std::string& name : Lines{"stall", entry_expiry_deadline})
+    CHECK(book.give({book.reached(name)}) == Lines{"deadline " + name + " in 65000"});
+}
+
+TEST_CASE("A protective stop does not wait for an order from before the clock was set back") {
+  TwoHolders book;
+  const IntentCreated owner = book.wish("a", "0", "40");
+  const StopTerms terms{.direction = {1}, .level = price("90")};
+  const PositionProtected held{
+      owner.intent.subscription, 1, owner.investor, owner.source, book.product(), qty("40"), false, terms};
+  const auto check_stops = [&] { return book.step({book.reached(std::string(netting::stop_deadline))}); };
+  SECTION("to be placed") {
+    book.exit("b");
+    book.approve(2);
+    book.step({held});
+    check_stops();
+    REQUIRE(book.state().protection->orders.empty());
+    book.wait_ms(-600'000);
+    check_stops();
+    CHECK(book.state().protection->orders.size() == 1);
+  }
+  SECTION("to be triggered by the node") {
+    book.step({held});
+    check_stops();
+    REQUIRE(book.state().protection->orders.size() == 1);
+    book.wait_ms(-600'000);
+    book.step({MarkCaptured{book.product(), price("89"), "test", book.now, {}}});
+    CHECK(book.state().protection->asks == 0);
+    book.wait_ms(15'000);
+    check_stops();
+    CHECK(book.state().protection->asks == 1);
+  }
+}
+
 TEST_CASE("A stalled entry gives way to an opposite exit, and is sent again after it") {
   TwoHolders book;
   book.give({book.wish("c", "0", "5")});
@@ -214,6 +269,35 @@ TEST_CASE("An entry that is rejected as too large is halved four times, and an e
     }
     CHECK(book.state().order_cap == Quantity{});
   }
+}
+
+TEST_CASE("A learned order cap holds for an hour, but not for a much larger order") {
+  const auto [wait_ms, wanted, sold] = GENERATE(table<int, const char*, std::string>(
+      {{1, "-16", "1"}, {1, "-17", "17"}, {3'600'000, "-16", "16"}, {-600'000, "-16", "16"}}));
+  TwoHolders book;
+  book.give({book.wish("a", "-2", "0", 2)});
+  book.approve(2);
+  book.reject(2, OrderCause::order_too_large);
+  book.wait_ms(wait_ms);
+  book.give({book.wish("b", wanted, "0", 2)});
+  CHECK(book.approve(3) == Lines{"ordered P#3 sell " + sold});
+}
+
+TEST_CASE("An exit of many parts is not rejected again once it has found the broker's maximum") {
+  TwoHolders book;
+  int rejections = 0;
+  for (std::uint64_t number = 2, left = 40; left > 0 && number < 100; ++number) {
+    book.wait_ms(10);
+    book.give({book.wish("a", ("-" + std::to_string(left)).c_str(), "0", number)});
+    if (book.approve(number).at(0).ends_with("sell 1")) {
+      book.give({book.fill(number, Side::sell, "1")});
+      --left;
+    } else {
+      book.reject(number, OrderCause::order_too_large);
+      ++rejections;
+    }
+  }
+  CHECK(rejections == 6);  // of 40, 20, 10, 5, 3 and 2
 }
 
 TEST_CASE("A withdrawal's sale in a closed market is returned with that cause") {
