@@ -205,3 +205,17 @@ TEST_CASE("Without a journal to rebuild from, what an entity throws is the calle
   host.on_fault([](const EntityRef&, Offset, std::uint32_t) { return std::string("injected"); });
   CHECK_THROWS_WITH(host.submit(go_long("s1"), {1}), "injected");
 }
+
+TEST_CASE("A stopped entity shows its last state") {
+  Run run;
+  run.host.submit(go_long("s1"), {1000});
+  const EntityRef book{EntityKind::netting_book, Symbol("SPY")};
+  const auto before = std::pair(run.host.cell(book).sequence(), run.host.cell(book).state_bytes());
+  REQUIRE(before.first > 0);
+  run.host.on_fault([&](const EntityRef& entity, Offset, std::uint32_t) { return entity == book ? "poison" : ""; });
+  SendSignal flat = go_long("s2");
+  flat.direction = {0};
+  run.host.submit(flat, {2000});
+  REQUIRE(run.host.core().stopped(book));
+  CHECK(std::pair(run.host.cell(book).sequence(), run.host.cell(book).state_bytes()) == before);
+}

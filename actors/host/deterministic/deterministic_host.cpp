@@ -80,10 +80,10 @@ void DeterministicHost::watches_were_asked() { set_watches(true); }
 void DeterministicHost::set_watches(bool were_asked) {
   bool same_prices = false;
   for (const EntityRef& entity : changed_) {
-    AnyCell* const cell = slot(entity).get();   // none: it is stopped
+    AnyCell& changed = cell(entity);
     PriceWatch watch;
-    if (cell && cell->watch(watch)) watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
-    if (cell) cell->noted = false;
+    if (changed.watch(watch)) watches_->set(entity, std::move(watch), were_asked, std::exchange(same_prices, true));
+    changed.noted = false;
   }
   changed_.clear();
 }
@@ -182,8 +182,7 @@ void DeterministicHost::retry(const EntityRef& entity, const std::vector<Offset>
     }
   }
   const std::size_t taken = done;
-  take_first(taken, false);
-  slot(entity) = nullptr;
+  take_first(taken, false);  // readers see this state, as they do after a recovery
   next_->events.push_back(
       {{}, 0, EntityStopped{entity, entries[taken], attempts_max, cause, {entries.begin() + taken, entries.end()}}});
 }
