@@ -101,6 +101,14 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
   close_position(state, IntentReason::late_fill, moment, out);
 }
 
+// Whether a signal arrived during the intent, and its entry has neither expired nor been cancelled since.
+bool has_queued_entry(const State& state, const Moment& moment) {
+  if (!state.intent->newer_signal) return false;
+  if (moment.rules < 8 || !state.heard->is_final || !state.missed) return true;
+  // A signal without a window ends only if its entry was pending.
+  return !state.heard->has_window && state.missed->rule != rules::entry_expired && failures_of(state, quote_missing_code) == 0;
+}
+
 // Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
 // `released` left the cash in this decision.
 void ask_again(const State& state, Money released, const Moment& moment, Outlet& out) {
@@ -240,7 +248,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   }
   if (held_flat(state)) return;
   if (again && !over.cancelling) ask_again(state, step.released, moment, out);  // a signal in between only repeated it
-  else if (over.newer_signal)
+  else if (has_queued_entry(state, moment))
     open_position(state, step.released, why == given_back::not_judged || is_stale(*state.heard, moment), moment, out);
   else if (retries_exits(moment.rules) && !unsellable && (!state.withdrawal || step.finished) && unwanted(state) &&
            closable(state, held(state)))

@@ -138,6 +138,22 @@ TEST_CASE("A reversal exits at once, and its denied entry follows when the exit 
   account.check_books();
 }
 
+TEST_CASE("The end of a reversal's exit does not revive the expired entry of a repeated signal") {
+  for (const std::int64_t seconds : {30, 120}) {
+    EntryAccount account;
+    account.signal("A", 1);
+    account.restart();
+    account.unfilled = {"A"};
+    account.submit(account.timed("A", -1, 60));
+    account.submit(account.timed("A", -1, 60));
+    account.wait_seconds(seconds);
+    account.unfilled.clear();
+    account.settle();
+    CHECK(account.position("A") == (seconds < 60 ? "-100" : "0"));
+    CHECK(account.alerts("ENTRY_EXPIRED") == (seconds < 60 ? 0 : 1));
+  }
+}
+
 TEST_CASE("A reversal that arrives after its expiry only exits") {
   EntryAccount account;
   account.signal("A", 1);
