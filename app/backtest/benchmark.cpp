@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/bar_prefetch.hpp"
 #include "app/backtest/figures.hpp"
 
 namespace tally::backtest {
@@ -133,8 +134,10 @@ void Benchmark::pass(const MarketChunk& chunk, Time until, FirstPrices first) {
   const auto pass_to = [&](Time to) {
     const auto end = std::ranges::upper_bound(next, chunk.bars.end(), to, {}, &BarObserved::closed_at);
     if (closes_.size() == 1 && next != end) next = std::prev(end);
-    for (; next != end; ++next)
+    for (; next != end; ++next) {
+      prefetch_after(&*next);
       closes_[chunk.series[static_cast<std::size_t>(next - chunk.bars.begin())]] = {next->closed_at, number_of(next->close)};
+    }
   };
   for (const Sample& sample : std::exchange(samples_, {})) {
     pass_to(sample.first);

@@ -31,6 +31,12 @@ struct Scale {
 
 std::string coordinate(double value, int decimals) {
   char text[48];
+  // Integers print much faster. Only a value near a tie needs the exact rounding below.
+  if (const double scaled = (decimals == 1 ? value * 10 : value) + 0.5; decimals <= 1 && value > 0 && value <= side) {
+    const int steps = static_cast<int>(scaled);
+    if (std::abs(scaled - steps - 0.5) < 0.499)
+      return decimals == 0 ? std::to_string(steps) : std::to_string(steps / 10) + '.' + static_cast<char>('0' + steps % 10);
+  }
   const auto printed = std::to_chars(text, text + sizeof text - 1, value, std::chars_format::fixed, decimals);  // printf is slow
   if (printed.ec == std::errc{}) *printed.ptr = '\0';
   else std::snprintf(text, sizeof text, "%.*f", decimals, value);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "app/backtest/bar_prefetch.hpp"
 #include "app/backtest/run_warnings.hpp"
 #include "files/time_text.hpp"
 
@@ -58,6 +59,7 @@ void InputChecks::check_prices(const MarketChunk& chunk) {
   }
   for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
     const BarObserved& bar = chunk.bars[i];
+    prefetch_after(&bar);
     const auto [lowest, highest] = usual_prices_[chunk.series[i]];
     if (abs(bar.close) < lowest && !wide_spread_ && !chunk.quotes_of(i)) warn_of_spread(bar);
     if (bar.close > highest && !large_lot_) warn_of_lot(bar);

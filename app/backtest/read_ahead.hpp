@@ -30,7 +30,7 @@ class ReadAhead {
   std::uint64_t finish();
 
  private:
-  static constexpr std::size_t bars_ahead_max = 65'536;
+  static constexpr std::size_t bars_ahead_max = 16'384;  // more would not stay in the CPU's cache
 
   void read(const Config& config, std::size_t chunk_bars);
   bool hand_over(MarketChunk& chunk);

@@ -5,6 +5,7 @@
 #include "actors/capital.hpp"
 #include "actors/host/backtest/engine.hpp"
 #include "actors/simulated_exchange/open_bar.hpp"
+#include "app/backtest/bar_prefetch.hpp"
 #include "app/backtest/price_costs.hpp"
 
 namespace tally::backtest {
@@ -217,14 +218,15 @@ Recorder::Held& Recorder::held(ProductId id) {
   return held;
 }
 
-void Recorder::look_for_gaps(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
-  for (std::uint32_t series = 0; series < gaps_.size(); ++series) {
-    const strategy::Closes::Series* const its = closes.of(series);
-    if (!its) continue;
-    const auto count = static_cast<std::size_t>(std::ranges::upper_bound(its->closed_at, until.ns) - its->closed_at.begin());
-    const std::size_t together = its->seamless ? count : 1;
-    for (std::size_t i = 0; i < count; i += together)
-      gaps_[series].see(chunk.bars[its->place(i)].opened_at.ns, its->closed_at[i + together - 1], together);
+[[gnu::flatten]] void Recorder::look_for_gaps(const MarketChunk& chunk, const strategy::Closes& closes, Time until) {
+  if (const strategy::Closes::Series* const only = closes.of(0); gaps_.size() == 1 && only && only->seamless) {
+    const auto count = static_cast<std::size_t>(std::ranges::upper_bound(only->closed_at, until.ns) - only->closed_at.begin());
+    if (count > 0) gaps_.front().see(chunk.bars.front().opened_at.ns, only->closed_at[count - 1], count);
+    return;
+  }
+  for (std::size_t i = 0; i < chunk.bars.size() && chunk.bars[i].closed_at.ns <= until.ns; ++i) {
+    prefetch_after(&chunk.bars[i]);
+    gaps_[chunk.series[i]].see(chunk.bars[i].opened_at.ns, chunk.bars[i].closed_at.ns);
   }
 }
 

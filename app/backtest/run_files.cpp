@@ -26,8 +26,15 @@ namespace {
 constexpr std::size_t trades_per_batch = 512, equity_rows_per_batch = 1'024;
 
 std::string csv(std::initializer_list<std::string_view> cells) {
-  std::string line;
-  line.reserve(256);
+  std::size_t size = cells.size() - 1;
+  for (const std::string_view cell : cells) size += cell.size();
+  std::string line(size, ',');
+  char* next = line.data();
+  for (const std::string_view cell : cells) next += cell.copy(next, cell.size()) + 1;
+  std::size_t special = 0;  // no character above the comma needs quotes
+  for (const char c : line) special += c <= ',' ? 1 : 0;
+  if (special < cells.size()) return line;
+  line.clear();
   for (const std::string_view cell : cells) {
     append_csv_cell(line, cell);
     line += ',';
@@ -141,14 +148,14 @@ void RunFiles::write(TradeBatch& batch) {
 }
 
 void RunFiles::trade(const Trade& it) {
-  trades_.line(csv({exact_iso_time(it.at), std::string(it.id.text()), it.order, it.key.strategy, it.key.symbol,
+  trades_.line(csv({exact_iso_time(it.at), it.id.text(), it.order, it.key.strategy, it.key.symbol,
                     it.side == Side::buy ? "buy" : "sell", it.quantity.text(), it.price.text(), it.fee.text(), it.currency,
                     it.multiplier.text(), it.exit_reason}));
 }
 
 void RunFiles::segment(const Trade& it, const Segment& closed) {
   const TradeMatch& match = closed.match;
-  matches_.line(csv({std::string(match.closing.text()), std::string(match.opening.text()), it.key.strategy, it.key.symbol,
+  matches_.line(csv({match.closing.text(), match.opening.text(), it.key.strategy, it.key.symbol,
                      match.quantity > Quantity{} ? "long" : "short", closed.quantity.text(), exact_iso_time(match.opened_at),
                      closed.opened.text(), exact_iso_time(match.closed_at), closed.closed.text(), closed.realized.text(),
                      it.currency, share_text(closed.opening_fee), share_text(closed.closing_fee),

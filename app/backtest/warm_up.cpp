@@ -58,6 +58,7 @@ WarmUpCheck::WarmUpCheck(strategy::ProgramPtr program, std::vector<std::uint32_t
 void WarmUpCheck::take(const MarketChunk& chunk, bool in_run) {
   if (ready_at_) return;
   std::vector<AnchorBar> bars;
+  bars.reserve(chunk.bars.size());
   if (combine_)
     combine_(chunk, bars);
   else

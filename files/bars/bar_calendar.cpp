@@ -102,7 +102,10 @@ std::int64_t BarCalendar::cut_length_ns(std::int64_t local_ns) const {
 }
 
 std::int64_t BarCalendar::lateness_ns(std::int64_t local_ns) const {
-  return phase_ns_ ? floor_modulo(local_ns - *phase_ns_, median_step_ns_) : 0;
+  if (!phase_ns_) return 0;
+  constexpr std::int64_t minute_ns = 60 * ns_per_s;  // the step of most large files, and a constant needs no division
+  if (median_step_ns_ == minute_ns && (local_ns - *phase_ns_) % minute_ns == 0) return 0;
+  return floor_modulo(local_ns - *phase_ns_, median_step_ns_);
 }
 
 // A stamp in the afternoon or evening is either the close of its own day or the open of the next one. Weekends show which.

@@ -6,17 +6,17 @@
 namespace tally::strategy {
 namespace {
 
-constexpr std::size_t turns_max = 64;    // series that take turns
 constexpr std::size_t read_ahead = 128;  // bars: the processor foresees none beyond the page that it reads
 
 // How many series take turns, always in the same order; 0 where they do not.
 std::size_t turns_of(std::span<const std::uint32_t> series) {
   if (series.empty()) return 0;
   std::size_t count = 1;
-  while (count < series.size() && count <= turns_max && series[count] != series[0]) ++count;
-  if (count > turns_max || series.size() % count != 0) return 0;
-  for (std::size_t i = 1; i < count; ++i)
-    if (std::ranges::count(series.first(i), series[i]) != 0) return 0;
+  while (count < series.size() && series[count] != series[0]) ++count;
+  if (series.size() % count != 0) return 0;
+  std::vector<std::uint32_t> sorted(series.begin(), series.begin() + static_cast<std::ptrdiff_t>(count));
+  std::ranges::sort(sorted);
+  if (std::ranges::adjacent_find(sorted) != sorted.end()) return 0;
   return std::equal(series.begin() + static_cast<std::ptrdiff_t>(count), series.end(), series.begin()) ? count : 0;
 }
 
@@ -29,7 +29,8 @@ void Closes::read(std::span<const BarObserved> bars, std::span<const std::uint32
     Series& one = series_[i];
     one.places.clear();
     one.rises = one.seamless = one.small = true;
-    if (turns > 0 && std::ranges::find(each, i) != each.end()) continue;  // is written over in place
+    if (turns > 0 && ((i < turns && each[i] == i) || std::ranges::find(each, i) != each.end()))
+      continue;  // is written over in place
     one.closed_at.clear();
     one.units.clear();
   }
@@ -68,6 +69,7 @@ void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::
     bool rises = true;
   };
   const std::size_t moments = bars.size() / turns.size();
+  const std::size_t ahead = turns.size() > some ? 3 : read_ahead;  // in a large universe, a bar of one of the next turns
   std::vector<Reading> readings(turns.size());
   for (std::size_t turn = 0; turn < turns.size(); ++turn) {
     Series& one = series_[turns[turn]];
@@ -86,8 +88,8 @@ void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::
       Reading reading = readings[turn];
       const BarObserved* bar = &bars[from * turns.size() + turn];
       for (std::size_t i = from, end = std::min(from + some, moments); i < end; ++i, bar += turns.size()) {
-        __builtin_prefetch(bar + read_ahead);
-        __builtin_prefetch(&bar[read_ahead].closed_at);
+        __builtin_prefetch(bar + ahead);
+        __builtin_prefetch(&bar[ahead].closed_at);
         const std::int64_t at = bar->closed_at.ns;
         reading.seams |= bar->opened_at.ns ^ reading.before;
         const auto close = static_cast<std::uint64_t>(units[i] = bar->close.units());

@@ -94,9 +94,14 @@ void MarketColumns::list(std::span<const std::uint32_t> series_of_role, std::vec
     if (series_of_role[role] >= roles_of_series.size()) roles_of_series.resize(series_of_role[role] + std::size_t{1});
     roles_of_series[series_of_role[role]].push_back(role);
   }
-  for (std::size_t i = 0; i < bars_.size(); ++i)
+  constexpr std::size_t bars_ahead = 32;
+  for (std::size_t i = 0; i < bars_.size(); ++i) {
+    __builtin_prefetch(bars_.data() + i + bars_ahead);
+    __builtin_prefetch(&(bars_.data() + i + bars_ahead)->closed_at);
+    __builtin_prefetch(bars.data() + bars.size() + bars_ahead);
     if (series_of_bar_[i] < roles_of_series.size())
       for (const std::uint32_t role : roles_of_series[series_of_bar_[i]]) bars.push_back(anchor_bar_of(bars_[i], role));
+  }
 }
 
 }  // namespace tally::strategy
