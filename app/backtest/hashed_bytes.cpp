@@ -13,7 +13,7 @@ HashedBytes::HashedBytes(const std::filesystem::path& file)
 void HashedBytes::load_next(std::uint64_t offset) {
   next_.resize(capacity_);
   next_.resize(FileBytes::read(offset, next_));
-  hash_.update(std::as_bytes(std::span(next_)));
+  if (offset > 0 || next_.size() == capacity_) hash_.update(std::as_bytes(std::span(next_)));
 }
 
 void HashedBytes::advance() {
@@ -35,6 +35,7 @@ std::size_t HashedBytes::read(std::uint64_t offset, std::span<char> out) {
 
 std::string HashedBytes::finish() {
   while (has_more()) advance();
+  hash_.update(std::as_bytes(std::span(whole())));
   return to_hex(hash_.finish());
 }
 

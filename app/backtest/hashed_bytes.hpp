@@ -19,6 +19,8 @@ class HashedBytes final : public FileBytes {
   explicit HashedBytes(const std::filesystem::path& file);
 
   std::size_t read(std::uint64_t offset, std::span<char> out) override;
+  // Empty for a large file. Only finish() hashes these bytes, so the caller may do that instead.
+  std::string_view whole() const { return begin_ == 0 && !has_more() ? window_ : std::string_view(); }
   // Reads the rest of the file, and returns its SHA-256 in hex. Call it once.
   std::string finish();
 

@@ -17,21 +17,37 @@ HeldBars::HeldBars(const BarRows& rows)
   if (has_action_columns_) action_reader_.emplace(rows.table(), true);
 }
 
+[[gnu::always_inline]] inline void HeldBars::add_numbers(const PlainBar& bar) {
+  const auto& [prices, volume] = bar;
+  bars_.add({prices[0].units(), prices[1].units(), prices[2].units(), prices[3].units(),
+             static_cast<std::int64_t>(volume.units()), static_cast<std::int64_t>(volume.units() >> 64)});
+}
+
+HeldBars HeldBars::with_numbers(std::span<const PlainBar> numbers) const {
+  HeldBars other = *this;
+  other.bars_ = {};
+  for (const PlainBar& bar : numbers) other.add_numbers(bar);
+  other.bars_.finish();
+  return other;
+}
+
 bool HeldBars::add(const BarRows& rows, const BarRow& row) try {
   if (!contract_) contract_ = row.contract;
   if (!rows.contract_header().empty() && *contract_ != row.contract) return false;
   const TableFile& table = rows.table();
   if (action_reader_) add_actions(table, row);
+  is_plain_ = is_plain_ && row.plain && table.line() == size() + 2;
   if (!row.priced) {
     ++unpriced_;
     return true;
   }
   if (table.note_version() != note_version_) add_note(table);
-  const auto [prices, volume] = row.plain ? *row.plain : add_written_prices(row, rows.middles());
-  bars_.add({row.at.ns, row.period ? row.period->start - row.at.ns : 0, row.period ? row.period->end - row.period->start : 0,
-             prices[0].units(), prices[1].units(), prices[2].units(), prices[3].units(),
-             static_cast<std::int64_t>(volume.units()), static_cast<std::int64_t>(volume.units() >> 64),
-             std::exchange(unpriced_, 0), static_cast<std::int64_t>(table.line() - size())});
+  times_->add({row.at.ns, row.period ? row.period->start - row.at.ns : 0, row.period ? row.period->end - row.period->start : 0,
+               std::exchange(unpriced_, 0), static_cast<std::int64_t>(table.line() - size())});
+  if (row.plain)
+    add_numbers(*row.plain);
+  else
+    add_numbers(add_written_prices(row, rows.middles()));
   return true;
 } catch (const DecimalError&) {
   return false;
@@ -70,6 +86,7 @@ void HeldBars::add_note(const TableFile& table) {
 
 void HeldBars::finish(const BarRows& rows) {
   add_note(rows.table());
+  times_->finish();
   bars_.finish();
   quotes_.finish();
   factors_.finish();
@@ -80,10 +97,10 @@ std::string HeldBars::note_at(std::size_t index) const {
   return later == notes_.begin() ? "" : std::prev(later)->second;
 }
 
-[[gnu::always_inline]] inline bars::Bucket HeldBars::span_at(std::size_t index, bool at_end, std::int64_t length_ns) const {
-  const std::int64_t at = bars_.at(index, time), period_ns = bars_.at(index, period_length);
+[[gnu::flatten]] bars::Bucket HeldBars::span_at(std::size_t index, bool at_end, std::int64_t length_ns) const {
+  const std::int64_t at = times_->at(index, time), period_ns = times_->at(index, period_length);
   if (period_ns == 0) return span_of({at}, std::nullopt, at_end, length_ns);
-  const std::int64_t start = at + bars_.at(index, period_offset);
+  const std::int64_t start = at + times_->at(index, period_offset);
   return span_of({at}, bars::Bucket{start, start + period_ns}, at_end, length_ns);
 }
 
@@ -98,6 +115,23 @@ std::string HeldBars::note_at(std::size_t index) const {
   const auto quote = [&](std::size_t column) { return Price::from_units(quotes_.at(index, column)); };
   quotes =
       BarQuoted{bar.product, {quote(1), quote(2), quote(3), quote(4)}, {quote(5), quote(6), quote(7), quote(8)}, bar.closed_at};
+}
+
+[[gnu::flatten]] void HeldBars::read_numbers(std::size_t first, std::size_t count, BarObserved* bars, std::size_t stride) const {
+  const auto read_prices = [&](Column column, Price BarObserved::*price) {
+    bars_.for_each(first, count, column,
+                   [=](std::size_t i, std::int64_t units) { bars[i * stride].*price = Price::from_units(units); });
+  };
+  read_prices(open, &BarObserved::open);
+  read_prices(high, &BarObserved::high);
+  read_prices(low, &BarObserved::low);
+  read_prices(close, &BarObserved::close);
+  bars_.for_each(first, count, volume_low, [=](std::size_t i, std::int64_t units) {
+    bars[i * stride].volume = Quantity::from_units(static_cast<std::uint64_t>(units));
+  });
+  bars_.for_each(first, count, volume_high, [=](std::size_t i, std::int64_t units) {
+    if (units != 0) bars[i * stride].volume += Quantity::from_units(Int128{units} << 64);
+  });
 }
 
 std::optional<PriceHistory> HeldBars::history(bool at_end, std::int64_t length_ns, bool with_columns) const {

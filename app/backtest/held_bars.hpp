@@ -19,17 +19,26 @@ class HeldBars {
   bool add(const BarRows& rows, const BarRow& row);
   void finish(const BarRows& rows);  // after the last row
 
+  // Whether all rows were plain bars, on consecutive lines from the second.
+  bool is_plain() const { return is_plain_; }
+  // The bars of a file that differs from this plain one only in its numbers.
+  HeldBars with_numbers(std::span<const PlainBar> numbers) const;
+  bool shares_times_with(const HeldBars& other) const { return is_plain_ && times_ == other.times_; }
+
   std::size_t size() const { return bars_.size(); }
-  std::size_t bytes() const { return bars_.bytes() + quotes_.bytes() + factors_.bytes() + other_bytes_; }
+  std::size_t bytes() const { return times_->bytes() + bars_.bytes() + quotes_.bytes() + factors_.bytes() + other_bytes_; }
   std::optional<std::int64_t> usual_length_ns() const { return usual_length_ns_; }
 
   // The results of set_bar() and quotes_of(). `bar` already has its product.
   void read(std::size_t index, bool at_end, std::int64_t length_ns, BarObserved& bar, std::optional<BarQuoted>& quotes) const;
-  std::size_t line(std::size_t index) const { return static_cast<std::size_t>(bars_.at(index, line_offset)) + index; }
+  // Sets the prices and volumes of `count` bars, which are `stride` apart.
+  void read_numbers(std::size_t first, std::size_t count, BarObserved* bars, std::size_t stride) const;
+  bars::Bucket span_at(std::size_t index, bool at_end, std::int64_t length_ns) const;
+  std::size_t line(std::size_t index) const { return static_cast<std::size_t>(times_->at(index, line_offset)) + index; }
 
   // For these two, an index of size() means the end of the file.
   std::uint64_t unpriced_rows_before(std::size_t index) const {  // since the previous bar
-    return static_cast<std::uint64_t>(index < size() ? bars_.at(index, unpriced_rows) : unpriced_);
+    return static_cast<std::uint64_t>(index < size() ? times_->at(index, unpriced_rows) : unpriced_);
   }
   std::string note_at(std::size_t index) const;  // TableFile::note() when that bar had been read
 
@@ -39,26 +48,15 @@ class HeldBars {
 
  private:
   // The offsets are relative to the time and the index, which makes them constant in most files.
-  enum Column {
-    time,
-    period_offset,
-    period_length,
-    open,
-    high,
-    low,
-    close,
-    volume_low,
-    volume_high,
-    unpriced_rows,
-    line_offset,
-    columns
-  };
+  enum TimeColumn { time, period_offset, period_length, unpriced_rows, line_offset, time_columns };
+  enum Column { open, high, low, close, volume_low, volume_high, columns };
 
+  void add_numbers(const PlainBar& bar);
   PlainBar add_written_prices(const BarRow& row, bool middles);
   void add_actions(const TableFile& table, const BarRow& row);
   void add_note(const TableFile& table);
-  bars::Bucket span_at(std::size_t index, bool at_end, std::int64_t length_ns) const;
 
+  std::shared_ptr<PackedRows<time_columns>> times_ = std::make_shared<PackedRows<time_columns>>();
   PackedRows<columns> bars_;
   PackedRows<9> quotes_;  // up to the last quoted bar: 1 if it is quoted, four bids and four asks
   std::int64_t unpriced_ = 0;
@@ -67,7 +65,7 @@ class HeldBars {
   std::map<std::size_t, std::string> notes_;  // by the first index to which each one applies
   std::size_t note_version_ = 0, other_bytes_ = 0;
 
-  bool has_action_columns_ = false, rounded_ = false;
+  bool has_action_columns_ = false, rounded_ = false, is_plain_ = true;
   std::optional<PriceHistory::Reader> action_reader_;
   PackedRows<2> factors_;                             // the bits of PriceHistory::Row::factor and error
   std::map<std::size_t, PriceHistory::Row> actions_;  // the rows with a dividend or a split, by index

@@ -1,6 +1,7 @@
 #include "app/backtest/market_feed.hpp"
 
 #include <algorithm>
+#include <numeric>
 #include <tuple>
 #include <utility>
 
@@ -93,6 +94,14 @@ class HeldRows {
     if (const std::string note = bars_->note_at(next_ - 1); !note.empty() && say_) say_(file_ + ": " + note);
   }
 
+  // These count from the current bar.
+  std::size_t left() const { return bars_->size() + 1 - next_; }
+  bars::Bucket span_at(std::size_t ahead, std::int64_t length) const { return bars_->span_at(next_ - 1 + ahead, at_end_, length); }
+  void read_numbers(std::size_t count, BarObserved* bars, std::size_t stride) const {
+    bars_->read_numbers(next_ - 1, count, bars, stride);
+  }
+  void skip(std::size_t count) { next_ += count; }
+
  private:
   std::string file_;
   std::function<void(const std::string&)> say_;
@@ -141,6 +150,8 @@ class FileBars {
   }
 
  private:
+  friend class AlignedBars;
+
   [[noreturn]] void fail(const std::string& why) const { throw TextFileError(rows_.where() + ": " + why); }
 
   void check_jump(Price previous_close, Time previous_at, const BarObserved& bar) try {
@@ -163,6 +174,66 @@ class FileBars {
   boundary::Context context_;
   bool overridden_;
   std::function<void(const std::string&)> say_once_;
+};
+
+// A plain file with the same times as all other sources. Their bars need no merge, so many time steps are unpacked at once.
+// A bar that may cause a note or an error is left to FileBars. The numbers of plain bars are known to be valid.
+class AlignedBars : public FileBars<HeldRows> {
+ public:
+  using FileBars::FileBars;
+
+  static bool suits(const Config& config) {
+    const BarSource& first = config.bars.front();
+    return std::ranges::all_of(config.bars, [&](const BarSource& one) {
+      return !one.made && one.held && one.held->shares_times_with(*first.held) && one.stamped_at_end == first.stamped_at_end;
+    });
+  }
+
+  // Appends up to `most` time steps from the current one, and makes the last one current. Returns their number.
+  template <class Source>
+  static std::size_t append_steps(std::vector<Source>& sources, std::span<AlignedBars* const> files, std::size_t most,
+                                  MarketChunk& chunk) {
+    std::array<bars::Bucket, steps_max> spans;
+    std::size_t steps = files.front()->peek_spans(std::span(spans).first(std::min(most, steps_max)));
+    if (steps == 0) return 0;
+    const std::size_t begin = chunk.bars.size(), width = files.size();
+    chunk.bars.resize(begin + steps * width);
+    for (std::size_t i = 0; i < width; ++i) steps = files[i]->peek(std::span(spans).first(steps), &chunk.bars[begin + i], width);
+    chunk.bars.resize(begin + steps * width);
+    chunk.series.resize(chunk.bars.size());
+    for (std::size_t at = begin; at < chunk.series.size(); at += width) std::iota(&chunk.series[at], &chunk.series[at] + width, 0U);
+    for (std::size_t i = 0; i < width; ++i) {
+      sources[i].bar = chunk.bars[chunk.bars.size() - width + i];
+      files[i]->rows_.skip(steps - 1);
+    }
+    return steps;
+  }
+
+ private:
+  static constexpr std::size_t steps_max = 64;
+
+  // Both return the number of ordinary bars.
+  std::size_t peek_spans(std::span<bars::Bucket> spans) const {
+    const std::int64_t latest = std::min(until_, context_.machine).ns;
+    std::size_t count = 0;
+    for (std::int64_t earliest = 0; count < std::min(spans.size(), rows_.left()); earliest = spans[count++].end) {
+      const auto [start, end] = spans[count] = rows_.span_at(count, length_);
+      if (start < earliest || end <= start || end > latest) break;
+    }
+    return count;
+  }
+  std::size_t peek(std::span<const bars::Bucket> spans, BarObserved* bars, std::size_t stride) const {
+    rows_.read_numbers(spans.size(), bars, stride);
+    for (std::size_t i = 0; i < spans.size(); ++i) {
+      BarObserved& bar = bars[i * stride];
+      if (i > 0 && splits_.is_jump(bars[(i - 1) * stride].close, bar.open)) return i;
+      __builtin_prefetch(&bar + 3);  // for the next files
+      bar.product = product_->product;
+      bar.opened_at = {spans[i].start};
+      bar.closed_at = {spans[i].end};
+    }
+    return spans.size();
+  }
 };
 
 }  // namespace
@@ -245,6 +316,9 @@ MarketFeed::Read MarketFeed::reader_of(const Config& config, std::size_t place, 
   const BarSource& source = config.bars[place];
   const Time until = config.until.value_or(Time{INT64_MAX});
   if (source.made) return BarsInMemory{source.made, source.made_quotes, until};
+  if (place == 0 ? AlignedBars::suits(config) : sources_.front().read.target<AlignedBars>() != nullptr)
+    return AlignedBars(source, *config.product(source.product), config.timeframe_ns, until, left_out_,
+                       SplitDetector(config, source, explained));
   const auto open_file = [&](const BatchedBars::Say& say) -> Read {
     BarSource file = source;
     file.words.say = say;
@@ -266,12 +340,20 @@ bool MarketFeed::next(MarketChunk& chunk, std::size_t most) { return next(chunk,
 
 [[gnu::flatten]] bool MarketFeed::next(MarketChunk& chunk, std::size_t most, Time opened_before) {
   chunk.clear();
-  chunk.bars.reserve(std::min(most, history_chunk_bars) + sources_.size());
+  chunk.bars.reserve(std::min(most, 8 * history_chunk_bars) + sources_.size());
+  std::vector<AlignedBars*> aligned;
+  for (Source& source : sources_)
+    if (auto* const file = source.read.target<AlignedBars>(); file && opened_before.ns == INT64_MAX) aligned.push_back(file);
   for (;;) {
     const auto first = static_cast<std::size_t>(std::min_element(closes_.begin(), closes_.end()) - closes_.begin());
     if (closes_.empty() || closes_[first] == INT64_MAX || sources_[first].bar.opened_at >= opened_before)
       return !chunk.bars.empty();
     if (chunk.bars.size() >= most && sources_[first].bar.closed_at > chunk.bars.back().closed_at) return true;
+    if (!aligned.empty() && chunk.bars.size() < most &&
+        AlignedBars::append_steps(sources_, aligned, (most - chunk.bars.size() - 1) / aligned.size() + 1, chunk) > 0) {
+      for (std::size_t i = 0; i < sources_.size(); ++i) advance(i);
+      continue;
+    }
     // The rest of the time step follows without another search, which matters in a large universe.
     const Time closed_at = sources_[first].bar.closed_at;
     for (std::size_t i = first; i < closes_.size(); ++i) {

@@ -5,6 +5,7 @@
 // none.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <cstring>
@@ -17,6 +18,12 @@ struct PackedColumn {
   std::uint64_t lowest = 0, step = 0;
   std::uint16_t offset = 0;                 // in the block's bytes
   std::uint8_t width = 0, unused_bits = 0;  // bytes per value, and the rest of 64 bits
+
+  [[gnu::always_inline]] std::int64_t value_at(const char* bytes) const {
+    std::uint64_t steps = 0;
+    std::memcpy(&steps, bytes, sizeof steps);
+    return static_cast<std::int64_t>(lowest + (steps & UINT64_MAX >> unused_bits) * step);
+  }
 };
 
 // Writes `values` at `offset`. There must be room for eight bytes per value.
@@ -44,9 +51,18 @@ class PackedRows {
     const Block& block = blocks_[row / block_rows];
     const PackedColumn& packed = block.columns[column];
     if (packed.width == 0) return static_cast<std::int64_t>(packed.lowest);
-    std::uint64_t steps = 0;
-    std::memcpy(&steps, &block.bytes[packed.offset + row % block_rows * packed.width], sizeof steps);
-    return static_cast<std::int64_t>(packed.lowest + (steps & UINT64_MAX >> packed.unused_bits) * packed.step);
+    return packed.value_at(&block.bytes[packed.offset + row % block_rows * packed.width]);
+  }
+  // Calls visit(i, at(first + i, column)) for each i below `count`.
+  template <class Visit>
+  [[gnu::always_inline]] void for_each(std::size_t first, std::size_t count, std::size_t column, Visit visit) const {
+    for (std::size_t i = 0; i < count;) {
+      const Block& block = blocks_[(first + i) / block_rows];
+      const PackedColumn packed = block.columns[column];
+      const std::size_t row = (first + i) % block_rows, end = std::min(count, i + block_rows - row);
+      for (const char* next = &block.bytes[packed.offset + row * packed.width]; i < end; ++i, next += packed.width)
+        visit(i, packed.value_at(next));
+    }
   }
   std::size_t size() const { return size_; }
   std::size_t bytes() const { return bytes_; }

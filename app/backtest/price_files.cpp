@@ -3,11 +3,28 @@
 #include "app/backtest/config.hpp"
 #include "app/backtest/hashed_bytes.hpp"
 #include "app/backtest/held_bars.hpp"
+#include "app/backtest/price_template.hpp"
+#include "app/backtest/sha256_lanes.hpp"
+#include "messages/hex.hpp"
 
 namespace tally::backtest {
+
+struct KnownCalendar {
+  PriceTemplate text;
+  PriceFile file;
+};
+
 namespace {
 
 constexpr std::size_t text_bytes_per_held_byte = 4;  // an estimate
+constexpr std::size_t unhashed_file_bytes_max = std::size_t{1} << 20;
+
+// The meter starts at two decimals, so most prices cannot change it.
+[[gnu::always_inline]] inline void measure_plain_prices(BarMeter& meter, const PlainBar& bar) {
+  constexpr std::uint64_t cent = 10'000'000;
+  for (const Price price : bar.prices)
+    if (static_cast<std::uint64_t>(price.units()) % cent != 0 || price.units() > meter.highest.units()) meter.see_price(price);
+}
 
 class PriceRowMeter {
  public:
@@ -20,7 +37,7 @@ class PriceRowMeter {
     last_ = row.at;
     was_cut_ = calendar_ns_ == 0 && row.period;
     if (row.plain)
-      for (const Price price : row.plain->prices) meter_.see_price(price);
+      measure_plain_prices(meter_, *row.plain);
     else
       see_written_prices(row);
     meter_.see_bar({span_of(row, false, calendar_ns_).start}, row.plain ? row.plain->volume : volume_of(row.volume));
@@ -49,7 +66,7 @@ class PriceRowMeter {
   BarMeter meter_;
 };
 
-PriceFile read_price_rows(BarRows rows, std::size_t room, bool measures) {
+PriceFile read_price_rows(BarRows& rows, std::size_t room, bool measures) {
   rows.prefer_plain();
   PriceRowMeter meter(rows);
   auto held = room > 0 ? std::make_shared<HeldBars>(rows) : nullptr;
@@ -63,6 +80,20 @@ PriceFile read_price_rows(BarRows rows, std::size_t room, bool measures) {
   return file;
 }
 
+std::optional<PriceFile> read_with_calendar(KnownCalendar& known, std::string_view text, std::size_t room, bool measures) {
+  const std::span<const PlainBar> numbers = known.text.numbers_of(text);
+  if (numbers.empty()) return std::nullopt;
+  PriceFile file{{.days = known.file.meter.days}, known.file.distance_ns};
+  if (measures)
+    for (const PlainBar& bar : numbers) {
+      measure_plain_prices(file.meter, bar);
+      file.meter.volumes.see(bar.volume.units());
+    }
+  file.bars = std::make_shared<HeldBars>(known.file.bars->with_numbers(numbers));
+  if (file.bars->bytes() > room) file.bars.reset();
+  return file;
+}
+
 // Null for a pipe, and for a file that cannot be read. BarRows then opens it, or reports the error.
 std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
   return std::filesystem::is_regular_file(file) ? std::make_shared<HashedBytes>(file) : nullptr;
@@ -70,20 +101,26 @@ std::shared_ptr<HashedBytes> hashed_bytes_of(const std::string& file) try {
   return nullptr;
 }
 
-PriceFile read_price_file(const std::string& file, std::optional<QuoteSide> side, const TableOptions& options, std::size_t room,
-                          bool measures) {
-  if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > room) room = 0;
-  if (room == 0 && !measures) return {};
-  const auto bytes = hashed_bytes_of(file);
-  if (!bytes) return read_price_rows(BarRows(file, side, options), 0, measures);
-  PriceFile read;
-  try {
-    read = read_price_rows(BarRows(file, side, options, BarRows::Late::unexpected, bytes), room, measures);
-  } catch (const std::exception&) {  // OrderNotIncreasing, or an error that may be another one after sorting
-    read = read_price_rows(BarRows(file, side, options, BarRows::Late::refused, bytes), room, measures);
+PriceFile read_price_file(const std::string& file, const std::shared_ptr<HashedBytes>& bytes, std::optional<QuoteSide> side,
+                          const TableOptions& options, std::size_t room, bool measures, std::shared_ptr<KnownCalendar>& known) {
+  if (!bytes) {
+    BarRows rows(file, side, options);
+    return read_price_rows(rows, 0, measures);
   }
-  read.sha256 = bytes->finish();
-  return read;
+  std::optional<PriceFile> read = known ? read_with_calendar(*known, bytes->whole(), room, measures) : std::nullopt;
+  try {
+    if (!read) {
+      BarRows rows(file, side, options, BarRows::Late::unexpected, bytes);
+      read = read_price_rows(rows, room, measures);
+      if (read->bars && read->bars->is_plain())
+        if (auto text = PriceTemplate::of(bytes->whole(), rows.table(), read->bars->size()))
+          known = std::make_shared<KnownCalendar>(KnownCalendar{std::move(*text), *read});
+    }
+  } catch (const std::exception&) {  // OrderNotIncreasing, or an error that may be another one after sorting
+    BarRows rows(file, side, options, BarRows::Late::refused, bytes);
+    read = read_price_rows(rows, room, measures);
+  }
+  return std::move(*read);
 }
 
 // Nothing needs these bars before the run, so a second thread can parse them during it. That takes less time than parsing first.
@@ -117,25 +154,48 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   if (const auto known = files_.find(key); known != files_.end() && (!measures || known->second.distance_ns != 0))
     return known->second;
   options.say = {};  // the run prints the notes
-  PriceFile read = read_price_file(file, side, options, std::max(room_, small_bytes_), measures);
+  std::size_t room = std::max(room_, small_bytes_);
+  if (std::error_code unreadable; std::filesystem::file_size(file, unreadable) / text_bytes_per_held_byte > room) room = 0;
+  if (room == 0 && !measures) return files_[key];
+  const auto bytes = hashed_bytes_of(file);
+  Key any_file = key;
+  any_file.first[0].clear();
+  any_file.first[1] = options.product.empty() ? "" : "any product";
+  PriceFile read = read_price_file(file, bytes, side, options, room, measures, calendars_[{any_file, measures}]);
+  const bool is_small = bytes && !bytes->whole().empty() && bytes->whole().size() <= unhashed_file_bytes_max;
+  if (bytes && !is_small) read.sha256 = bytes->finish();
   if (read.bars) room_ -= std::min(room_, read.bars->bytes());
-  return files_[key] = std::move(read);
+  PriceFile& stored = files_[key] = std::move(read);
+  if (is_small) unhashed_.emplace_back(&stored, bytes);
+  if (unhashed_.size() == sha256_lanes) finish_hashes();
+  return stored;
+}
+
+void PriceFiles::finish_hashes() {
+  std::vector<std::string_view> texts;
+  for (const auto& [file, bytes] : unhashed_) texts.push_back(bytes->whole());
+  const std::vector<Digest> digests = sha256_of_each(texts);
+  for (std::size_t i = 0; i < digests.size(); ++i) unhashed_[i].first->sha256 = to_hex(digests[i]);
+  unhashed_.clear();
 }
 
 void PriceFiles::attach_to(Config& config) {
   if (files_.empty() && is_one_run_on_one_large_file(config)) return;
   if (config.mode == Mode::matches_only) room_ = std::min(room_, matches_only_budget);
+  std::vector<std::pair<BarSource*, const PriceFile*>> loaded;
   for (BarSource& source : config.bars) {
     if (source.made || source.file.empty()) continue;
     try {
       const PriceFile& file = load(source.file, source.side, source.table_options(), false);
       source.held = file.bars;
-      source.sha256 = file.sha256;
+      loaded.emplace_back(&source, &file);
     } catch (const std::exception& error) {
       source.held = nullptr;
       if (!config.until) source.problems = error.what();  // otherwise the run may end before the invalid row
     }
   }
+  finish_hashes();
+  for (const auto& [source, file] : loaded) source->sha256 = file->sha256;
 }
 
 }  // namespace tally::backtest

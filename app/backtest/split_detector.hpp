@@ -13,10 +13,13 @@ class SplitDetector {
   // Warnings go to the source's TableOptions::say.
   SplitDetector(const Config& config, const BarSource& source, std::vector<Time> explained);
 
+  bool is_jump(Price previous_close, Price open) const {
+    const auto before = static_cast<double>(previous_close.units()), after = static_cast<double>(open.units());
+    return before >= after * factor_ || after >= before * factor_;
+  }
   // `previous_at` is when the bar before `bar` closed.
   void see(Price previous_close, Time previous_at, const BarObserved& bar) {
-    const auto before = static_cast<double>(previous_close.units()), after = static_cast<double>(bar.open.units());
-    if (before >= after * factor_ || after >= before * factor_) [[unlikely]]
+    if (is_jump(previous_close, bar.open)) [[unlikely]]
       warn(previous_close, previous_at, bar);
   }
 

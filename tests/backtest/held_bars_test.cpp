@@ -9,6 +9,7 @@
 #include "app/backtest/hashed_bytes.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/price_files.hpp"
+#include "app/backtest/sha256_lanes.hpp"
 #include "files/bars/bars.hpp"
 #include "files/time_text.hpp"
 #include "messages/hex.hpp"
@@ -54,23 +55,52 @@ std::string random_prices(std::mt19937_64& random, std::int64_t bar_ns, int kind
 }
 
 // The bars, notes and error of a run, in their order.
-std::string fed_text(Config config) {
+std::string fed_text(Config config, std::size_t chunk_bars = 1) {
   std::ostringstream text;
-  config.bars.front().words.say = [&](const std::string& note) { text << note << '\n'; };
+  for (BarSource& source : config.bars) source.words.say = [&](const std::string& note) { text << note << '\n'; };
   try {
     MarketFeed feed(config);
-    for (MarketChunk chunk; feed.next(chunk, 1);) {
-      const BarObserved& bar = chunk.bars.front();
-      const BarQuoted quotes = chunk.quotes_of(0) ? *chunk.quotes_of(0) : BarQuoted{};
-      for (const QuoteBar& side : {QuoteBar{bar.open, bar.high, bar.low, bar.close}, quotes.bid, quotes.ask})
-        for (const Price price : {side.open, side.high, side.low, side.close}) text << price.units() << ' ';
-      text << bar.volume.text() << ' ' << bar.opened_at.ns << ' ' << bar.closed_at.ns << '\n';
-    }
+    for (MarketChunk chunk; feed.next(chunk, chunk_bars); text << '\n')
+      for (std::size_t i = 0; i < chunk.bars.size(); ++i) {
+        const BarObserved& bar = chunk.bars[i];
+        text << bar.product.text() << chunk.series.at(i) << ' ';
+        const BarQuoted quotes = chunk.quotes_of(i) ? *chunk.quotes_of(i) : BarQuoted{};
+        for (const QuoteBar& side : {QuoteBar{bar.open, bar.high, bar.low, bar.close}, quotes.bid, quotes.ask})
+          for (const Price price : {side.open, side.high, side.low, side.close}) text << price.units() << ' ';
+        text << bar.volume.text() << ' ' << bar.opened_at.ns << ' ' << bar.closed_at.ns << '\n';
+      }
     text << feed.left_out();
   } catch (const std::exception& error) {
     text << error.what();
   }
   return text.str();
+}
+
+// Files with equal arguments have equal times. Some have a jump, a huge volume or a damaged character.
+std::string member_prices(std::mt19937_64& random, std::int64_t bar_ns, std::int64_t rows, const char* line_end) {
+  std::string text = std::string("time,open,high,low,close,volume") + line_end;
+  for (std::int64_t i = 0; i < rows; ++i) {
+    text += exact_iso_time(job::default_start + (i + i / 5) * bar_ns).substr(0, bar_ns < ns_per_day ? 19 : 10);
+    const int factor = random() % 400 == 0 ? std::array{4, 10, 100}[random() % 3] : 1;
+    for (const int whole : {100, 103, 98, 101})
+      text += ',' + std::to_string(whole * factor) + '.' + std::to_string(random() % 101);
+    text += ',' + std::to_string(random() % (i % 7 == 0 ? 100'000'000'000 : 1'000)) + line_end;
+  }
+  constexpr std::string_view damage = "09-.,\" e\r\n\xA0";
+  if (random() % 5 == 0) text[random() % text.size()] = damage[random() % damage.size()];
+  return text;
+}
+
+std::string measurements_text(PriceFiles& files, const BarSource& source) try {
+  const PriceFile& file = files.measure(source.file, source.table_options());
+  std::ostringstream text;
+  files.finish_hashes();
+  text << file.sha256 << file.distance_ns << file.meter.highest.text() << file.meter.prices.decimals()
+       << file.meter.volumes.decimals();
+  for (const std::int32_t day : file.meter.days) text << ' ' << day;
+  return text.str();
+} catch (const TextFileError& error) {
+  return error.what();
 }
 
 std::string history_text(const PriceHistory& history) {
@@ -116,6 +146,38 @@ TEST_CASE("Held bars give the bars, notes, errors and price history of the strea
   CHECK(histories > 150);
 }
 
+TEST_CASE("Files that share their times give the same results as if each were read alone") {
+  std::mt19937_64 random(63);
+  const TemporaryDirectory directory;
+  int shared = 0;
+  for (int round = 0; round < 400; ++round) {
+    CAPTURE(round);
+    const std::int64_t rows = round % 10 == 0 ? 300 : row_count;
+    Config config;
+    config.timeframe_ns = std::array{60 * ns_per_s, ns_per_day, 7 * ns_per_day}[random() % 3];
+    config.profile.account.price_jump_factor = Ratio::parse("2");
+    if (random() % 4 == 0) config.from = job::default_start + 9 * config.timeframe_ns;
+    if (random() % 4 == 0) config.until = job::default_start + 30 * config.timeframe_ns;
+    PriceFiles together;
+    for (const char* const name : {"A", "B", "C"}) {
+      config.profile.products.push_back(job::product_of("SPY"));
+      BarSource& source = config.bars.emplace_back();
+      source.product = config.profile.products.back().product = ProductId(name);
+      source.file = (directory.path() / name).string();
+      source.stamped_at_end = round % 7 == 0;
+      std::ofstream(source.file) << member_prices(random, config.timeframe_ns, rows, round % 3 == 0 ? "\r\n" : "\n");
+      if (PriceFiles alone; round % 4 != 0) REQUIRE(measurements_text(together, source) == measurements_text(alone, source));
+    }
+    const std::size_t chunk_bars = 1 + random() % 300;
+    const std::string streamed = fed_text(config, chunk_bars);
+    together.attach_to(config);
+    REQUIRE(fed_text(config, chunk_bars) == streamed);
+    const auto &first = config.bars.front().held, &last = config.bars.back().held;
+    if (first && last && first->shares_times_with(*last)) ++shared;
+  }
+  CHECK(shared > 150);
+}
+
 TEST_CASE("Reading in batches delivers each bar, note and error at the same call") {
   const auto calls = [](std::int64_t last, bool fails, bool batched) {
     std::string text;
@@ -156,6 +218,7 @@ TEST_CASE("Files beyond the memory budget are measured and hashed, and held only
     CHECK(file.distance_ns == ns_per_day);
     CHECK(file.meter.prices.decimals() == 3);
     CHECK(std::ssize(file.meter.days) == row_count);
+    files.finish_hashes();
     CHECK(file.sha256 == to_hex(sha256(std::as_bytes(std::span(text)))));
   }
 }
@@ -193,6 +256,23 @@ TEST_CASE("A file's hash does not depend on which parts of it were read") {
       CHECK(piece == text.substr(std::min(offset, size), 100));
     }
     CHECK(bytes.finish() == to_hex(sha256(std::as_bytes(std::span(text)))));
+  }
+}
+
+TEST_CASE("Texts that are hashed together get the hashes of OpenSSL") {
+  std::mt19937_64 random(63);
+  std::string bytes(1'000, ' ');
+  for (char& byte : bytes) byte = static_cast<char>(random());
+  for (std::size_t round = 0; round < 300; ++round) {
+    std::vector<std::string_view> texts;
+    std::vector<Digest> expected;
+    for (std::size_t lane = 0; lane <= round % sha256_lanes; ++lane) {
+      texts.push_back(std::string_view(bytes).substr(lane, lane == 0 ? round : random() % 900));
+      expected.push_back(sha256(std::as_bytes(std::span(texts.back()))));
+    }
+    CAPTURE(round);
+    REQUIRE((sha256_in_lanes(texts) == expected));
+    REQUIRE((sha256_of_each(texts) == expected));
   }
 }
 
