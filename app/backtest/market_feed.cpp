@@ -96,7 +96,9 @@ class HeldRows {
 
   // These count from the current bar.
   std::size_t left() const { return bars_->size() + 1 - next_; }
-  bars::Bucket span_at(std::size_t ahead, std::int64_t length) const { return bars_->span_at(next_ - 1 + ahead, at_end_, length); }
+  bars::Bucket span_at(std::size_t ahead, std::int64_t length) const {
+    return bars_->span_at(next_ - 1 + ahead, at_end_, length);
+  }
   void read_numbers(std::size_t count, BarObserved* bars, std::size_t stride) const {
     bars_->read_numbers(next_ - 1, count, bars, stride);
   }
@@ -201,7 +203,8 @@ class AlignedBars : public FileBars<HeldRows> {
     for (std::size_t i = 0; i < width; ++i) steps = files[i]->peek(std::span(spans).first(steps), &chunk.bars[begin + i], width);
     chunk.bars.resize(begin + steps * width);
     chunk.series.resize(chunk.bars.size());
-    for (std::size_t at = begin; at < chunk.series.size(); at += width) std::iota(&chunk.series[at], &chunk.series[at] + width, 0U);
+    for (std::size_t at = begin; at < chunk.series.size(); at += width)
+      std::iota(&chunk.series[at], &chunk.series[at] + width, 0U);
     for (std::size_t i = 0; i < width; ++i) {
       sources[i].bar = chunk.bars[chunk.bars.size() - width + i];
       files[i]->rows_.skip(steps - 1);
