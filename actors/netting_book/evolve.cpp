@@ -231,7 +231,8 @@ void NettingBook::evolve(State& state, const DeadlineReached& reached) {
   if (state.protection) netting::record_stop_check(state, reached);
   // A deadline comes early if the clock was set back, and must then be set again.
   if (reached.name == netting::stall_deadline) state.stall_check_at = std::min(state.stall_check_at, reached.at);
-  if (reached.name == entry_expiry_deadline) state.expiry_check_at = std::min(state.expiry_check_at, reached.at);
+  if (reached.name == entry_expiry_deadline && std::ranges::any_of(state.open, [](const Batch& open) { return open.rules >= 8; }))
+    state.expiry_check_at = std::min(state.expiry_check_at, reached.at);
   if (state.window && reached.name == window_deadline(state.window->number)) state.window->over = true;
   for (Batch& batch : state.open)
     if (batch.patient && reached.name == patience_deadline(batch.id)) batch.patience_over = true;
