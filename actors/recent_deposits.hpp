@@ -1,4 +1,4 @@
-// An investor's newest deposits. They keep one payment from being credited both by `investor deposit` and by its announcement.
+// An investor's newest deposits. They detect a payment that is credited both by `investor deposit` and by its announcement.
 #pragma once
 
 #include <algorithm>

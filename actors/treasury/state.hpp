@@ -104,13 +104,13 @@ struct UnassignedDrift {
   DriftKind kind = DriftKind::position;
   ProductId product;
   Quantity quantity;
-  Money amount;
+  Money amount;          // for a position drift without a price: the worst possible P&L of its trades, at most 0
   std::string currency;  // of the amount; empty: the account's
   DriftOrigin origin;
   // If longs and shorts share it with opposite signs, one side pays more than the broker booked. This is what each would pay.
   std::map<InvestorIndex, Money> payable;
-  // Of a cash drift: the sum of its costs on a product. Its income may belong to other holders, so it does not offset them.
-  // Of a position drift: the cash that the balance lacks beyond the cost of all unassigned trades (cash_proof.hpp).
+  // A cash drift stores the sum of its costs on a product. Its income may belong to other holders, so it does not offset them.
+  // A position drift stores the cash that is missing beyond the cost of all unassigned trades (cash_proof.hpp).
   Money charges{};
 };
 BOOST_DESCRIBE_STRUCT(UnassignedDrift, (), (kind, product, quantity, amount, currency, origin, payable, charges))
@@ -154,7 +154,7 @@ struct TreasuryState {
 
   std::set<InvestorIndex> flat_debtors;  // have no position, and negative or foreign cash
   std::set<InvestorIndex> insolvent;     // as recorded by ShortfallUpdated
-  std::map<InvestorIndex, Money> flows;  // deposits less withdrawals since the oldest open shortfall began
+  std::map<InvestorIndex, Money> flows;  // deposits less withdrawals since the oldest open shortfall or uncovered reserve began
   std::map<InvestorId, OpenPayout> payouts;
   std::set<InvestorId> opening{};  // from BalancesImported until InvestorOpened
   KeyFingerprints imports{};       // keys of ImportBalances, each with its content

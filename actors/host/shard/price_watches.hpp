@@ -58,8 +58,8 @@ class PriceWatches {
   std::uint64_t changes() const { return changes_; }  // another number where quiet() may answer otherwise
 
   bool any_reached() const { return !beyond_.empty(); }
-  // The next input, for those who are beyond their bounds: the prices, then who is told. Empty: nobody is. Who is stopped is not
-  // told; it says anew what it waits for when it goes on.
+  // The next input, for those who are beyond their bounds: the prices, then who is told. Empty: nobody is. A stopped entity
+  // receives its price when it resumes.
   std::vector<Message> reached(const std::function<bool(const EntityRef&)>& stopped);
 
   // Adds to the facts beside an input what those who judge it must know: the present price to a subscription that is asked for
