@@ -29,6 +29,23 @@ void repay_subscription_debts(const Investor::State& state, const IdempotencyKey
   }
 }
 
+// The reversal of a write-off has overdrawn the free cash. The debt returns to the subscriptions, the largest loss first.
+void restore_subscription_debts(const Investor::State& state, const ShortfallWrittenOff& reversal, const Moment& moment,
+                                Out<Investor::Events>& out) {
+  std::vector<std::pair<Money, SubscriptionId>> results;
+  for (const auto& [subscription, holding] : state.holdings)
+    results.emplace_back(equity(holding.stake, mark_of(state, holding.product)) - holding.allotted, subscription);
+  std::ranges::sort(results);
+  const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(reversal.key.text())));
+  Money overdraft = std::max(state.unallotted, reversal.amount);
+  for (const auto& [result, subscription] : results) {
+    const Money amount = std::max(overdraft, result);
+    if (amount >= Money{}) return;
+    out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
+    overdraft -= amount;
+  }
+}
+
 void finish_closing(const Investor::State& state, const Moment& moment, Out<Investor::Events>& out) {
   const Investor::Closing& closing = *state.closing;
   const Money remaining = virtual_capital(state);
@@ -82,7 +99,8 @@ void Investor::decide(const State& state, const CloseInvestor& command, const Mo
 // folded, because it is in the same entry.
 void Investor::decide(const State& state, const ShortfallWrittenOff& written, const Moment& moment, Out<Events>& out) {
   const auto negative_equity = [&](const Holding& holding) { return -equity(holding.stake, mark_of(state, holding.product)); };
-  if (written.amount > Money{}) repay_subscription_debts(state, written.key, negative_equity, moment, out);
+  if (written.amount < Money{}) return restore_subscription_debts(state, written, moment, out);
+  repay_subscription_debts(state, written.key, negative_equity, moment, out);
 }
 
 void Investor::follow_up(const State& state, const Moment& moment, Out<Events>& out) {

@@ -239,6 +239,7 @@ void Investor::evolve(State& state, const CapitalAllotted& allotted) {
   holding.allotted += allotted.amount;
   holding.stake.cash += allotted.amount;
   state.unallotted -= allotted.amount;
+  if (allotted.amount < Money{} && state.unallotted <= Money{}) return;  // an undone write-off restores a debt, and frees nothing
   TALLY_ASSERT(state.unallotted >= Money{});
   Money* const pool = holding.group ? &state.groups.at(*holding.group).pool : nullptr;
   if (pool) *pool -= std::min(*pool, allotted.amount);  // a write-off repays a member's debt from free cash

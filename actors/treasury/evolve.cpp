@@ -80,11 +80,12 @@ void book_trade(TreasuryState& state, const Trade& trade, Price price, Time at, 
   for (const SplitRow& row : trade.rows) ledger.book(row.intent.subscription, row.investor, row.quantity, row.cash, row.residual);
 }
 
-void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subscription, Money amount) {
+void move_capital(TreasuryState& state, InvestorId investor, SubscriptionId subscription, Money amount,
+                  bool restores_debt = false) {
   SubscriptionBook& book = state.subscriptions[open_subscription(state, subscription, investor)];
   book.cash += amount;
   if (amount < Money{} && !book.in_group) state.waiting.note_revalued(investor);
-  record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group);
+  record_fee_flow(state.fees, {investor, FactKind::provider_share, book.source}, amount, book.in_group || restores_debt);
 }
 
 // Adds what each investor would pay if `amount` were shared pro rata now.
@@ -212,8 +213,10 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
                   moved.reason == LedgerReason::deposit || moved.value_at);
 }
 
+// The debt of an undone write-off is no withdrawal, so it lowers the high-water mark by its amount.
 void Treasury::evolve(State& state, const CapitalAllotted& allotted) {
-  move_capital(state, allotted.investor, allotted.subscription, allotted.amount);
+  const bool restores_debt = allotted.amount < Money{} && allotted.investor == state.shortfalls.debtor;
+  move_capital(state, allotted.investor, allotted.subscription, allotted.amount, restores_debt);
 }
 
 void Treasury::evolve(State& state, const CapitalReleased& released) {
@@ -365,14 +368,14 @@ void Treasury::evolve(State& state, const PayoutHeld& held) {
 void Treasury::evolve(State& state, const ShortfallUpdated& updated) {
   const InvestorIndex investor = state.account_index.at(updated.investor);
   if (updated.amount > Money{}) {
-    if (state.insolvent.empty()) state.flows.clear();  // they were kept for an uncovered reserve
+    if (state.insolvent.empty() && !is_reserved_shortfall(state, updated.investor, updated.at)) state.flows.clear();
     state.insolvent.insert(investor);
     state.shortfalls.since[updated.investor] = updated.at;
   } else {
     state.insolvent.erase(investor);
     state.shortfalls.since.erase(updated.investor);
   }
-  if (state.insolvent.empty() && uncovered_reserves(state, updated.at).empty()) state.flows.clear();
+  drop_settled_flows(state, updated.at);
 }
 
 void Treasury::evolve(State& state, const PriceConfirmed& confirmed) {

@@ -4,6 +4,7 @@
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/reserves.hpp"
 #include "actors/treasury/write_off.hpp"
 
 namespace tally {
@@ -56,6 +57,8 @@ void Treasury::evolve(State& state, const DeadlineSet& set) {
 }
 
 void Treasury::evolve(State& state, const FactRecorded& recorded) {
+  // A posting ends its reserve, so only now does the state show whether that reserve had lapsed before.
+  if (!state.facts.records.contains(recorded.number)) drop_settled_flows(state, recorded.at);
   note_booking(state, recorded);
   note_in_proof(state.proof, recorded);
   record_fact(state.facts, recorded);

@@ -1,6 +1,7 @@
 #include "actors/treasury/reserves.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "actors/denial.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -198,6 +199,24 @@ InvestorAmounts uncovered_reserves(const TreasuryState& state, Time now) {
   for (auto& [investor, reserve] : reserves) reserve -= std::max(equity_of(state, state.account_index.at(investor)), Money{});
   std::erase_if(reserves, [&](const auto& reserve) { return reserve.second < state.minimum_unit; });
   return reserves;
+}
+
+// After a write-off, a day's accrual is enough to cause the shortfall.
+bool is_reserved_shortfall(const TreasuryState& state, InvestorId debtor, Time now) {
+  for (const auto& [serial, booking] : std::views::reverse(state.bookings.kept)) {
+    if (booking.at != now) break;
+    const auto record = state.facts.records.find(booking.id.number);
+    if (booking.id.kind != BookingKind::fact || record == state.facts.records.end()) continue;
+    const FactKind kind = record->second.fact.kind;
+    const auto is_debtors = [&](const auto& row) { return row.first.first == debtor; };
+    if ((kind == FactKind::borrow_fee || kind == FactKind::interest) && std::ranges::any_of(booking.rows, is_debtors))
+      return true;
+  }
+  return state.shortfalls.recoverable.contains(debtor) && uncovered_reserves(state, now).contains(debtor);
+}
+
+void drop_settled_flows(TreasuryState& state, Time now) {
+  if (!state.flows.empty() && state.insolvent.empty() && uncovered_reserves(state, now).empty()) state.flows.clear();
 }
 
 void Treasury::decide(const State& state, const ReleaseReserve& command, const Moment& moment, Out<Events>& out) {

@@ -25,4 +25,10 @@ InvestorAmounts reserves_of(const TreasuryState& state, Time now);
 // The parts of the reserves that exceed their investors' equity, which are held back from the others.
 InvestorAmounts uncovered_reserves(const TreasuryState& state, Time now);
 
+// Whether the investor's new shortfall is a cost that was reserved, so that it keeps the reserve's shares.
+bool is_reserved_shortfall(const TreasuryState& state, InvestorId debtor, Time now);
+
+// Clears TreasuryState::flows unless a shortfall or an uncovered reserve is open.
+void drop_settled_flows(TreasuryState& state, Time now);
+
 }  // namespace tally
