@@ -180,6 +180,14 @@ TEST_CASE("A close-out acts exactly below its level and completes, in random his
   });
 }
 
+TEST_CASE("The reconciliation after a manual booking keeps every invariant, in random histories of a whole account") {
+  SeedRange range = seeds_from_environment(seeds_by_default / 6);
+  range.scenario = booking_scenario_of;
+  run_with_coverage(
+      range, "The reconciliation after*", seeds_for_coverage / 6,
+      [](const CheckReached& check_reached, std::uint64_t seeds) { check_reached({"reconciliation after a booking"}, seeds); });
+}
+
 TEST_CASE("Every command and every venue report has a generator in the account simulation") {
   for (const std::string_view name : commands_and_reports()) {
     INFO(name << " has no generator. Add one to tests/account_simulation, and teach the oracle what it does");

@@ -82,4 +82,10 @@ Scenario close_out_scenario_of(std::uint64_t seed) {
   return scenario;
 }
 
+Scenario booking_scenario_of(std::uint64_t seed) {
+  Scenario scenario = scenario_of(seed);
+  scenario.reports_cash = scenario.slow_transfers = scenario.checks_bookings = true;
+  return scenario;
+}
+
 }  // namespace tally::account_simulation

@@ -27,6 +27,7 @@ struct Scenario {
   bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
   bool has_guarantor = false;
   bool closes_out = false;
+  bool checks_bookings = false;
   int promptness = 100;  // percentage of steps after which the broker fills and reports everything
   std::int64_t reconcile_every_ms = 0;
   std::int64_t reconcile_overlap_ms = 0;
@@ -36,6 +37,8 @@ struct Scenario {
 Scenario scenario_of(std::uint64_t seed);
 // The same at a broker that lends, with the close-out on and more price gaps.
 Scenario close_out_scenario_of(std::uint64_t seed);
+// As on a live node, a deposit or a confirmed payout requests a reconciliation. Transfers are slow.
+Scenario booking_scenario_of(std::uint64_t seed);
 
 // The names that all scenarios use.
 struct Universe {

@@ -1,9 +1,11 @@
 #include "tests/account_simulation/world.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
+#include "actors/reconciliation/requests.hpp"
 #include "actors/transfers/transfers.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/treasury.hpp"
@@ -35,6 +37,8 @@ void World::run() {
     advance((1 + random.below(random.chance(70) ? 100 : 1'000)) * ns_per_ms);
     const bool prompt = random.chance(scenario_.promptness);
     generators()[step.generator].generate(*this, random);
+    if (scenario_.checks_bookings && std::exchange(cash_booked_, false))
+      submit(RequestReconciliation{next_key(), reconciling::booking_cause});
     if (prompt) let_broker_catch_up();
   }
   settle();
@@ -293,6 +297,9 @@ void World::take_event(const Message& event, Time at) {
   balances_.take(event);
   solvency_.take(event);
 
+  if (std::holds_alternative<DepositFunds>(event) || std::holds_alternative<AdvanceTransfer>(event)) cash_booked_ = true;
+  if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == reconciling::booking_cause)
+    log_.coverage.count("reconciliation after a booking");
   if (const auto* halted = std::get_if<TradingHalted>(&event)) halts_.insert(halted->scope);
   if (const auto* resumed = std::get_if<TradingRearmed>(&event)) halts_.erase(resumed->scope);
   if (const auto* request = std::get_if<RearmRequested>(&event)) last_resume_request_ = request->request;

@@ -91,6 +91,7 @@ class World {
   std::map<std::uint64_t, std::size_t> answers_;     // by request: how many balance changes the account state includes
   std::set<TradingScope> halts_;
   std::uint64_t last_resume_request_ = 0;
+  bool cash_booked_ = false;       // by an operator, during this step
   bool fully_reconciled_ = false;  // the last reconciliation compared everything with the broker's current state
 };
 
