@@ -2,6 +2,10 @@
 
 #include <algorithm>
 
+#include "actors/accounting/dated_changes.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "actors/treasury/fact_validation.hpp"
+#include "actors/treasury/payment_currency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "node/admission/position_history.hpp"
@@ -30,6 +34,21 @@ void merge_old_moves(std::vector<PaperAccount::Move>& moves) {
   for (auto move = moves.begin(); move != kept; ++move) sums[move->subscription] += move->quantity;
   moves.erase(moves.begin(), kept);
   for (const auto& [subscription, sum] : sums) moves.insert(moves.begin(), {until, subscription, sum});
+}
+
+// The booked income that the day's prices still include. restate_paper_days() would neither add it to that day nor take it back.
+Money income_after_marks(const TreasuryState& books, const PaperDay& day) {
+  Money sum;
+  for (const auto& [number, record] : books.facts.records) {
+    const AccountFact& fact = record.fact;
+    const auto mark = day.marks.find(fact.product);
+    if (mark == day.marks.end() || mark->second.at > fact.effective_at) continue;
+    if (!is_booked(record) || !is_cash_fact(fact.kind) || !applies_per_share(fact)) continue;
+    const auto cash = accounting::allocate_cash(fact, *record.holders, false, record.paid, allocation_terms(books, fact));
+    for (const CashRow& row : cash.rows)
+      sum += accounting::past_value(mark->second, cash_currency(books, fact), row.amount(), {}, 1);
+  }
+  return sum;
 }
 
 // A limit that is not set denies; these bind nothing.
@@ -258,6 +277,8 @@ std::vector<PaperDay> PaperAccount::close_day(Time end, Money closing_equity) {
   for (const auto& [product, moves] : state_.moves)
     if (const auto bar = state_.bars.find(product); bar != state_.bars.end())
       day.marks[product] = {product, bar->second.closed_at, bar->second.close, view_.rate(product).value_or(ExchangeRate{}).price};
+  day.equity -= income_after_marks(pair_.account().state<Treasury>(account_.text()), day);
+  state_.restated = day.equity != closing_equity;
   return restated;
 }
 
