@@ -19,9 +19,9 @@ struct ReturnBound {
 };
 
 // At the end of a day, the booked accruals replace the estimate of the performance fee, as in a statement.
-ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money unit, bool of_source = false) {
-  if (!sample || index >= (of_source ? sample->sources : sample->books).size()) return {};
-  const SampledEquity& book = (of_source ? sample->sources : sample->books)[index];
+ReturnBound return_bound(const EquitySample* sample, std::size_t index, Money unit) {
+  if (!sample || index >= sample->books.size()) return {};
+  const SampledEquity& book = sample->books[index];
   if (std::isnan(book.growth) && book.equity + book.accrued == 0 && book.net_deposits == 0) return {};
   ReturnBound bound{sampled_money(book.equity + book.accrued, unit), sampled_money(book.net_deposits, unit), book.growth};
   const double estimated = book.equity - book.unassessed_fee + book.late;
@@ -91,9 +91,7 @@ PerformanceReport EquityHistory::performance(const EquityQuery& query) const {
   const EquitySample* last = last_sample(query.to);
   const std::optional<std::size_t> index = index_of(query);
   if (!last || !index) return {};
-  const auto bound = [&](const EquitySample* one) {
-    return return_bound(one, *index, books_.account.minimum_unit, query.source.has_value());
-  };
+  const auto bound = [&](const EquitySample* one) { return return_bound(one, *index, books_.account.minimum_unit); };
   if (!bound(last).is_opened()) return {};
   const auto between = [&](const std::string& period, const EquitySample* start, const EquitySample* end) {
     if (!query.source && end != last && all_[*index].closed_months.contains(period)) return all_[*index].closed_months.at(period);
@@ -102,7 +100,7 @@ PerformanceReport EquityHistory::performance(const EquityQuery& query) const {
   };
   const Zone& zone = samples_.zone();
   const auto month_of = [&](Time at) { return zone.date(at.ns).substr(0, 7); };
-  const Time since = std::max((query.source ? sources_.first_flow(*index) : all_[*index].first_flow).at, started_at_);
+  const Time since = std::max(all_[*index].first_flow.at, started_at_);
   PerformanceReport report{last->at, since, between("all", nullptr, last)};
 
   const Time day_start{zone.day_start(std::max(last->at + -1, since).ns)};

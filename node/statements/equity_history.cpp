@@ -23,6 +23,15 @@ Time last_bar_time(BarTape* tape) {
   return last;
 }
 
+// The prices of the last sample would not do, because a history from the cache has taken other samples.
+bool needs_valuation(const Event& event) {
+  bool needs = std::holds_alternative<CapitalAllotted>(event.body) || std::holds_alternative<CapitalReleased>(event.body);
+  for_each_ledger_change(event.body, [&needs](const LedgerChange& change) {
+    needs = needs || (change.cause != ChangeCause::fill && change.cause != ChangeCause::cross);
+  });
+  return needs;
+}
+
 }  // namespace
 
 EquityHistory::EquityHistory()
@@ -103,11 +112,7 @@ void EquityHistory::fold(const Entry& entry) {
   };
   for_each_value_date(value_dates_, clock_read_, started_at_, now_, at, value);
   sample_until(at);
-  const auto is_flow = [](const Event& event) {
-    return std::holds_alternative<InvestorLedgerUpdated>(event.body) || std::holds_alternative<CapitalAllotted>(event.body) ||
-           std::holds_alternative<CapitalReleased>(event.body);
-  };
-  if (std::ranges::any_of(entry.events, is_flow)) update_prices(prices_, at);
+  if (std::ranges::any_of(entry.events, needs_valuation)) update_prices(prices_, at);
   for (auto window = accruing_.begin(); window != accruing_.end();)
     window = window->enter(entry) && samples_.find(window->day_end()) ? window + 1 : accruing_.erase(window);
   now_ = at;
@@ -123,8 +128,9 @@ void EquityHistory::fold(const Entry& entry) {
 void EquityHistory::sample_until(Time at) {
   for (Time next = samples_.next_after(sampled_through_, newest_); next <= at; next = samples_.next_after(next, newest_)) {
     samples_.add(sample(prices_, next), newest_);
-    if (const EquitySample* added = samples_.find(next); added && added->ends_day) accruing_.emplace_back(next);
-    late_.keep_prices(next);
+    const EquitySample* added = samples_.find(next);
+    if (added && added->ends_day) accruing_.emplace_back(next);
+    late_.keep_prices(next, added && added->ends_month);
     sampled_through_ = next;
   }
 }
@@ -137,7 +143,7 @@ void EquityHistory::fold(const Message& event) {
   trades_.begin(event, books_);
   lots_.fold(event);
   late_.finish(all_.front().period);
-  sources_.fold(event, now_, books_.account.minimum_unit);
+  fold_sources(event);
   take_accrual(event);
   if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event)) {
     late_.keep_prices(now_);
@@ -167,18 +173,21 @@ void EquityHistory::fold(const Message& event) {
 
 void EquityHistory::fold_change(const LedgerChange& change) {
   const Multiplier multiplier = lots_.multiplier(change.product);
-  late_.take(change, multiplier, book_of(change.investor).period);
+  const std::vector<LateGain> gains = late_.take(change, multiplier, book_of(change.investor).period);
   if (book_of(change.investor).period.add_change(change, multiplier) != 0 && !books_.marks.contains(change.product))
     books_.record({change.product, change.price, "trade", change.at, {}});
   all_.front().period.portfolio.apply(change, {}, multiplier);
-  sources_.take(change, multiplier);
+  fold_source_change(change, multiplier, gains);
   trades_.take(change, books_);
 }
 
 void EquityHistory::add_flow(Book& book, const InvestorLedgerUpdated& flow) {
-  const Money amount = flow.amount;
   close_flows(book);
   book.period.add_flow(now_, books_.offset, flow, prices_);
+  count_flow(book, flow.amount);
+}
+
+void EquityHistory::count_flow(Book& book, Money amount) const {
   book.net_deposits += amount;
   if (book.first_flow.amount == Money{}) {
     book.first_flow = book.period.flows.back();
@@ -287,21 +296,20 @@ EquitySample EquityHistory::sample(ValuationPrices& prices, Time at) const {
     sample.books.push_back({sampled_units(equity), sampled_units(book.net_deposits), chain.growth(net, unit).value_or(NAN),
                             sampled_units(equity - net)});
   }
-  sample.sources = sources_.sample(prices, unit);
   return sample;
 }
 
 std::optional<std::size_t> EquityHistory::index_of(const EquityQuery& query) const {
-  if (query.source) return sources_.index_of(*query.source);
+  const auto find = [](const auto& index, auto id) { return index.contains(id) ? std::optional(index.at(id)) : std::nullopt; };
+  if (query.source) return find(source_index_, *query.source);
   if (!query.investor) return 0;
-  const auto found = book_index_.find(*query.investor);
-  return found == book_index_.end() ? std::nullopt : std::optional(found->second);
+  return find(book_index_, *query.investor);
 }
 
 std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) const {
   if (!latest_ || !knows(query)) return {};
   const std::size_t index = *index_of(query);
-  const CashFlow& first = query.source ? sources_.first_flow(index) : all_[index].first_flow;
+  const CashFlow& first = all_[index].first_flow;
   const auto product =
       static_cast<std::size_t>(std::ranges::find(products_, query.benchmark.value_or(ProductId())) - products_.begin());
   const auto price_in = [&](const std::vector<double>& prices) { return product < prices.size() ? prices[product] : 0; };
@@ -318,13 +326,11 @@ std::vector<EquityChartPoint> EquityHistory::points(const EquityQuery& query) co
     chosen.push_back(one);
   };
   const auto take_sample = [&](const EquitySample& one) {
-    const std::vector<SampledEquity>& books = query.source ? one.sources : one.books;
-    if (index < books.size()) take({one.at, books[index], price_in(one.prices)});
+    if (index < one.books.size()) take({one.at, one.books[index], price_in(one.prices)});
   };
   const Time opened_at = std::max(first.at, started_at_);
   const double deposit = sampled_units(first.amount);
-  if (deposit > 0)
-    take({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, query.source ? 0 : price_in(all_[index].first_prices)});
+  if (deposit > 0) take({opened_at, {sampled_units(first.equity) + deposit, deposit, 1}, price_in(all_[index].first_prices)});
   for (const EquitySample& one : samples_.all())
     if (one.at > opened_at && one.at < latest_->at) take_sample(one);
   if (!chosen.empty() && chosen.back().at == latest_->at) chosen.pop_back();

@@ -12,7 +12,6 @@
 #include "node/statements/equity_samples.hpp"
 #include "node/statements/period_ledger.hpp"
 #include "node/statements/accrual_window.hpp"
-#include "node/statements/source_books.hpp"
 #include "node/views/trade_log.hpp"
 
 namespace tally {
@@ -92,8 +91,16 @@ class EquityHistory {
     std::map<std::string, PeriodPerformance> closed_months;
     BOOST_DESCRIBE_CLASS(Book, (), (period, chain, net_deposits, first_flow, first_prices, closed_months), (), ())
   };
+  struct Follower {
+    InvestorId investor;
+    std::size_t book = 0;  // of its source
+    Quantity position{};
+    Time entered_at{};  // most recently
+    Time exited_at{};
+    BOOST_DESCRIBE_CLASS(Follower, (), (investor, book, position, entered_at, exited_at), (), ())
+  };
 
-  // The place of the query's subject in EquitySample::sources or EquitySample::books.
+  // The place of the query's subject in EquitySample::books.
   std::optional<std::size_t> index_of(const EquityQuery& query) const;
   const EquitySample* last_sample(std::optional<Time> to) const;
   void take_accrual(const Message& event);
@@ -101,11 +108,17 @@ class EquityHistory {
   void resume(const ReportSource& source);  // these two are in equity_cache.cpp
   void save(const ReportSource& source, const ReportSlots& slots) const;
 
+  // In source_books.cpp. The ledger changes of an event come before the event itself.
+  void fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains);
+  void fold_sources(const Message& event);
+  void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
+
   void fold(const Entry& entry);
   void sample_until(Time at);
   void fold(const Message& event);
   void fold_change(const LedgerChange& change);
   void add_flow(Book& book, const InvestorLedgerUpdated& flow);
+  void count_flow(Book& book, Money amount) const;
   void close_flows(Book& book) const;
   void open_book();
   void watch_book(std::size_t index);
@@ -121,7 +134,6 @@ class EquityHistory {
   ValuationPrices prices_;  // as of the last entry
   LotLedger lots_;
   LateAmounts late_;
-  SourceBooks sources_{prices_};
   TradeLog trades_;
   std::vector<AccrualWindow> accruing_;
   BookingClock clock_{{}, {}};
@@ -130,6 +142,9 @@ class EquityHistory {
   Offset clock_read_ = 0;
   std::deque<Book> all_;  // the account's is the first
   std::unordered_map<InvestorId, std::size_t> book_index_;
+  std::map<SignalSourceId, std::size_t> source_index_;
+  std::unordered_map<SubscriptionId, Follower> followers_;
+  std::map<std::size_t, Money> source_flows_;  // of the present event, by book
   std::vector<ProductId> products_;
   std::vector<Book*> assessed_flows_;     // in the present entry
   std::map<std::size_t, Time> restated_;  // the books that it has restated, and since when
@@ -146,8 +161,8 @@ class EquityHistory {
 
   // What the cache holds, besides the states of prices_, lots_ and late_.
   BOOST_DESCRIBE_CLASS(EquityHistory, (), (), (),
-                       (books_, sources_, accruing_, clock_, all_, book_index_, products_, strategies_, now_, started_at_,
-                        samples_, sampled_through_, trades_))
+                       (books_, accruing_, clock_, all_, book_index_, source_index_, followers_, products_, strategies_, now_,
+                        started_at_, samples_, sampled_through_, trades_))
 };
 
 }  // namespace tally

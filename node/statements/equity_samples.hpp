@@ -31,14 +31,13 @@ Money sampled_money(double units, Money minimum_unit);
 
 struct EquitySample {
   Time at;
-  std::vector<SampledEquity> books;      // in the order in which they were opened
-  std::vector<double> prices;            // in the order in which the products were defined; 0: unknown
-  std::uint64_t entry = 0;               // the last one of the journal that it includes
-  std::vector<SampledEquity> sources{};  // in the order of SourceBooks
+  std::vector<SampledEquity> books;  // in the order in which they were opened
+  std::vector<double> prices;        // in the order in which the products were defined; 0: unknown
+  std::uint64_t entry = 0;           // the last one of the journal that it includes
   bool ends_day = false;
   bool ends_month = false;
 };
-BOOST_DESCRIBE_STRUCT(EquitySample, (), (at, books, prices, entry, sources, ends_day, ends_month))
+BOOST_DESCRIBE_STRUCT(EquitySample, (), (at, books, prices, entry, ends_day, ends_month))
 
 class EquitySamples {
  public:

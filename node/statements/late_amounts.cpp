@@ -5,6 +5,7 @@
 
 #include "actors/accounting/dated_changes.hpp"
 #include "actors/capital.hpp"
+#include "node/statements/accrual_window.hpp"
 #include "node/statements/period_ledger.hpp"
 
 namespace tally {
@@ -51,10 +52,20 @@ Time fees_estimated_until(const LateAmountsState& state, const Message& event, c
   if (const auto* cash = std::get_if<CashAttributed>(&event)) {
     effective = cash->effective_at;
     if (effective == cash->at && earned.entry == entry) return effective;
+    if (state.facts.contains(cash->fact) && state.facts.at(cash->fact).accrued)
+      effective = effective + -1;  // within its last day
   }
   if (const auto* drift = std::get_if<DriftResolved>(&event))
     effective = accounting::steps_of(state.drift_dates, *drift).front().at;
   return earned.from < effective ? effective : Time{INT64_MIN};
+}
+
+// The first time from `since` on after which no valuation is below the amount. None if the newest one is.
+std::optional<Time> covered_since(const PeriodBook& book, Time since, Money amount, const ValuationPrices& prices) {
+  if (book.portfolio.value(prices).equity() + book.end.late < amount) return std::nullopt;
+  for (const CashFlow& flow : book.flows)
+    if (flow.at > since && flow.equity < amount) since = flow.at;
+  return since;
 }
 
 template <class Key>
@@ -75,6 +86,20 @@ void for_each_value_date(const ValueDates& dates, Offset through, Time start, Ti
   }
 }
 
+bool AccrualWindow::is_correction(const Entry& entry) const {
+  bool corrects = false;
+  for (const Event& event : entry.events) {
+    const Message& body = event.body;
+    if (std::holds_alternative<DayAccrued>(body)) return false;
+    const auto* fees = std::get_if<FeesAssessed>(&body);
+    if (fees && fees->occasion == FeeOccasion::day_end) return false;
+    corrects = corrects || (fees && fees->occasion == FeeOccasion::reversal) ||
+               (is_recorded_ && std::holds_alternative<AccrualsRecorded>(body)) ||
+               std::holds_alternative<ShortfallWrittenOff>(body);
+  }
+  return corrects;
+}
+
 void LateAmounts::keep_prices(Time at, bool at_bound) {
   const auto keep = [&](PastPriceSeries& series, const DatedPrice& used) {
     series.add({at, used.price, used.at, prices_.horizon(), at_bound});
@@ -86,9 +111,14 @@ void LateAmounts::keep_prices(Time at, bool at_bound) {
 
 void LateAmounts::begin(const Message& event, Offset entry) {
   if (entry != entry_ || std::holds_alternative<FeesAssessed>(event)) fee_costs_ = {};
-  if (entry != entry_) reaccrued_from_.reset();
+  if (entry != entry_) {
+    reaccrued_from_.reset();
+    added_fees_.clear();
+    amends_ = false;
+  }
   event_ = &event;
   entry_ = entry;
+  amends_ = amends_ || std::holds_alternative<BooksAmended>(event);
   if (const auto* reversed = std::get_if<BookingReversed>(&event)) {
     state_.mistake_at = reversed->booked_at;
     state_.reversed_at = reversed->at;
@@ -97,6 +127,15 @@ void LateAmounts::begin(const Message& event, Offset entry) {
     if (found->kind == DriftKind::position) state_.disputable.insert(found->product);
   } else if (const auto* resolved = std::get_if<DriftResolved>(&event)) {
     accounting::record_drift(state_.drift_dates, *resolved);
+  } else if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{}) {
+    state_.debtors[shortfall->investor].short_since = shortfall->at;
+  } else if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) {
+    debtor_ = written->investor;
+    DebtorDates& dates = state_.debtors.try_emplace(debtor_, DebtorDates{written->at}).first->second;
+    if (written->amount > Money{}) dates.written_off.clear();
+  } else if (const auto* allocated = std::get_if<FactAllocated>(&event)) {
+    if (allocated->accrued && state_.accrued_until != Time{INT64_MIN})
+      if (first_booking(state_.facts, allocated->fact, {entry}).entry != 0) state_.facts.at(allocated->fact).accrued = true;
   } else if (const auto* days = std::get_if<AccrualsRecorded>(&event)) {
     take_accrued_days(*days);
   } else if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) {
@@ -162,11 +201,17 @@ std::optional<EarningTime> LateAmounts::earning_time(const LedgerChange& change)
                      recorded->second.status == FactStatus::reversed};
 }
 
-void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
-  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return;
+std::vector<LateGain> LateAmounts::take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor) {
+  if (change.cause == ChangeCause::fill || change.cause == ChangeCause::cross) return {};
+  if (change.kind == FactKind::write_off) {
+    take_write_off(change, investor);
+    return {};
+  }
   if (change.row) add_daily_accrual(*change.row, investor);
-  if (change.row && change.kind == FactKind::provider_share && !change.row->earned)
-    return restate_provider_share(change.row->amount(), investor, prices_);
+  if (change.row && change.kind == FactKind::provider_share && !change.row->earned) {
+    restate_provider_share(change.row->amount(), investor, prices_);
+    return {};
+  }
   Amounts amounts{{}, std::string(change.currency), change.product, multiplier, change.cash + change.unpaid, change.quantity};
   if (change.converted && change.kind == FactKind::split) {
     amounts.split = change.converted->before;
@@ -178,13 +223,24 @@ void LateAmounts::take(const LedgerChange& change, Multiplier multiplier, Period
   }
   if (change.cause == ChangeCause::position_fact) state_.disputable.insert(change.product);
   if (const auto* drift = std::get_if<DriftResolved>(event_)) return take_drift(*drift, std::move(amounts), investor);
-  if (const auto earned = earning_time(change)) {
-    amounts.earned = *earned;
-    restate(amounts, !change.subscription.empty(), investor);
-  }
+  const auto earned = earning_time(change);
+  if (!earned) return {};
+  amounts.earned = *earned;
+  return {restate(amounts, !change.subscription.empty(), investor)};
 }
 
-void LateAmounts::take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor) {
+// As for the fees, only those who bear the loss are restated. The account's equity does not change.
+void LateAmounts::take_write_off(const LedgerChange& change, PeriodBook& investor) {
+  if (change.investor == debtor_) return;
+  DebtorDates& dates = state_.debtors[debtor_];
+  if (change.cash < Money{})
+    if (const auto at = covered_since(investor, dates.short_since, -change.cash, prices_))
+      dates.written_off[change.investor] = {*at, *at, entry_};
+  if (const auto share = dates.written_off.find(change.investor); share != dates.written_off.end())
+    investor.restate(share->second, [&](Time) { return change.cash; });
+}
+
+std::vector<LateGain> LateAmounts::take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor) {
   const bool is_cash = drift.kind == DriftKind::cash;
   FirstBooking first{entry_};
   if (const auto& flat = investor.flat_since; is_cash && flat && has_withdrawn_since(investor, *flat)) first.earned_by = *flat;
@@ -193,13 +249,15 @@ void LateAmounts::take_drift(const DriftResolved& drift, Amounts amounts, Period
   // A difference in the balance that came and went was somebody else's, such as a deposit that was booked late.
   if (is_cash && std::ranges::any_of(steps, [&](const auto& step) { return sign(step.amount) == -sign(drift.amount); }))
     steps = {accounting::DriftStep{steps.back().at, {}, drift.amount}};
+  std::vector<LateGain> gains;
   for (const accounting::DriftStep& step : steps) {
     const Time at = std::min({step.at, first.earned_by, drift.reverses != 0 ? state_.mistake_at : step.at});
     amounts.earned = {at, at, first.entry, is_cash ? EarningKind::income : EarningKind::holding};
     amounts.cash = step.amount;
     amounts.quantity = step.quantity;
-    restate(amounts, drift.subscription.has_value(), investor);
+    gains.push_back(restate(amounts, drift.subscription.has_value(), investor));
   }
+  return gains;
 }
 
 void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
@@ -220,9 +278,32 @@ void LateAmounts::take_corrected_fees(const FeeBasisRecorded& basis) {
       earned.from = earned.to = book->flows.front().at;
     book->restate(earned, [&](Time) { return one.second; });
   }
+  for (std::size_t i = 1; amends_ && i < basis.rows.size(); i += 2) {
+    const FeeBasis &was = basis.rows[i - 1], &is = basis.rows[i];
+    const bool is_pair = was.investor == is.investor && was.kind == is.kind;
+    if (is_pair && is.kind == FactKind::performance_fee && was.rate == Ratio{}) estimate_added_fee(basis, is);
+  }
 }
 
-void LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
+// Terms with a value date add an assessment for each day, but none for its cash flows. The fee on the gain up to a flow belongs
+// before that flow.
+void LateAmounts::estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row) {
+  const Money unit = books_.account.minimum_unit;
+  const std::pair present(basis.effective_at, compute_fee(row, basis.occasion, unit).accrued);
+  const auto [since, accrued] = std::exchange(added_fees_.try_emplace(row.investor, present).first->second, present);
+  PeriodBook* book = find_book_(row.investor);
+  if (!book || basis.occasion != FeeOccasion::day_end) return;
+  FeeBasis before{row.investor, row.kind, {}, {}, row.rate, {}, row.carried};
+  for (auto flow = book->flows.rbegin(); flow != book->flows.rend() && flow->at > since; ++flow) {
+    if (flow->at >= basis.effective_at) continue;
+    before.carried -= std::max(flow->invested(), Money{});
+    before.equity = flow->equity + accrued;
+    flow->equity = before.equity - compute_fee(before, FeeOccasion::flow, unit).accrued;
+  }
+  if (book->on_restated) book->on_restated({since, since}, [](Time) { return Money{}; });
+}
+
+LateGain LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor) {
   const auto sum = std::ranges::find_if(
       sums_, [&](const Amounts& one) { return one.earned == amounts.earned && one.product == amounts.product; });
   if (sum == sums_.end()) {
@@ -241,6 +322,7 @@ void LateAmounts::restate(const Amounts& amounts, bool of_subscription, PeriodBo
   });
   if (changed && estimates && amounts.earned.from <= estimated_until && of_subscription && !investor.fees.empty())
     investor.unassessed = {investor.unassessed.amount + value_at(amounts, Time{INT64_MAX}), amounts.earned};
+  return {amounts.earned, [this, amounts](Time at) { return value_at(amounts, at); }};
 }
 
 // In the account's currency.

@@ -1,4 +1,5 @@
-// The time at which each ledger change was earned, and its value in each valuation since. Returns follow these.
+// The time at which each ledger change was earned, and its value in each valuation since. Returns and track records
+// follow these.
 //
 //   a dividend and its tax          the ex-date
 //   interest or a charge            over its period
@@ -7,6 +8,7 @@
 //   an assigned drift               the broker's reports. Cash counts by the investor's last exit if they have withdrawn since
 //   a reversal                      as the booking that it takes back
 //   a deposit or a withdrawal       its value date
+//   a write-off                     the start of the shortfall, or the deposit that covers the investor's share
 //   corrected daily accruals        the days that the treasury has computed again
 //   a corrected fee                 the assessment that the treasury has computed again
 #pragma once
@@ -23,10 +25,23 @@ namespace tally {
 struct FirstBooking {
   Offset entry = 0;
   Time earned_by{INT64_MAX};
+  bool accrued = false;  // a fact that has taken over days of the treasury's dated ledger
 };
-BOOST_DESCRIBE_STRUCT(FirstBooking, (), (entry, earned_by))
+BOOST_DESCRIBE_STRUCT(FirstBooking, (), (entry, earned_by, accrued))
 
 using FirstBookings = std::map<std::uint64_t, FirstBooking>;  // the newest ones, by number
+
+struct DebtorDates {
+  Time short_since{};
+  std::map<InvestorId, EarningTime> written_off{};  // the shares of the last write-off
+};
+BOOST_DESCRIBE_STRUCT(DebtorDates, (), (short_since, written_off))
+
+// A ledger change or a part of it, before fees. `value` is valid during the change's event.
+struct LateGain {
+  EarningTime earned;
+  ValueAt value;
+};
 
 struct LateAmountsState {
   std::map<ProductId, PastPriceSeries> prices{};
@@ -39,10 +54,11 @@ struct LateAmountsState {
   Time mistake_at{};  // when the most recently reversed booking was made
   Time reversed_at{};
   Time accrued_until{INT64_MIN};  // the end of the last day in the treasury's dated ledger
+  std::map<InvestorId, DebtorDates> debtors{};
 };
 BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
-                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at,
-                       accrued_until))
+                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at, accrued_until,
+                       debtors))
 
 // Visits the value dates from `from` until before `to` that the entries up to `through` have used, oldest first. A date before
 // the account's `start` counts as that time.
@@ -60,9 +76,10 @@ class LateAmounts {
   // Call it at each valuation. Times never decrease.
   void keep_prices(Time at, bool at_bound = false);
 
-  // For each event, call begin(), then take() before each of its changes is booked, then finish().
+  // For each event, call begin(), then take() before each of its changes is booked, then finish(). take() restates the
+  // investor, and returns the gains for any other book that holds the change.
   void begin(const Message& event, Offset entry);
-  void take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
+  std::vector<LateGain> take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
   void finish(PeriodBook& account);
 
   const LateAmountsState& state() const { return state_; }
@@ -80,12 +97,14 @@ class LateAmounts {
   };
 
   std::optional<EarningTime> earning_time(const LedgerChange& change);
-  void take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
+  void take_write_off(const LedgerChange& change, PeriodBook& investor);
+  std::vector<LateGain> take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
   void take_accrued_days(const AccrualsRecorded& recorded);
   bool corrects_accrued_days() const;
   void add_daily_accrual(const CashRow& row, PeriodBook& book) const;
   void take_corrected_fees(const FeeBasisRecorded& basis);
-  void restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
+  void estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row);
+  LateGain restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
   Money value_at(const Amounts& amounts, Time at) const;
 
   const AccountBooks& books_;
@@ -93,7 +112,10 @@ class LateAmounts {
   FindBook find_book_;
   LateAmountsState state_;
   RestatedFeeCosts fee_costs_;
+  std::map<InvestorId, std::pair<Time, Money>> added_fees_;  // the last accrual that the present entry has added
   std::optional<Time> reaccrued_from_;  // the start of the first day that the present entry has computed again
+  bool amends_ = false;                 // whether it has a BooksAmended
+  InvestorId debtor_;                   // of its write-off
 
   // These describe the event that is being processed.
   const Message* event_ = nullptr;

@@ -287,7 +287,10 @@ Offset PeriodLedger::horizon_at(Time at) const {
 }
 
 void PeriodLedger::pull_accruals(Time at) {
-  AccrualWindow window(at);
+  const auto has_old_layout = [at](const PeriodSeal& seal) { return seal.layout < 3 && at <= seal.to; };
+  AccrualWindow window(at, has_old_layout(seal_) || std::ranges::any_of(earlier_, [&](const ClosedPeriod& one) {
+                             return has_old_layout(one.closed.seal);
+                           }));
   bool is_open = true;
   read_entries_while(source_, next_entry_, horizon_at(at), [&](const Entry& entry) {
     is_open = window.enter(entry);

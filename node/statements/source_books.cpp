@@ -1,10 +1,12 @@
-#include "node/statements/source_books.hpp"
-
+// The track record of each signal source: the time-weighted growth of the capital in all subscriptions that follow it.
+//
+// It is after commissions and before the fees of the manager and the provider, so it does not depend on who follows the source.
 #include "actors/treasury/fee_register.hpp"
+#include "node/statements/equity_history.hpp"
 
 namespace tally {
 
-void SourceBooks::take(const LedgerChange& change, Multiplier multiplier) {
+void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
   const auto value = [&] {
     Portfolio moved;
     moved.apply(change, {}, multiplier);
@@ -12,63 +14,64 @@ void SourceBooks::take(const LedgerChange& change, Multiplier multiplier) {
   };
   // Delivered shares leave the source at their value, so that an exercise or a spin-off is no loss.
   if (change.delivery && followers_.contains(change.converted->subscription))
-    flows_[followers_.at(change.converted->subscription).book] -= value();
+    source_flows_[followers_.at(change.converted->subscription).book] -= value();
   const auto found = followers_.find(change.subscription);
   if (found == followers_.end()) return;
   Follower& follower = found->second;
-  if (change.moves_position()) follower.position += change.quantity;
-  Portfolio& portfolio = books_[follower.book].portfolio;
-  portfolio.apply(change, {}, multiplier);
-  // The residual belongs to the investor's buffer. It would otherwise remain after all capital has been released.
-  if (change.currency.empty() && !change.row) portfolio.balances[""].cash -= change.residual;
+  if (change.moves_position()) {
+    if (follower.position == Quantity{}) follower.entered_at = now_;
+    follower.position += change.quantity;
+    if (follower.position == Quantity{}) follower.exited_at = now_;
+  }
   // Income after the exit could be measured against a tiny remainder of the capital that earned it.
-  const bool after_exit = (change.row || change.cause == ChangeCause::cash_drift) && follower.position == Quantity{};
-  if (change.delivery || after_exit || (change.row && is_fee(change.kind))) flows_[follower.book] += value();
+  const Time earned_at = gains.empty() ? now_ : gains.front().earned.from;
+  const bool was_flat = earned_at >= follower.exited_at &&
+                        (follower.position == Quantity{} || (!gains.empty() && gains.back().earned.to < follower.entered_at));
+  const bool is_income = change.row || change.cause == ChangeCause::cash_drift;
+  // The residual belongs to the investor's buffer. It would otherwise remain after all capital has been released.
+  const Money residual = change.currency.empty() && !change.row ? change.residual : Money{};
+  PeriodBook& book = all_[follower.book].period;
+  if (change.delivery || (is_income && was_flat) || (change.row && is_fee(change.kind))) {
+    source_flows_[follower.book] += value();
+  } else if (!change.converted || change.converted->receiver.empty()) {
+    for (const LateGain& gain : gains) book.restate(gain.earned, [&](Time at) { return gain.value(at) - residual; });
+  }
+  book.portfolio.apply(change, {}, multiplier);
+  book.portfolio.balances[""].cash -= residual;
 }
 
-void SourceBooks::fold(const Message& event, Time at, Money minimum_unit) {
+void EquityHistory::fold_sources(const Message& event) {
   if (const auto* updated = std::get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
-    const auto [index, added] = index_.try_emplace(updated->source, books_.size());
-    if (added) books_.emplace_back();
+    const auto [index, added] = source_index_.try_emplace(updated->source, all_.size());
+    if (added) open_book();
     followers_[updated->subscription] = {updated->investor, index->second};
   } else if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) {
     move_capital(allotted->investor, allotted->subscription, allotted->amount);
   } else if (const auto* released = std::get_if<CapitalReleased>(&event)) {
     move_capital(released->investor, released->subscription, -released->amount);
   }
-  for (const auto& [index, amount] : flows_) {
-    Book& book = books_[index];
-    const CashFlow flow{at, book.portfolio.value(prices_).equity() - amount, amount};
-    book.chain.add(flow, minimum_unit);
-    book.net_flows += amount;
-    if (book.first_flow.amount == Money{})
-      book.first_flow = flow;
-    else if (book.first_flow.at == at)
-      book.first_flow.amount += amount;
+  if (!source_flows_.empty() && now_ != sampled_through_) late_.keep_prices(now_);  // a sample keeps its own
+  for (const auto& [index, amount] : source_flows_) {
+    Book& book = all_[index];
+    std::vector<CashFlow>& flows = book.period.flows;
+    const Money before = book.period.portfolio.value(prices_).equity() - amount;
+    if (!flows.empty() && flows.back().entry == books_.offset && flows.back().equity + flows.back().amount == before) {
+      flows.back().amount += amount;  // such as each kind of fee
+    } else {
+      close_flows(book);
+      flows.push_back({now_, before, amount, {}, FlowRole::ordinary, books_.offset});
+    }
+    count_flow(book, amount);
   }
-  flows_.clear();
+  source_flows_.clear();
 }
 
 // Capital for a name that another investor has taken is returned at once.
-void SourceBooks::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {
+void EquityHistory::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {
   const auto follower = followers_.find(subscription);
   if (follower == followers_.end() || follower->second.investor != investor) return;
-  books_[follower->second.book].portfolio.balances[""].cash += amount;
-  flows_[follower->second.book] += amount;
-}
-
-std::vector<SampledEquity> SourceBooks::sample(const ValuationPrices& prices, Money minimum_unit) const {
-  std::vector<SampledEquity> all;
-  for (const Book& book : books_) {
-    const Money equity = book.portfolio.value(prices).equity();
-    all.push_back({sampled_units(equity), sampled_units(book.net_flows), book.chain.growth(equity, minimum_unit).value_or(NAN)});
-  }
-  return all;
-}
-
-std::optional<std::size_t> SourceBooks::index_of(SignalSourceId source) const {
-  const auto found = index_.find(source);
-  return found == index_.end() ? std::nullopt : std::optional(found->second);
+  all_[follower->second.book].period.portfolio.balances[""].cash += amount;
+  source_flows_[follower->second.book] += amount;
 }
 
 }  // namespace tally

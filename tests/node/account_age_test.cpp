@@ -68,7 +68,8 @@ class AgedAccount : public FactAccount {
     EquityHistory history;
     history.follow(source(cached), false);
     return json_of(history.performance({})) + json_of(history.performance({InvestorId("ann")})) +
-           json_of(history.performance({.source = SignalSourceId("cat")}));
+           json_of(history.performance({.source = SignalSourceId("cat")})) +
+           json_of(history.performance({.source = SignalSourceId("ann")}));
   }
   void deposit_dated(const char* investor, int days_ago) {
     const std::string date = Zone("UTC").date(rig.now.ns - days_ago * ns_per_day);

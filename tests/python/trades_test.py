@@ -74,7 +74,7 @@ class Trades(Account):
             for path in ("sources/other/trades", "sources/other/statistics", "sources/other/performance", "investors/bob/trades"):
                 self.assertEqual(self.response(user, path)[0], 404, path)
         figures = {key: float(value) for key, value in self.read("anna", "sources/desk/statistics").items()}
-        for key, value in {"trades": 2, "win_rate": 0.5, "profit_factor": 3150 / 1644, "max_drawdown": -1644 / 33000}.items():
+        for key, value in {"trades": 2, "win_rate": 0.5, "profit_factor": 3150 / 1644, "max_drawdown": -1644 / 33150}.items():
             self.assertAlmostEqual(figures[key], value, msg=key)
         self.assertEqual(self.read("anna", "sources/desk/statistics?at=" + before)["trades"], "1")
 
