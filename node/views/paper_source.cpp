@@ -90,7 +90,7 @@ void PaperSource::catch_up(const OpenedJournal& opened, const Visit& visit) {
   if (next_of_venue_ > 1 || next_of_account_ > 1)
     advance(opened, tape, until, visit);
   else if (latest_)
-    begin<NoHistory>(opened, tape, until, "paper/5", {}, visit);
+    begin<NoHistory>(opened, tape, until, "paper/6", {}, visit);
   else
     begin(opened, tape, until, "paper_trade_match_history/2", newest_rows<tables::PaperTradeMatchHistory>(), visit);
 }
