@@ -145,7 +145,7 @@ Money unproven_cash(const ReconciliationState& state) {
 
 // How much the balance lacks while positions differ, after the trades whose price the broker has reported. The treasury has the
 // marks to allow for the other trades. Accrued fees and rounding are not carried meanwhile, so they are allowed for here.
-Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees) {
+Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees, Time now) {
   std::optional<Money> expected = expected_balance(state, {}, state.cash + state.remainder.total(), &ComparedPosition::reported);
   if (!state.balance || !expected || has_moved(state)) return {};
   if (const NumberedDrift* open = cash_drift_of(state, {}, {})) *expected -= unexplained_in(open->second);
@@ -160,6 +160,7 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
   }
   const Money noise = Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) +
                       std::clamp(accrued_fees, Money{}, boundary::amount_max);
+  if (*state.balance - *expected >= noise) *expected += possibly_at_broker(state, now);  // a transfer may hide a loss
   return *expected - *state.balance < noise ? Money{} : *expected - *state.balance;
 }
 
@@ -193,7 +194,8 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
   const bool skipped = state.rules >= 8 && state.balance && has_moved(state);
   Money unproven;
   if (state.rules >= 8 && cash) unproven = unproven_cash(state);
-  if (state.rules >= 8 && !positions_agree) unproven = deficit_beside_drifts(state, report.notes.value_or({}).accrued_fees);
+  if (state.rules >= 8 && !positions_agree)
+    unproven = deficit_beside_drifts(state, report.notes.value_or({}).accrued_fees, moment.now);
   out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), report.unverified,
                               std::move(due), skipped, unproven});
   return positions_agree;

@@ -15,6 +15,21 @@ Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
 
 Money pending_sum(const TransfersInTransit& open) { return pending_sum(open.deposits) + pending_sum(open.withdrawals); }
 
+Money untracked_withdrawals(const ReconciliationState& state, Time now) {
+  return (now - state.transit.withdrawn_at) / ns_per_ms < state.transit_ms ? state.transit.withdrawals : Money{};
+}
+
+// A surplus of at most 1 % of each announced deposit is income or rounding, and no sign of an arrival.
+void await_rest_of_announced(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
+  const Money transfers = least_favourable(state, difference).transfers;
+  const Money arrived = transfers - pending_sum(state.open_transfers.withdrawals);
+  const auto may_have_arrived = [&](const auto& deposit) { return arrived.units() > deposit.second.units() / 100; };
+  if (is_whole_transfers(state, transfers) || std::ranges::none_of(state.open_transfers.deposits, may_have_arrived)) return;
+  check.withdrawals = untracked_withdrawals(state, now);  // the balance does not show that they have left
+  if (is_whole_transfers(state, difference.excess() - check.withdrawals)) return;
+  check.awaited = check.deposits + std::max(possibly_at_broker(state, now) - arrived, Money{});
+}
+
 }  // namespace
 
 TransfersInTransit open_transfers_of(const ReconciliationState& state) {
@@ -48,6 +63,11 @@ void await_hidden_deposits(const ReconciliationState& state, const CashDifferenc
     check.depositors = std::move(worst.depositors);
   }
   if (check.deposits >= cash_tolerance(state)) check.awaited = check.deposits;
+  await_rest_of_announced(state, difference, now, check);
+}
+
+Money possibly_at_broker(const ReconciliationState& state, Time now) {
+  return pending_sum(state.open_transfers.deposits) + untracked_withdrawals(state, now);
 }
 
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {

@@ -17,8 +17,12 @@ bool is_whole_transfers(const ReconciliationState& state, Money amount);
 // `nearest` assumes the transfers that leave the smallest difference.
 CashDifference least_favourable(const ReconciliationState& state, const CashDifference& nearest);
 
-// Keeps a recorded deposit in transit while an announced deposit or an unsent withdrawal could explain the balance.
+// Keeps a recorded deposit in transit while an announced deposit or an unsent withdrawal could explain the balance. If an
+// announced deposit seems to have arrived in part, its rest may be a loss. `awaited` then exceeds `deposits` by that amount.
 void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check);
+
+// The sum of the announced deposits and of the withdrawals in transit that have no transfer.
+Money possibly_at_broker(const ReconciliationState& state, Time now);
 
 // Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);

@@ -119,10 +119,10 @@ void Reconciliation::decide(const State& state, const OrderCanceled& canceled, c
   restate_residual(state, canceled.batch.product, DriftResolution::superseded, "The order was closed.", moment, out);
 }
 
-// What the venue took back may have been a drift: then openings wait for a comparison that finds none. A fill is the whole lots
-// of its trade: what became of the rest only the venue tells.
+// A correction needs a new comparison. It may explain a drift that blocks entries. It also covers only the whole lots of its
+// trade, so only the broker's position shows the remainder.
 void Reconciliation::decide(const State& state, const FillCorrected& corrected, const Moment& moment, Out<Events>& out) {
-  if (corrected.rows.empty()) {  // nobody had it: it is real, and was never taken back
+  if (corrected.rows.empty()) {  // the trade is valid, but no subscription owns it
     const DriftFact trade = trade_fact(state, corrected.product, corrected.quantity, corrected.was, {});
     return take_report(state,
                        {corrected.product, corrected.quantity, trade, corrected.fee, corrected.currency, {}, corrected.reason},

@@ -57,10 +57,11 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
     if (is_flow(booking.id.kind) && !booking.reversed_by && booking.rows.contains({event.investor, {}}) &&
         booking.value_at.value_or(booking.at) >= end_of_day(state, *event.value_at))
       later += booking.rows.begin()->second.amount;
-  // Until it is booked, the withdrawal may look like a deposit that has not arrived.
+  // Until it is booked, the withdrawal may look like a deposit that has not arrived, or like another withdrawal.
   const CashCheck& check = state.cash_check;
+  const Money doubted = std::max(awaited_deposits(state), hidden_deficit(state));
   const Money explained =
-      !event.rebooked && check.missing + check.awaited >= -event.amount ? std::min(check.awaited, -event.amount) : Money{};
+      !event.rebooked && check.missing + doubted >= -event.amount ? std::min(doubted, -event.amount) : Money{};
   const InvestorSolvency solvency = solvency_of(state, event.at)[index->second];
   const Money equity = std::min(solvency.available + explained, solvency.equity - std::max(later, Money{}));
   const Money free = std::min(unallotted_cash(state, state.accounts[index->second]), equity) + refund;

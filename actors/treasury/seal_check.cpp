@@ -11,13 +11,15 @@ namespace {
 
 constexpr std::size_t sealed_breaks_max = 8;
 
-// Empty if there are none. A transfer in transit is no break.
+// Empty if there are none. A whole transfer in transit is no break.
 std::string open_breaks_text(const TreasuryState& state) {
   std::vector<std::string> breaks;
   const auto add_cash_break = [&](Money amount, const std::string& currency, const char* what) {
     if (abs(amount) >= state.minimum_unit) breaks.push_back(recorded_money_text(amount) + ' ' + currency + what);
   };
   add_cash_break(missing_cash(state), state.currency, " is missing at the broker");
+  add_cash_break(hidden_deficit(state), state.currency,
+                 " may be missing, because the transfers in transit do not match the balance");
   add_cash_break(state.cash_check.surplus, state.currency, " at the broker belongs to no investor yet");
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position)
@@ -44,7 +46,7 @@ std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealChec
                        "the books changed while they were compared with the broker's cash. Close the period again"};
   const std::string breaks = open_breaks_text(state);
   if (breaks.empty() || check.reason.find_first_not_of(' ') != std::string::npos) return std::nullopt;
-  return FactRefusal{RuleId(missing_cash(state) > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
+  return FactRefusal{RuleId(missing_cash(state) + hidden_deficit(state) > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
                      breaks +
                          ". Resolve this first (see `tally drift list`), or give a reason with --reason. Every statement then "
                          "shows the break and your reason"};
@@ -55,8 +57,8 @@ std::string seal_remark(const TreasuryState& state, const SealCheck& check) {
   std::string remark;
   if (check.unreachable)
     remark += " The broker was unreachable when this period was closed, so the account's cash was not verified.";
-  if (state.cash_check.awaited > Money{})
-    remark += " Deposits of " + recorded_money_text(state.cash_check.awaited) + ' ' + state.currency +
+  if (awaited_deposits(state) > Money{})
+    remark += " Deposits of " + recorded_money_text(awaited_deposits(state)) + ' ' + state.currency +
               " had not reached the broker when this period was closed.";
   if (const std::string breaks = open_breaks_text(state); !breaks.empty())
     remark += " This period was closed with an open reconciliation break: " + breaks + ". Reason: " + check.reason;

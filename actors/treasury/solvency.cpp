@@ -73,11 +73,11 @@ Money hold_back_cost(const TreasuryState& state, const UnassignedDrift& drift, S
 
 // Returns what the depositors cannot cover.
 Money hold_back_deposits(const TreasuryState& state, Solvencies& all) {
-  const CashCheck& check = state.cash_check;
-  Money uncovered = check.awaited;
-  for (const DepositInTransit& deposit : check.depositors)
+  const Money awaited = awaited_deposits(state);
+  Money uncovered = awaited;
+  for (const DepositInTransit& deposit : state.cash_check.depositors)
     if (const auto index = state.account_index.find(deposit.investor); index != state.account_index.end())
-      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, check.awaited)));
+      uncovered -= std::min(uncovered, hold_back(all[index->second], std::min(deposit.amount, awaited)));
   return uncovered;
 }
 
@@ -135,6 +135,16 @@ void hold_back_own_amounts(const TreasuryState& state, Time now, Solvencies& all
   }
   for (const auto& [investor, amount] : state.shortfalls.recoverable) hold_back(of(investor), amount);
   hold_back_uncovered_reserves(state, uncovered, all);
+}
+
+// Anybody may have to bear all of it. It includes the awaited deposits and the unconfirmed income, which are held back already.
+void hold_back_hidden_deficit(const TreasuryState& state, Solvencies& all) {
+  const Money hidden = hidden_deficit(state), awaited = awaited_deposits(state);
+  if (hidden == Money{}) return;
+  InvestorAmounts held;
+  for (const DepositInTransit& deposit : state.cash_check.depositors) held[deposit.investor] += std::min(deposit.amount, awaited);
+  for (InvestorIndex i = 0; i < all.size(); ++i)
+    hold_back(all[i], std::max(hidden - held[state.accounts[i].investor] - all[i].unconfirmed, Money{}));
 }
 
 std::optional<PayoutHold> hold_by_drift(const TreasuryState& state, InvestorIndex investor) {
@@ -218,6 +228,7 @@ std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) 
   for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
   hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);  // other flows concern only an uncovered reserve
   if (state.rules >= 8) hold_back_own_amounts(state, now, all);
+  hold_back_hidden_deficit(state, all);
   return all;
 }
 

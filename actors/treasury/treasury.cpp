@@ -106,6 +106,11 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
     if (market.price && market.terms.base_currency.empty() && std::ranges::any_of(account.subscriptions, holds))
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
+  if (const Money hidden = hidden_deficit(state); hidden > Money{} && !cleared.sales_only)
+    out(AlertTriggered{RuleId("CASH_MISSING"), Severity::warning, state.currency,
+                       "The transfers in transit do not match the broker's balance, so " + recorded_money_text(hidden) +
+                           " is held back from every investor. See `tally status`.",
+                       out.now()});
   out(std::move(cleared));
 }
 

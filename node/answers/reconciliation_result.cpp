@@ -68,8 +68,11 @@ std::vector<std::string> reconciliation_lines(const ReconciliationCompleted& com
   if (cash.missing > Money{})
     lines.push_back("CASH MISSING: the broker's balance is " + money_for_people(cash.missing) + ' ' + currency +
                     " lower than the books. No withdrawal is paid until this is explained.");
-  if (cash.awaited > Money{})
-    lines.push_back("Deposits of " + money_for_people(cash.awaited) + ' ' + currency +
+  if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
+    lines.push_back("Up to " + money_for_people(hidden) + ' ' + currency +
+                    " may be missing, because the transfers in transit do not match the balance. See `tally status`.");
+  if (const Money awaited = std::min(cash.awaited, cash.deposits); awaited > Money{})
+    lines.push_back("Deposits of " + money_for_people(awaited) + ' ' + currency +
                     " have not reached the broker yet, and cannot be withdrawn until they do.");
   return lines;
 }

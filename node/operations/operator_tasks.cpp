@@ -163,6 +163,12 @@ void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState
                   " is missing at the broker, so no withdrawal is paid.",
               "Compare the broker's statement with the bookings that `tally undo` lists, confirm the transfers that have "
               "left, and run `tally reconcile`.");
+  else if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
+    tasks.add("CASH_MISSING", "warning", treasury.currency,
+              "The transfers in transit do not match the broker's balance. Up to " + money_text(hidden, treasury.minimum_unit) +
+                  ' ' + treasury.currency + " may be missing, and is held back from every investor.",
+              "Confirm each transfer with the amount that the broker shows. Book a charge or income with `tally fact`, reverse a "
+              "wrong booking with `tally undo`, and run `tally reconcile`.");
   for (const auto& [number, drift] : treasury.drifts) {
     if (drift.kind == DriftKind::position) continue;
     const std::string pending = pending_cash_remedy(treasury, books, number);

@@ -180,6 +180,50 @@ TEST_CASE("A position drift does not hide missing cash, and its own cost is not 
   CHECK(account.paid("bob") == Money::whole(50'000));
 }
 
+TEST_CASE("A transfer in transit does not hide a loss from a payout or a seal") {
+  const std::string transfer = GENERATE("announced", "recorded", "unsent");
+  const bool has_drift = GENERATE(false, true);
+  CAPTURE(transfer, has_drift);
+  CheckedAccount account;
+  account.deposit("cy", 30'000);
+  account.agree();
+  if (transfer == "announced")
+    account.submit(AnnounceDeposit{account.key(), OperatorId("cy"), InvestorId("cy"), Money::whole(30'000)});
+  if (transfer == "recorded") account.deposit("cy", 30'000);
+  if (transfer == "unsent") account.withdraw("cy", "30000");
+  account.broker_has((transfer == "recorded" ? 0 : 30'000) - 12'000);
+  account.reconcile();
+  if (has_drift) {
+    *account.balance -= Money::whole(100);
+    account.broker_trades(1, 100);
+  }
+  account.reconcile();
+  CHECK(account.submit(account.seal({})) == "CASH_MISSING");
+  account.close("bob");
+  const bool waits = has_drift && transfer != "unsent";
+  CHECK(account.paid("bob") == Money::whole(waits ? 0 : 38'000));
+  CHECK(account.alerts(waits ? "WITHDRAWAL_WAITING" : "CASH_MISSING") > 0);
+  account.check_books();
+}
+
+TEST_CASE("A deposit in transit beside a position drift is held back from its depositor, and is not missing") {
+  const std::int64_t bought = GENERATE(100, -100);
+  const bool is_reported = GENERATE(true, false), is_compared = GENERATE(true, false);
+  CAPTURE(bought, is_reported, is_compared);
+  CheckedAccount account;
+  account.deposit("cy", 30'000);
+  if (is_compared) account.reconcile();
+  account.broker_has(-30'000 - bought * 103 - 5);
+  if (is_reported)
+    account.broker_trades(bought, 103);
+  else
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(bought));
+  account.reconcile();
+  account.withdraw("bob", "50000");
+  CHECK(account.paid("bob") == Money::whole(50'000));
+  CHECK(account.withdraw("cy", "1") == "FUNDS_HELD_BACK");
+}
+
 TEST_CASE("A fill after the reconciliation does not void it") {
   CheckedAccount account;
   account.broker_fills = false;
@@ -317,6 +361,25 @@ TEST_CASE("A payout shifts no share of an uncovered reserve, so a repeated closi
   account.check_books();
 }
 
+TEST_CASE("An uncovered reserve keeps its shares when its posting makes it a shortfall") {
+  const bool is_released = GENERATE(false, true);
+  LeavingAccount account;
+  account.at_real_broker();
+  account.deposit("ann", 100'000);
+  account.deposit("bob", 50'000);
+  account.join("cy", 9'000, 10);
+  account.signal("cy", -1);
+  account.days(30);
+  account.price("110");
+  account.signal("cy", 0);
+  account.withdraw("bob", "25000");
+  if (is_released) account.submit(ReleaseReserve{account.key(), clerk, InvestorId("cy")});
+  account.post(FactKind::borrow_fee, 750);
+  REQUIRE(account.write_off("cy").empty());
+  CHECK(account.got("bob", FactKind::write_off) == Money::whole(is_released ? -150 : -250));
+  account.check_books();
+}
+
 TEST_CASE("The simulated exchange needs no reserve") {
   LeavingAccount account;
   account.join("cy", 90'000);
@@ -371,6 +434,8 @@ TEST_CASE("A shortfall is written off to the guarantor first, once, and can be u
   CHECK(account.submit(AdvanceTransfer{account.key(), OperatorId("olga"), 2}).empty());
   CHECK(account.equity("gus") == Money::whole(1'000));
   CHECK(account.equity("cy") == Money::whole(-3'500));
+  CHECK(account.of("cy").cash == Money::whole(-3'500));
+  CHECK(account.rig.state<RiskAuthority>(account.rig.shard().text()).idle == Money::whole(301'000));
   CHECK(account.write_off("cy", true) == "UNKNOWN_BOOKING");
   account.check_books();
 }

@@ -110,6 +110,43 @@ TEST_CASE("Another transfer does not hide a mistyped deposit") {
   }
 }
 
+TEST_CASE("Whole transfers in transit, in any order and beside small income, hold nothing back from the others") {
+  TransitAccount account(false);
+  account.withdraw("cy", "10000");
+  account.withdraw("cy", "23000");
+  account.deposit("cy", 4'000);
+  const std::int64_t cash = GENERATE(100'000, 104'000, 90'000, 77'000, 81'000, 67'000, 71'012, 94'012);
+  CAPTURE(cash);
+  for (int i = 0; i < 2; ++i) {
+    account.drift_at(cash);
+    CHECK(account.solvency("bob").held_back() == Money{});
+  }
+}
+
+TEST_CASE("The rest of an announced deposit is held back until the deposit is confirmed") {
+  TransitAccount account;
+  const std::uint64_t transfer = account.announce(40'000);
+  for (const auto& [cash, held] : {std::pair{100'000, 0}, {100'012, 0}, {140'000, 0}, {139'990, 10}}) {
+    CHECK(account.drift_at(cash) == Money{});
+    CHECK(account.solvency("bob").held_back() == Money::whole(held));
+  }
+  account.submit(AdvanceTransfer{account.key(), account.ada, transfer, TransferAction::confirm, Money::whole(39'990)});
+  account.drift_at(139'990);
+  CHECK(account.solvency("bob").held_back() == Money{});
+}
+
+TEST_CASE("A payment that is both recorded and confirmed cannot be withdrawn twice") {
+  const bool is_recorded_first = GENERATE(false, true);
+  TransitAccount account;
+  const std::uint64_t transfer = account.announce(40'000);
+  account.drift_at(140'000);
+  if (is_recorded_first) account.deposit("ann", 40'000);
+  account.advance(transfer, TransferAction::confirm);
+  if (!is_recorded_first) account.deposit("ann", 40'000);
+  account.drift_at(140'000);
+  CHECK(account.solvency("ann").available == Money::whole(140'000));
+}
+
 TEST_CASE("The last of several quick bookings is compared with the broker's balance") {
   TransitAccount account(false);
   account.deposit("bob", 100);
