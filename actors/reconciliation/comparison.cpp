@@ -160,7 +160,9 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
   }
   const Money noise = Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) +
                       std::clamp(accrued_fees, Money{}, boundary::amount_max);
-  if (*state.balance - *expected >= noise) *expected += possibly_at_broker(state, now);  // a transfer may hide a loss
+  // A transfer may hide a loss. A surplus below 1 % of it is income, and no sign of its arrival.
+  const Money transfers = possibly_at_broker(state, now);
+  if (*state.balance - *expected >= std::max(noise, Money::from_units(transfers.units() / 100))) *expected += transfers;
   return *expected - *state.balance < noise ? Money{} : *expected - *state.balance;
 }
 

@@ -206,6 +206,18 @@ TEST_CASE("A transfer in transit does not hide a loss from a payout or a seal") 
   account.check_books();
 }
 
+TEST_CASE("Small income beside a position drift is not the arrival of an announced deposit") {
+  CheckedAccount account;
+  account.deposit("cy", 30'000);
+  account.agree();
+  REQUIRE(account.submit(AnnounceDeposit{account.key(), OperatorId("cy"), InvestorId("cy"), Money::whole(40'000)}).empty());
+  account.broker_has(12 - 100);
+  account.broker_trades(1, 100);
+  account.reconcile();
+  account.withdraw("bob", "40000");
+  CHECK(account.paid("bob") == Money::whole(40'000));
+}
+
 TEST_CASE("A deposit in transit beside a position drift is held back from its depositor, and is not missing") {
   const std::int64_t bought = GENERATE(100, -100);
   const bool is_reported = GENERATE(true, false), is_compared = GENERATE(true, false);
