@@ -47,6 +47,11 @@ class FinalPayouts(lifecycle_test.Fund):
     def await_task(self, code):
         self.eventually(lambda: f'"{code}"' in self.run_tally("status", "--json", "--data", "data").stdout)
 
+    def test_a_loss_behind_a_deposit_in_transit_is_reported(self):
+        self.book("investor deposit bob 30000", 30000 - 12000)
+        self.assertIn("Up to 12,000.00 USD may be missing", self.run_tally("reconcile", "--data", "data").stdout)
+        self.await_task("CASH_MISSING")
+
     def test_a_withdrawal_and_a_seal_find_missing_cash_by_themselves(self):
         self.assertIn("paid 1,000.00", self.run_line("investor withdraw ann 1000"))
         self.day("2026-05-02")
