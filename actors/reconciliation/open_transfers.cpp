@@ -30,6 +30,28 @@ void await_rest_of_announced(const ReconciliationState& state, const CashDiffere
   check.awaited = check.deposits + std::max(possibly_at_broker(state, now) - arrived, Money{});
 }
 
+// The result of a comparison if no recorded deposit has arrived.
+CashCheck without_deposits(const ReconciliationState& state, Time now) {
+  return check_cash(state.transit, -state.transit.deposits - state.transit.missing, cash_tolerance(state), state.transit_ms, now);
+}
+
+// A matching balance does not prove a deposit if other transfers of the same amount may be at the broker instead.
+void await_offset_deposits(const ReconciliationState& state, Money excess, Time now, CashCheck& check) {
+  CashCheck pending = without_deposits(state, now);
+  const Money unsent = untracked_withdrawals(state, now);
+  const auto is_offset = [&](Money amount) {
+    return is_whole_transfers(state, excess + amount) || is_whole_transfers(state, excess + amount - unsent);
+  };
+  if (!is_offset(pending.deposits))
+    std::erase_if(pending.depositors, [&](const DepositInTransit& deposit) { return !is_offset(deposit.amount); });
+  Money awaited;
+  for (const DepositInTransit& deposit : pending.depositors) awaited += deposit.amount;
+  if (awaited < cash_tolerance(state)) return;
+  check.awaited = check.deposits = std::min(awaited, pending.deposits);
+  check.depositors = std::move(pending.depositors);
+  check.withdrawals = unsent;
+}
+
 }  // namespace
 
 TransfersInTransit open_transfers_of(const ReconciliationState& state) {
@@ -55,9 +77,11 @@ CashDifference least_favourable(const ReconciliationState& state, const CashDiff
 }
 
 void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
-  if (is_whole_transfers(state, difference.excess())) return;
+  if (is_whole_transfers(state, difference.excess())) return await_offset_deposits(state, difference.excess(), now, check);
   const Money lowest = difference.excess() - pending_sum(state.open_transfers);
   CashCheck worst = check_cash(state.transit, lowest, cash_tolerance(state), state.transit_ms, now);
+  if (CashCheck whole = without_deposits(state, now); (whole.deposits - worst.deposits).units() < whole.deposits.units() / 100)
+    worst = std::move(whole);  // the small rest is income
   if (worst.deposits - check.deposits >= cash_tolerance(state)) {
     check.deposits = worst.deposits;
     check.depositors = std::move(worst.depositors);

@@ -110,6 +110,46 @@ TEST_CASE("Another transfer does not hide a mistyped deposit") {
   }
 }
 
+TEST_CASE("An equal transfer does not prove that a deposit has arrived") {
+  const std::string other = GENERATE("announced", "collected", "untracked");
+  CAPTURE(other);
+  TransitAccount account(other != "untracked");
+  if (other == "announced")
+    account.announce(5'000);
+  else
+    account.withdraw("cy", "5000");
+  account.deposit("bob", 5'000);
+  const std::int64_t cash = other == "announced" ? 105'000 : 100'000;
+  for (int i = 0; i < 2; ++i) {
+    CHECK(account.drift_at(cash) == Money{});
+    CHECK(account.solvency("bob").available == Money::whole(50'000));
+    CHECK(account.solvency("cy").held_back() == Money{});
+  }
+  SECTION("It arrives") { account.drift_at(cash + 5'000); }
+  SECTION("Its transit time ends") {
+    account.rig.advance(default_cash_transit_ms * ns_per_ms);
+    account.drift_at(cash);
+  }
+  CHECK(account.solvency("bob").available == Money::whole(55'000));
+}
+
+TEST_CASE("A deposit that is undone and booked to another investor is not in transit") {
+  TransitAccount account(false);
+  REQUIRE(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::deposit, 1, "it was Cy's"}).empty());
+  if (GENERATE(false, true)) account.drift_at(100'000);
+  account.deposit("cy", 50'000);
+  CHECK(account.drift_at(100'000) == Money{});
+  CHECK(account.solvency("cy").available == Money::whole(100'000));
+}
+
+TEST_CASE("Small income is no part of a deposit in transit") {
+  TransitAccount account(false);
+  account.deposit("cy", 5'000);
+  account.drift_at(100'012);
+  CHECK(account.solvency("cy").available == Money::whole(50'000));
+  CHECK(account.solvency("bob").held_back() == Money{});
+}
+
 TEST_CASE("Whole transfers in transit, in any order and beside small income, hold nothing back from the others") {
   TransitAccount account(false);
   account.withdraw("cy", "10000");
