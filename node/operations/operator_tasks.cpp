@@ -86,6 +86,7 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
   const InvestorAmounts uncovered = uncovered_reserves(treasury, {});
   Money total;
   for (const auto& [debtor, amount] : uncovered) total += amount;
+  const bool may_pay = missing_cash(treasury) == Money{};
   bool delays_leaver = false;
   for (const auto& [investor, closed] : treasury.leavers) {
     if (!closed || treasury.payouts.contains(investor)) continue;
@@ -94,7 +95,7 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     const std::string name(investor.text());
     const Money share = std::min(total, own.held_back() - own.shortfall_share - own.reserve - own.unconfirmed);
     delays_leaver = delays_leaver || share > Money{};
-    if (const Money amount = payable_to_leaver(treasury, index, own.held_back()); amount > share)
+    if (const Money amount = payable_to_leaver(treasury, index, own.held_back()); amount > share && may_pay)
       tasks.add("LEAVER_TO_PAY", "info", name, name + " is closed, and " + shown(amount) + " can now be paid out.",
                 "Run `tally investor close " + name + "`.");
     else if (own.reserve > Money{} && uncovered.contains(investor))
@@ -147,6 +148,11 @@ std::string pending_cash_remedy(const TreasuryState& treasury, const Reconciliat
   if (drift->second.currency.empty() && drift->second.amount < Money{} && check.awaited > Money{} && check.missing == Money{})
     return "A recorded deposit may still be in transit. When it has arrived, run `tally reconcile`. Reverse a wrong booking "
            "with `tally undo`, and confirm any payout that has left.";
+  if (const Money awaited = awaited_deposits(treasury);
+      drift->second.currency.empty() && drift->second.amount < -awaited && awaited > Money{})
+    return "This includes " + money_text(awaited, treasury.minimum_unit) +
+           " of recorded deposits that may be in transit, so do not assign it yet. Book a charge with `tally fact`, reverse a "
+           "wrong booking with `tally undo`, and run `tally reconcile`.";
   return reconciling::withdrawal_doubt(books, drift->second);
 }
 

@@ -52,6 +52,11 @@ class FinalPayouts(lifecycle_test.Fund):
         self.assertIn("Up to 12,000.00 USD may be missing", self.run_tally("reconcile", "--data", "data").stdout)
         self.await_task("CASH_MISSING")
 
+    def test_no_remedy_assigns_a_deposit_in_transit(self):
+        self.book("investor deposit bob 5000", -900)
+        self.run_tally("reconcile", "--data", "data")
+        self.eventually(lambda: "includes 5,000.00 of recorded deposits" in self.run_tally("status", "--data", "data").stdout)
+
     def test_a_withdrawal_and_a_seal_find_missing_cash_by_themselves(self):
         self.assertIn("paid 1,000.00", self.run_line("investor withdraw ann 1000"))
         self.day("2026-05-02")
