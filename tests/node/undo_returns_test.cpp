@@ -64,7 +64,7 @@ class ReportedAccount : public FactAccount {
   void enter(Message command) {
     AdmissionContext context{&rig.journal(), rig.shard(), rig.now};
     REQUIRE(!admit(command, context));
-    REQUIRE(submit(std::move(command)) == "");
+    REQUIRE(submit(command) == "");
   }
   void write_off(bool undoes = false) { enter(WriteOffShortfall{key(), ada, InvestorId("cy"), "gone", undoes}); }
   void close(const std::string& period) {
