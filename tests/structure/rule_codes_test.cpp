@@ -24,16 +24,19 @@ void for_each_compound_word(const std::string& text, const Take& take) {
 
 }  // namespace
 
-TEST_CASE("A test names each rule code of the entities, and each code that begins a refusal") {
+TEST_CASE("A test names each rule code of the entities, each note of a venue, and each code that begins a refusal") {
   std::set<std::string> named;
   for (const auto& file : tally::test::files_in({"tests", "python/tallystick/rehearsal"}, {".hpp", ".cpp", ".py"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t) { named.insert(word); });
   std::size_t codes = 0;
-  for (const auto& file : tally::test::files_in({"actors", "node", "gateway", "app"}))
+  for (const auto& file : tally::test::files_in({"actors", "node", "gateway", "app", "venues"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t at) {
       if (at == 0 || file.text[at - 1] != '"' || file.text.compare(at, word.size(), word) != 0) return;
       const char next = file.text[at + word.size()];
-      if (word.starts_with("TALLY_") || (next != ':' && (next != '"' || !file.path.starts_with("actors/")))) return;
+      // A venue passes its codes as arguments. Its other constants are words of the broker's protocol.
+      const bool is_code = file.path.starts_with("actors/") ||
+                           (file.path.starts_with("venues/") && file.text.compare(at + word.size(), 2, "\",") == 0);
+      if (word.starts_with("TALLY_") || (next != ':' && (next != '"' || !is_code))) return;
       ++codes;
       if (!named.contains(word)) FAIL_CHECK("no test names " << word << " of " << file.path);
     });
