@@ -96,10 +96,14 @@ std::optional<std::string> netting_window_warning(const Config& config) {
 
 std::vector<std::string> signal_file_warnings(const Config& config, Time began, Time end) {
   std::vector<std::string> warnings;
+  const auto is_assumed = [&](const SignalFileSource& file) {
+    return std::ranges::any_of(config.signals,
+                               [&](const auto& one) { return one.source == file.source && one.stamp_is_assumed; });
+  };
   for (const SignalFileSource& source : config.signal_files)
     warnings.push_back("The signals in " + std::filesystem::path(source.file).filename().string() +
                        " were not checked for look-ahead bias. Each must depend only on data from before its time." +
-                       (source.stamp.empty() && config.timeframe_ns < ns_per_day
+                       (is_assumed(source) && config.timeframe_ns < ns_per_day
                             ? " If they have the timestamps of their bars, pass --signal-stamp open."
                             : ""));
   const auto is_outside = [&](const ScheduledSignal& signal) { return signal.at <= began || signal.at > end; };

@@ -6,8 +6,9 @@
 #include <numeric>
 
 #include "app/backtest/scheduled_facts.hpp"
+#include "app/backtest/stamped_bars.hpp"
 #include "files/bar_rows.hpp"
-#include "files/tables/table_file.hpp"
+#include "files/tables/input_error.hpp"
 #include "files/time_text.hpp"
 
 namespace tally::backtest {
@@ -30,28 +31,6 @@ std::optional<std::int64_t> stated_day_of(const SignalFileRow& row) { return row
 // Any other timestamp may be a midnight in a zone east of UTC.
 std::int64_t latest_day_of(const SignalFileRow& row) {
   return stated_day_of(row).value_or(whole_days_of(row.at.ns + zone_offset_ns_max));
-}
-
-struct StampedBar {
-  std::int64_t stamp_ns = 0;
-  bars::Bucket span;
-};
-
-// Empty for synthetic bars, tapes and pipes.
-std::vector<StampedBar> stamped_bars_of(const BarSource& source, std::int64_t length_ns) {
-  std::vector<StampedBar> all;
-  if (std::error_code unreadable; source.stamped_at_end || !std::filesystem::is_regular_file(source.file, unreadable)) return all;
-  TableOptions options = source.table_options();
-  options.say = {};
-  try {
-    BarRows rows(source.file, source.side, options);
-    rows.prefer_plain();
-    for (BarRow row; rows.next(row);)
-      if (row.priced) all.push_back({rows.table().time().ns, span_of(row, false, length_ns)});
-  } catch (const TextFileError&) {
-    return all;  // the run reports the error if it reaches that row
-  }
-  return all;
 }
 
 template <class Test>
@@ -144,7 +123,7 @@ const char* longer_periods_of(SignalRows rows, std::int64_t bar_ns, bool lead_th
 
 class SignalTimes {
  public:
-  SignalTimes(const Config& config, const SignalFileSource& source, SignalRows rows)
+  SignalTimes(const Config& config, const SignalFileSource& source, SignalRows rows, std::span<const StampedBar> bars)
       : source_(source),
         zone_(exchange_zone_of(config, rows.front().product)),
         bar_ns_(config.timeframe_ns),
@@ -153,8 +132,7 @@ class SignalTimes {
         midnights_are_dates_(daily_ || (at_open_ && rows.size() > 1 && holds_for_most_signals(rows, [](const auto& row) {
                                           return row.midnight_of.has_value();
                                         }))) {
-    if (at_open_ || (daily_ && source.stamp.empty() && !rows.front().is_instant))
-      bars_ = stamped_bars_of(*config.bars_of(rows.front().product), bar_ns_);
+    if (at_open_ || (daily_ && !rows.front().is_instant)) bars_ = bars;
     shares_stamps_ = std::ranges::any_of(rows, [&](const SignalFileRow& row) {
       return std::ranges::binary_search(bars_, stamp_ns_of(row), {}, &StampedBar::stamp_ns);
     });
@@ -239,29 +217,73 @@ class SignalTimes {
   std::int64_t bar_ns_;
   bool daily_, at_open_, midnights_are_dates_;
   bool shares_stamps_ = false;
-  std::vector<StampedBar> bars_;
+  std::span<const StampedBar> bars_;
   BarCalendar calendar_;  // of the signals, if no bar has their timestamps
 };
 
+void add_signal_note(Config& config, const SignalFileSource& source, const std::string& text) {
+  std::string note = "In " + std::filesystem::path(source.file).filename().string() + ", " + text + '.';
+  if (std::ranges::count(config.notes, note) == 0) config.notes.push_back(std::move(note));
+}
+
+// Whether the file was made from the bars' index. A log of events names its products.
+bool is_cut_from_bars(const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
+  if (std::error_code unreadable; !std::filesystem::is_regular_file(source.file, unreadable)) return false;
+  const SignalFileHeader header = read_signal_file_header(source.file, source.options);
+  if (header.time_column == "index") return true;
+  return !header.has_product && header.time_column == bars.time_column() && bars.have_stamps_of(rows) &&
+         bars.rule_out_closes(rows);
+}
+
+// The open of one period is the close of the previous one, so such times may mean either. Prices can refuse a file, but never
+// move a signal, because a fill would then depend on later prices.
+void check_event_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
+  const std::int64_t bar_ns = config.timeframe_ns;
+  const char* periods = longer_periods_of(rows, bar_ns, false, true);
+  const std::int64_t period_ns = periods && std::string_view(periods) == "months"
+                                     ? 28 * ns_per_day
+                                     : std::max({bar_ns, signal_grid_ns(rows), sparse_signal_grid_ns(rows, bar_ns)});
+  const auto is_midnight = [](const SignalFileRow& row) { return row.midnight_of || row.at.ns % ns_per_day == 0; };
+  const bool may_label_days = bar_ns < ns_per_day && std::ranges::all_of(rows, is_midnight);
+  if (period_ns == bar_ns && !may_label_days && !bars.have_stamps_of(rows)) return;
+  const std::string remedy =
+      "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
+      "Python. If the signals were known at those times, confirm that with 'end'";
+  if (bars.are_foreseen_by(rows, period_ns) || (period_ns > bar_ns && bars.are_foreseen_by(rows, bar_ns)))
+    throw InputError(InputProblem::no_time, source.file, 0,
+                     "the signals look ahead: at least four in five follow from the price move after their times. " + remedy);
+  add_signal_note(config, source, "the signals act at their times, and may look ahead. " + remedy);
+}
+
 }  // namespace
 
-std::vector<ScheduledSignal> schedule_signals(Config& config, const SignalFileSource& source, SignalRows rows) {
-  const SignalTimes times(config, source, rows);
+std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, SignalRows rows) {
+  const bool daily = config.timeframe_ns >= ns_per_day;
+  const bool may_be_events = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
+  const bool needs_bars = may_be_events || source.stamp == "open" || (daily && source.stamp.empty());
+  const StampedBars bars = needs_bars ? StampedBars(*config.bars_of(rows.front().product), config.timeframe_ns) : StampedBars();
+  if (may_be_events && is_cut_from_bars(source, rows, bars)) {
+    source.stamp = "open";
+    add_signal_note(config, source,
+                    "the signals have their bars' timestamps, so each acts after its bar. If they were known at those times, "
+                    "pass --signal-stamp end, or options={'signal_stamp': 'end'} in Python");
+  } else if (may_be_events) {
+    check_event_times(config, source, rows, bars);
+  }
+  const SignalTimes times(config, source, rows, bars.rows());
   std::string doubt;
   const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows), source.stamp == "open");
   if (periods && !times.end_sessions(rows))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
-            "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used";
+            "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +
+            "If the signals were known at their times, pass --signal-stamp end";
   else if (times.has_dates_one_day_early(rows))
     doubt =
         "the signals are dated one day before their bars, as happens when an index in UTC loses its times. Give them their "
         "bars' timestamps";
   if (!doubt.empty() && source.stamp == "open") throw InputError(InputProblem::no_time, source.file, 0, doubt);
-  if (!doubt.empty() && source.stamp.empty() && !rows.front().is_instant) {
-    std::string note = "In " + std::filesystem::path(source.file).filename().string() + ", " + doubt + '.';
-    if (std::ranges::count(config.notes, note) == 0) config.notes.push_back(std::move(note));
-  }
+  if (!doubt.empty() && source.stamp.empty() && !rows.front().is_instant) add_signal_note(config, source, doubt);
   std::vector<ScheduledSignal> signals;
   signals.reserve(rows.size());
   for (const SignalFileRow& row : rows) signals.push_back(times.schedule(row));

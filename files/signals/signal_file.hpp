@@ -33,4 +33,12 @@ struct SignalFileRow {
 std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options = {},
                                             ProductId only_product = {});
 
+struct SignalFileHeader {
+  std::string time_column;  // as written
+  bool has_product = false;
+};
+
+// Throws InputError.
+SignalFileHeader read_signal_file_header(const std::filesystem::path& file, TableOptions options);
+
 }  // namespace tally

@@ -63,11 +63,12 @@ bool find_serial_dates(LayoutSearch& search, const std::vector<std::size_t>& can
   return true;
 }
 
-// Bars only: the first column of dates, unless its name shows that they do not mark the start of a bar.
+// The first column of dates, unless its name shows that they do not mark the start of a bar. In other tables than bars, it must
+// have the name that pandas gives to an unnamed index.
 bool find_time_by_content(LayoutSearch& search, std::optional<std::size_t> of_day) {
-  if (&search.kind != &bar_table) return false;
   for (std::size_t i = 0; i < search.found.names.size(); ++i) {
     const std::string key = name_key(search.found.written[i]);
+    if (&search.kind != &bar_table && search.found.written[i] != "index") continue;
     const auto mentions = [&](const char* word) { return key.find(word) != std::string::npos; };
     if (search.is_known(i) || std::ranges::any_of(std::array{"expir", "matur", "clos", "end", "file"}, mentions)) continue;
     if (search.all_cells(i,

@@ -52,7 +52,7 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
                 tickers. Parquet, Feather and Excel files are read with pandas
     signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
                 with a column for each product. Or a signal file or its DataFrame, whose column of times has those at which the
-                signals are known, unless it is named like the bars' times and not ts_utc. options={"signal_stamp": "open"} or
+                signals are known, unless it was evidently made from the bars' index. options={"signal_stamp": "open"} or
                 "end" overrides either
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters
@@ -130,17 +130,15 @@ class _Request:
         series, stamp = frames.signals_by_product(self.signals, bars), options.get("signal-stamp")
         if stamp == "end" or not (series or hasattr(self.signals, "columns")):
             return frames.signal_table(series) if series else _loaded(self.signals)
-        from .signal_times import BarTimes, SignalTimes  # it needs pandas
+        from .signal_times import BarTimes, SignalTimes, with_unnamed_index  # it needs pandas
         bar_times = BarTimes(() if options.get("file-zone") else bars.values())
         if series:
             parts = [SignalTimes(values, bar_times) for values in series.values()]
         else:
-            table = SignalTimes(frames.on_same_index(next(iter(bars.values()), None), self.signals), bar_times)
+            signals = with_unnamed_index(self.signals)
+            table = SignalTimes(frames.on_same_index(next(iter(bars.values()), None), signals), bar_times)
             if not stamp and table.are_events():
-                if table.may_look_ahead_as_events():
-                    self.notes.append("The signals act at their times. If those are the starts of the bars that they use, the "
-                                      "result is wrong: pass options={'signal_stamp': 'open'}. Otherwise confirm with 'end'.")
-                return self.signals
+                return signals
             if not stamp:
                 self.notes.append("The signals have their bars' timestamps, so each acts after its bar. If they are known at "
                                   "those times, pass options={'signal_stamp': 'end'}.")

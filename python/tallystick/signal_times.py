@@ -67,10 +67,6 @@ class SignalTimes:
             return False
         return (self._are_in_column() and not self._have_name_of_bars()) or not self._may_be_labels()
 
-    def may_look_ahead_as_events(self) -> bool:
-        """Whether only their name marks the times as those of events. The command itself joins days to bars."""
-        return self.is_comparable and self._may_be_labels() and (self.times.name == "ts_utc" or not self.bars.are_daily)
-
     def ambiguity(self) -> Optional[str]:
         """Why the times cannot be joined to bars. The command also checks the calendar, for example for starts of months."""
         if not self.is_comparable or self.is_dense:
@@ -100,7 +96,7 @@ class SignalTimes:
         return frames.has_row_numbers(self.signals) or self.times.name in self.signals.columns
 
     def _have_name_of_bars(self) -> bool:
-        """Whether reset_index() may have made the column. A column ts_utc keeps its meaning in a signal file."""
+        """Whether reset_index() may have made the column. The command decides that for ts_utc, as in a signal file."""
         return self.is_comparable and self.times.name in {times.name for times in self.bars.indexes} - {"ts_utc"}
 
     def _may_be_labels(self) -> bool:
@@ -142,6 +138,12 @@ class SignalTimes:
     def _have_longer_period(self) -> bool:
         unit = max(self.bars.length, DAY_NS if self.are_dates else 0)
         return self.period > unit + unit // 24 and (unit / self.period) ** (len(self.stamps) - 2) < CHANCE_MAX
+
+
+def with_unnamed_index(table: Any) -> Any:
+    """Undoes the reset_index() of an unnamed index of times."""
+    was_reset = frames.has_row_numbers(table) and "index" in table.columns and table["index"].dtype.kind == "M"
+    return table.set_index("index").rename_axis(None) if was_reset and _times_of(table.drop(columns="index")) is None else table
 
 
 def _stamps_of(times: Any) -> Any:

@@ -44,6 +44,10 @@ def rows_after_changes(signals):
     return [row for row in range(1, len(signals)) if values[row] != values[row - 1]]
 
 
+def changes_of(signals):
+    return signals[signals != signals.shift()].to_frame("direction")
+
+
 class Notebook(ProgramTest):
     def setUp(self):
         super().setUp()
@@ -93,6 +97,47 @@ class Notebook(ProgramTest):
                     cut = draws.choice(first)
                     changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
                     self.assertEqual([row for row in fills(changed, *case) if row <= cut], [row for row in first if row <= cut])
+
+    def filled_rows_of_column(self, bars, signals, is_saved, **keywords):
+        table = signals.reset_index()
+        return filled_rows(bars, self.write("signals.csv", table.to_csv()) if is_saved else table, **keywords)
+
+    def test_later_prices_never_change_an_earlier_fill_of_a_column_from_the_bars_index(self):
+        markets = ("60min", 7), ("60min", 24), ("B", 24), ("D", 24)
+        for seed, ((step, hours), name, is_saved) in enumerate(itertools.product(markets, ("ts_utc", None), (False, True))):
+            index = pandas.date_range("2021-03-01", periods=1000 // hours, freq=step, tz="UTC", name=name)
+            bars = prices(index[(index.hour - 9) % 24 < hours], seed)
+            cut = random.Random(seed).choice(list(bars.Open))
+            changed = bars.assign(Close=bars.Close.where(bars.Open < cut, 2 * bars.Open - bars.Close))
+            for table in bars, changed:
+                with self.subTest(seed=seed, step=step, hours=hours, name=name, is_saved=is_saved):
+                    risen = table.Close > table.Open
+                    self.assertEqual(self.filled_rows_of_column(table, changes_of(risen), is_saved),
+                                     list(table.Open.iloc[rows_after_changes(risen)] - 1000))
+
+    def test_the_starts_of_sessions_tell_labels_from_closes_and_a_log_keeps_its_times(self):
+        bars = prices(pandas.date_range("2024-03-04", periods=96, freq="60min", name="ts_utc")).between_time("09:00", "15:00")
+        few = pandas.DataFrame({"direction": [1, 0, 1]}, index=bars.index[[1, 7, 10]])
+        for is_saved in False, True:
+            for signals, rows in ((few, [11, 34, 37]), (few.shift(freq="60min"), [11, 34, 37]),
+                                  (few.assign(product="main"), [10, 33, 36]), (few.set_axis(bars.index[7::7]), [33, 57, 81])):
+                self.assertEqual(self.filled_rows_of_column(bars, signals, is_saved), rows)
+            self.assertEqual(self.filled_rows_of_column(bars, few, is_saved, options={"signal_stamp": "end"}), [10, 33, 36])
+            after_outage = few.iloc[::2].assign(direction=[1, 0])
+            self.assertEqual(self.filled_rows_of_column(bars.drop(bars.index[9]), after_outage, is_saved), [10, 36])
+        self.assertEqual(self.printed.getvalue().count("each acts after its bar"), 2)
+
+    def test_times_that_may_be_opens_or_closes_are_refused_if_the_signals_foresee_prices(self):
+        for seed, (step, rule) in enumerate((("60min", "60min"), ("60min", "240min"), ("1D", "1D"), ("1D", "3D"))):
+            bars = prices(pandas.date_range("2021-03-01", periods=320, freq=step, tz="UTC", name="ts_utc"), seed)
+            risen = bars.Close.resample(rule).last() > bars.Open.resample(rule).first()
+            for is_saved, signals in (False, changes_of(risen).iloc[1:]), (True, changes_of(~risen).assign(product="main")):
+                with self.subTest(seed=seed, step=step, rule=rule, is_saved=is_saved):
+                    with self.assertRaisesRegex(tallystick.BacktestError, "signals look ahead.*--signal-stamp open"):
+                        self.filled_rows_of_column(bars, signals, is_saved)
+                    closes = signals.shift(freq=rule)
+                    self.assertEqual(self.filled_rows_of_column(bars, closes, is_saved),
+                                     self.filled_rows_of_column(bars, closes, is_saved, options={"signal_stamp": "end"}))
 
     def test_the_command_refuses_rare_rows_of_longer_periods_but_not_of_bars(self):
         bars = prices(pandas.date_range("2021-01-04", periods=24 * 360, freq="60min", tz="UTC"))

@@ -1,0 +1,80 @@
+#include "app/backtest/stamped_bars.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "files/tables/table_file.hpp"
+
+namespace tally::backtest {
+
+StampedBars::StampedBars(const BarSource& source, std::int64_t length_ns) {
+  if (std::error_code unreadable; source.stamped_at_end || !std::filesystem::is_regular_file(source.file, unreadable)) return;
+  TableOptions options = source.table_options();
+  options.say = {};
+  const auto price = [](const BarRow& row, std::size_t i) {
+    return row.plain ? static_cast<double>(row.plain->prices[i].units()) / 1e9
+                     : static_cast<double>(row.prices[i].value.units()) / 1e18;
+  };
+  try {
+    BarRows rows(source.file, source.side, options);
+    rows.prefer_plain();
+    if (const auto column = rows.table().time_column(); column && *column < rows.table().written().size())
+      time_column_ = rows.table().written()[*column];
+    for (BarRow row; rows.next(row);)
+      if (row.priced) rows_.push_back({rows.table().time().ns, span_of(row, false, length_ns), price(row, 0), price(row, 3)});
+  } catch (const TextFileError&) {
+    return;  // the run reports the error if it reaches that row
+  }
+}
+
+std::size_t StampedBars::count_before(std::int64_t stamp_ns) const {
+  return static_cast<std::size_t>(std::ranges::lower_bound(rows_, stamp_ns, {}, &StampedBar::stamp_ns) - rows_.begin());
+}
+
+int StampedBars::sign_of_move(std::size_t first, std::size_t end) const {
+  if (first >= end || rows_[end - 1].close == rows_[first].open) return 0;
+  return rows_[end - 1].close > rows_[first].open ? 1 : -1;
+}
+
+bool StampedBars::have_stamps_of(std::span<const SignalFileRow> signals) const {
+  bool any = false;
+  for (const SignalFileRow& signal : signals) {
+    if (rows_.empty() || signal.at.ns < rows_.front().stamp_ns || signal.at.ns > rows_.back().span.end) continue;
+    if (!std::ranges::binary_search(rows_, signal.at.ns, {}, &StampedBar::stamp_ns)) return false;
+    any = true;
+  }
+  return any;
+}
+
+bool StampedBars::rule_out_closes(std::span<const SignalFileRow> signals) const {
+  constexpr std::int64_t outage_ns_max = 6 * 3'600 * ns_per_s;  // a signal may be at the close of a bar that the file lacks
+  bool at_start = !rows_.empty() && signals.front().at.ns == rows_.front().stamp_ns, within = false;
+  for (const SignalFileRow& signal : signals) {
+    const std::size_t bar = count_before(signal.at.ns);
+    if (bar == 0 || bar == rows_.size()) continue;
+    const bars::Bucket span = rows_[bar].span;
+    const bool starts_session = span.start - rows_[bar - 1].span.end > std::max(outage_ns_max, span.end - span.start);
+    (starts_session ? at_start : within) = true;
+  }
+  return at_start && within;
+}
+
+bool StampedBars::are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {
+  double changes = 0, after = 0, before = 0;  // agreements less disagreements
+  for (std::size_t i = 1; i < signals.size(); ++i) {
+    if (signals[i].direction == signals[i - 1].direction) continue;
+    const std::size_t first = count_before(signals[i].at.ns);
+    if (first == 0 || first == rows_.size()) continue;
+    const std::size_t end = count_before(signals[i].at.ns + period_ns);
+    const int change = signals[i].direction.value > signals[i - 1].direction.value ? 1 : -1;
+    ++changes;
+    after += change * sign_of_move(first, end);
+    before += change * sign_of_move(first - std::min(first, end - first), first);
+  }
+  constexpr double deviations_min = 5, majority_min = 0.6, lead_over_trend_min = 0.3;
+  const double lead_over_trend = after > 0 ? after - before : before - after;
+  return std::abs(after) >= std::max(deviations_min * std::sqrt(changes), majority_min * changes) &&
+         lead_over_trend > lead_over_trend_min * changes;
+}
+
+}  // namespace tally::backtest

@@ -1,0 +1,41 @@
+// The rows of a price file with their timestamps as written, and the evidence that they give about the times of signals.
+#pragma once
+
+#include "app/backtest/config.hpp"
+#include "files/bar_rows.hpp"
+#include "files/signals/signal_file.hpp"
+
+namespace tally::backtest {
+
+struct StampedBar {
+  std::int64_t stamp_ns = 0;
+  bars::Bucket span;
+  double open = 0, close = 0;
+};
+
+// All `signals` are those of one product, in time order.
+class StampedBars {
+ public:
+  StampedBars() = default;
+  StampedBars(const BarSource& source, std::int64_t length_ns);  // empty for synthetic bars, tapes and pipes
+
+  std::span<const StampedBar> rows() const { return rows_; }
+  const std::string& time_column() const { return time_column_; }
+
+  // Whether there are signals within the bars' range, and each has the timestamp of a bar.
+  bool have_stamps_of(std::span<const SignalFileRow> signals) const;
+  // Whether some signals are at the start of a session, when no bar closes, and others within one.
+  bool rule_out_closes(std::span<const SignalFileRow> signals) const;
+  // Whether at least four in five changes of direction agree with the price move in the period after them, or oppose it, and
+  // neither chance nor a trend explains that. It takes at least 25 changes.
+  bool are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
+
+ private:
+  std::size_t count_before(std::int64_t stamp_ns) const;
+  int sign_of_move(std::size_t first, std::size_t end) const;
+
+  std::vector<StampedBar> rows_;
+  std::string time_column_;
+};
+
+}  // namespace tally::backtest
