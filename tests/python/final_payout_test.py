@@ -90,6 +90,12 @@ class FinalPayouts(lifecycle_test.Fund):
         self.await_task("RESERVE_HELD")
         self.run_line("investor release-reserve cy")
         self.await_task("LEAVER_TO_PAY")
+        self.broker.cash = str(int(self.broker.cash) - 500)
+        self.refused("reconcile")
+        self.await_task("CASH_MISSING")
+        self.assertNotIn("LEAVER_TO_PAY", self.run_tally("status", "--json", "--data", "data").stdout)
+        self.book("reconcile", 500)
+        self.await_task("LEAVER_TO_PAY")
         self.assertEqual(self.json("investor close cy --yes")["paid"], "150")
         self.assertEqual(self.equity(), {"ann": 100000, "cy": 0})
 
@@ -103,7 +109,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.await_task("RESERVE_HELD")
         status = self.run_tally("status", "--data", "data").stdout
         self.assertIn("tally investor release-reserve cy", status)
-        self.assertNotIn("LEAVER_TO_PAY", status)
+        self.assertNotIn("can now be paid out", status)
         self.run_line("investor release-reserve cy")
         self.assertEqual(self.json("investor close bob --yes")["paid"], "75")
 
