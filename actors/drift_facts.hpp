@@ -7,6 +7,11 @@ namespace tally {
 
 inline const RuleId unknown_order("UNKNOWN_ORDER");
 
+// The cause of a cash drift that stands for an unknown P&L, and may therefore be zero. It opens just before the product's
+// position drift ends.
+inline constexpr const char* unknown_result_cause =
+    "a trade without a price offset a trade of the broker, so their P&L is unknown";
+
 // Whether something may have been traded, but the report lacks the product or the quantity. Only a query can then show it.
 inline bool told_in_part(const ReportMismatched& report) {
   static const RuleId contradicts_order("CONTRADICTS_ORDER");

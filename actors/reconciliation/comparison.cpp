@@ -160,9 +160,7 @@ Money deficit_beside_drifts(const ReconciliationState& state, Money accrued_fees
   }
   const Money noise = Money::from_units(cash_tolerance(state).units() * (Int128{state.remainder.inexact_fills} + 1)) +
                       std::clamp(accrued_fees, Money{}, boundary::amount_max);
-  // A transfer may hide a loss. A surplus below 1 % of it is income, and no sign of its arrival.
-  const Money transfers = possibly_at_broker(state, now);
-  if (*state.balance - *expected >= std::max(noise, Money::from_units(transfers.units() / 100))) *expected += transfers;
+  if (const Money surplus = *state.balance - *expected; surplus >= noise) *expected += transfers_behind(state, surplus, now);
   return *expected - *state.balance < noise ? Money{} : *expected - *state.balance;
 }
 
@@ -177,6 +175,7 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
       alert_unsettled(state, product, moment.now, out);
       continue;
     }
+    if (difference == Quantity{}) take_unknown_result(state, product, {}, {}, numbered_up, moment.now, out);
     const bool anew =
         restate(state,
                 {DriftKind::position, product, difference, position.ours, position.reported, DriftResolution::explained_by_fills,

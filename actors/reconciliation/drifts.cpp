@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/drift_facts.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "market/boundary/possible.hpp"
 
@@ -27,6 +28,7 @@ std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const 
   origin.replaces = open->first;
   origin.first_at = std::min(at, before ? before->first_at : open->second.first_seen);
   origin.cash = before && before->cash && fact.cash ? std::optional(*before->cash + *fact.cash) : std::nullopt;
+  if (before && open->second.kind == DriftKind::position && origin.trade.empty()) origin.trade = before->trade;
   origin.unexplained += unexplained_in(open->second);
   return origin;
 }
@@ -112,13 +114,15 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
 
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
-  if (amount == Money{} || state.rules < 2) return;  // older rules have no word for it
+  const bool is_known = cause != unknown_result_cause;
+  if ((amount == Money{} && is_known) || state.rules < 2) return;  // older rules have no word for it
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
+  const bool ends = sum == Money{} && is_known;
   if (open)
-    out(sum == Money{} ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
-                       : ended(*open, DriftResolution::superseded, replaced(state), now));
-  if (sum == Money{}) return;
+    out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
+             : ended(*open, DriftResolution::superseded, replaced(state), now));
+  if (ends) return;
   DriftDetected drift{
       state.drift_count + ++numbered_up, DriftKind::cash, product, {}, {}, {}, playbook_of(state, DriftKind::cash), now};
   drift.amount = sum;
@@ -128,13 +132,26 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   out(std::move(drift));
 }
 
+bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
+                         std::uint64_t& numbered_up, Time now, Output& out) {
+  const NumberedDrift* open = drift_of(state, DriftKind::position, product);
+  if (state.rules < 8 || state.balance || !open || !open->second.origin) return false;
+  const DriftOrigin& origin = *open->second.origin;
+  if (origin.trade.empty() && closing.trade.empty()) return false;
+  take_cash(state, product, fee, {}, unknown_result_cause, {origin.first_at}, numbered_up, now, out);
+  return true;
+}
+
 void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, report.product);
   const bool closes = open && open->second.difference == -report.quantity;
   const bool priced = closes && open->second.origin && open->second.origin->cash && report.trade.cash;
   const Money result = priced ? *open->second.origin->cash + *report.trade.cash : Money{};
   std::uint64_t numbered_up = 0;
+  const Money fee = report.currency.empty() ? report.amount : Money{};
+  const bool took_fee = closes && !priced && take_unknown_result(state, report.product, report.trade, fee, numbered_up, now, out);
   take_quantity(state, report.product, report.quantity, report.cause, report.trade, numbered_up, now, out);
+  if (took_fee && report.currency.empty()) return;
   const std::string traded_in = currency_of(state, report.product);
   if (report.currency != traded_in || result == Money{})
     take_cash(state, report.product, report.amount, report.currency, report.cause, report.movement, numbered_up, now, out);

@@ -67,6 +67,12 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out);
 
+// Call this before a position drift returns to zero without a known P&L. If the broker made one of its trades, such as a
+// liquidation, and no balance can show the loss, a cash drift remains for an operator. It includes `fee`. Returns whether it
+// does.
+bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
+                         std::uint64_t& numbered_up, Time now, Output& out);
+
 // If the trade takes the position drift back to zero, the profit or loss of the round trip remains as a cash drift.
 void take_report(const ReconciliationState& state, const UnbookedReport& report, Time now, Output& out);
 

@@ -126,16 +126,20 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   state.cash += moved.amount;
   note_credit(state, moved.amount);
   if (moved.amount < Money{}) state.remainder.withdrawal = std::min(state.remainder.withdrawal.value_or(-moved.amount), -moved.amount);
-  const Money unsent = state.transit.withdrawals;
+  const Money unsent = reconciling::untracked_withdrawals(state, moved.at);
+  const Time withdrawn_at = state.transit.withdrawn_at;
   // An operator confirms a deposit when the broker shows it, so it is not in transit.
   if (state.rules >= 8 && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
     state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
   else
     note_transfer(state.transit, moved, state.transit_ms);
   // A correction is no payment that has yet to leave, so it must not cast doubt on an equal deposit.
-  if (const Money added = state.transit.withdrawals - unsent; state.rules >= 8 && added > Money{}) {
+  if (const Money added = reconciling::untracked_withdrawals(state, moved.at) - unsent; state.rules >= 8 && added > Money{}) {
     if (moved.reverses) state.transit.surplus += added;
-    if (moved.reverses || (moved.value_at && added == state.transit.deposits)) state.transit.withdrawals = unsent;
+    if (moved.reverses || (moved.value_at && added == state.transit.deposits)) {
+      state.transit.withdrawals = unsent;
+      state.transit.withdrawn_at = withdrawn_at;
+    }
   }
   note_cash_moved(state);
 }

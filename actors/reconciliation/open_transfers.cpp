@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/transfer_noise.hpp"
+
 namespace tally::reconciling {
 namespace {
 
@@ -15,16 +17,21 @@ Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
 
 Money pending_sum(const TransfersInTransit& open) { return pending_sum(open.deposits) + pending_sum(open.withdrawals); }
 
-Money untracked_withdrawals(const ReconciliationState& state, Time now) {
-  return (now - state.transit.withdrawn_at) / ns_per_ms < state.transit_ms ? state.transit.withdrawals : Money{};
+std::vector<Money> announced_amounts(const ReconciliationState& state) {
+  std::vector<Money> amounts;
+  for (const auto& [number, amount] : state.open_transfers.deposits) amounts.push_back(amount);
+  return amounts;
 }
 
-// A surplus of at most 1 % of each announced deposit is income or rounding, and no sign of an arrival.
+Money possibly_at_broker(const ReconciliationState& state, Time now) {
+  return untracked_withdrawals(state, now) + pending_sum(state.open_transfers.deposits);
+}
+
 void await_rest_of_announced(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check) {
   const Money transfers = least_favourable(state, difference).transfers;
   const Money arrived = transfers - pending_sum(state.open_transfers.withdrawals);
-  const auto may_have_arrived = [&](const auto& deposit) { return arrived.units() > deposit.second.units() / 100; };
-  if (is_whole_transfers(state, transfers) || std::ranges::none_of(state.open_transfers.deposits, may_have_arrived)) return;
+  const bool may_have_arrived = !state.open_transfers.deposits.empty() && arrived > transfer_noise(announced_amounts(state));
+  if (!may_have_arrived || is_whole_transfers(state, transfers)) return;
   check.withdrawals = untracked_withdrawals(state, now);  // the balance does not show that they have left
   if (is_whole_transfers(state, difference.excess() - check.withdrawals)) return;
   check.awaited = check.deposits + std::max(possibly_at_broker(state, now) - arrived, Money{});
@@ -80,7 +87,8 @@ void await_hidden_deposits(const ReconciliationState& state, const CashDifferenc
   if (is_whole_transfers(state, difference.excess())) return await_offset_deposits(state, difference.excess(), now, check);
   const Money lowest = difference.excess() - pending_sum(state.open_transfers);
   CashCheck worst = check_cash(state.transit, lowest, cash_tolerance(state), state.transit_ms, now);
-  if (CashCheck whole = without_deposits(state, now); (whole.deposits - worst.deposits).units() < whole.deposits.units() / 100)
+  if (CashCheck whole = without_deposits(state, now);
+      whole.deposits - worst.deposits <= transfer_noise(whole.depositors, &DepositInTransit::amount))
     worst = std::move(whole);  // the small rest is income
   if (worst.deposits - check.deposits >= cash_tolerance(state)) {
     check.deposits = worst.deposits;
@@ -90,8 +98,17 @@ void await_hidden_deposits(const ReconciliationState& state, const CashDifferenc
   await_rest_of_announced(state, difference, now, check);
 }
 
-Money possibly_at_broker(const ReconciliationState& state, Time now) {
-  return pending_sum(state.open_transfers.deposits) + untracked_withdrawals(state, now);
+Money untracked_withdrawals(const ReconciliationState& state, Time now) {
+  return (now - state.transit.withdrawn_at) / ns_per_ms < state.transit_ms ? state.transit.withdrawals : Money{};
+}
+
+Money transfers_behind(const ReconciliationState& state, Money surplus, Time now) {
+  const Money unsent = untracked_withdrawals(state, now), excess = surplus + pending_sum(state.open_transfers.withdrawals);
+  std::vector<Money> amounts = announced_amounts(state);
+  amounts.push_back(unsent);
+  if (surplus <= transfer_noise(amounts)) return {};
+  if (is_whole_transfers(state, excess) || is_whole_transfers(state, excess - unsent)) return surplus;
+  return possibly_at_broker(state, now);
 }
 
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {

@@ -21,8 +21,11 @@ CashDifference least_favourable(const ReconciliationState& state, const CashDiff
 // announced deposit seems to have arrived in part, its rest may be a loss. `awaited` then exceeds `deposits` by that amount.
 void await_hidden_deposits(const ReconciliationState& state, const CashDifference& difference, Time now, CashCheck& check);
 
-// The sum of the announced deposits and of the withdrawals in transit that have no transfer.
-Money possibly_at_broker(const ReconciliationState& state, Time now);
+// The sum of the withdrawals in transit that have no transfer.
+Money untracked_withdrawals(const ReconciliationState& state, Time now);
+
+// The most that those and the announced deposits may have added to a balance with this surplus. They may hide a loss.
+Money transfers_behind(const ReconciliationState& state, Money surplus, Time now);
 
 // Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);

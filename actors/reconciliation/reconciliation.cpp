@@ -169,7 +169,8 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
     if (!outside) ask_at_once(state, what, moment, out);
     return;
   }
-  const DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
+  DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
+  if (state.rules >= 8 && trade.cash) trade.trade = ExecutionId(fact_key(fact).text());
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,
                      std::string(fact_key(fact).text()), what, moment.now});

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/capital.hpp"
+#include "actors/transfer_noise.hpp"
 #include "actors/venue_operator.hpp"
 
 namespace tally {
@@ -110,7 +111,6 @@ Money missing_cash(const TreasuryState& state) {
   return missing;
 }
 
-// A difference of at most 1 % of each transfer is income, a charge or rounding.
 Money hidden_deficit(const TreasuryState& state) {
   const CashCheck& check = state.cash_check;
   if (state.rules < 8 || check.missing > Money{}) return {};
@@ -124,12 +124,9 @@ Money hidden_deficit(const TreasuryState& state) {
     unexplained = check.withdrawals + check.surplus;
   const std::vector<Money> flows = unexplained == Money{} ? std::vector<Money>() : flows_in_transit(state);
   if (flows.empty()) return {};
-  Money expected, smallest = abs(flows.front());
-  for (const Money flow : flows) {
-    expected += std::max(flow, Money{});
-    smallest = std::min(smallest, abs(flow));
-  }
-  const Money noise = std::max(Money::from_units(smallest.units() / 100), state.minimum_unit);
+  Money expected;
+  for (const Money flow : flows) expected += std::max(flow, Money{});
+  const Money noise = std::max(transfer_noise(flows), state.minimum_unit);
   for (const Money sum : combined_flows(flows))
     if (abs(sum - unexplained) <= std::min(noise, abs(expected - unexplained))) expected = sum;
   return whole_units(std::max(expected - unexplained, Money{}), state.minimum_unit).whole;

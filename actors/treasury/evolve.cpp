@@ -122,6 +122,17 @@ Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& befo
   return boundary::beyond_measure(worst) ? -boundary::amount_max : worst();
 }
 
+// The cash drift takes over the worst result of the position drift that is about to end.
+void note_unknown_result(const TreasuryState& state, UnassignedDrift& cash) {
+  for (const auto& [number, trades] : state.drifts) {
+    if (trades.kind != DriftKind::position || trades.product != cash.product) continue;
+    UnassignedDrift closed = trades;
+    closed.quantity = {};
+    cash.charges = std::min(cash.charges - worst_drift_result(state, trades, std::move(closed)), boundary::amount_max);
+    cash.quantity = trades.quantity;
+  }
+}
+
 }  // namespace
 
 // ---- inputs ----
@@ -264,9 +275,11 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     added -= before.mapped().amount;
     drift.payable = std::move(before.mapped().payable);
     drift.charges = before.mapped().charges;
+    if (found.kind == DriftKind::cash) drift.quantity = before.mapped().quantity;
     if (state.rules >= 8 && found.kind == DriftKind::position && !origin.cash)
       drift.amount = worst_drift_result(state, before.mapped(), drift);
   }
+  if (found.cause == unknown_result_cause) note_unknown_result(state, drift);
   const auto market = state.markets.find(found.product);
   const bool by_position = found.kind == DriftKind::cash && found.currency.empty() && market != state.markets.end();
   if (by_position && added < Money{}) drift.charges -= added;

@@ -24,6 +24,8 @@ std::string open_breaks_text(const TreasuryState& state) {
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position)
       breaks.push_back("the broker's position in " + std::string(drift.product.text()) + " differs by " + drift.quantity.text());
+    else if (drift.quantity != Quantity{})
+      breaks.push_back("the P&L of the broker's trades in " + std::string(drift.product.text()) + " is unknown");
     else if (drift.currency.empty())
       add_cash_break(drift.amount - drift.origin.unexplained, state.currency, " is not assigned to an investor");
     else

@@ -86,7 +86,8 @@ class DriftTrail {
       facts_.back().part.amount -= found.amount;
     }
     const std::string cause = found.cause.substr(0, found.cause.find(':'));  // without the quantity and price that may follow
-    facts_.push_back({{origin.last_at, entry.offset}, origin.trade, {found.difference, found.amount, cause, {}}});
+    const ExecutionId fee_of = found.kind == DriftKind::cash ? origin.trade : ExecutionId{};
+    facts_.push_back({{origin.last_at, entry.offset}, fee_of, {found.difference, found.amount, cause, {}}});
     if (facts_.size() == 1) oldest_ = origin.first_at;
     wanted_ = origin.replaces;
   }

@@ -156,6 +156,16 @@ std::string pending_cash_remedy(const TreasuryState& treasury, const Reconciliat
   return reconciling::withdrawal_doubt(books, drift->second);
 }
 
+void add_unknown_result_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
+  tasks.add("CASH_UNASSIGNED", "warning", number,
+            "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
+                ". Their P&L is unknown, so the possible loss is held back.",
+            "Find the P&L in the broker's statement, and book it with `tally fact charge --investor` (a gain is negative). Then "
+            "run `tally drift resolve " +
+                number + " --investor INVESTOR --reason booked`, which assigns the reported cash difference of " +
+                drift.amount.text() + '.');
+}
+
 void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState& books, TaskList& tasks) {
   const auto solvency =
       treasury.insolvent.empty() && treasury.leavers.empty() ? std::vector<InvestorSolvency>() : solvency_of(treasury);
@@ -177,6 +187,10 @@ void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState
               "wrong booking with `tally undo`, and run `tally reconcile`.");
   for (const auto& [number, drift] : treasury.drifts) {
     if (drift.kind == DriftKind::position) continue;
+    if (drift.quantity != Quantity{}) {
+      add_unknown_result_task(std::to_string(number), drift, tasks);
+      continue;
+    }
     const std::string pending = pending_cash_remedy(treasury, books, number);
     tasks.add("CASH_UNASSIGNED", "warning", std::to_string(number),
               "A cash difference of " + drift.amount.text() + ' ' +

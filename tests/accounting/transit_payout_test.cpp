@@ -1,4 +1,5 @@
-// Wrong bookings while transfers are in transit.
+// Wrong bookings and losses that a transfer in transit or an unreported trade could hide.
+#include "actors/treasury/seal_check.hpp"
 #include "tests/accounting/fact_account.hpp"
 
 using namespace tally;
@@ -140,6 +141,55 @@ TEST_CASE("A deposit that is undone and booked to another investor is not in tra
   account.deposit("cy", 50'000);
   CHECK(account.drift_at(100'000) == Money{});
   CHECK(account.solvency("cy").available == Money::whole(100'000));
+}
+
+TEST_CASE("An undone deposit does not extend the transit time of a withdrawal") {
+  const std::int64_t transit_ns = default_cash_transit_ms * ns_per_ms;
+  TransitAccount account(false);
+  account.withdraw("cy", "3000");
+  account.rig.advance(transit_ns / GENERATE(1, 2));
+  REQUIRE(account.submit(ReverseBooking{account.key(), account.ada, BookingKind::deposit, 1, "it was Cy's"}).empty());
+  account.deposit("cy", 50'000);
+  account.rig.advance(transit_ns / 2);
+  account.drift_at(100'000);
+  CHECK(account.treasury().cash_check.surplus == Money::whole(3'000));
+}
+
+TEST_CASE("Beside a position drift, one of two announced deposits may arrive whole, but hides no loss") {
+  const std::int64_t other = GENERATE(8'000, 1'000'000), lost = GENERATE(0, 2'000);
+  CAPTURE(other, lost);
+  TransitAccount account;
+  account.announce(other);
+  account.announce(5'000);
+  account.balance = Money::whole(105'000 - 100 - lost);
+  account.broker_trades(1, 100);
+  account.withdraw("bob", "50000");
+  CHECK(account.paid("bob") == Money::whole(lost == 0 ? 50'000 : 0));
+}
+
+TEST_CASE("Without a balance, a trade without a price that cancels a liquidation does not hide its loss") {
+  FactAccount account;
+  account.deposit("bob", 10'000);
+  account.join("ann", 1'000, 5);
+  account.signal("ann", 1);
+  const auto buy_unreported = [&](std::int64_t quantity) {
+    account.rig.venue.trade_behind_our_back(account.product, Quantity::whole(quantity));
+    account.reconcile();
+  };
+  const std::string purchase = GENERATE("earlier", "later", "in steps", "reported");
+  CAPTURE(purchase);
+  if (purchase == "earlier") buy_unreported(50);
+  account.broker_trades(-50, 70);
+  if (purchase == "later") buy_unreported(50);
+  if (purchase == "reported") account.broker_trades(50, 0);
+  for (int step = 0; step < 5 && purchase == "in steps"; ++step) buy_unreported(10);
+  CHECK(account.solvency("ann").available == Money{});
+  CHECK(account.withdraw("bob", "9500.01") == "FUNDS_HELD_BACK");
+  REQUIRE(account.treasury().drifts.size() == 1);
+  CHECK(seal_remark(account.treasury(), {}).find("is unknown") != std::string::npos);
+  REQUIRE(account.assign("ann").empty());
+  CHECK(account.solvency("ann").available == Money::whole(1'000));
+  account.check_replay();
 }
 
 TEST_CASE("Small income is no part of a deposit in transit") {
