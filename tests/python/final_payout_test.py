@@ -10,11 +10,13 @@ from support import main
 
 
 class DatedBroker(lifecycle_test.HoldingBroker):
-    """Lets a test send bars to the node's session."""
+    """Lets a test send bars to the node's session, and omit the balance."""
 
     def send(self, **line):
         if line["op"] == "welcome":
             self.server.session = self
+        if self.server.cash is None:
+            line.get("message", {}).pop("cash", None)
         super().send(**line)
 
 
@@ -51,6 +53,18 @@ class FinalPayouts(lifecycle_test.Fund):
         self.book("investor deposit bob 30000", 30000 - 12000)
         self.assertIn("Up to 12,000.00 USD may be missing", self.run_tally("reconcile", "--data", "data").stdout)
         self.await_task("CASH_MISSING")
+
+    def test_the_status_asks_for_the_unknown_result_of_a_liquidation(self):
+        self.broker.cash = None
+        self.broker.session.send(op="report", number=0, message={
+            "message": "VenueFactReported", "execution": "x1", "account": "demo", "product": "SPY", "quantity": "-50",
+            "price": "70", "amount": "0", "currency": "", "cause": "liquidation", "at": 0})
+        self.eventually(lambda: "P&L is unknown" in self.run_tally("status", "--data", "data").stdout)
+        self.run_line("fact charge 1500 --investor ann")
+        self.run_line("drift resolve 2 --investor ann --reason booked")
+        self.eventually(lambda: "CASH_UNASSIGNED" not in self.run_tally("status", "--data", "data").stdout)
+        self.assertEqual(self.summary("ann", "2026")["closing_equity"], 98500)
+        self.run_line("replay --verify")
 
     def test_no_remedy_assigns_a_deposit_in_transit(self):
         self.book("investor deposit bob 5000", -900)
@@ -109,7 +123,7 @@ class FinalPayouts(lifecycle_test.Fund):
         self.await_task("RESERVE_HELD")
         status = self.run_tally("status", "--data", "data").stdout
         self.assertIn("tally investor release-reserve cy", status)
-        self.assertNotIn("can now be paid out", status)
+        self.assertNotIn("LEAVER_TO_PAY", status)
         self.run_line("investor release-reserve cy")
         self.assertEqual(self.json("investor close bob --yes")["paid"], "75")
 
