@@ -82,6 +82,9 @@ void note_check(CashTransit& transit, const CashCheck& check) {
   transit.withdrawals = check.withdrawals;
   transit.surplus = check.surplus;
   transit.missing = check.missing;
+  std::erase_if(transit.recent, [&](const DepositInTransit& flow) {
+    return flow.amount > Money{} ? !transit.depositors.contains(flow.investor) : transit.withdrawals == Money{};
+  });
 }
 
 }  // namespace tally

@@ -17,8 +17,10 @@ struct CashTransit {
   Time withdrawn_at;  // of the newest withdrawal
   Money surplus;      // as of the last comparison, less the deposits that were recorded since
   Money missing;      // as of the last comparison
+  // The newest deposits and, with negative amounts, withdrawals behind those totals. Empty before rules 8.
+  std::vector<DepositInTransit> recent{};
 };
-BOOST_DESCRIBE_STRUCT(CashTransit, (), (depositors, deposits, withdrawals, withdrawn_at, surplus, missing))
+BOOST_DESCRIBE_STRUCT(CashTransit, (), (depositors, deposits, withdrawals, withdrawn_at, surplus, missing, recent))
 
 // Records a deposit or a withdrawal.
 void note_transfer(CashTransit& transit, const InvestorLedgerUpdated& transfer, std::int64_t transit_ms);

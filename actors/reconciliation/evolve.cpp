@@ -141,6 +141,7 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
       state.transit.withdrawn_at = withdrawn_at;
     }
   }
+  reconciling::note_recent_flow(state, moved);
   note_cash_moved(state);
 }
 

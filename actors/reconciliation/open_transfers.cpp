@@ -8,6 +8,7 @@ namespace tally::reconciling {
 namespace {
 
 constexpr std::size_t matched_transfers_max = 12;  // TransfersInTransit::explained tries no combinations of more
+constexpr std::size_t recent_flows_max = 8;        // older ones offset each other only as totals
 
 Money pending_sum(const std::map<std::uint64_t, Money>& amounts) {
   Money sum;
@@ -42,6 +43,23 @@ CashCheck without_deposits(const ReconciliationState& state, Time now) {
   return check_cash(state.transit, -state.transit.deposits - state.transit.missing, cash_tolerance(state), state.transit_ms, now);
 }
 
+// By investor, the recent deposits that may be absent although the balance matches. Each bit of a set is one recent flow.
+std::map<InvestorId, Money> offset_recent_deposits(const ReconciliationState& state, Money excess, Money unsent) {
+  const std::vector<DepositInTransit>& recent = state.transit.recent;
+  unsigned offset = 0;
+  for (unsigned set = 1; set < 1U << recent.size(); ++set) {
+    Money deposits, withdrawals;
+    for (std::size_t i = 0; i < recent.size(); ++i)
+      if ((set >> i & 1U) != 0) (recent[i].amount > Money{} ? deposits : withdrawals) += abs(recent[i].amount);
+    const bool is_possible = deposits > Money{} && deposits <= state.transit.deposits && withdrawals <= unsent;
+    if (is_possible && is_whole_transfers(state, excess + deposits - withdrawals)) offset |= set;
+  }
+  std::map<InvestorId, Money> amounts;
+  for (std::size_t i = 0; i < recent.size(); ++i)
+    if ((offset >> i & 1U) != 0 && recent[i].amount > Money{}) amounts[recent[i].investor] += recent[i].amount;
+  return amounts;
+}
+
 // A matching balance does not prove a deposit if other transfers of the same amount may be at the broker instead.
 void await_offset_deposits(const ReconciliationState& state, Money excess, Time now, CashCheck& check) {
   CashCheck pending = without_deposits(state, now);
@@ -49,8 +67,12 @@ void await_offset_deposits(const ReconciliationState& state, Money excess, Time 
   const auto is_offset = [&](Money amount) {
     return is_whole_transfers(state, excess + amount) || is_whole_transfers(state, excess + amount - unsent);
   };
-  if (!is_offset(pending.deposits))
-    std::erase_if(pending.depositors, [&](const DepositInTransit& deposit) { return !is_offset(deposit.amount); });
+  if (!is_offset(pending.deposits)) {
+    std::map<InvestorId, Money> offset = offset_recent_deposits(state, excess, unsent);
+    for (DepositInTransit& deposit : pending.depositors)
+      if (!is_offset(deposit.amount)) deposit.amount = std::min(deposit.amount, offset[deposit.investor]);
+    std::erase_if(pending.depositors, [](const DepositInTransit& deposit) { return deposit.amount == Money{}; });
+  }
   Money awaited;
   for (const DepositInTransit& deposit : pending.depositors) awaited += deposit.amount;
   if (awaited < cash_tolerance(state)) return;
@@ -124,6 +146,14 @@ std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& 
              "run `tally transfer confirm " +
              std::to_string(number) + "`. Reverse a wrong booking with `tally undo`, and book a charge with `tally fact`.";
   return "";
+}
+
+// A reversal and a dated withdrawal are no payments that have yet to happen.
+void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
+  if (state.rules < 8 || !state.balance || moved.reverses || moved.rebooked || (moved.value_at && moved.amount < Money{})) return;
+  std::vector<DepositInTransit>& recent = state.transit.recent;
+  if (recent.size() == recent_flows_max) recent.erase(recent.begin());
+  recent.push_back({moved.investor, moved.amount, moved.at});
 }
 
 // A withdrawal that becomes a transfer leaves CashTransit, or it would explain a surplus twice.

@@ -30,6 +30,7 @@ Money transfers_behind(const ReconciliationState& state, Money surplus, Time now
 // Why the drift cannot be assigned yet, and what to do. Empty if no withdrawal can explain it.
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift);
 
+void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved);
 void note_open_transfer(ReconciliationState& state, const Transfer& transfer);
 // The state already has the drifts of the comparison.
 void note_departed_withdrawals(ReconciliationState& state);

@@ -191,7 +191,7 @@ BOOST_DESCRIBE_STRUCT(ReconciliationState, (),
 
 struct Reconciliation {
   static constexpr EntityKind kind = EntityKind::reconciliation;
-  static constexpr int reducer_version = 12;
+  static constexpr int reducer_version = 13;
 
   static constexpr std::uint32_t attempts_max = 6;
   static constexpr std::int64_t answer_wait_ms = 30'000;

@@ -143,6 +143,33 @@ TEST_CASE("A deposit that is undone and booked to another investor is not in tra
   CHECK(account.solvency("cy").available == Money::whole(100'000));
 }
 
+TEST_CASE("Equal transfers among several others do not prove that a deposit has arrived") {
+  TransitAccount account(false);
+  for (int i = 0; i < 8; ++i) account.withdraw("cy", "250");
+  account.withdraw("cy", "5000");
+  std::int64_t cash = 98'000, held = 5'000;  // only the small withdrawals have left
+  SECTION("One deposit") { account.deposit("bob", 5'000); }
+  SECTION("Two of three deposits") {
+    account.deposit("ann", 1'100);
+    account.deposit("bob", held = 3'900);
+    account.deposit("bob", 300);
+    cash += 300;
+  }
+  SECTION("No amounts are equal, so all transfers are complete") {
+    account.deposit("bob", 4'000);
+    cash = 97'000;
+    held = 0;
+  }
+  for (int i = 0; i < 2; ++i) {
+    CHECK(account.drift_at(cash) == Money{});
+    CHECK(account.solvency("bob").held_back() == Money::whole(held));
+    CHECK(account.solvency("cy").held_back() == Money{});
+  }
+  account.drift_at(cash + 5'000);
+  account.drift_at(cash);
+  CHECK(account.solvency("bob").held_back() == Money{});
+}
+
 TEST_CASE("An undone deposit does not extend the transit time of a withdrawal") {
   const std::int64_t transit_ns = default_cash_transit_ms * ns_per_ms;
   TransitAccount account(false);
