@@ -1,5 +1,6 @@
 // A batch, summed up for the ladder.
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 
 #include "actors/risk_authority/rules.hpp"
 
@@ -14,10 +15,14 @@ using Place = std::pair<std::uint32_t, std::size_t>;
 BatchCase::BatchCase(const RiskState& state_, const NettingBatchFormed& batch_, Time now_)
     : state(state_), product(state_.products.at(batch_.batch.product)), batch(batch_), now(now_) {
   if (!asks_by_source(state)) {
-    for (const BatchRow& row : batch.rows) asked.count(row);
+    SideQuantities sum;  // a local stays in registers
+    for (const BatchRow& row : batch.rows) sum.count(row);
+    asked = sum;
     return;
   }
-  std::vector<SignalSourceId> names;
+  constexpr std::size_t usual_sources_max = 16;
+  boost::container::small_vector<SignalSourceId, usual_sources_max> names;
+  places_.reserve(usual_sources_max);
   for (const BatchRow& row : batch.rows) {
     if (!names.empty() && names.back() == row.source) continue;
     const std::pair wanted{row.source.symbol().index(), std::size_t{}};

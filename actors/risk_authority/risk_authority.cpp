@@ -2,6 +2,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 
 #include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <limits>
 #include <stdexcept>
 
@@ -61,6 +62,7 @@ class Denials {
   }
 
   void write(Output& out) const {
+    if (all_.empty()) return;
     std::vector<RiskRejected> events;
     for (const Denial& denial : all_)
       events.push_back({asked_.batch.batch, RuleId(denial.rule->id), denial.reason, {}, denial.source});
@@ -96,7 +98,7 @@ class Denials {
 
   const BatchCase& asked_;
   std::vector<Denial> all_;
-  std::vector<Assigned> by_source_;
+  boost::container::small_vector<Assigned, 1> by_source_;
 };
 
 void deny(BatchCase& asked, const Breach& breach) {
@@ -127,6 +129,7 @@ void approve(const BatchCase& asked, ApprovalScope scope, const Moment& moment, 
   const bool opens = asked.openings().any();
   const Time expires_at = opens ? Time{later(state, moment.now.ns, state.limits.reservation_ttl_ms)} : Time{};
   RiskApproved approved{asked.batch.batch, scope, asked.asked.buy(), asked.asked.sell(), state.limits_version, expires_at};
+  approved.sources.reserve(asked.sources.size());
   for (const SourceCase& source : asked.sources)
     if (const SideQuantities& own = source.asked; own.buy() > Quantity{} || own.sell() > Quantity{})
       approved.sources.push_back({source.part.source, own.buy(), own.sell(), own.openings().any()});

@@ -140,8 +140,11 @@ SourcePart with_sell(const SourceCase& source) {
   part.sell += source.asked.sell();
   return part;
 }
+Money exposed_elsewhere(const BatchCase& asked, const SourceCase& source) {
+  return exposed_of(asked.state, source.part.source) - exposure(asked.product, source.part);
+}
 Money exposed_with(const BatchCase& asked, const SourceCase& source, const SourcePart& after) {
-  return exposed_of(asked.state, source.part.source) - exposure(asked.product, source.part) + exposure(asked.product, after);
+  return exposed_elsewhere(asked, source) + exposure(asked.product, after);
 }
 bool beyond_budget(const BatchCase& asked, const SourceCase& source, const SourcePart& after) {
   return furthest(after) > furthest(source.part) &&
@@ -340,8 +343,8 @@ string no_open_position_reason_of(const BatchCase& asked, const SourceCase& sour
 Sides never(const BatchCase&) { return none; }
 // Approved, it will be measured: what cannot be throws here, not when it is recorded.
 Sides measured(const BatchCase& asked, const SourceCase& source) {
-  exposed_with(asked, source, with_buy(source));
-  exposed_with(asked, source, with_sell(source));
+  const Money larger = std::max(exposure(asked.product, with_buy(source)), exposure(asked.product, with_sell(source)));
+  [[maybe_unused]] const Money total = exposed_elsewhere(asked, source) + larger;
   return none;
 }
 string never_reason(const BatchCase&) { return {}; }
@@ -433,9 +436,10 @@ Breach breach_by_sources(const OpeningRule& rule, const BatchCase& asked) {
 Breach first_broken(const BatchCase& asked) {
   const Sides there = asked.openings();
   try {
+#pragma GCC unroll 32  // turns the table's indirect calls into direct ones
     for (const OpeningRule& rule : table) {
       if (const Sides by = rule.broken(asked) & there; by.any()) return {&rule, by, {}};
-      if (!rule.broken_by) continue;
+      if (!rule.broken_by || asked.sources.empty()) continue;
       if (Breach breach = breach_by_sources(rule, asked); breach.rule) return breach;
     }
   } catch (const DecimalError&) {
