@@ -13,7 +13,7 @@ std::int64_t ticks_up(Int128 units, std::int64_t tick) {
 }
 
 // The price of a market order that trades around `base`. `impact`: on top of the slippage.
-Price market_price(const VenueConfigured& settings, const ProductDefined& product, Side side, Price base, Price impact) {
+inline Price market_price(const VenueConfigured& settings, const ProductDefined& product, Side side, Price base, Price impact) {
   const Price tick = product.tick;
   const Int128 share = static_cast<Int128>(abs(base).units()) * settings.slippage.units();
   const Int128 slipped = (share == 0 ? 0 : (share + ratio_one - 1) / ratio_one) + impact.units();
@@ -54,7 +54,7 @@ bool at_opening(Time arrives_at, const BarObserved& bar, Within within) {
   return arrives_at - bar.opened_at <= late;
 }
 
-std::optional<Base> base_of(FillModel fills, Side side, Price tick, Time arrives_at, const BarObserved& bar, Within within) {
+inline std::optional<Base> base_of(FillModel fills, Side side, Price tick, Time arrives_at, const BarObserved& bar, Within within) {
   const bool under_way = within == Within::here && bar.opened_at < arrives_at && arrives_at < bar.closed_at;
   if (under_way && (fills == FillModel::next_open || fills == FillModel::same_close))
     return Base{at_opening(arrives_at, bar, within) ? bar.open : price_at(path_of(bar), arrives_at, side, tick), arrives_at};

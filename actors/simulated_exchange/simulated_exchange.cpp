@@ -59,10 +59,8 @@ std::string refusal(const State& state, const VenueOrder& order) {
 }
 
 // An order's execution price in a bar. A stop order has none until it is triggered, and then trades as a market or limit order.
-std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at,
-                                        const BarObserved& observed, Quantity fills) {
-  const auto [settings, bar] =
-      matching::side_of_market(order.command.side, *state.settings, market.product, observed, market.quotes_of(observed));
+inline std::optional<matching::Quote> quote_in(const State& state, const VenueConfigured& settings, const VenueMarket& market,
+                                               const VenueOrder& order, Time arrives_at, const BarObserved& bar, Quantity fills) {
   const VenueModelsConfigured* models = state.models_or_null();
   const auto within = matching::within_bars(state.rules);
   if (!has_stop(order.command.type))
@@ -73,6 +71,14 @@ std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& m
   if (order.stop_reached_at >= bar.opened_at)
     return matching::quote(settings, models, market.product, now, {order.stop_reached_at, order.stop_reached_with}, bar, fills);
   return matching::quote(settings, models, market.product, now, std::max(arrives_at, order.stop_reached_at), bar, fills, within);
+}
+
+std::optional<matching::Quote> quote_of(const State& state, const VenueMarket& market, const VenueOrder& order, Time arrives_at,
+                                        const BarObserved& observed, Quantity fills) {
+  const BarQuoted* quotes = market.quotes_of(observed);
+  if (!quotes) return quote_in(state, *state.settings, market, order, arrives_at, observed, fills);
+  const auto [settings, bar] = matching::side_of_market(order.command.side, *state.settings, market.product, observed, quotes);
+  return quote_in(state, settings, market, order, arrives_at, bar, fills);
 }
 
 bool waits_for_its_stop(const VenueOrder& order) { return has_stop(order.command.type) && order.stop_reached_at == Time{}; }
