@@ -7,21 +7,38 @@
 namespace tally {
 
 // amount = high x 2^64 + low. The product has up to 190 bits, so it is divided limb by limb, as by hand.
+namespace {
+
+using Unsigned128 = unsigned __int128;
+
+// A division of 128 bits is slow. The usual divisor is a ratio of one, for which long division compiles to three multiplications.
+inline Unsigned128 quotient_of(Unsigned128 dividend, std::uint64_t divisor) {
+  constexpr auto one = static_cast<std::uint64_t>(Ratio::whole(1).units());
+  static_assert(one >> 32 == 0);
+  if (dividend < divisor) return 0;
+  if (divisor != one) return dividend / divisor;
+  const auto high = static_cast<std::uint64_t>(dividend >> 64);
+  const std::uint64_t middle = (high % one) << 32 | static_cast<std::uint32_t>(dividend >> 32);
+  const std::uint64_t low = (middle % one) << 32 | static_cast<std::uint32_t>(dividend);
+  return Unsigned128{high / one} << 64 | (middle / one) << 32 | low / one;
+}
+
+}  // namespace
+
 Money scaled(Money amount, Ratio by, Ratio over, Rounding rounding) {
-  using Wide = unsigned __int128;
   TALLY_ASSERT(amount >= Money{} && by >= Ratio{} && over > Ratio{});
-  const auto units = static_cast<Wide>(amount.units());
+  const auto units = static_cast<Unsigned128>(amount.units());
   const auto factor = static_cast<std::uint64_t>(by.units());
   const auto divisor = static_cast<std::uint64_t>(over.units());
   if (factor == divisor) return amount;
 
-  const Wide low = static_cast<Wide>(static_cast<std::uint64_t>(units)) * factor;
-  const Wide high = (units >> 64) * factor + (low >> 64);  // < 2^63 * 2^63 + 2^63
-  const Wide high_quotient = high < divisor ? 0 : high / divisor;  // a division of 128 bits is slow
-  const Wide low_part = ((high - high_quotient * divisor) << 64) | static_cast<std::uint64_t>(low);
+  const Unsigned128 low = static_cast<Unsigned128>(static_cast<std::uint64_t>(units)) * factor;
+  const Unsigned128 high = (units >> 64) * factor + (low >> 64);  // < 2^63 * 2^63 + 2^63
+  const Unsigned128 high_quotient = quotient_of(high, divisor);
+  const Unsigned128 low_part = ((high - high_quotient * divisor) << 64) | static_cast<std::uint64_t>(low);
   if (high_quotient >> 63 != 0) decimal_text::overflow("a share of an amount");
-  const Wide low_quotient = low_part / divisor;
-  const Wide quotient = (high_quotient << 64) + low_quotient;
+  const Unsigned128 low_quotient = quotient_of(low_part, divisor);
+  const Unsigned128 quotient = (high_quotient << 64) + low_quotient;
   const bool round_up = rounding == Rounding::up && low_quotient * divisor != low_part;
   return Money::from_units(static_cast<Int128>(quotient)) + Money::from_units(round_up ? 1 : 0);
 }

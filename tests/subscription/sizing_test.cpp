@@ -130,7 +130,7 @@ TEST_CASE("A share of an amount is exact, down or up") {
   REQUIRE(rc::check("against cpp_int", [] {
     const Money amount = any_money();
     const Ratio by = Ratio::from_units(*magnitude(62));
-    const Ratio over = Ratio::from_units(*magnitude(62));
+    const Ratio over = *rc::gen::arbitrary<bool>() ? Ratio::whole(1) : Ratio::from_units(*magnitude(62));
     const Integer product = integer_of(amount.units()) * by.units();
     const Integer down = product / over.units();
     const Integer up = (product + over.units() - 1) / over.units();
