@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "market/boundary/possible.hpp"
+#include "files/lots/order_status.hpp"
 #include "files/lots/row_problems.hpp"
 #include "files/wall_time.hpp"
 
@@ -66,7 +67,9 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
       order_(rows_.column("order_id")),
       fill_(rows_.column("fill_id")),
       account_(rows_.column("account_id")),
-      strategy_(rows_.column("strategy_id")) {
+      strategy_(rows_.column("strategy_id")),
+      status_(status_column(rows_)),
+      contracts_(rows_) {
   try {
     rows_.require_time("ts_utc");
   } catch (const InputError& missing) {
@@ -86,6 +89,7 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
   } else {
     rows_.sort_by_time();
     statement_.emplace(rows_);
+    contracts_.separate(rows_);
     if (!trade_) rows_.also_say("no trade IDs found, so identical rows count as separate trades");
   }
   for (const auto& owner : {account_, strategy_}) {
@@ -103,10 +107,11 @@ std::string_view FillFile::text(std::size_t column) const {
 bool FillFile::next(Trade& trade) {
   do {
     if (!rows_.next()) return false;
-    trade.key.symbol = rows_.cell(symbol_);
+    trade.key.symbol = contracts_.symbol();
   } while (statement_ && !statement_->read(trade));
-  trade.key = {std::string(account_ ? text(*account_) : ""), std::string(strategy_ ? text(*strategy_) : ""),
-               std::string(text(symbol_))};
+  trade.key.account = account_ ? text(*account_) : "";
+  trade.key.strategy = strategy_ ? text(*strategy_) : "";
+  if (trade.key.symbol.empty()) fail(InputProblem::no_value, "symbol is empty");
   read_ids(trade);
   trade.at = rows_.time();
   if (!statement_) {
@@ -120,6 +125,7 @@ bool FillFile::next(Trade& trade) {
   if (trade.quantity.value <= Quantity{})
     fail(InputProblem::out_of_range, "qty must be positive. Use the side column for the direction");
   judge(trade);
+  contracts_.take(trade);
   return true;
 }
 
@@ -166,6 +172,10 @@ void FillFile::read_ids(Trade& trade) const {
 }
 
 void FillFile::read_documented(Trade& trade) const {
+  // Each row has the id of a fill, so its order may well be open or partly filled.
+  const RowStatus status = status_ ? row_status(rows_.cell(*status_)) : RowStatus::blank;
+  for (const RowStatus refused : {RowStatus::unfilled, RowStatus::held, RowStatus::busted, RowStatus::unknown})
+    if (status == refused) refuse_status(rows_, *status_);
   const std::string_view word = rows_.cell(*side_);
   const auto side = side_named(word);
   if (!side) fail(InputProblem::no_value, "side: '" + std::string(word.substr(0, 48)) + "' is not valid. Expected buy or sell");
@@ -190,7 +200,7 @@ std::vector<std::string> FillFile::unread_columns() const {
     const std::string& name = rows_.header()[i];
     const bool known = std::any_of(fill_table.columns.begin(), fill_table.columns.end(),
                                    [&](const KnownColumn& column) { return column.name == name; });
-    const bool checked = statement_ && statement_->reads_column(i);
+    const bool checked = i == status_ || contracts_.reads_column(i) || (statement_ && statement_->reads_column(i));
     if (!known && !checked && i != rows_.time_column()) unread.push_back(rows_.written()[i]);
   }
   return unread;

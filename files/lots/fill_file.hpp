@@ -12,6 +12,7 @@
 #pragma once
 
 #include "market/lots/trade_book.hpp"
+#include "files/lots/row_contracts.hpp"
 #include "files/lots/statement.hpp"
 #include "files/tables/table_file.hpp"
 
@@ -48,7 +49,8 @@ class FillFile {
   bool negative_prices_;
   Time machine_;  // the machine's own clock
   std::size_t symbol_, quantity_, price_;
-  std::optional<std::size_t> side_, fee_, currency_, multiplier_, trade_, order_, fill_, account_, strategy_;
+  std::optional<std::size_t> side_, fee_, currency_, multiplier_, trade_, order_, fill_, account_, strategy_, status_;
+  RowContracts contracts_;
   std::optional<Statement> statement_;
   std::vector<std::string> owner_columns_;
   std::map<BookKey, Time> newest_;  // of documented fills, which are streamed as they stand

@@ -132,13 +132,25 @@ Multiplier RowCash::inferred_multiplier(Trade trade, Money cash) const {
   return known;
 }
 
+// Zero is right for a reinvestment, for a future, and for a sale whose proceeds all go to its fee.
+void RowCash::take_without_cash(const Trade& trade, bool reinvested) {
+  const Money gross = abs(notional(trade.price.value, trade.quantity.value, trade.multiplier));
+  const bool may_be_future = rows_.column("multiplier") && trade.multiplier != Multiplier(1);
+  const bool is_dust = gross < one_cent + (trade.side == Side::sell ? trade.fee.value : Money{});
+  if (rows_.blank(*amount_) || reinvested || may_be_future || is_dust)
+    unchecked_lines_.push_back(rows_.line());
+  else
+    seen_.push_back({rows_.line(), trade.key.symbol, trade.currency, trade.side, 0, Money{}, gross, gross, false});
+}
+
 void RowCash::take(Trade& trade, bool infers, bool reinvested) {
   const auto known = factors_.find(trade.key.symbol);
   if (infers && known != factors_.end()) trade.multiplier = known->second.multiplier;
   const auto cash = number_in_cell(rows_, amount_);
   if (!cash && amount_ && !rows_.blank(*amount_) && !number_text(rows_.cell(*amount_), rows_.decimal()))
     rows_.fail(InputProblem::no_number, rows_.written()[*amount_] + " is not a number. Correct it, or pass --columns total=none");
-  if (!cash || notional(trade.price.value, trade.quantity.value) == Money{}) return;
+  if (!amount_ || notional(trade.price.value, trade.quantity.value) == Money{}) return;
+  if (!cash) return take_without_cash(trade, reinvested);
   if (infers && known == factors_.end()) trade.multiplier = inferred_multiplier(trade, abs(*cash));
   Row& row = seen_.emplace_back(converted(trade, abs(*cash)));
   if (!reinvested && trade.price.value > Price{} && abs(*cash) > trade.fee.value) row.sign = sign(*cash);
@@ -161,9 +173,10 @@ void RowCash::take(Trade& trade, bool infers, bool reinvested) {
 std::vector<std::string> RowCash::converted_currencies() const {
   std::map<std::string, std::vector<double>> factors;
   for (const Row& row : seen_)
-    factors[row.currency].push_back(row.difference == Money{} || row.computed == Money{}
-                                        ? 0
-                                        : static_cast<double>(row.stated.units()) / static_cast<double>(row.computed.units()));
+    if (row.stated != Money{})
+      factors[row.currency].push_back(row.difference == Money{} || row.computed == Money{}
+                                          ? 0
+                                          : static_cast<double>(row.stated.units()) / static_cast<double>(row.computed.units()));
   std::vector<std::string> currencies;
   for (const auto& [currency, all] : factors)
     if (rows_.column("currency") && seen_.size() > 1 && std::ranges::max(all) < 1.5 * std::ranges::min(all))
@@ -194,12 +207,13 @@ void RowCash::report(BrokerStatement& statement) const {
   for (const Row& row : rows)
     if (row.is_small) small[row.currency] += row.difference;
   std::map<std::string, std::vector<std::size_t>> notes;
+  if (!unchecked_lines_.empty()) notes["not checked for lack of an amount"] = unchecked_lines_;
   for (const Row& row : rows) {
     const std::string subject = "the amount of the trade in " + row.symbol;
     if (row.sign * usual_sign[row.side] < 0)
       statement.mismatches.push_back(
           {row.line, subject + " has the sign of the opposite side. If it cancels a trade, remove both rows"});
-    if (!row.is_small && std::ranges::count(foreign, row.currency) > 0) {
+    if (!row.is_small && row.stated != Money{} && std::ranges::count(foreign, row.currency) > 0) {
       notes["not checked, because their amount does not seem to be in " + row.currency].push_back(row.line);
       continue;
     }

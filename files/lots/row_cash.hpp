@@ -37,6 +37,7 @@ class RowCash {
     std::map<std::size_t, Row> plain{};  // its rows without it, by line
   };
 
+  void take_without_cash(const Trade& trade, bool reinvested);
   Money unlisted_fees_max(Money gross) const;
   Row compared(const Trade& trade, Money cash, bool is_converted = false) const;
   Row converted(const Trade& trade, Money cash) const;
@@ -48,6 +49,7 @@ class RowCash {
   std::vector<std::size_t> other_fees_;
   std::map<std::string, Factor> factors_;  // by symbol
   std::vector<Row> seen_;
+  std::vector<std::size_t> unchecked_lines_;
 };
 
 }  // namespace tally

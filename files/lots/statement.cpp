@@ -4,6 +4,7 @@
 #include <array>
 
 #include "files/lots/coin_holdings.hpp"
+#include "files/lots/order_status.hpp"
 #include "files/statements/export_rows.hpp"
 #include "files/tables/column_mapping.hpp"
 
@@ -23,9 +24,6 @@ bool says_only_a_side(std::string_view word) {
                    "buy sell bought sold buytoopen buytoclose buytocover selltoopen selltoclose sellshort kauf verkauf "
                    "achat vente kjp salg kp slj compra venta acquisto vendita");
 }
-
-constexpr std::string_view unfilled_statuses =
-    "cancel* reject* pending* working new queued failed submitted accepted placed unfilled notfilled replaced inactive";
 
 bool cancels_a_trade(std::string_view type) {
   const std::string key = name_key(type);
@@ -110,42 +108,56 @@ Statement::Statement(TableFile& rows)
 // In a trading journal, "open" and "expired" describe a position. A list of orders has further signs.
 void Statement::find_order_columns() {
   std::optional<std::size_t> average;
-  bool lists_orders = false;
+  status_ = status_column(rows_);
   for (std::size_t i = 0; i < rows_.written().size(); ++i) {
     const std::string key = name_key(rows_.written()[i]);
-    if (is_one_of(key, "status orderstatus state")) status_ = i;
     if (is_one_of(key, "filled filledqty filledquantity fillqty executed executedqty executedquantity qtyfilled")) filled_ = i;
     if (is_one_of(key, "avgprice averageprice fillprice filledprice avgfillprice averagefilledprice filledavgprice")) average = i;
-    lists_orders = lists_orders || is_one_of(key, "order* limit* timeinforce tif");
+    lists_orders_ |= is_one_of(key, "order* limit* timeinforce tif");
   }
   rows_.look_ahead([&](const RowCells& cells) {
-    const std::string status = status_ ? name_key(cells[*status_]) : "";
-    lists_orders = lists_orders || is_one_of(status, unfilled_statuses) || is_one_of(status, "filled executed partial*");
+    const RowStatus status = status_ ? row_status(cells[*status_]) : RowStatus::blank;
+    marks_fills_ |= status == RowStatus::filled;
+    lists_orders_ |= status == RowStatus::filled || status == RowStatus::partial || status == RowStatus::unfilled;
     if (!filled_ || says_nothing(cells[*filled_])) return;
     if (const auto number = number_text(cells[*filled_], rows_.decimal()); !number || number->unit == "%") filled_.reset();
   });
-  if (!lists_orders && !filled_) status_.reset();
+  lists_orders_ = (lists_orders_ && status_) || filled_;
   const ColumnMapping mapping(rows_.options().columns);
   if (filled_ && side_ && !mapping.of("qty")) quantity_ = *filled_;
-  if ((status_ || filled_) && average && !mapping.of("price")) price_ = *average;
+  if (lists_orders_ && average && !mapping.of("price")) price_ = *average;
+}
+
+bool Statement::status_shows_execution(bool has_filled_quantity) {
+  const RowStatus status = row_status(rows_.cell(*status_));
+  if (has_filled_quantity && status != RowStatus::busted) return true;
+  if (status == RowStatus::filled || status == RowStatus::completed || (status == RowStatus::blank && !marks_fills_)) return true;
+  if (status == RowStatus::unfilled || (lists_orders_ && (status == RowStatus::open || status == RowStatus::held))) return false;
+  if (status == RowStatus::partial) {
+    for (std::size_t i = 0; i < rows_.written().size(); ++i)
+      if (name_key(rows_.written()[i]).ends_with("type") && name_key(rows_.cell(i)) == "fill") return true;
+    rows_.fail(InputProblem::doubt,
+               "the order was filled in part, and the file does not show how much. Export the executions instead");
+  }
+  const bool has_side = !side_ || side_named(rows_.cell(*side_)) || name_key(rows_.written()[*side_]) == "isbuyer" ||
+                        (status != RowStatus::blank && is_reinvestment(rows_.cell(*side_)));
+  if (!has_side || rows_.blank(quantity_)) return true;  // not a trade, so take_other_row() decides
+  if (status != RowStatus::open) refuse_status(rows_, *status_);
+  rows_.count_row("with the status " + std::string(rows_.cell(*status_)) + " treated as executed");
+  return true;
 }
 
 bool Statement::is_executed() {
-  const std::string status = status_ ? name_key(rows_.cell(*status_)) : "";
-  bool executed = !is_one_of(status, unfilled_statuses) && !is_one_of(status, "open expired");
-  if (filled_ == quantity_ && !rows_.blank(quantity_))
-    executed = rows_.amount(quantity_).text.find_first_of("123456789") != std::string::npos;
-  else if (status.starts_with("partial"))
-    rows_.fail(InputProblem::doubt,
-               "the order was filled in part, and the file does not show how much. Export the executions instead");
-  if (executed) return true;
+  const bool has_filled_quantity = filled_ == quantity_ && !rows_.blank(quantity_);
+  const bool is_zero = has_filled_quantity && rows_.amount(quantity_).text.find_first_of("123456789") == std::string::npos;
+  if (!is_zero && (!status_ || status_shows_execution(has_filled_quantity))) return true;
   ++unfilled_;
   rows_.leave_out("of unfilled orders");
   return false;
 }
 
 bool Statement::reads_column(std::size_t column) const {
-  return column == realized_ || column == cash_.column() || column == status_ || column == quantity_ || column == price_;
+  return column == realized_ || column == cash_.column() || column == quantity_ || column == price_;
 }
 
 void Statement::finish(BrokerStatement& all) const {
@@ -252,7 +264,7 @@ bool Statement::read(Trade& trade) {
 }
 
 void Statement::read_money(Trade& trade) {
-  trade.currency = currency_ ? std::string(rows_.cell(*currency_)) : currency_of(trade.key.symbol);
+  trade.currency = currency_ ? std::string(rows_.cell(*currency_)) : currency_of(rows_.cell(rows_.required_column("symbol")));
   trade.multiplier = multiplier_of(trade);
   trade.fee = {};
   if (fee_ && !rows_.blank(*fee_)) read_fee(trade);

@@ -35,6 +35,7 @@ class Statement {
   void find_side();
   void find_order_columns();
   bool is_executed();
+  bool status_shows_execution(bool has_filled_quantity);
   bool is_detail_wanted();
   std::optional<Side> side(bool sold);
   void read_money(Trade& trade);
@@ -53,6 +54,7 @@ class Statement {
   std::string base_;  // the coin that the row's quantity is of
   RowCash cash_;
   std::optional<std::size_t> status_, filled_;  // of a list of orders
+  bool lists_orders_ = false, marks_fills_ = false;
   std::size_t unfilled_ = 0;
 };
 

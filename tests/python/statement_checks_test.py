@@ -27,6 +27,15 @@ def listed(*rows, more=""):
         f"2023-01-0{day},A,{row}\n" for day, row in enumerate(rows, 1))
 
 
+def documented(column, *rows):
+    return f"ts_utc,symbol,trade_id,qty,fee,currency,side,price,{column}\n" + "".join(
+        f"2023-01-0{day}T10:00:00Z,A,t{day},1,0,USD,{row}\n" for day, row in enumerate(rows, 1))
+
+
+def described(*rows):
+    return listed(*rows, more=",Description")
+
+
 class StatementChecksTest(ProgramTest):
     def lots(self, text, *options):
         shutil.rmtree(self.folder / "out", ignore_errors=True)
@@ -193,6 +202,68 @@ class StatementChecksTest(ProgramTest):
                      '<FlexQueryResponse><FlexStatements><FlexStatement accountId="U1"><Trades><Order symbol="A" quantity="1"/>'
                      "</Trades></FlexStatement></FlexStatements></FlexQueryResponse>"):
             self.refused(text, "orders but no executions")
+
+    def test_only_a_known_status_is_an_execution(self):
+        def orders(*statuses):
+            return listed(*(f"Buy,10,20,,,{status}" for status in statuses), "Deposit,,,,50,Approved", more=",Status")
+
+        self.books(orders("Filled", "Untriggered", "Held", "Filled at $20"), A=(20, 0))
+        self.assertIn("Open treated as executed", self.books(orders("Open", "Closed", "Settled", ""), A=(40, 0)))
+        self.refused(orders("Untriggered"), "orders but no executions")
+        for statuses in ["Cancled"], ["Held"], ["Filled", "Cancled"], ["Filled", ""]:
+            self.refused(orders(*statuses), "--columns status=none")
+        self.books(orders("Fine"), "--columns", "status=none", A=(10, 0))
+        self.refused(orders("Filled", "Void"), "cancels a trade")
+        self.refused(listed("Buy,10,20,,,Busted,10", more=",Status,Filled"), "cancels a trade")
+        self.books(listed("Buy,4,20,,,partially_filled,FILL", more=",order_status,activity_type"), A=(4, 0))
+        self.refused(documented("status", "buy,5,Cancelled"), "does not show an execution")
+        self.books(documented("status", "buy,5,partially_filled", "buy,5,filled"), A=(2, 0))
+
+    def test_an_amount_of_zero_is_checked(self):
+        self.refused(listed("Buy,10,90,,0"), "is 0, but its price and quantity give 900")
+        self.refused(listed("Buy,10,20,,-161,USD", "Buy,10,20,,0,USD", more=",Currency"), "s.csv:3: the amount")
+        self.assertIn("3 rows not checked", self.books(listed("Buy,1,2,,", "Reinvest,1,2,,0", "Sell,1,2,2,0"), A=(1, 0)))
+        self.books(listed("Buy,1,4800,,0,50", more=",Multiplier"), A=(1, 0))
+
+    def test_contracts_under_one_symbol_get_separate_books(self):
+        for form, expiry in [("A 3/15/2024 {right} ${strike}.00", "03/15/2024"), ("A 15MAR24 {strike} {right[0]}", "15MAR24"),
+                             ("{right} S&P 500 ETF ${strike} EXP 03/15/24", "03/15/24"),
+                             ("Bought 1 A Mar 15 2024 {strike}.0 {right} @ {price}", "MAR 15 2024"),
+                             ("A240315{right[0]}00{strike}000", "240315")]:
+            rows = [f"{side},1,{price},,{price * 100}," + form.format(right=right, strike=strike, price=price)
+                    for side, price, right, strike in [("BTO", 5, "Call", 190), ("BTO", 1, "Put", 170), ("STC", 2, "Put", 170)]]
+            with self.subTest(form):
+                self.books(described(*rows, "Buy,10,180,,1800,A Inc"), A=(10, 0),
+                           **{f"A {expiry} 190 Call": (1, 0), f"A {expiry} 170 Put": (0, 100)})
+        self.books(listed("Buy,1,5,,-500,2024-03-15,470,Call", "Sell,1,2,,200,2024-03-15,480.0,C", "Buy,1,460,,-460,,0,",
+                          more=",Expiry,Strike,Put/Call"),
+                   A=(1, 0), **{"A 2024-03-15 470 Call": (1, 0), "A 2024-03-15 480 Call": (-1, 0)})
+        self.books(listed("Buy,1,70,,,Mar 24", "Sell,1,71,,,June 24", more=",Contract Month"),
+                   **{"A MAR 24": (1, 0), "A JUN 24": (-1, 0)})
+        self.books(described("Buy,1,70,,,AH4", "Sell,1,71,,,AM4"), **{"A H4": (1, 0), "A M4": (-1, 0)})
+
+    def test_unclear_contracts_are_never_matched(self):
+        call = "Buy,1,5,,,A 3/15/2024 Call $190"
+        months = described("Buy,1,70,,-70000,Crude Mar 24", "Sell,1,71,,71000,Crude Jun 24")
+        for text in (months, described(call, "Sell,1,6,,,"), described(call, "Sell,1,6,,,A 2024-03-15 Call $190"),
+                     described("Buy,1,180,,,Hedge for A 3/15/2024 Call $190", "Sell,1,185,,,A Inc"),
+                     described("Buy,1,5,,-500,CALL A", "Sell,1,2,,200,PUT A"),
+                     listed("Buy,1,5,,,470", "Sell,1,2,,,480", more=",Strike"),
+                     listed("Buy,1,50,,,Stock", "Sell,1,2,,,Option", more=",Asset Type"),
+                     listed("Buy,1,5,,,GTD,2024-03-15", "Sell,1,6,,,GTD,2024-03-18", more=",TIF,Expiry"),
+                     documented("expiry", "buy,5,2024-03", "sell,6,2024-06")):
+            with self.subTest(text):
+                self.refused(text, "Give each contract its own symbol")
+        self.books(months, "--columns", "contract=none", A=(0, 1000))
+        self.books(months, "--columns", "symbol=Description", **{"Crude Mar 24": (1, 0), "Crude Jun 24": (-1, 0)})
+        self.books(documented("expiry", "buy,5,2024-03", "sell,6,2024-03", "buy,7,2024-06"), A=(1, 1))
+
+    def test_one_product_may_have_several_descriptions(self):
+        for text in ("NASDAQ 100 COVERED CALL ETF", "Savings plan March 2024", "ASSIGNED PUTS AS OF 03-15-24", "Margin call",
+                     "Assignment of 1 A 3/15/2024 Put $20", "A INC CL C REC 03/15/24", "Bought 10 A @ 20 on 1/1/2023"):
+            with self.subTest(text):
+                self.books(described(f"Buy,10,20,,-200,{text}", "Sell,10,30,,300,A Inc"), A=(0, 100))
+        self.books(described("Buy,2,5,,-1000,Bought 2 A 3/15/24 Call 190.00 @ 5", "Sell,1,6,,600,A 03/15/24 190C"), A=(1, 100))
 
     def test_a_small_difference_in_realized_pnl_is_a_note(self):
         self.assertIn("differs by 0.25", self.books(activity(BOUGHT, trade(4, -100, 110, 10000.25)), A=(0, 1000)))

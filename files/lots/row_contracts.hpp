@@ -1,0 +1,51 @@
+// The options and futures in a table of fills whose symbol is only the underlying. Contracts get separate books if their terms
+// are complete and written alike. Otherwise a trade is refused while its book holds another contract.
+#pragma once
+
+#include <set>
+
+#include "files/tables/table_file.hpp"
+#include "market/lots/trade_book.hpp"
+
+namespace tally {
+
+class RowContracts {
+ public:
+  explicit RowContracts(const TableFile& rows);
+
+  // Finds the symbols with several contracts. The table must be held in memory, sorted by time.
+  void separate(TableFile& rows);
+  // The symbol of the current row's book.
+  std::string symbol() const;
+  // Takes the current row's trade. Throws InputError if its book holds another contract.
+  void take(const Trade& trade);
+  bool reads_column(std::size_t column) const;
+
+  struct Terms {
+    std::string expiry, strike, right;
+    bool is_complete = false;
+    bool needs_multiplier = false;  // the same words could describe shares
+
+    std::string text() const;
+  };
+
+ private:
+  struct Holding {
+    std::string contract;
+    std::size_t line = 0;
+    Quantity position{};
+  };
+
+  template <class Cell>
+  Terms terms_of(const Cell& cell) const;
+  Terms current_terms() const;
+
+  const TableFile& rows_;
+  std::size_t symbol_, quantity_, price_;
+  std::vector<std::size_t> expiries_, strikes_, kinds_, descriptions_;
+  bool orders_expire_ = false;  // a date alone may be the order's expiry
+  std::set<std::string> separated_;
+  std::map<BookKey, Holding> holdings_;
+};
+
+}  // namespace tally
