@@ -2,13 +2,13 @@
 #pragma once
 
 #include "messages/market.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest {
 
 [[gnu::always_inline]] inline void prefetch_after(const BarObserved* bar) {
   constexpr std::size_t bars_ahead = 48;
-  __builtin_prefetch(&bar[bars_ahead].close);
-  __builtin_prefetch(&bar[bars_ahead].closed_at);
+  strategy::prefetch_ahead(bar, bars_ahead);
 }
 
 }  // namespace tally::backtest

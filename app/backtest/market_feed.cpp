@@ -14,6 +14,7 @@
 #include "files/bars/bar_stream.hpp"
 #include "files/facts/price_adjustment.hpp"
 #include "files/wall_time.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -230,7 +231,7 @@ class AlignedBars : public FileBars<HeldRows> {
     for (std::size_t i = 0; i < spans.size(); ++i) {
       BarObserved& bar = bars[i * stride];
       if (i > 0 && splits_.is_jump(bars[(i - 1) * stride].close, bar.open)) return i;
-      __builtin_prefetch(&bar + 3);  // for the next files
+      strategy::prefetch_ahead(&bar, 3);  // for the next files
       bar.product = product_->product;
       bar.opened_at = {spans[i].start};
       bar.closed_at = {spans[i].end};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/epoch.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -75,8 +76,7 @@ void RoundTrips::see(std::span<const BarObserved> bars, const strategy::Closes& 
     const Time changed_at = held->changed_at;
     for (std::size_t i = from; i < to;) {
       const BarObserved& bar = bars[its->place(i++)];
-      __builtin_prefetch(&(&bar)[ahead].high);
-      __builtin_prefetch(&(&bar)[ahead].opened_at);
+      strategy::prefetch_ahead(&bar, ahead);
       const bool whole = changed_at <= bar.opened_at;
       const std::int64_t high = (whole ? bar.high : bar.close).units(), low = (whole ? bar.low : bar.close).units();
       after_highest = std::max(after_highest, i * (high > highest));

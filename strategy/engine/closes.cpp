@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "strategy/engine/prefetch.hpp"
+
 namespace tally::strategy {
 namespace {
 
@@ -86,10 +88,9 @@ void Closes::read_turns(std::span<const BarObserved> bars, std::span<const std::
       Series& one = series_[turns[turn]];
       std::int64_t *const closed_at = one.closed_at.data(), *const units = one.units.data(), *const sums = one.sums.data() + 1;
       Reading reading = readings[turn];
-      const BarObserved* bar = &bars[from * turns.size() + turn];
-      for (std::size_t i = from, end = std::min(from + some, moments); i < end; ++i, bar += turns.size()) {
-        __builtin_prefetch(bar + ahead);
-        __builtin_prefetch(&bar[ahead].closed_at);
+      for (std::size_t i = from, end = std::min(from + some, moments); i < end; ++i) {
+        const BarObserved* const bar = &bars[i * turns.size() + turn];
+        prefetch_ahead(bar, ahead);
         const std::int64_t at = bar->closed_at.ns;
         reading.seams |= bar->opened_at.ns ^ reading.before;
         const auto close = static_cast<std::uint64_t>(units[i] = bar->close.units());

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "strategy/engine/anchor_bars.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::strategy {
 namespace {
@@ -96,9 +97,8 @@ void MarketColumns::list(std::span<const std::uint32_t> series_of_role, std::vec
   }
   constexpr std::size_t bars_ahead = 32;
   for (std::size_t i = 0; i < bars_.size(); ++i) {
-    __builtin_prefetch(bars_.data() + i + bars_ahead);
-    __builtin_prefetch(&(bars_.data() + i + bars_ahead)->closed_at);
-    __builtin_prefetch(bars.data() + bars.size() + bars_ahead);
+    prefetch_ahead(bars_.data(), i + bars_ahead);
+    prefetch_ahead(bars.data(), bars.size() + bars_ahead);
     if (series_of_bar_[i] < roles_of_series.size())
       for (const std::uint32_t role : roles_of_series[series_of_bar_[i]]) bars.push_back(anchor_bar_of(bars_[i], role));
   }

@@ -7,6 +7,7 @@
 #include "actors/host/backtest/time_step.hpp"
 #include "messages/shape.hpp"
 #include "strategy/engine/intent.hpp"
+#include "strategy/engine/prefetch.hpp"
 
 namespace tally::backtest {
 namespace {
@@ -251,8 +252,7 @@ std::size_t Engine::first_awaited(const MarketChunk& chunk, std::size_t from, Ti
   const BarObserved *bar = chunk.bars.data() + from, *const end = chunk.bars.data() + chunk.bars.size();
   const std::uint32_t* series = chunk.series.data() + from;
   for (Awaited* const all = awaited_.data(); bar != end && bar->closed_at.ns <= to.ns; ++bar, ++series) {
-    __builtin_prefetch(&bar[read_ahead].close);
-    __builtin_prefetch(&bar[read_ahead].closed_at);
+    strategy::prefetch_ahead(bar, read_ahead);
     Awaited& awaited = all[*series];
     if (awaited.as_of != changes) [[unlikely]] {
       if (pair_.is_idle(products_[*series])) continue;
