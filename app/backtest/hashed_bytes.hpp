@@ -1,11 +1,16 @@
 // A regular file that is hashed while it is read.
 //
 // A small file is loaded whole, so that its readers can start again without another read. A large file is read in windows, and a
-// second thread loads and hashes the next window.
+// second thread loads and hashes a few windows ahead.
 #pragma once
 
-#include <future>
+#include <condition_variable>
+#include <deque>
+#include <exception>
+#include <memory>
+#include <mutex>
 #include <string>
+#include <thread>
 
 #include "files/tables/file_bytes.hpp"
 #include "persistence/sha256.hpp"
@@ -19,21 +24,30 @@ class HashedBytes final : public FileBytes {
   explicit HashedBytes(const std::filesystem::path& file);
 
   std::size_t read(std::uint64_t offset, std::span<char> out) override;
-  // Empty for a large file. Only finish() hashes these bytes, so the caller may do that instead.
-  std::string_view whole() const { return begin_ == 0 && !has_more() ? window_ : std::string_view(); }
+  // Empty for a large file.
+  std::string_view whole() const { return begin_ == 0 && !has_more() ? *window_ : std::string_view(); }
   // Reads the rest of the file, and returns its SHA-256 in hex. Call it once.
   std::string finish();
 
  private:
-  void load_next(std::uint64_t offset);
+  using Window = std::shared_ptr<const std::string>;
+  static constexpr std::size_t windows_ahead_max = 3;
+
+  Window load(std::uint64_t offset);
+  void hash_from(Window window, const std::stop_token& stop);
   void advance();
-  bool has_more() const { return window_.size() == capacity_; }
+  bool has_more() const { return window_->size() == capacity_; }
 
   std::size_t capacity_;
   std::uint64_t begin_ = 0;  // of window_ in the file
-  std::string window_, next_;
-  Sha256 hash_;
-  std::shared_future<void> loading_;  // last, because its destructor waits for the thread
+  Window window_;
+
+  std::mutex mutex_;  // guards ahead_ and failure_
+  std::condition_variable_any changed_;
+  std::deque<Window> ahead_;
+  std::exception_ptr failure_;
+  Digest digest_{};
+  std::jthread thread_;  // last, because it uses the other members
 };
 
 }  // namespace tally::backtest

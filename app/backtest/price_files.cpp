@@ -4,8 +4,6 @@
 #include "app/backtest/hashed_bytes.hpp"
 #include "app/backtest/held_bars.hpp"
 #include "app/backtest/price_template.hpp"
-#include "app/backtest/sha256_lanes.hpp"
-#include "messages/hex.hpp"
 
 namespace tally::backtest {
 
@@ -17,13 +15,14 @@ struct KnownCalendar {
 namespace {
 
 constexpr std::size_t text_bytes_per_held_byte = 4;  // an estimate
-constexpr std::size_t unhashed_file_bytes_max = std::size_t{1} << 20;
 
-// The meter starts at two decimals, so most prices cannot change it.
+// The meter starts at two decimals, so most prices cannot change it. The high of a plain bar is its highest price.
 [[gnu::always_inline]] inline void measure_plain_prices(BarMeter& meter, const PlainBar& bar) {
   constexpr std::uint64_t cent = 10'000'000;
+  meter.highest = std::max(meter.highest, bar.prices[1]);
+#pragma GCC unroll 4
   for (const Price price : bar.prices)
-    if (static_cast<std::uint64_t>(price.units()) % cent != 0 || price.units() > meter.highest.units()) meter.see_price(price);
+    if (static_cast<std::uint64_t>(price.units()) % cent != 0) meter.see_price(price);
 }
 
 class PriceRowMeter {
@@ -162,40 +161,25 @@ const PriceFile& PriceFiles::load(const std::string& file, std::optional<QuoteSi
   any_file.first[0].clear();
   any_file.first[1] = options.product.empty() ? "" : "any product";
   PriceFile read = read_price_file(file, bytes, side, options, room, measures, calendars_[{any_file, measures}]);
-  const bool is_small = bytes && !bytes->whole().empty() && bytes->whole().size() <= unhashed_file_bytes_max;
-  if (bytes && !is_small) read.sha256 = bytes->finish();
+  if (bytes) read.sha256 = bytes->finish();
   if (read.bars) room_ -= std::min(room_, read.bars->bytes());
-  PriceFile& stored = files_[key] = std::move(read);
-  if (is_small) unhashed_.emplace_back(&stored, bytes);
-  if (unhashed_.size() == sha256_lanes) finish_hashes();
-  return stored;
-}
-
-void PriceFiles::finish_hashes() {
-  std::vector<std::string_view> texts;
-  for (const auto& [file, bytes] : unhashed_) texts.push_back(bytes->whole());
-  const std::vector<Digest> digests = sha256_of_each(texts);
-  for (std::size_t i = 0; i < digests.size(); ++i) unhashed_[i].first->sha256 = to_hex(digests[i]);
-  unhashed_.clear();
+  return files_[key] = std::move(read);
 }
 
 void PriceFiles::attach_to(Config& config) {
   if (files_.empty() && is_one_run_on_one_large_file(config)) return;
   if (config.mode == Mode::matches_only) room_ = std::min(room_, matches_only_budget);
-  std::vector<std::pair<BarSource*, const PriceFile*>> loaded;
   for (BarSource& source : config.bars) {
     if (source.made || source.file.empty()) continue;
     try {
       const PriceFile& file = load(source.file, source.side, source.table_options(), false);
       source.held = file.bars;
-      loaded.emplace_back(&source, &file);
+      source.sha256 = file.sha256;
     } catch (const std::exception& error) {
       source.held = nullptr;
       if (!config.until) source.problems = error.what();  // otherwise the run may end before the invalid row
     }
   }
-  finish_hashes();
-  for (const auto& [source, file] : loaded) source->sha256 = file->sha256;
 }
 
 }  // namespace tally::backtest

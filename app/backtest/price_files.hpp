@@ -12,7 +12,6 @@
 
 namespace tally::backtest {
 
-class HashedBytes;
 class HeldBars;
 struct Config;
 struct KnownCalendar;
@@ -20,7 +19,7 @@ struct KnownCalendar;
 struct PriceFile {
   BarMeter meter{};
   std::int64_t distance_ns = 0;            // the timeframe; 0 if there are fewer than two bars
-  std::string sha256{};                    // empty for a pipe, and perhaps until finish_hashes()
+  std::string sha256{};                    // empty for a pipe
   std::shared_ptr<const HeldBars> bars{};  // null if the run must stream the file
 };
 
@@ -39,9 +38,6 @@ class PriceFiles {
   // Sets BarSource::held and sha256, and reads the files that were not measured. It leaves errors for the run to report.
   void attach_to(Config& config);
 
-  // Small files are hashed several at a time. This hashes those that are waiting. attach_to() calls it.
-  void finish_hashes();
-
  private:
   using Key = std::pair<std::array<std::string, 7>, std::optional<QuoteSide>>;
 
@@ -49,7 +45,6 @@ class PriceFiles {
 
   std::size_t room_, small_bytes_;
   std::map<Key, PriceFile> files_;
-  std::vector<std::pair<PriceFile*, std::shared_ptr<HashedBytes>>> unhashed_;
   std::map<std::pair<Key, bool>, std::shared_ptr<KnownCalendar>> calendars_;  // the latest, by options and by `measures`
 };
 

@@ -9,7 +9,6 @@
 #include "app/backtest/hashed_bytes.hpp"
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/price_files.hpp"
-#include "app/backtest/sha256_lanes.hpp"
 #include "files/bars/bars.hpp"
 #include "files/time_text.hpp"
 #include "messages/hex.hpp"
@@ -94,7 +93,6 @@ std::string member_prices(std::mt19937_64& random, std::int64_t bar_ns, std::int
 std::string measurements_text(PriceFiles& files, const BarSource& source) try {
   const PriceFile& file = files.measure(source.file, source.table_options());
   std::ostringstream text;
-  files.finish_hashes();
   text << file.sha256 << file.distance_ns << file.meter.highest.text() << file.meter.prices.decimals()
        << file.meter.volumes.decimals();
   for (const std::int32_t day : file.meter.days) text << ' ' << day;
@@ -218,7 +216,6 @@ TEST_CASE("Files beyond the memory budget are measured and hashed, and held only
     CHECK(file.distance_ns == ns_per_day);
     CHECK(file.meter.prices.decimals() == 3);
     CHECK(std::ssize(file.meter.days) == row_count);
-    files.finish_hashes();
     CHECK(file.sha256 == to_hex(sha256(std::as_bytes(std::span(text)))));
   }
 }
@@ -259,21 +256,16 @@ TEST_CASE("A file's hash does not depend on which parts of it were read") {
   }
 }
 
-TEST_CASE("Texts that are hashed together get the hashes of OpenSSL") {
-  std::mt19937_64 random(63);
-  std::string bytes(1'000, ' ');
-  for (char& byte : bytes) byte = static_cast<char>(random());
-  for (std::size_t round = 0; round < 300; ++round) {
-    std::vector<std::string_view> texts;
-    std::vector<Digest> expected;
-    for (std::size_t lane = 0; lane <= round % sha256_lanes; ++lane) {
-      texts.push_back(std::string_view(bytes).substr(lane, lane == 0 ? round : random() % 900));
-      expected.push_back(sha256(std::as_bytes(std::span(texts.back()))));
-    }
-    CAPTURE(round);
-    REQUIRE((sha256_in_lanes(texts) == expected));
-    REQUIRE((sha256_of_each(texts) == expected));
-  }
+TEST_CASE("A large file has no hash after a failed read, however often the caller retries") {
+  const TemporaryDirectory directory;
+  const std::filesystem::path file = directory.path() / "bytes";
+  std::ofstream(file) << std::string(2 * HashedBytes::whole_bytes_max, 'x');
+  CHECK(HashedBytes(file).whole().empty());        // its thread ends although nobody reads on
+  std::vector<std::unique_ptr<FileBytes>> others;  // so that each read opens the file again
+  for (int i = 0; i < FileBytes::descriptors_max; ++i) others.push_back(std::make_unique<FileBytes>(file));
+  HashedBytes bytes(file);
+  std::filesystem::remove(file);
+  for (int attempt = 0; attempt < 3; ++attempt) CHECK_THROWS_AS(bytes.finish(), TextFileError);
 }
 
 TEST_CASE("Only some input files stay open, and any other is refused once it has been replaced") {
