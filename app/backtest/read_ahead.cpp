@@ -1,5 +1,7 @@
 #include "app/backtest/read_ahead.hpp"
 
+#include <algorithm>
+
 namespace tally::backtest {
 
 ReadAhead::ReadAhead(const Config& config, std::size_t chunk_bars)
@@ -10,6 +12,7 @@ ReadAhead::~ReadAhead() { finish(); }
 void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
   constexpr std::size_t series_per_chunk = 64;  // with only a few bars of each series, the run would miss the CPU's cache
   chunk_bars *= std::max<std::size_t>(1, config.bars.size() / series_per_chunk);
+  const bool parses = std::ranges::any_of(config.bars, [](const BarSource& bars) { return !bars.file.empty() && !bars.held; });
   std::exception_ptr error;
   try {
     MarketFeed feed(config);
@@ -17,7 +20,9 @@ void ReadAhead::read(const Config& config, std::size_t chunk_bars) {
       const std::lock_guard lock(mutex_);
       history_ = feed.history();
     }
-    for (MarketChunk chunk; feed.next(chunk, chunk_bars) && hand_over(chunk);) {
+    for (MarketChunk chunk; feed.next(chunk, chunk_bars);) {
+      if (!parses) chunk.find_closes();  // otherwise this thread is busier than the run
+      if (!hand_over(chunk)) break;
     }
     left_out_ = feed.left_out();
   } catch (...) {

@@ -28,8 +28,17 @@ Conduct Recorder::conduct(Time began, Time now, const Mark& mark) const {
 [[gnu::flatten]] void Recorder::add_to_price_curves(const strategy::Closes& closes, Time until) {
   for (std::uint32_t series = 0; series < prices_.size(); ++series) {
     const strategy::Closes::Series* const its = closes.of(series);
-    for (std::size_t i = 0; its && i < its->size() && its->closed_at[i] <= until.ns; ++i)
-      prices_[series].add(its->closed_at[i], number_of(Price::from_units(its->units[i])));
+    const auto is_due = [&](std::size_t i) { return its && i < its->size() && its->closed_at[i] <= until.ns; };
+    const auto number = [](std::int64_t units) { return number_of(Price::from_units(units)); };
+    for (std::size_t i = 0; is_due(i);) {
+      const std::size_t first = i, end = i + prices_[series].room();
+      std::int64_t low = its->units[i], high = low;
+      while (++i < end && is_due(i)) {
+        low = std::min(low, its->units[i]);
+        high = std::max(high, its->units[i]);
+      }
+      prices_[series].add({its->closed_at[i - 1], number(low), number(high), number(its->units[i - 1])}, i - first);
+    }
   }
 }
 

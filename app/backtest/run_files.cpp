@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 #include <cmath>
+#include <future>
 #include <map>
 
 #include "actors/host/live/build_version.hpp"
@@ -177,18 +178,19 @@ void RunFiles::equity(const EquityRow& row) {
 
 Summary RunFiles::finish(Run& run, bool complete, std::vector<std::string> warnings) {
   run.finish();
-  rows_.drain();
-  matches_.finish();
-  trades_.finish();
-  trips_.finish();
+  std::future<void> last_rows = std::async(std::launch::async, [this] {  // while this thread writes the report
+    rows_.drain();
+    for (LineFile* file : {&matches_, &trades_, &trips_}) file->finish();
+    if (equity_) equity_->finish();
+    if (journal_) journal_->finish();
+  });
   Summary summary = summary_of(config_, run_id_, run, complete);
   summary.warnings.insert(summary.warnings.begin(), warnings.begin(), warnings.end());
-  if (equity_) equity_->finish();
-  if (journal_) journal_->finish();
   write_open_lots(run);
   write_configuration();
   directory_.write("statistics.json", json_of(summary.figures) + '\n');
   if (config_.mode == Mode::full) write_report(config_, summary, inputs_, run, directory_);
+  last_rows.get();
   write_manifest(run, summary);
   return summary;
 }

@@ -19,16 +19,21 @@ class Thinned {
  public:
   static constexpr std::size_t points_max = 2'000;  // even
 
-  void add(std::int64_t at, double value) {
+  void add(std::int64_t at, double value) { add({at, value, value, value}, 1); }
+
+  // Adds `count` values by their summary. The count is at most room().
+  void add(const ThinPoint& values, std::uint64_t count) {
     if (filled_ == 0) {
       if (points_.empty()) points_.reserve(points_max);
       if (points_.size() == points_max) halve();
-      points_.push_back({at, value, value, value});
+      points_.push_back(values);
     }
     ThinPoint& point = points_.back();
-    point = {at, std::min(point.low, value), std::max(point.high, value), value};
-    if (++filled_ == length_) filled_ = 0;
+    point = {values.at, std::min(point.low, values.low), std::max(point.high, values.high), values.last};
+    filled_ += count;
+    if (filled_ == length_) filled_ = 0;
   }
+  std::uint64_t room() const { return length_ - filled_; }
 
   const std::vector<ThinPoint>& points() const { return points_; }
 

@@ -146,3 +146,15 @@ TEST_CASE("Axes have round numbers, and numbers have commas") {
   CHECK(escaped("a<b & \"c\"") == "a&lt;b &amp; &quot;c&quot;");
   CHECK(html_of(Chart{}).empty());
 }
+
+TEST_CASE("A thinned series has the same points if its values are added in groups") {
+  Thinned single, grouped;
+  for (std::int64_t at = 0; at < 40'000;) {
+    const auto first = static_cast<double>(at + 1);
+    const auto count = std::min<std::uint64_t>(grouped.room(), 5);
+    for (std::uint64_t i = 0; i < count; ++i, ++at) single.add(at + 1, static_cast<double>(at + 1));
+    grouped.add({at, first, static_cast<double>(at), static_cast<double>(at)}, count);
+  }
+  const auto fields = [](const ThinPoint& point) { return std::tuple(point.at, point.low, point.high, point.last); };
+  CHECK(std::ranges::equal(single.points(), grouped.points(), {}, fields, fields));
+}
