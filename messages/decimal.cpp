@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "messages/fixed_divisor.hpp"
+
 namespace tally::decimal_text {
 
 void overflow(const char* operation) { throw DecimalError(std::string("number out of range in ") + operation); }
@@ -47,6 +49,9 @@ Int128 parse(std::string_view text, int scale) {
 std::string format(Int128 value, int scale) {
   const bool negative = value < 0;
   unsigned __int128 rest = negative ? -static_cast<unsigned __int128>(value) : static_cast<unsigned __int128>(value);
+  // Most numbers end in many zeros, which are not printed.
+  constexpr ExactDivisor by_million(1'000'000);
+  for (std::uint64_t millions = 0; scale >= 6 && by_million.of(rest, millions); scale -= 6) rest = millions;
   std::array<char, 48> text{};  // filled from its end
   char* const end = text.data() + text.size();
   char* first = end;
