@@ -29,11 +29,8 @@ const date::time_zone* find(std::string_view name) {
   }
 }
 
-// Most accounts use UTC, and a backtest asks for each bar's day. A lookup in the zone's table costs more than the bar.
-bool is_utc(const void* zone) {
-  static const void* const utc = find("UTC");
-  return zone == utc;
-}
+// Most accounts use UTC, which has no rules. Loading the database takes milliseconds, and a lookup costs more than a bar.
+bool is_utc(const void* zone) { return zone == nullptr; }
 
 // Old names that markets are still known by. Not every system's tzdata has them: Debian 13 keeps them in tzdata-legacy.
 std::string_view name_today(std::string_view name) {
@@ -71,13 +68,18 @@ std::int64_t days_back(const date::time_zone& rules, std::int64_t day_number) {
 
 }  // namespace
 
-Zone::Zone(std::string_view name) : rules_(find(name)) {
+Zone::Zone(std::string_view name) : rules_(nullptr) {
+  if (name == "UTC") return;
+  rules_ = find(name);
   if (!rules_) rules_ = find(name_today(name));
   if (!rules_)
     throw ZoneError("'" + std::string(name) + "' is not a known time zone. Use an IANA name such as Europe/Oslo or UTC");
 }
 
-const std::string& Zone::name() const { return rules(rules_).name(); }
+const std::string& Zone::name() const {
+  static const std::string utc = "UTC";
+  return is_utc(rules_) ? utc : rules(rules_).name();
+}
 
 std::int64_t Zone::start_of(std::int64_t day_number) const {
   if (is_utc(rules_)) return day_number * 86'400 * ns_per_second;
