@@ -5,6 +5,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "app/backtest/finer_signals.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/stamped_bars.hpp"
 #include "files/bar_rows.hpp"
@@ -132,7 +133,7 @@ class SignalTimes {
         midnights_are_dates_(daily_ || (at_open_ && rows.size() > 1 && holds_for_most_signals(rows, [](const auto& row) {
                                           return row.midnight_of.has_value();
                                         }))) {
-    if (at_open_ || (daily_ && !rows.front().is_instant)) bars_ = bars;
+    if (at_open_ || (daily_ && source.stamp.empty() && !rows.front().is_instant)) bars_ = bars;
     shares_stamps_ = std::ranges::any_of(rows, [&](const SignalFileRow& row) {
       return std::ranges::binary_search(bars_, stamp_ns_of(row), {}, &StampedBar::stamp_ns);
     });
@@ -255,12 +256,27 @@ void check_event_times(Config& config, const SignalFileSource& source, SignalRow
   add_signal_note(config, source, "the signals act at their times, and may look ahead. " + remedy);
 }
 
+void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSignals::Doubt doubt) {
+  const bool is_confirmed = source.stamp == "end";
+  if (doubt == FinerSignals::Doubt::none || (doubt == FinerSignals::Doubt::slight && is_confirmed)) return;
+  const std::string text =
+      "signals lie between the bars' timestamps. They look ahead if those are the ends of the bars, as after resample('W') or "
+      "label='right' in pandas. Keep the last signal within each bar, and give it that bar's timestamp: "
+      "signals.resample(...).last(), with the same arguments as for the bars";
+  if (doubt == FinerSignals::Doubt::serious && !is_confirmed)
+    throw InputError(InputProblem::no_time, source.file, 0,
+                     text +
+                         ". Only if the bars are stamped with their starts and the signals were known at their times, pass "
+                         "--signal-stamp end, or options={'signal_stamp': 'end'} in Python");
+  add_signal_note(config, source, text);
+}
+
 }  // namespace
 
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, SignalRows rows) {
   const bool daily = config.timeframe_ns >= ns_per_day;
   const bool may_be_events = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
-  const bool needs_bars = may_be_events || source.stamp == "open" || (daily && source.stamp.empty());
+  const bool needs_bars = may_be_events || source.stamp == "open" || daily;
   const StampedBars bars = needs_bars ? StampedBars(*config.bars_of(rows.front().product), config.timeframe_ns) : StampedBars();
   if (may_be_events && is_cut_from_bars(source, rows, bars)) {
     source.stamp = "open";
@@ -270,10 +286,13 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   } else if (may_be_events) {
     check_event_times(config, source, rows, bars);
   }
+  const std::int64_t grid_ns = signal_grid_ns(rows);
+  const FinerSignals finer(rows, grid_ns, source.stamp, bars);
+  check_bar_stamps(config, source, finer.doubt());
   const SignalTimes times(config, source, rows, bars.rows());
   std::string doubt;
   const char* periods = longer_periods_of(rows, config.timeframe_ns, times.lead_the_bars(rows), source.stamp == "open");
-  if (periods && !times.end_sessions(rows))
+  if (periods && !times.end_sessions(rows) && !bars.have_rows_of(rows))
     doubt = std::string("the signals seem to be stamped with the starts of ") + periods +
             ", so they may depend on later prices. Stamp each with the last bar that it uses, and give every bar a row. In " +
             "pandas: signals.shift(1).reindex(bars.index, method='ffill'), without the shift if no later bar is used. " +
@@ -286,7 +305,17 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   if (!doubt.empty() && source.stamp.empty() && !rows.front().is_instant) add_signal_note(config, source, doubt);
   std::vector<ScheduledSignal> signals;
   signals.reserve(rows.size());
-  for (const SignalFileRow& row : rows) signals.push_back(times.schedule(row));
+  for (const SignalFileRow& row : rows) {
+    ScheduledSignal signal{{}, source.source, row.product, row.direction, row.stop_loss_ratio, false};
+    if (finer.move_with_bars())
+      signal.at = finer.moved_time_of(row);
+    else
+      signal = times.schedule(row);
+    if (!daily && source.stamp == "open" && !row.day && grid_ns < config.timeframe_ns)
+      signal.at = std::max(signal.at, row.at + grid_ns);  // its interval may reach into the next bar
+    if (!signals.empty() && finer.is_superseded(signals.back().at, signal.at)) signals.pop_back();
+    signals.push_back(signal);
+  }
   return signals;
 }
 

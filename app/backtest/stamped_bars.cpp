@@ -18,10 +18,13 @@ StampedBars::StampedBars(const BarSource& source, std::int64_t length_ns) {
   try {
     BarRows rows(source.file, source.side, options);
     rows.prefer_plain();
+    are_dates_ = rows.daily();
     if (const auto column = rows.table().time_column(); column && *column < rows.table().written().size())
       time_column_ = rows.table().written()[*column];
     for (BarRow row; rows.next(row);)
-      if (row.priced) rows_.push_back({rows.table().time().ns, span_of(row, false, length_ns), price(row, 0), price(row, 3)});
+      if (row.priced)
+        rows_.push_back(
+            {rows.table().time().ns, rows.table().local_time_ns(), span_of(row, false, length_ns), price(row, 0), price(row, 3)});
   } catch (const TextFileError&) {
     return;  // the run reports the error if it reaches that row
   }
@@ -44,6 +47,13 @@ bool StampedBars::have_stamps_of(std::span<const SignalFileRow> signals) const {
     any = true;
   }
   return any;
+}
+
+bool StampedBars::have_rows_of(std::span<const SignalFileRow> signals) const {
+  const auto stamp_of = [](const SignalFileRow& signal) { return signal.day ? *signal.day * ns_per_day : signal.at.ns; };
+  const auto later = rows().subspan(count_before(stamp_of(signals.front())));
+  return later.size() >= signals.size() &&
+         std::ranges::equal(signals, later.first(signals.size()), {}, stamp_of, &StampedBar::stamp_ns);
 }
 
 bool StampedBars::rule_out_closes(std::span<const SignalFileRow> signals) const {

@@ -8,7 +8,7 @@
 namespace tally::backtest {
 
 struct StampedBar {
-  std::int64_t stamp_ns = 0;
+  std::int64_t stamp_ns = 0, local_ns = 0;
   bars::Bucket span;
   double open = 0, close = 0;
 };
@@ -21,9 +21,12 @@ class StampedBars {
 
   std::span<const StampedBar> rows() const { return rows_; }
   const std::string& time_column() const { return time_column_; }
+  bool are_dates() const { return are_dates_; }
 
   // Whether there are signals within the bars' range, and each has the timestamp of a bar.
   bool have_stamps_of(std::span<const SignalFileRow> signals) const;
+  // Whether each bar from the first signal to the last has one with its timestamp or date, and there are no others.
+  bool have_rows_of(std::span<const SignalFileRow> signals) const;
   // Whether some signals are at the start of a session, when no bar closes, and others within one.
   bool rule_out_closes(std::span<const SignalFileRow> signals) const;
   // Whether at least four in five changes of direction agree with the price move in the period after them, or oppose it, and
@@ -36,6 +39,7 @@ class StampedBars {
 
   std::vector<StampedBar> rows_;
   std::string time_column_;
+  bool are_dates_ = false;
 };
 
 }  // namespace tally::backtest

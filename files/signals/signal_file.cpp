@@ -85,6 +85,7 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
     if (stop && row.direction.value != 0) row.stop_loss_ratio = stop_ratio_in(rows, *stop);
     if (!day && !instants && rows.local_time_ns() % ns_per_day == 0) row.midnight_of = rows.local_time_ns() / ns_per_day;
     row.is_instant = instants && !day;
+    row.east_ns = rows.local_time_ns() - rows.time().ns;
     signals.push_back(row);
   }
   refuse_contradictions(signals, file);

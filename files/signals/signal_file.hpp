@@ -25,7 +25,8 @@ struct SignalFileRow {
   std::optional<std::int64_t> day{};  // since 1970, if the row has only a date
   // The local date of a timestamp at midnight, as in a daily index of pandas. A column named ts_utc holds instants, never dates.
   std::optional<std::int64_t> midnight_of{};
-  bool is_instant = false;  // it has a time in a column named ts_utc
+  bool is_instant = false;   // it has a time in a column named ts_utc
+  std::int64_t east_ns = 0;  // the offset from UTC of its time as written
 };
 
 // Returns the rows in time order, exits first within one time. Rows have the product `only_product` if the file has no product

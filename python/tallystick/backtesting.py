@@ -69,10 +69,12 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
         command = [_find_tally(tally), "backtest", "--json", "--out", str(output), *request.arguments(work, [sys.executable])]
         finished = subprocess.run(command, capture_output=True, text=True, errors="replace")
         if finished.returncode != 0:
-            error = request.explained(_without_folder(finished.stderr, work).strip())
+            error = request.explained(request.in_callers_terms(finished.stderr, work).strip())
             raise BacktestError(error or f"tally ended with code {finished.returncode}")
         result = _read_result(output)
-        _print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", [])) + request.notes, work)
+        request.print_messages(finished.stderr, result.run.get("notices", result.run.get("warnings", [])) + request.notes, work)
+        for key in result.run.keys() & {"notices", "warnings"}:
+            result.run[key] = [request.in_callers_terms(text, work) for text in result.run[key]]
         return result
 
 
@@ -89,6 +91,7 @@ class _Request:
     timeframe: str
     options: Mapping[str, object]
     notes: list[str] = field(default_factory=list)  # the assumptions of arguments()
+    temporary: dict[str, tuple[str, Any]] = field(default_factory=dict)  # each written file's argument and row labels
 
     def python_file(self) -> Optional[Path]:
         if self.strategy is not None and not isinstance(self.strategy, (str, os.PathLike)):
@@ -107,11 +110,12 @@ class _Request:
         inputs: dict[str, object] = {
             "strategy": self.strategy,
             "config": self.config,
-            "bars": [f"{product}={_as_file(table, work / f'bars-{number}.csv')}"
+            "bars": [f"{product}=" + self.file_of(table, work / f"bars-{number}.csv",
+                                                  "`bars`" if list(bars) == ["main"] else f"`bars[{product!r}]`")
                      for number, (product, table) in enumerate(bars.items())],
             "param": [f"{name}={_text(value)}" for name, value in self.parameters.items()]}
         if self.signals is not None:
-            inputs["signals"] = _as_file(self.signal_table(bars, options), work / "signals.csv")
+            inputs["signals"] = self.file_of(self.signal_table(bars, options), work / "signals.csv", "`signals`")
         if source:
             file = os.path.relpath(source, work.resolve())  # a worker has both under another root
             lookback = options.pop("lookback", LOOKBACK_DEFAULT if self.lookback is None else self.lookback)
@@ -123,6 +127,7 @@ class _Request:
                                for name, value in {**(swept or {}), **self.parameters}.items()},
                 "program": {"run": [*interpreter, "-m", "tallystick", file], "files": [file], "lookback": _text(lookback)}}))
             inputs["strategy"] = work.resolve() / "strategy.yaml"
+            self.temporary["strategy.yaml"] = source.name, ()
         return _arguments_of(inputs) + _arguments_of(options)
 
     def signal_table(self, bars: Mapping[str, Any], options: dict[str, object]) -> Any:
@@ -159,21 +164,32 @@ class _Request:
         return (f"the signals have columns that match no product: {unknown}. "
                 f"Name each after its product ({', '.join(products)}), or pass a column 'direction'")
 
+    def file_of(self, table: Any, file: Path, argument: str) -> str:
+        if hasattr(table, "to_csv"):
+            self.temporary[file.name] = argument, table.index
+        return _as_file(table, file)
 
-def _without_folder(text: str, work: Path) -> str:
-    return re.sub(rf"[^\s'\"=]*{re.escape(work.name)}/", "", text)
+    def in_callers_terms(self, text: str, work: Path) -> str:
+        """Replaces each temporary file by its argument, and each line number by the label of its row."""
+        def replacement(found: "re.Match[str]") -> str:
+            if found[1] not in self.temporary:
+                return found[0]
+            argument, labels = self.temporary[found[1]]
+            row = int(found[2] or 0) - 2
+            return f"{argument} row {str(labels[row]).removesuffix(' 00:00:00')}" if 0 <= row < len(labels) else argument
+        text = re.sub(rf"[^\s'\"=]*{re.escape(work.name)}/", "", text)
+        return re.sub(r"(?<![\w/.-])([\w-]+\.(?:csv|yaml))(?:(?: line |:)(\d+)(?::\d+)?)?", replacement, text)
 
-
-def _print_messages(printed: str, notices: Iterable[str], work: Path) -> None:
-    """Prints what the command wrote to standard error, and then the notices that were not among it."""
-    lines = printed.splitlines() + [notice for notice in notices if notice.removeprefix("warning: ") not in printed]
-    seen = set()
-    for line in lines:
-        note = re.sub(r"^tally: \S+\.csv: ", "", line)  # the same note on several tables
-        if note not in seen:
-            print(_without_folder(line, work), file=sys.stderr)
-        if line.startswith(("tally: ", "warning: ")):  # a strategy's own output may repeat
-            seen.add(note)
+    def print_messages(self, printed: str, notices: Iterable[str], work: Path) -> None:
+        """Prints what the command wrote to standard error, and then the notices that were not among it."""
+        lines = printed.splitlines() + [notice for notice in notices if notice.removeprefix("warning: ") not in printed]
+        seen = set()
+        for line in lines:
+            note = re.sub(r"^tally: \S+\.csv: ", "", line)  # the same note on several tables
+            if note not in seen:
+                print(self.in_callers_terms(line, work), file=sys.stderr)
+            if line.startswith(("tally: ", "warning: ")):  # a strategy's own output may repeat
+                seen.add(note)
 
 
 def _pandas() -> Any:

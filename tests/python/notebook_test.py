@@ -31,6 +31,10 @@ def prices(index, seed=1):
     return pandas.DataFrame({"Open": opens, "High": opens + 9, "Low": opens - 9, "Close": closes, "Volume": 10**7}, index=index)
 
 
+def resampled(bars, rule, **labels):
+    return bars.resample(rule, **labels).agg(dict(Open="first", High="max", Low="min", Close="last", Volume="sum")).dropna()
+
+
 def days(count=40, zone=None):
     return pandas.bdate_range("2024-03-04", periods=count, tz=zone, name="Date")
 
@@ -97,6 +101,47 @@ class Notebook(ProgramTest):
                     cut = draws.choice(first)
                     changed = bars.assign(Close=bars.Close.where(bars.Open < 1000 + cut, 2 * bars.Open - bars.Close))
                     self.assertEqual([row for row in fills(changed, *case) if row <= cut], [row for row in first if row <= cut])
+
+    def test_finer_signals_fill_after_the_prices_that_they_use_or_are_refused(self):
+        left, right = {"label": "left", "closed": "left"}, {"label": "right"}
+        accepted = [("B", "W-FRI", {}), ("B", "W-MON", left), ("B", "M", {}), ("D", "MS", {}),
+                    ("60min", "240min", {}), ("60min", "W-MON", left)]
+        refused = [*(("B", rule, {}) for rule in ("W", "W-MON", "W-THU", "2W", "4W", "SM", "2M", "Q")), ("D", "W-FRI", {}),
+                   ("B", "MS", right), ("60min", "240min", right), ("60min", "D", right)]
+        for seed, (step, rule, labels) in enumerate(accepted + refused):
+            zone = random.Random(seed).choice((None, "UTC", *ZONES))
+            count = 1000 if (step, rule) == ("60min", "W-MON") else 200
+            fine = prices(pandas.date_range("2021-03-01", periods=count, freq=step, tz=zone), seed)
+            bars, risen = resampled(fine, rule, **labels), fine.Close > fine.Open
+            last = risen.resample(rule, **labels).last()
+            expected = list(bars.Open.iloc[rows_after_changes(last)] - 1000)
+            with self.subTest(seed=seed, zone=zone, step=step, rule=rule, labels=labels):
+                if rule not in ("2W", "4W", "SM"):  # no backtest has such a timeframe
+                    self.assertEqual(filled_rows(bars, last), expected)
+                file = self.write("signals.csv", risen.astype(int).rename("direction").to_csv(index_label="time"))
+                if seed < len(accepted):
+                    self.assertEqual(filled_rows(bars, risen), expected)
+                    self.assertEqual(filled_rows(bars, file, options={"signal_stamp": "open"}), expected)
+                    continue
+                for signals in risen, risen.iloc[30:], file:
+                    self.assertRaisesRegex(tallystick.BacktestError, "ends of the bars", filled_rows, bars, signals)
+
+    def test_weeks_that_start_on_sunday_can_be_confirmed(self):
+        fine = prices(days())
+        bars = resampled(fine, "W", label="left")
+        self.assertEqual(filled_rows(bars, fine.Open > 1006, options={"signal_stamp": "end"}), [10])
+        self.assertIn("ends of the bars", self.printed.getvalue())
+
+    def test_hourly_signals_on_daily_bars_fill_at_the_next_open_in_every_zone(self):
+        for seed, zone in enumerate(("UTC", *ZONES)):
+            fine = prices(pandas.date_range(("2021-03-10", "2021-10-20")[seed % 2], periods=500, freq="60min", tz=zone), seed)
+            bars, risen = resampled(fine, "D"), fine.Close > fine.Open
+            expected = list(bars.Open.iloc[rows_after_changes(risen.resample("D").last())] - 1000)
+            events = changes_of(risen).shift(freq="60min").tz_convert("UTC").rename_axis("ts_utc").reset_index()
+            for form, (table, signals) in enumerate(((bars, risen), (bars, changes_of(risen).direction), (bars, events),
+                                                     (bars.tz_convert("UTC"), risen.tz_convert("UTC")))):
+                with self.subTest(seed=seed, zone=zone, form=form):
+                    self.assertEqual(filled_rows(table, signals), expected)
 
     def filled_rows_of_column(self, bars, signals, is_saved, **keywords):
         table = signals.reset_index()
@@ -175,6 +220,17 @@ class Notebook(ProgramTest):
         self.assertEqual(self.printed.getvalue().count("act at their times"), 1)
         with self.assertRaisesRegex(tallystick.BacktestError, "no bar has the signal's timestamp 2024-03-04 15:00"):
             filled_rows(bars.drop(bars.index[5:7]), few)
+
+    def test_messages_name_all_tickers_and_rows_but_no_temporary_file(self):
+        bars = prices(days())
+        tickers = {"A": bars.replace({"High": {1010: 5}}), "TYPO": bars * numpy.nan, "GONE": bars * numpy.nan}
+        download = pandas.concat(tickers, axis=1, names=["Ticker", "Price"]).swaplevel(axis=1)
+        with self.assertRaisesRegex(tallystick.BacktestError, r"(?s)'A'\]` row 2024-03-05: .*'TYPO'.*'GONE'") as single:
+            tallystick.backtest("trend", download)
+        with self.assertRaisesRegex(tallystick.BacktestError, r"(?s)'TYPO'.*'GONE'") as swept:
+            tallystick.sweep("trend", download["Close"], {"fast": [5]})
+        run = tallystick.backtest(bars=bars.iloc[::5], signals=bars.Close[::5] > 0).run
+        self.assertNotIn(".csv", f"{single.exception} {swept.exception} {run['warnings']} {self.printed.getvalue()}")
 
     def test_a_mistyped_product_is_named(self):
         bars = prices(days())
@@ -280,7 +336,12 @@ class Notebook(ProgramTest):
         for constraint in "fast < slow", lambda p: p.fast < p["slow"]:
             runs = tallystick.sweep(*arguments, constraint=constraint)
             self.assertEqual(list(runs.final_equity), list(every.query("fast < slow").final_equity))
-        for constraint, error in ("fsat < slow", "unknown parameter"), ("fast > 99", "no combination"):
+        for query in "slow > fast & slow > 20", "~(fast < slow) | slow == 50":
+            self.assertEqual(list(tallystick.sweep(*arguments, constraint=query).final_equity),
+                             list(every.query(query).final_equity))
+        self.assertEqual(list(tallystick.sweep("trend", prices(days()), {"fast": [5, 250]}, constraint="fast < slow").fast), [5])
+        for constraint, error in (("fsat < slow", "unknown parameter"), ("fast > 99", "no combination"),
+                                  (lambda p: p.slow > p.fast & p.slow > 20, "Write `and`")):
             with self.assertRaisesRegex(ValueError, error):
                 tallystick.sweep(*arguments, constraint=constraint)
 
