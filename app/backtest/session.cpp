@@ -137,6 +137,8 @@ bool runs_program_with_stops(Config config, const Asked& asked, PriceFiles& pric
   for (const std::string& text : asked.params) set_parameter(config, text);
   if (!asked.until.empty()) config.until = option("--until", [&] { return time_of(asked.until); });
   prices.attach_to(config);
+  if (std::ranges::any_of(config.bars, [](const BarSource& bars) { return !bars.problems.empty(); }))
+    load_facts(config);  // throws the problems of all files
   return entries_have_stops(config);
 }
 
@@ -394,7 +396,7 @@ int run_batch(const Asked& asked, const Config& config, const Market& market, co
   RunProgress progress({.requested = asked.progress, .json = true}, count, "runs");
   Crew crew = crew_of(asked, progress);
   crew.batch = batch;
-  std::cout << batch_result(sweep(config, config.sweep, market, crew), batch, fingerprint) << '\n';
+  std::cout << batch_result(config, sweep(config, config.sweep, market, crew), batch, fingerprint) << '\n';
   return exit_done;
 }
 

@@ -48,7 +48,8 @@ std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, c
   return results_version + ' ' + run_id_of(config, inputs) + extra;
 }
 
-std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint) {
+std::string batch_result(const Config& config, const std::vector<Trial>& trials, SweepBatch batch,
+                         const std::string& fingerprint) {
   boost::json::array runs;
   for (std::size_t i = batch.index; i < trials.size(); i += batch.count) {
     const Trial& trial = trials[i];
@@ -60,7 +61,12 @@ std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, con
                                        {"final_equity", trial.final_equity},
                                        {"figures", exact_figures(trial.figures)}});
   }
-  return boost::json::serialize(boost::json::object{{"fingerprint", fingerprint}, {"runs", std::move(runs)}});
+  boost::json::array parameters;
+  for (const StrategyChoice& choice : config.strategies)
+    for (const StrategyParameter& parameter : choice.program->definition.parameters)
+      parameters.push_back(boost::json::object{{"name", parameter.name}, {"value", parameter.value.text()}});
+  return boost::json::serialize(
+      boost::json::object{{"fingerprint", fingerprint}, {"runs", std::move(runs)}, {"parameters", std::move(parameters)}});
 }
 
 std::vector<Trial> merge_batches(const std::filesystem::path& file, std::vector<Trial> trials, const std::string& fingerprint) {

@@ -16,7 +16,9 @@ SweepBatch sweep_batch_of(const std::string& text);
 // Differs between two machines if their versions, data, strategies or profiles do, or if their runs lack each other's statistic.
 std::string sweep_fingerprint(const Config& config, std::vector<Input> inputs, const std::string& statistic);
 
-std::string batch_result(const std::vector<Trial>& trials, SweepBatch batch, const std::string& fingerprint);
+// It includes the configured values of the parameters, which a constraint may use.
+std::string batch_result(const Config& config, const std::vector<Trial>& trials, SweepBatch batch,
+                         const std::string& fingerprint);
 
 // Completes pending trials from `file`, which has one batch's result on each line. Throws std::exception.
 std::vector<Trial> merge_batches(const std::filesystem::path& file, std::vector<Trial> trials, const std::string& fingerprint);

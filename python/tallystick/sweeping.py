@@ -16,9 +16,9 @@ from concurrent.futures import Executor, Future
 from decimal import Decimal, InvalidOperation
 from functools import partial
 from pathlib import Path
-from typing import Any, Callable, Iterable, Mapping, Optional, Union
+from typing import Any, Callable, Iterable, Mapping, NoReturn, Optional, Union
 
-from .backtesting import BacktestError, PathLike, _Request, _find_tally, _pandas, _print_messages, _text, _without_folder
+from .backtesting import BacktestError, PathLike, _Request, _find_tally, _pandas, _text
 
 Range = Union[range, tuple[float, float, float], Iterable[float]]
 Constraint = Union[str, Callable[[Any], object]]
@@ -28,6 +28,7 @@ BATCHES_DEFAULT = 32
 COMBINATIONS_MAX = 20_000
 EXIT_INCOMPLETE = 8
 PROGRESS_INTERVAL_S = 10
+QUERY_OPERATORS = str.maketrans({"&": " and ", "|": " or ", "~": " not "})  # as in DataFrame.query()
 
 # A worker runs this with subprocess.run, so it needs neither this package nor a shared disk. The archive on standard input has
 # each file under its absolute path. The arguments are the caller's directory, the caller's tally, and the command.
@@ -54,7 +55,7 @@ def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optiona
     """Runs a backtest for each combination of parameter values, and returns the rows of sweep.csv with a column `error`.
 
     ranges      for each parameter, a `range`, a list or an array, or the tuple (low, high, step), which includes both ends
-    constraint  selects the combinations: a Python expression such as "fast < slow", or `lambda p: p.fast < p.slow`
+    constraint  selects the combinations: an expression such as "fast < slow & slow > 10", or `lambda p: p.fast < p.slow`
     executor    runs the batches, for example `client.get_executor()` of Dask. The default is all cores of this machine
     batches     into how many parts the runs are divided for the executor
     files       further files or folders that the workers need: those that a configuration or a strategy program names
@@ -68,24 +69,25 @@ def sweep(strategy: Optional[PathLike] = None, bars: Any = None, ranges: Optiona
     combinations = math.prod(map(len, axes.values()))
     if combinations > COMBINATIONS_MAX:
         raise BacktestError(f"the sweep has more than {COMBINATIONS_MAX} combinations. Use narrower ranges or larger steps")
-    omitted = [] if constraint is None else _violations(constraint, axes, parameters or {})
-    if len(omitted) == combinations:
-        raise ValueError("no combination satisfies the constraint. Change it or the ranges")
     request = _Request(strategy, bars, None, config, parameters or {}, lookback, timeframe, options or {})
     source, program = request.python_file(), os.path.abspath(_find_tally(tally))
     with tempfile.TemporaryDirectory(prefix="tallystick-") as temporary:
         work, inputs = Path(temporary), _Inputs([*files, source] if source else files)
         interpreter = [sys.executable] if executor is None else ["sh", "-c", INTERPRETER_SCRIPT, sys.executable]
         arguments = request.arguments(work, interpreter, {name: f"{values[0]:f}" for name, values in axes.items()})
-        command = ["backtest", "--json", *map(inputs.portable, arguments),
-                   *(f"--sweep={name}={_axis_text(values)}" for name, values in axes.items())]
+        command = ["backtest", "--json", *map(inputs.portable, arguments)]
+        configured = partial(_configured, [program, *command], axes, request, work)
+        omitted = [] if constraint is None else _violations(constraint, axes, parameters or {}, configured)
+        if len(omitted) == combinations:
+            raise ValueError("no combination satisfies the constraint. Change it or the ranges")
+        command += [f"--sweep={name}={_axis_text(values)}" for name, values in axes.items()]
         if omitted:
             command.append("--omit=" + ",".join(map(str, omitted)))
         if executor is None:
             outcomes: list[Outcome] = [_run_locally([program, *command])]
         else:
             outcomes = _distribute(executor, program, command, inputs.archive(), min(batches, combinations - len(omitted)))
-        return _table(_merge([program, *command, f"--out={out or work / 'out'}"], outcomes, work))
+        return _table(_merge([program, *command, f"--out={out or work / 'out'}"], outcomes, request, work))
 
 
 def _values(name: str, given: Range) -> list[Decimal]:
@@ -120,15 +122,46 @@ class _Combination(dict[str, object]):
         return self[name]
 
 
-def _violations(constraint: Constraint, axes: Mapping[str, list[Decimal]], fixed: Mapping[str, object]) -> list[int]:
-    """The numbers, from 1, of the combinations for which the constraint is false."""
-    holds: Any = partial(eval, compile(constraint, "constraint", "eval"), {}) if isinstance(constraint, str) else constraint
-    numbers = ([int(value) if value == int(value) else float(value) for value in values] for values in axes.values())
+class _WholeNumber(int):
+    """A parameter's value without bitwise operators, which Python would apply before the comparisons around them."""
+
+    def _refuse(self, other: object) -> NoReturn:
+        raise ValueError("the constraint applies &, | or ^ to a parameter. Write `and`, `or` or ** instead")
+
+    __and__ = __rand__ = __or__ = __ror__ = __xor__ = __rxor__ = _refuse
+
+
+def _number(value: object) -> float:
+    number = float(_text(value))
+    return _WholeNumber(number) if number.is_integer() else number
+
+
+def _configured(command: list[str], axes: Mapping[str, list[Decimal]], request: _Request, work: Path) -> dict[str, object]:
+    """The parameters' values, unless two strategies differ in them. The second batch of a single run executes nothing."""
+    single = [f"--sweep={name}={_axis_text(values[:1])}" for name, values in axes.items()]
+    batch = subprocess.run([*command, *single, "--batch=2/2"], capture_output=True)
+    if batch.returncode != 0:
+        raise BacktestError(request.in_callers_terms(_failure(batch), work))
+    pairs = [(one["name"], one["value"]) for one in json.loads(batch.stdout)["parameters"]]
+    return {name: value for name, value in pairs if all(other == value for key, other in pairs if key == name)}
+
+
+def _violations(constraint: Constraint, axes: Mapping[str, list[Decimal]], fixed: Mapping[str, object],
+                configured: Optional[Callable[[], dict[str, object]]]) -> list[int]:
+    """The numbers, from 1, of the combinations for which the constraint is false. `configured` is called only if needed."""
+    holds: Any = constraint
+    if isinstance(constraint, str):
+        holds = partial(eval, compile(constraint.translate(QUERY_OPERATORS).strip(), "constraint", "eval"), {})
+    known = {name: _number(value) for name, value in fixed.items()}
+    numbers = (map(_number, values) for values in axes.values())
     try:
         return [number for number, values in enumerate(itertools.product(*numbers), 1)
-                if not holds(_Combination({**fixed, **dict(zip(axes, values))}))]
+                if not holds(_Combination({**known, **dict(zip(axes, values))}))]
     except (NameError, KeyError) as error:
-        raise ValueError(f"the constraint uses an unknown parameter ({error}). Use {', '.join([*axes, *fixed])}") from None
+        if configured:
+            return _violations(constraint, axes, {**configured(), **fixed}, None)
+        names = ", ".join(dict.fromkeys([*axes, *fixed]))
+        raise ValueError(f"the constraint uses an unknown parameter ({error}). Use {names}") from None
 
 
 class _Inputs:
@@ -209,15 +242,15 @@ def _failure(outcome: Outcome) -> str:
     return outcome.stderr.decode(errors="replace").strip() or f"tally ended with code {outcome.returncode}"
 
 
-def _merge(command: list[str], outcomes: list[Outcome], work: Path) -> list[dict[str, str]]:
+def _merge(command: list[str], outcomes: list[Outcome], request: _Request, work: Path) -> list[dict[str, str]]:
     results = [one.stdout for one in outcomes if not isinstance(one, BaseException) and one.returncode == 0]
     if not results:
-        raise BacktestError(_without_folder(_failure(outcomes[0]), work))
+        raise BacktestError(request.in_callers_terms(_failure(outcomes[0]), work))
     (work / "batches").write_bytes(b"".join(results))
     merged = subprocess.run([*command, f"--merge={work / 'batches'}"], capture_output=True)
     if merged.returncode not in (0, EXIT_INCOMPLETE):
-        raise BacktestError(_failure(merged))
-    _print_messages(merged.stderr.decode(errors="replace"), (), work)
+        raise BacktestError(request.in_callers_terms(_failure(merged), work))
+    request.print_messages(merged.stderr.decode(errors="replace"), (), work)
     errors = {run["run"] - 1: run["error"] for result in results for run in json.loads(result)["runs"]}
     rows = [{**row, "error": errors[index] if index in errors else _failure(outcomes[index % len(outcomes)])}
             for index, row in enumerate(json.loads(merged.stdout)["rows"])]
