@@ -52,6 +52,12 @@ bool is_bad_bar(const InputError& error) {
                             error.problem == out_of_order);
 }
 
+// An ambiguous date or zone is a problem of the whole file instead.
+bool is_bad_time(const InputError& error) {
+  const auto mentions = [&](const char* text) { return error.cause.find(text) != std::string::npos; };
+  return error.line > 0 && error.problem == InputProblem::no_time && (mentions("is not a valid") || mentions("is in the future"));
+}
+
 std::string missing_price_columns_text(const TableFile& rows) {
   const bool quotes = std::ranges::any_of(price_names, [&](const auto& name) {
     return rows.column(std::string("bid_") + name) || rows.column(std::string("ask_") + name);
@@ -214,8 +220,8 @@ bool BarRows::next(BarRow& row) {
         if (!rows_->next()) break;
         if (read_row(row)) return true;
       } catch (const InputError& error) {
-        if (!is_bad_bar(error)) throw;
-        if (bad_bars_.empty()) refuse_invalid_rows(error);
+        if (!is_bad_bar(error) && !is_bad_time(error)) throw;
+        if (bad_bars_.empty() || is_bad_time(error)) refuse_invalid_rows(error);
         ++rows_invalid_;
         rows_->leave_out("with invalid data");
       }
@@ -288,17 +294,22 @@ void BarRows::cut_at_next_session(BarRow& row) {
 void BarRows::refuse_invalid_rows(const InputError& first) {
   ProblemList problems;
   problems.add(where() + ": " + first.cause);
+  bool has_bad_bars = is_bad_bar(first), has_others = !has_bad_bars;
   BarRow row;
   for (bool more = traded_; more;) {
     try {
       more = rows_->next();
       if (more) read_row(row);
     } catch (const InputError& error) {
+      if (is_bad_bar(error) && !bad_bars_.empty()) continue;
       problems.add(where() + ": " + error.cause);
-      more = is_bad_bar(error);
+      (is_bad_bar(error) ? has_bad_bars : has_others) = true;
+      more = is_bad_bar(error) || is_bad_time(error);
     }
   }
-  throw TextFileError(problems.text() + ". To continue past such rows, pass --bad-bars skip or --bad-bars repair");
+  if (!has_bad_bars) throw TextFileError(problems.text());
+  throw TextFileError(problems.text() + ". To continue past " + (has_others ? "invalid prices" : "such rows") +
+                      ", pass --bad-bars skip or --bad-bars repair");
 }
 
 std::string BarRows::stamp_of_row() const {

@@ -50,7 +50,7 @@ void apply_measurements(BarsArgument& bars, const BarMeter& meter) {
 void measure_file(BarsArgument& bars, TableOptions words, PriceFiles& files) {
   words.product = bars.product;
   const PriceFile& file = files.measure(bars.file, words);
-  if (file.distance_ns == 0) refuse_bars(bars.file + " has fewer than two bars with a price");
+  if (file.distance_ns == 0) refuse_bars(bars.file + " has fewer than two bars with a price. Check the symbol and the dates");
   bars.distance_ns = file.distance_ns;
   apply_measurements(bars, file.meter);
 }

@@ -4,10 +4,12 @@
 #include <charconv>
 #include <cmath>
 #include <map>
+#include <set>
 
 #include "app/backtest/bars_argument.hpp"
 #include "app/backtest/config_entry.hpp"
 #include "app/backtest/config_limits.hpp"
+#include "app/backtest/price_files.hpp"
 #include "app/backtest/python_strategy.hpp"
 #include "app/backtest/scheduled_facts.hpp"
 #include "app/backtest/strategy_argument.hpp"
@@ -318,16 +320,63 @@ std::string periods_text(const std::vector<BarsArgument>& bars) {
   return "days: observed, periodsPerYear: " + std::to_string(periods);
 }
 
-std::vector<BarsArgument> measured_arguments(const std::vector<std::string>& asked, const TableOptions& words,
-                                             std::int64_t anchor_ns, PriceFiles* files) {
-  std::vector<BarsArgument> bars;
-  for (const std::string& text : with_directories_listed(asked)) {
-    bars.push_back(measured_bars(text, words, anchor_ns, files));
-    if (bars.back().distance_ns != bars.front().distance_ns)
-      refuse("--bars: the timeframes differ. " + bars.front().product + " has " + length_text(bars.front().distance_ns) +
-             " bars and " + bars.back().product + " has " + length_text(bars.back().distance_ns) +
-             " bars. Use `tally resample` to convert the shorter ones.");
+// A configuration that suffices to check the rows and corporate actions of one file.
+Config config_to_check(const BarsArgument& bars, const TableOptions& words, const DefaultSettings& settings) {
+  Config config;
+  config.timeframe_ns = bars.distance_ns;
+  BarSource& source = config.bars.emplace_back();
+  source.product = ProductId(bars.product);
+  source.file = bars.file;
+  source.words = words;
+  source.words.say = {};
+  if (PriceAdjustment stated{}; boost::describe::enum_from_string(settings.adjusted.c_str(), stated)) source.adjusted = stated;
+  if (!settings.facts.empty()) source.adjusted = PriceAdjustment::all;  // its own actions may be incomplete
+  return config;
+}
+
+// Also lists the problems that the run would have found in the other files. The first invalid file decides the exit code.
+[[noreturn]] void refuse_price_files(const std::vector<BarsArgument>& bars, const std::map<std::size_t, CommandFailed>& failures,
+                                     const TableOptions& words, const DefaultSettings& settings, PriceFiles* files) {
+  std::string lines;
+  ExitCode code = failures.begin()->second.code;
+  for (std::size_t i = 0; i < bars.size(); ++i) {
+    if (failures.contains(i)) lines.append("\n").append(failures.at(i).what());
+    if (std::error_code unreadable; !files || !fs::is_regular_file(bars[i].file, unreadable)) continue;
+    try {
+      Config config = config_to_check(bars[i], words, settings);
+      files->attach_to(config);
+      if (i <= failures.begin()->first && !config.bars.front().problems.empty()) code = exit_failed;
+      load_facts(config);
+    } catch (const std::exception& error) {
+      lines.append("\n").append(error.what());
+    }
   }
+  throw CommandFailed(code, lines.substr(1));
+}
+
+std::vector<BarsArgument> measured_arguments(const std::vector<std::string>& asked, const TableOptions& words,
+                                             std::int64_t anchor_ns, const DefaultSettings& settings, PriceFiles* files) {
+  const std::vector<std::string> texts = with_directories_listed(asked);
+  std::vector<BarsArgument> bars(texts.size());
+  std::map<std::size_t, CommandFailed> failures;
+  const BarsArgument* first = nullptr;
+  std::set<std::int64_t> timeframes;
+  for (std::size_t i = 0; i < texts.size(); ++i) {
+    try {
+      bars[i] = measured_bars(texts[i], words, anchor_ns, files);
+      if (!first) first = &bars[i];
+      if (timeframes.insert(bars[i].distance_ns).second && timeframes.size() > 1)
+        refuse("--bars: the timeframes differ. " + first->product + " has " + length_text(first->distance_ns) + " bars and " +
+               bars[i].product + " has " + length_text(bars[i].distance_ns) +
+               " bars. Use `tally resample` to convert the shorter ones.");
+    } catch (const CommandFailed& failure) {
+      failures.emplace(i, failure);
+    } catch (const TextFileError& error) {
+      if (texts.size() == 1) throw;
+      failures.try_emplace(i, exit_failed, error.what());
+    }
+  }
+  if (!failures.empty()) refuse_price_files(bars, failures, words, settings, files);
   return bars;
 }
 
@@ -363,7 +412,8 @@ std::string made_up_config(const std::vector<std::string>& asked, const std::str
     refuse("--lookback applies to --strategy FILE.py. A strategy file has the key program.lookback.");
   if (!settings.signal_stamp.empty() && settings.signals.empty()) refuse("--signal-stamp applies to a file. Add --signals.");
   strategy::ProgramPtr program = settings.signals.empty() && !is_python_file(file) ? program_of(file, {}) : nullptr;
-  const std::vector<BarsArgument> bars = measured_arguments(asked, words, program ? program->anchor_ns : ns_per_minute, files);
+  const std::vector<BarsArgument> bars =
+      measured_arguments(asked, words, program ? program->anchor_ns : ns_per_minute, settings, files);
   const std::string timeframe = length_text(bars.front().distance_ns);
   if (is_python_file(file)) program = program_of(file, bars);
   const DefaultSource source = program ? strategy_source(file, *program, bars, folder, settings)
@@ -390,7 +440,7 @@ std::string account_config_text(const fs::path& data, const std::optional<std::s
   if (const char* option = others.first_option_of_defaults())
     refuse(std::string(option) + " cannot be combined with --data, which takes sizes and products from the account. To change " +
            "them, save the configuration with --write-config and edit it.");
-  const std::vector<BarsArgument> measured = measured_arguments(bars, words, ns_per_minute, files);
+  const std::vector<BarsArgument> measured = measured_arguments(bars, words, ns_per_minute, settings, files);
   return "# The account supplies every setting that this file omits. See docs/backtesting.md.\nbacktest: account\ndata: " +
          quoted(fs::absolute(data).lexically_normal().string()) + (account ? "\ndataAccount: " + quoted(*account) : "") +
          "\ntimeframe: " + length_text(measured.front().distance_ns) + '\n' +

@@ -182,7 +182,8 @@ void load_facts(Config& config) try {
       facts = facts_to_book(config, bars, std::move(facts));
     } catch (const TextFileError& error) {
       if (dynamic_cast<const ActionMismatch*>(&error) != nullptr) code = exit_usage;
-      if (error.what() != bars.problems) report(error.what());
+      const std::string lines = error.what();
+      if (bars.problems.find(lines.substr(0, lines.find('\n'))) == std::string::npos) report(lines);
     }
   }
   if (!problems.empty()) throw CommandFailed(code, problems);

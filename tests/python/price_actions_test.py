@@ -161,6 +161,23 @@ class PriceActions(BacktestTest):
         problems = self.refusal("--bars", "a.csv", "--bars", "x.csv", "--strategy", "s.yaml")
         self.assertEqual(re.findall(r"(\w)\.csv line (\d+)", problems), [("a", "4"), ("a", "6"), ("x", "5"), ("x", "17")])
 
+    def test_an_unreadable_file_hides_no_other_problem(self):
+        self.file([100] * 3 + [96] * 12 + [92] * 3, Adj_Close=[92] * 18, Dividends={3: 1, 15: 9})
+        self.prices("a.csv", [5, 5, 5, "oops", 5, 5, 5])
+        text = (self.folder / "a.csv").read_text()
+        self.write("b.csv", text.replace("Open", "Opne"))
+        self.write("c.csv", "")
+        self.write("d.csv", text.replace(DAYS[1], "2024-13-01").replace(DAYS[5], "2024-01-32"))
+        self.prices("e.csv", [5])
+        for names, options, code, expected in (("abcdex", [], 1, "a5 b c d3 d5 d7 e x5 x17"), ("ec", [], 2, "e c"),
+                                               ("ad", ["--bad-bars=skip"], 1, "d3 d7")):
+            finished = self.run_tally("backtest", *(f"--bars={name}.csv" for name in names), "--strategy", "s.yaml", *options)
+            listed = " ".join(map("".join, re.findall(r"(\w)\.csv(?: line (\d+))?", finished.stderr)))
+            self.assertEqual((finished.returncode, listed), (code, expected), finished.stderr)
+        self.write("x.csv", (self.folder / "d.csv").read_text())
+        self.configure(products=", {product: B, tick: 1, lot: 1}", bars=", {product: B, file: b.csv}")
+        self.assertEqual(re.findall(r"(\w)\.csv", self.refusal("--config", "run.yaml")), list("xxxb"))
+
     def test_hourly_bars_with_extended_hours_keep_their_times(self):
         clocks = [f"{hour:02}:{minute}" for hours, minute in ((range(4, 10), "00"), (range(9, 16), "30"), (range(16, 20), "00"))
                   for hour in hours]
