@@ -227,17 +227,14 @@ void add_signal_note(Config& config, const SignalFileSource& source, const std::
   if (std::ranges::count(config.notes, note) == 0) config.notes.push_back(std::move(note));
 }
 
-// Whether the file was made from the bars' index. A log of events names its products.
-bool is_cut_from_bars(const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
-  if (std::error_code unreadable; !std::filesystem::is_regular_file(source.file, unreadable)) return false;
-  const SignalFileHeader header = read_signal_file_header(source.file, source.options);
-  if (header.time_column == "index") return true;
-  return !header.has_product && header.time_column == bars.time_column() && bars.have_stamps_of(rows) &&
-         bars.rule_out_closes(rows);
+// Whether reset_index() in pandas made the column of times from an unnamed index.
+bool has_index_as_times(const SignalFileSource& source) {
+  std::error_code unreadable;
+  return std::filesystem::is_regular_file(source.file, unreadable) && signal_time_column(source.file, source.options) == "index";
 }
 
-// The open of one period is the close of the previous one, so such times may mean either. Prices can refuse a file, but never
-// move a signal, because a fill would then depend on later prices.
+// The open of one period is the close of the previous one, so such times may mean either. Prices only sharpen the warning: they
+// prove nothing, and a fill must not depend on later prices.
 void check_event_times(Config& config, const SignalFileSource& source, SignalRows rows, const StampedBars& bars) {
   const std::int64_t bar_ns = config.timeframe_ns;
   const char* periods = longer_periods_of(rows, bar_ns, false, true);
@@ -250,10 +247,11 @@ void check_event_times(Config& config, const SignalFileSource& source, SignalRow
   const std::string remedy =
       "If those are the starts of the bars that they use, pass --signal-stamp open, or options={'signal_stamp': 'open'} in "
       "Python. If the signals were known at those times, confirm that with 'end'";
-  if (bars.are_foreseen_by(rows, period_ns) || (period_ns > bar_ns && bars.are_foreseen_by(rows, bar_ns)))
-    throw InputError(InputProblem::no_time, source.file, 0,
-                     "the signals look ahead: at least four in five follow from the price move after their times. " + remedy);
-  add_signal_note(config, source, "the signals act at their times, and may look ahead. " + remedy);
+  const bool foresee = bars.are_foreseen_by(rows, period_ns) || (period_ns > bar_ns && bars.are_foreseen_by(rows, bar_ns));
+  const char* finding = foresee ? "the signals almost certainly look ahead, so do not trust this result. At least four in five "
+                                  "follow from the price move after their times. "
+                                : "the signals act at their times, and may look ahead. ";
+  add_signal_note(config, source, finding + remedy);
 }
 
 void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSignals::Doubt doubt) {
@@ -278,7 +276,7 @@ std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource s
   const bool may_be_events = source.stamp.empty() && (daily ? rows.front().is_instant : !rows.front().day);
   const bool needs_bars = may_be_events || source.stamp == "open" || daily;
   const StampedBars bars = needs_bars ? StampedBars(*config.bars_of(rows.front().product), config.timeframe_ns) : StampedBars();
-  if (may_be_events && is_cut_from_bars(source, rows, bars)) {
+  if (may_be_events && has_index_as_times(source)) {
     source.stamp = "open";
     add_signal_note(config, source,
                     "the signals have their bars' timestamps, so each acts after its bar. If they were known at those times, "

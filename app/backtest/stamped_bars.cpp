@@ -19,8 +19,6 @@ StampedBars::StampedBars(const BarSource& source, std::int64_t length_ns) {
     BarRows rows(source.file, source.side, options);
     rows.prefer_plain();
     are_dates_ = rows.daily();
-    if (const auto column = rows.table().time_column(); column && *column < rows.table().written().size())
-      time_column_ = rows.table().written()[*column];
     for (BarRow row; rows.next(row);)
       if (row.priced)
         rows_.push_back(
@@ -54,19 +52,6 @@ bool StampedBars::have_rows_of(std::span<const SignalFileRow> signals) const {
   const auto later = rows().subspan(count_before(stamp_of(signals.front())));
   return later.size() >= signals.size() &&
          std::ranges::equal(signals, later.first(signals.size()), {}, stamp_of, &StampedBar::stamp_ns);
-}
-
-bool StampedBars::rule_out_closes(std::span<const SignalFileRow> signals) const {
-  constexpr std::int64_t outage_ns_max = 6 * 3'600 * ns_per_s;  // a signal may be at the close of a bar that the file lacks
-  bool at_start = !rows_.empty() && signals.front().at.ns == rows_.front().stamp_ns, within = false;
-  for (const SignalFileRow& signal : signals) {
-    const std::size_t bar = count_before(signal.at.ns);
-    if (bar == 0 || bar == rows_.size()) continue;
-    const bars::Bucket span = rows_[bar].span;
-    const bool starts_session = span.start - rows_[bar - 1].span.end > std::max(outage_ns_max, span.end - span.start);
-    (starts_session ? at_start : within) = true;
-  }
-  return at_start && within;
 }
 
 bool StampedBars::are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const {

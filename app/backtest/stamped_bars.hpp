@@ -20,15 +20,12 @@ class StampedBars {
   StampedBars(const BarSource& source, std::int64_t length_ns);  // empty for synthetic bars, tapes and pipes
 
   std::span<const StampedBar> rows() const { return rows_; }
-  const std::string& time_column() const { return time_column_; }
   bool are_dates() const { return are_dates_; }
 
   // Whether there are signals within the bars' range, and each has the timestamp of a bar.
   bool have_stamps_of(std::span<const SignalFileRow> signals) const;
   // Whether each bar from the first signal to the last has one with its timestamp or date, and there are no others.
   bool have_rows_of(std::span<const SignalFileRow> signals) const;
-  // Whether some signals are at the start of a session, when no bar closes, and others within one.
-  bool rule_out_closes(std::span<const SignalFileRow> signals) const;
   // Whether at least four in five changes of direction agree with the price move in the period after them, or oppose it, and
   // neither chance nor a trend explains that. It takes at least 25 changes.
   bool are_foreseen_by(std::span<const SignalFileRow> signals, std::int64_t period_ns) const;
@@ -38,7 +35,6 @@ class StampedBars {
   int sign_of_move(std::size_t first, std::size_t end) const;
 
   std::vector<StampedBar> rows_;
-  std::string time_column_;
   bool are_dates_ = false;
 };
 

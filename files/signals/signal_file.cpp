@@ -93,11 +93,11 @@ std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, c
   return signals;
 }
 
-SignalFileHeader read_signal_file_header(const std::filesystem::path& file, TableOptions options) {
+std::string signal_time_column(const std::filesystem::path& file, TableOptions options) {
   options.say = {};
   const TableFile rows(file, signal_table, options);
   rows.require_time("ts_utc");
-  return {rows.written()[*rows.time_column()], rows.column("product").has_value()};
+  return rows.written()[*rows.time_column()];
 }
 
 }  // namespace tally

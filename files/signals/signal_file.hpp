@@ -34,12 +34,7 @@ struct SignalFileRow {
 std::vector<SignalFileRow> read_signal_file(const std::filesystem::path& file, const TableOptions& options = {},
                                             ProductId only_product = {});
 
-struct SignalFileHeader {
-  std::string time_column;  // as written
-  bool has_product = false;
-};
-
-// Throws InputError.
-SignalFileHeader read_signal_file_header(const std::filesystem::path& file, TableOptions options);
+// The name of the column of times, as written. Throws InputError.
+std::string signal_time_column(const std::filesystem::path& file, TableOptions options);
 
 }  // namespace tally

@@ -52,7 +52,7 @@ def backtest(strategy: Optional[PathLike] = None, bars: Any = None, *, signals: 
                 tickers. Parquet, Feather and Excel files are read with pandas
     signals     instead of a strategy: directions or booleans that each act after their bar, as a Series with the bars' index or
                 with a column for each product. Or a signal file or its DataFrame, whose column of times has those at which the
-                signals are known, unless it was evidently made from the bars' index. options={"signal_stamp": "open"} or
+                signals are known, unless it is named like the bars' times and not ts_utc. options={"signal_stamp": "open"} or
                 "end" overrides either
     config      a backtest configuration file, instead of the three above
     parameters  values of the strategy's parameters

@@ -96,7 +96,7 @@ class SignalTimes:
         return frames.has_row_numbers(self.signals) or self.times.name in self.signals.columns
 
     def _have_name_of_bars(self) -> bool:
-        """Whether reset_index() may have made the column. The command decides that for ts_utc, as in a signal file."""
+        """Whether reset_index() may have made the column. A column ts_utc keeps its meaning in a signal file."""
         return self.is_comparable and self.times.name in {times.name for times in self.bars.indexes} - {"ts_utc"}
 
     def _may_be_labels(self) -> bool:
