@@ -4,6 +4,7 @@
 
 #include "actors/drift_facts.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/unknown_result.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {
@@ -118,7 +119,9 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   if ((amount == Money{} && is_known) || state.rules < 2) return;  // older rules have no word for it
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
-  const bool ends = sum == Money{} && is_known;
+  const bool awaits_operator =
+      !is_known || (open && open->second.origin && has_unknown_result(*open->second.origin, currency, state.rules));
+  const bool ends = sum == Money{} && !awaits_operator;
   if (open)
     out(ends ? ended(*open, DriftResolution::explained_by_fills, explained_by_report(state), now)
              : ended(*open, DriftResolution::superseded, replaced(state), now));
@@ -129,6 +132,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
   drift.currency = currency;
   drift.cause = cause;
   drift.origin = origin_after(state, open, fact, now);
+  if (awaits_operator && drift.origin) drift.origin->cash = Money{};
   out(std::move(drift));
 }
 

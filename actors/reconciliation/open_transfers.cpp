@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/transfer_keys.hpp"
 #include "actors/transfer_noise.hpp"
 
 namespace tally::reconciling {
@@ -151,6 +152,7 @@ std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& 
 // A reversal and a dated withdrawal are no payments that have yet to happen.
 void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
   if (state.rules < 8 || !state.balance || moved.reverses || moved.rebooked || (moved.value_at && moved.amount < Money{})) return;
+  if (moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0) return;  // an operator has confirmed its arrival
   std::vector<DepositInTransit>& recent = state.transit.recent;
   if (recent.size() == recent_flows_max) recent.erase(recent.begin());
   recent.push_back({moved.investor, moved.amount, moved.at});

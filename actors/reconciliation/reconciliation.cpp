@@ -170,7 +170,8 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
     return;
   }
   DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
-  if (state.rules >= 8 && trade.cash) trade.trade = ExecutionId(fact_key(fact).text());
+  // A position drift remembers the broker's newest own trade, for take_unknown_result().
+  if (state.rules >= 8 && (trade.cash || fact.cause == "liquidation")) trade.trade = ExecutionId(fact_key(fact).text());
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,
                      std::string(fact_key(fact).text()), what, moment.now});

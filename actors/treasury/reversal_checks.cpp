@@ -7,6 +7,7 @@
 #include "actors/treasury/fee_restatement.hpp"
 #include "actors/treasury/position_reversal.hpp"
 #include "actors/treasury/reversal.hpp"
+#include "actors/unknown_result.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -190,6 +191,12 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
     if (auto refused = check_opening_reversal(state, *booking)) return refused;
     return check_payouts(state, *booking);
   }
+  if (const auto& drift = booking->drift;
+      drift && drift->kind == DriftKind::cash && has_unknown_result(drift->origin, drift->currency, state.rules))
+    return FactRefusal{RuleId("AMENDMENT_INVALID"),
+                       booking_name(id) +
+                           " ended the hold on an unknown P&L, which cannot be restored. Correct the amounts with `tally fact "
+                           "charge AMOUNT --investor INVESTOR` (a refund is negative)"};
   if (booking->drift)
     if (auto refused = check_positions_unchanged(state, *booking)) return refused;
   for (const auto check : {check_payouts, check_later_fees, check_refunds})

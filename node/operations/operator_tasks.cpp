@@ -160,8 +160,8 @@ void add_unknown_result_task(const std::string& number, const UnassignedDrift& d
   tasks.add("CASH_UNASSIGNED", "warning", number,
             "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
                 ". Their P&L is unknown, so the possible loss is held back.",
-            "Find the P&L in the broker's statement, and book it with `tally fact charge AMOUNT --investor INVESTOR` (a gain is "
-            "negative). Then run `tally drift resolve " +
+            "Find the P&L in the broker's statement. Unless it is already in the books, book it with `tally fact charge AMOUNT "
+            "--investor INVESTOR` (a gain is negative). Then run `tally drift resolve " +
                 number + " --investor INVESTOR --reason booked`, which assigns the reported cash difference of " +
                 drift.amount.text() + '.');
 }

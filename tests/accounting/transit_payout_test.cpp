@@ -204,18 +204,25 @@ TEST_CASE("Without a balance, a trade without a price that cancels a liquidation
     account.reconcile();
   };
   const std::string purchase = GENERATE("earlier", "later", "in steps", "reported");
-  CAPTURE(purchase);
+  const std::int64_t sold_at = GENERATE(70, 0);
+  CAPTURE(purchase, sold_at);
   if (purchase == "earlier") buy_unreported(50);
-  account.broker_trades(-50, 70);
+  account.broker_trades(-50, sold_at);
   if (purchase == "later") buy_unreported(50);
   if (purchase == "reported") account.broker_trades(50, 0);
   for (int step = 0; step < 5 && purchase == "in steps"; ++step) buy_unreported(10);
+  for (const std::int64_t fee : {-1, 1})  // and its refund
+    account.submit(VenueFactReported{
+        ExecutionId(account.key().text()), {}, account.product, {}, {}, Money::whole(fee), "", "fee", account.rig.now});
   CHECK(account.solvency("ann").available == Money{});
   CHECK(account.withdraw("bob", "9500.01") == "FUNDS_HELD_BACK");
   REQUIRE(account.treasury().drifts.size() == 1);
   CHECK(seal_remark(account.treasury(), {}).find("is unknown") != std::string::npos);
+  const std::uint64_t drift = account.treasury().drifts.begin()->first;
   REQUIRE(account.assign("ann").empty());
   CHECK(account.solvency("ann").available == Money::whole(1'000));
+  CHECK(account.submit(ReverseBooking{account.key(), OperatorId("ada"), BookingKind::drift, drift, "typo"}) ==
+        "AMENDMENT_INVALID");
   account.check_replay();
 }
 
