@@ -66,12 +66,11 @@ FinerSignals::FinerSignals(std::span<const SignalFileRow> rows, std::int64_t gri
   are_finer_ = std::ranges::adjacent_find(times_, are_close) != times_.end();
   are_dense_ = grid_ns > 0 && grid_ns < step_ns_;
   are_series_ = are_dense_ || (are_finer_ && (stamp == "open" || rows.front().day));
-  if (stamp == "open" || (stamp.empty() && !rows.front().is_instant)) delay_ns_ = has_intraday_grid ? grid_ns : 1;
-  // In a market with sessions, an event shortly after midnight is still before the open.
-  const bool never_closes =
-      std::ranges::count(bars_, std::chrono::Saturday, first_weekday_of) * 10 > std::ssize(bars_) && step_ns_ == ns_per_day;
-  move_with_bars_ =
-      span_length_of(bars_.front()) >= ns_per_day && are_intraday_ && (are_dense_ || stamp == "open" || never_closes);
+  are_labels_ = stamp == "open";
+  delay_ns_ = has_intraday_grid ? grid_ns : 1;
+  has_sessions_ =
+      step_ns_ == ns_per_day && std::ranges::count(bars_, std::chrono::Saturday, first_weekday_of) * 10 <= std::ssize(bars_);
+  move_with_bars_ = are_labels_ && are_intraday_ && span_length_of(bars_.front()) >= ns_per_day;
   find_starts();
 }
 
@@ -151,11 +150,12 @@ Time FinerSignals::moved_time_of(const SignalFileRow& row) const {
   const std::size_t own = next == 0 ? 0 : next - 1;
   std::int64_t at_ns = known_ns + (bars_[own].span.start - starts_[own]);
   if (next > 0) at_ns = std::max(at_ns, bars_[own].span.end);
-  return {next < bars_.size() ? std::min(at_ns, bars_[next].span.start) : at_ns};
+  if (next < bars_.size()) at_ns = std::min(at_ns, bars_[next].span.start);
+  return {has_sessions_ ? std::max(at_ns, row.at.ns + delay_ns_) : at_ns};  // a session may open on the evening before its date
 }
 
 bool FinerSignals::is_superseded(Time earlier, Time later) const {
-  if (!are_series_ && !move_with_bars_) return false;
+  if (!move_with_bars_ && !(are_labels_ && are_series_)) return false;
   const auto next = std::ranges::lower_bound(bars_, earlier.ns, {}, [](const StampedBar& bar) { return bar.span.start; });
   return next != bars_.begin() && later.ns <= (next == bars_.end() ? bars_.back().span.end : next->span.start);
 }

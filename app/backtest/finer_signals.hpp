@@ -38,7 +38,8 @@ class FinerSignals {
   std::vector<std::int64_t> starts_;  // of the bars, in real time
   std::int64_t step_ns_ = 0;          // the usual distance of the bars
   std::int64_t delay_ns_ = 0;         // from a signal's time until it is known
-  bool bars_are_dates_ = false, are_intraday_ = false, move_with_bars_ = false;
+  bool bars_are_dates_ = false, are_intraday_ = false, move_with_bars_ = false, has_sessions_ = false;
+  bool are_labels_ = false;  // their source's stamp is "open". Other signals are never moved or dropped
   bool are_finer_ = false;   // some are less than a bar apart
   bool are_dense_ = false;   // and on a regular grid
   bool are_series_ = false;  // computed from shorter bars, unlike a log of events

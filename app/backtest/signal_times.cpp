@@ -261,7 +261,7 @@ void check_bar_stamps(Config& config, const SignalFileSource& source, FinerSigna
       "signals lie between the bars' timestamps. They look ahead if those are the ends of the bars, as after resample('W') or "
       "label='right' in pandas. Keep the last signal within each bar, and give it that bar's timestamp: "
       "signals.resample(...).last(), with the same arguments as for the bars";
-  if (doubt == FinerSignals::Doubt::serious && !is_confirmed)
+  if (doubt == FinerSignals::Doubt::serious && source.stamp == "open")
     throw InputError(InputProblem::no_time, source.file, 0,
                      text +
                          ". Only if the bars are stamped with their starts and the signals were known at their times, pass "

@@ -10,8 +10,8 @@
 namespace tally::backtest {
 
 // `rows` are all signals of one product, in time order. Returns a signal for each. Throws InputError if the source states that
-// they have their bars' timestamps, but they appear to label other periods. It also throws if they are finer than bars that
-// may be stamped with their ends.
+// they have their bars' timestamps, but they appear to label other periods, or are finer than bars that may be
+// stamped with their ends.
 std::vector<ScheduledSignal> schedule_signals(Config& config, SignalFileSource source, std::span<const SignalFileRow> rows);
 
 }  // namespace tally::backtest

@@ -123,8 +123,21 @@ class Notebook(ProgramTest):
                     self.assertEqual(filled_rows(bars, risen), expected)
                     self.assertEqual(filled_rows(bars, file, options={"signal_stamp": "open"}), expected)
                     continue
-                for signals in risen, risen.iloc[30:], file:
-                    self.assertRaisesRegex(tallystick.BacktestError, "ends of the bars", filled_rows, bars, signals)
+                for signals, options in (risen, {}), (risen.iloc[30:], {}), (file, {"signal_stamp": "open"}):
+                    with self.assertRaisesRegex(tallystick.BacktestError, "ends of the bars"):
+                        filled_rows(bars, signals, options=options)
+
+    def test_a_log_of_events_between_bars_keeps_its_times_and_every_event(self):
+        def rows(bars, *times):
+            log = "time,direction\n" + "".join(f"{time},{1 - i % 2}\n" for i, time in enumerate(times))
+            return filled_rows(bars, self.write("signals.csv", log.replace("time", "ts_utc" if "T" in log else "date")))
+        weeks = prices(pandas.date_range("2024-01-07", periods=20, freq="7D"))
+        self.assertEqual(rows(weeks, "2024-01-10", "2024-02-02", "2024-02-05"), [1, 4, 5])
+        self.assertIn("ends of the bars", self.printed.getvalue())
+        every_day = prices(pandas.date_range("2024-01-01", periods=30))
+        times = "2024-01-05T03:10:00+09:00", "2024-01-09T11:12:00Z", "2024-01-09T15:13:00Z", "2024-01-20T16:14:00Z"
+        fills = rows(every_day, *times)
+        self.assertEqual((fills[0], len(fills)), (4, 4))
 
     def test_weeks_that_start_on_sunday_can_be_confirmed(self):
         fine = prices(days())
@@ -137,8 +150,7 @@ class Notebook(ProgramTest):
             fine = prices(pandas.date_range(("2021-03-10", "2021-10-20")[seed % 2], periods=500, freq="60min", tz=zone), seed)
             bars, risen = resampled(fine, "D"), fine.Close > fine.Open
             expected = list(bars.Open.iloc[rows_after_changes(risen.resample("D").last())] - 1000)
-            events = changes_of(risen).shift(freq="60min").tz_convert("UTC").rename_axis("ts_utc").reset_index()
-            for form, (table, signals) in enumerate(((bars, risen), (bars, changes_of(risen).direction), (bars, events),
+            for form, (table, signals) in enumerate(((bars, risen), (bars, changes_of(risen).direction),
                                                      (bars.tz_convert("UTC"), risen.tz_convert("UTC")))):
                 with self.subTest(seed=seed, zone=zone, form=form):
                     self.assertEqual(filled_rows(table, signals), expected)
