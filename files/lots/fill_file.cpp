@@ -89,7 +89,7 @@ FillFile::FillFile(const std::filesystem::path& file, bool negative_prices, cons
   } else {
     rows_.sort_by_time();
     statement_.emplace(rows_);
-    contracts_.separate(rows_);
+    contracts_.separate();
     if (!trade_) rows_.also_say("no trade IDs found, so identical rows count as separate trades");
   }
   for (const auto& owner : {account_, strategy_}) {
@@ -171,11 +171,11 @@ void FillFile::read_ids(Trade& trade) const {
   trade.fill = text(*fill_);
 }
 
-void FillFile::read_documented(Trade& trade) const {
+void FillFile::read_documented(Trade& trade) {
   // Each row has the id of a fill, so its order may well be open or partly filled.
   const RowStatus status = status_ ? row_status(rows_.cell(*status_)) : RowStatus::blank;
-  for (const RowStatus refused : {RowStatus::unfilled, RowStatus::held, RowStatus::busted, RowStatus::unknown})
-    if (status == refused) refuse_status(rows_, *status_);
+  if (status == RowStatus::cancelled || status == RowStatus::busted) refuse_status(rows_, *status_);
+  if (status_ && status != RowStatus::partial) note_status(rows_, *status_);
   const std::string_view word = rows_.cell(*side_);
   const auto side = side_named(word);
   if (!side) fail(InputProblem::no_value, "side: '" + std::string(word.substr(0, 48)) + "' is not valid. Expected buy or sell");

@@ -41,7 +41,7 @@ class FillFile {
 
  private:
   std::string_view text(std::size_t column) const;
-  void read_documented(Trade& trade) const;
+  void read_documented(Trade& trade);
   void read_ids(Trade& trade) const;
   void judge(const Trade& trade) const;
 

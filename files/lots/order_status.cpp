@@ -13,11 +13,12 @@ constexpr std::pair<RowStatus, std::string_view> row_status_words[] = {
      "fill trade traded complete completed done finished success successful succeeded ok confirmed matched booked posted "
      "processed cleared settled unsettled pendingsettlement allocated closed bought sold win won loss lost breakeven assigned "
      "exercised rolled ausgefhrt abgerechnet excut ejecutada eseguito uitgevoerd utfrt utfrd"},
+    {RowStatus::cancelled, "cancel* reject*"},
+    {RowStatus::pending, "pending* new accepted submitted"},
     {RowStatus::unfilled,
-     "cancel* reject* pending* working new queued failed submitted presubmitted accepted placed unfilled notfilled replaced "
-     "inactive untriggered unexecuted notexecuted deactivated declined"},
-    {RowStatus::open, "open active expired"},
-    {RowStatus::held, "held onhold suspended"},
+     "working queued failed presubmitted placed unfilled notfilled replaced inactive untriggered unexecuted notexecuted "
+     "deactivated declined"},
+    {RowStatus::open, "open active expired held onhold suspended"},
     {RowStatus::busted, "bust* void* revers* broken tradecancel* tradebust*"},
 };
 
@@ -28,7 +29,7 @@ std::optional<std::size_t> status_column(const TableFile& rows) {
   const std::string* const mapped = mapping.of("status");
   const std::string names =
       mapped ? name_key(*mapped)
-             : "executionstatus fillstatus orderstatus ordstatus orderstate tradestatus transactionstatus status state";
+             : "executionstatus fillstatus orderstatus ordstatus orderstate status tradestatus transactionstatus state";
   std::optional<std::size_t> column;
   std::size_t best = std::string_view::npos;
   for (std::size_t i = 0; i < rows.written().size(); ++i)
@@ -46,6 +47,12 @@ RowStatus row_status(std::string_view cell) {
   for (const auto& [status, words] : row_status_words)
     if (place_among(words, key) != std::string_view::npos) return status;
   return RowStatus::unknown;
+}
+
+void note_status(TableFile& rows, std::size_t column) {
+  const RowStatus status = row_status(rows.cell(column));
+  if (status == RowStatus::blank || status == RowStatus::filled || status == RowStatus::completed) return;
+  rows.count_row("with " + rows.written()[column] + ' ' + std::string(rows.cell(column).substr(0, 48)) + " treated as executed");
 }
 
 void refuse_status(const TableFile& rows, std::size_t column) {

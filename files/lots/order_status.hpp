@@ -1,4 +1,4 @@
-// The status column of a table of fills. Only a known word counts as an execution.
+// The status column of a table of fills.
 #pragma once
 
 #include "files/tables/table_file.hpp"
@@ -10,9 +10,10 @@ enum class RowStatus {
   filled,
   partial,
   unfilled,
+  cancelled,  // or rejected
+  pending,    // an unfilled order, or an unsettled trade
   completed,  // a trade, which is no sign that the table lists orders
   open,       // an unfilled order, or a position in a trading journal
-  held,       // the same, but too ambiguous to book
   busted,
   unknown
 };
@@ -20,6 +21,8 @@ enum class RowStatus {
 std::optional<std::size_t> status_column(const TableFile& rows);
 RowStatus row_status(std::string_view cell);
 
+// Notes that the current row is booked, unless its status clearly shows an execution.
+void note_status(TableFile& rows, std::size_t column);
 // Throws InputError for the table's current row.
 [[noreturn]] void refuse_status(const TableFile& rows, std::size_t column);
 

@@ -80,6 +80,12 @@ bool is_date_term(const std::string& word) {
   return is_term_among(shape, "AAA99* AAA-99* 99AAA* 99-AAA*") && is_month_term(expiry_term(word).substr(shape.find('A'), 3));
 }
 
+bool is_contract_month(std::string_view expiry) {
+  std::string shape = term_shape(expiry);
+  std::erase(shape, ' ');
+  return (shape == "999999" && expiry.starts_with("20")) || is_term_among(shape, "9999-99 99/9999 A99 AAA99 AAA-99 AAA9999");
+}
+
 // The length of the root in a code such as "ESH4" or "ESH24", or zero.
 std::size_t futures_root_length(std::string_view word) {
   const std::size_t month = word.find_last_not_of("0123456789");
@@ -191,6 +197,11 @@ RowContracts::Terms described_terms(std::string_view description, const Describe
   return terms;
 }
 
+// Two dates in different formats may be the same day.
+bool are_distinct_contracts(const RowContracts::Terms& a, const RowContracts::Terms& b) {
+  return a.strike != b.strike || a.right != b.right || (a.expiry != b.expiry && term_shape(a.expiry) == term_shape(b.expiry));
+}
+
 // The contracts under one symbol, added in order of time.
 struct SymbolContracts {
   std::set<std::string> names;
@@ -225,7 +236,7 @@ std::string RowContracts::Terms::text() const {
   return all;
 }
 
-RowContracts::RowContracts(const TableFile& rows)
+RowContracts::RowContracts(TableFile& rows)
     : rows_(rows),
       symbol_(rows.required_column("symbol")),
       quantity_(rows.required_column("qty")),
@@ -235,7 +246,6 @@ RowContracts::RowContracts(const TableFile& rows)
     if (name_key(*mapped) == "none") return;
     rows.fail(InputProblem::no_value, "--columns contract accepts only none. To name the contracts, pass --columns symbol=NAME");
   }
-  bool lists_orders = false, has_month = false;
   for (std::size_t i = 0; i < rows.written().size(); ++i) {
     if (i == symbol_ || i == quantity_ || i == rows.time_column()) continue;
     const std::string key = name_key(rows.written()[i]);
@@ -251,14 +261,14 @@ RowContracts::RowContracts(const TableFile& rows)
                       "desc details name security securityname instrument instrumentname product productname contract "
                       "contractname contractsymbol localsymbol option optionsymbol"))
       descriptions_.push_back(i);
-    has_month |= is_month;
-    lists_orders |= is_term_among(key, "status orderstatus ordertype limit* timeinforce tif duration validity");
+    contracts_expire_ |= is_month;
+    lists_orders_ |= is_term_among(key, "status order* limit* timeinforce tif duration validity");
   }
-  orders_expire_ = lists_orders && !has_month && strikes_.empty();
+  contracts_expire_ |= !strikes_.empty();
 }
 
 template <class Cell>
-RowContracts::Terms RowContracts::terms_of(const Cell& cell) const {
+RowContracts::Terms RowContracts::column_terms(const Cell& cell) const {
   Terms terms;
   if (is_symbol_of_one_contract(cell(symbol_))) return terms;
   const char decimal = rows_.decimal();
@@ -267,17 +277,31 @@ RowContracts::Terms RowContracts::terms_of(const Cell& cell) const {
       if (is_month_term(word) || word.find_first_of("123456789") != std::string::npos)
         append_term(terms.expiry, expiry_term(word));
   for (const std::size_t column : strikes_) append_term(terms.strike, term_number(cell(column), decimal));
-  bool is_option = false;
+  const auto multiplier = rows_.column("multiplier");
+  const std::string factor = multiplier ? term_number(cell(*multiplier), decimal) : "";
+  bool is_option = false, is_future = !factor.empty() && factor != "1";
   for (const std::size_t column : kinds_)
     for (const std::string& word : term_words(cell(column))) {
       if (terms.right.empty()) terms.right = right_term(word, !terms.strike.empty());
+      is_future |= is_term_among(word, "FUT FUTURE FUTURES");
       is_option |= is_term_among(word, "OPT OPTION OPTIONS") && column != rows_.column("side");
     }
   if (!terms.strike.empty() && !terms.right.empty() && !terms.expiry.empty()) {
     terms.is_complete = true;
     return terms;
   }
-  terms.is_complete = !terms.expiry.empty() && terms.text() == terms.expiry && !is_option && !orders_expire_;
+  if (is_option && terms.right.empty()) terms.right = "option";
+  // A day alone may be the order's expiry.
+  terms.is_complete = !terms.expiry.empty() && terms.text() == terms.expiry &&
+                      (contracts_expire_ || is_contract_month(terms.expiry) || (is_future && !lists_orders_));
+  return terms;
+}
+
+template <class Cell>
+RowContracts::Terms RowContracts::terms_of(const Cell& cell) const {
+  Terms terms = column_terms(cell);
+  if (is_symbol_of_one_contract(cell(symbol_)) || (terms.is_complete && !terms.right.empty())) return terms;
+  const char decimal = rows_.decimal();
   for (const std::size_t column : descriptions_) {
     Terms described = described_terms(cell(column), {std::string(cell(symbol_)), term_number(cell(quantity_), decimal),
                                                      term_number(cell(price_), decimal), decimal});
@@ -288,8 +312,6 @@ RowContracts::Terms RowContracts::terms_of(const Cell& cell) const {
       terms = {terms.expiry.empty() ? described.expiry : terms.expiry, terms.strike.empty() ? described.strike : terms.strike,
                described.right, false, terms.needs_multiplier && described.needs_multiplier};
   }
-  if (is_option && terms.right.empty()) terms.right = "option";
-  terms.needs_multiplier &= !is_option;
   return terms;
 }
 
@@ -297,18 +319,18 @@ RowContracts::Terms RowContracts::current_terms() const {
   return terms_of([&](std::size_t column) { return rows_.cell(column); });
 }
 
-void RowContracts::separate(TableFile& rows) {
+void RowContracts::separate() {
   if (expiries_.empty() && descriptions_.empty()) return;
-  const auto side = rows.column("side");
+  const auto side = rows_.column("side");
   std::map<std::string, SymbolContracts> symbols;
-  rows.look_ahead([&](const RowCells& cells) {
+  rows_.look_ahead([&](const RowCells& cells) {
     if (says_nothing(cells[quantity_]) || (side ? !side_named(cells[*side]) : says_nothing(cells[price_]))) return;
     symbols[std::string(cells[symbol_])].add(terms_of([&](std::size_t column) { return cells[column]; }),
-                                             term_number(cells[price_], rows.decimal()));
+                                             term_number(cells[price_], rows_.decimal()));
   });
   for (const auto& [symbol, contracts] : symbols)
     if (!symbol.empty() && contracts.is_separable()) separated_.insert(symbol);
-  if (!separated_.empty()) rows.also_say("contracts that share a symbol booked separately");
+  if (!separated_.empty()) rows_.also_say("contracts that share a symbol booked separately");
 }
 
 std::string RowContracts::symbol() const {
@@ -320,17 +342,31 @@ std::string RowContracts::symbol() const {
 
 void RowContracts::take(const Trade& trade) {
   if (expiries_.empty() && strikes_.empty() && kinds_.empty() && descriptions_.empty()) return;
-  const Terms terms = current_terms();
-  const std::string contract = terms.needs_multiplier && trade.multiplier == Multiplier(1) ? "" : terms.text();
   Holding& held = holdings_[trade.key];
-  if (held.position == Quantity{}) held = {contract, rows_.line()};
-  const auto named = [&](const std::string& text) { return '\'' + trade.key.symbol + (text.empty() ? "" : " ") + text + '\''; };
-  if (contract != held.contract)
-    rows_.fail(InputProblem::doubt, "this row trades " + named(contract) + ", but line " + std::to_string(held.line) +
-                                        " opened " + named(held.contract) +
-                                        ". Give each contract its own symbol, or pass --columns symbol=NAME. If they are the "
-                                        "same product, pass --columns contract=none");
-  held.position += trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value;
+  const Quantity quantity = trade.side == Side::buy ? trade.quantity.value : -trade.quantity.value;
+  if (held.seen.see(trade.order, trade.fill, {quantity, trade.price.value, trade.fee.value, trade.at}) != FillMemory::Seen::first)
+    return;
+  Terms terms = current_terms();
+  if (terms.needs_multiplier && trade.multiplier == Multiplier(1)) terms = {};
+  const Terms stated = column_terms([&](std::size_t column) { return rows_.cell(column); });
+  const std::string option = stated.text() == stated.expiry ? "" : stated.text();
+  if (held.position == Quantity{}) {
+    held.terms = terms;
+    held.option = option;
+    held.line = rows_.line();
+  }
+  if (terms.text() != held.terms.text()) {
+    const auto named = [&](const std::string& text) { return '\'' + trade.key.symbol + (text.empty() ? "" : " ") + text + '\''; };
+    const std::string difference =
+        " trades " + named(terms.text()) + ", but line " + std::to_string(held.line) + " opened " + named(held.terms.text());
+    if (terms.is_complete && held.terms.is_complete ? are_distinct_contracts(terms, held.terms) : option != held.option)
+      rows_.fail(InputProblem::doubt, "this row" + difference +
+                                          ". Give each contract its own symbol, or pass --columns symbol=NAME. If they are the "
+                                          "same product, pass --columns contract=none");
+    if (first_doubt_.empty()) first_doubt_ = "line " + std::to_string(rows_.line()) + difference;
+    rows_.count_row("booked by symbol, although the contract may differ (" + first_doubt_ + ')');
+  }
+  held.position += quantity;
 }
 
 bool RowContracts::reads_column(std::size_t column) const {

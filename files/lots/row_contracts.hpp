@@ -1,5 +1,5 @@
 // The options and futures in a table of fills whose symbol is only the underlying. Contracts get separate books if their terms
-// are complete and written alike. Otherwise a trade is refused while its book holds another contract.
+// are complete and written alike. Otherwise a trade is refused if its book clearly holds another contract, and noted if it may.
 #pragma once
 
 #include <set>
@@ -11,13 +11,13 @@ namespace tally {
 
 class RowContracts {
  public:
-  explicit RowContracts(const TableFile& rows);
+  explicit RowContracts(TableFile& rows);
 
   // Finds the symbols with several contracts. The table must be held in memory, sorted by time.
-  void separate(TableFile& rows);
+  void separate();
   // The symbol of the current row's book.
   std::string symbol() const;
-  // Takes the current row's trade. Throws InputError if its book holds another contract.
+  // Takes the current row's trade. Throws InputError if its book clearly holds another contract.
   void take(const Trade& trade);
   bool reads_column(std::size_t column) const;
 
@@ -31,19 +31,24 @@ class RowContracts {
 
  private:
   struct Holding {
-    std::string contract;
+    Terms terms;
+    std::string option;  // as the columns state it, without descriptions
     std::size_t line = 0;
     Quantity position{};
+    FillMemory seen;
   };
 
+  template <class Cell>
+  Terms column_terms(const Cell& cell) const;
   template <class Cell>
   Terms terms_of(const Cell& cell) const;
   Terms current_terms() const;
 
-  const TableFile& rows_;
+  TableFile& rows_;
   std::size_t symbol_, quantity_, price_;
   std::vector<std::size_t> expiries_, strikes_, kinds_, descriptions_;
-  bool orders_expire_ = false;  // a date alone may be the order's expiry
+  bool contracts_expire_ = false, lists_orders_ = false;  // according to the header
+  std::string first_doubt_;
   std::set<std::string> separated_;
   std::map<BookKey, Holding> holdings_;
 };

@@ -115,14 +115,19 @@ void Statement::find_order_columns() {
     if (is_one_of(key, "avgprice averageprice fillprice filledprice avgfillprice averagefilledprice filledavgprice")) average = i;
     lists_orders_ |= is_one_of(key, "order* limit* timeinforce tif");
   }
+  bool settles = false;
   rows_.look_ahead([&](const RowCells& cells) {
     const RowStatus status = status_ ? row_status(cells[*status_]) : RowStatus::blank;
     marks_fills_ |= status == RowStatus::filled;
-    lists_orders_ |= status == RowStatus::filled || status == RowStatus::partial || status == RowStatus::unfilled;
+    settles |= status == RowStatus::completed && name_key(cells[*status_]) == "settled";
+    lists_orders_ |= status == RowStatus::filled || status == RowStatus::partial || status == RowStatus::unfilled ||
+                     status == RowStatus::cancelled || status == RowStatus::pending;
     if (!filled_ || says_nothing(cells[*filled_])) return;
     if (const auto number = number_text(cells[*filled_], rows_.decimal()); !number || number->unit == "%") filled_.reset();
   });
-  lists_orders_ = (lists_orders_ && status_) || filled_;
+  const std::string name = status_ ? name_key(rows_.written()[*status_]) : "";
+  const bool lists_trades = !status_ || is_one_of(name, "tradestatus transactionstatus") || (settles && !marks_fills_);
+  lists_orders_ = (lists_orders_ && !lists_trades) || filled_;
   const ColumnMapping mapping(rows_.options().columns);
   if (filled_ && side_ && !mapping.of("qty")) quantity_ = *filled_;
   if (lists_orders_ && average && !mapping.of("price")) price_ = *average;
@@ -131,9 +136,10 @@ void Statement::find_order_columns() {
 bool Statement::status_shows_execution(bool has_filled_quantity) {
   const RowStatus status = row_status(rows_.cell(*status_));
   if (has_filled_quantity && status != RowStatus::busted) return true;
-  if (status == RowStatus::filled || status == RowStatus::completed || (status == RowStatus::blank && !marks_fills_)) return true;
-  if (status == RowStatus::unfilled || (lists_orders_ && (status == RowStatus::open || status == RowStatus::held))) return false;
-  if (status == RowStatus::partial) {
+  if (status == RowStatus::filled || status == RowStatus::completed) return true;
+  if (status == RowStatus::unfilled || status == RowStatus::cancelled) return false;
+  if (lists_orders_ && (status == RowStatus::open || status == RowStatus::pending)) return false;
+  if (lists_orders_ && status == RowStatus::partial) {
     for (std::size_t i = 0; i < rows_.written().size(); ++i)
       if (name_key(rows_.written()[i]).ends_with("type") && name_key(rows_.cell(i)) == "fill") return true;
     rows_.fail(InputProblem::doubt,
@@ -142,8 +148,8 @@ bool Statement::status_shows_execution(bool has_filled_quantity) {
   const bool has_side = !side_ || side_named(rows_.cell(*side_)) || name_key(rows_.written()[*side_]) == "isbuyer" ||
                         (status != RowStatus::blank && is_reinvestment(rows_.cell(*side_)));
   if (!has_side || rows_.blank(quantity_)) return true;  // not a trade, so take_other_row() decides
-  if (status != RowStatus::open) refuse_status(rows_, *status_);
-  rows_.count_row("with the status " + std::string(rows_.cell(*status_)) + " treated as executed");
+  if (status == RowStatus::busted || (lists_orders_ && marks_fills_)) refuse_status(rows_, *status_);
+  note_status(rows_, *status_);
   return true;
 }
 

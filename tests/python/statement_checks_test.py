@@ -203,21 +203,35 @@ class StatementChecksTest(ProgramTest):
                      "</Trades></FlexStatement></FlexStatements></FlexQueryResponse>"):
             self.refused(text, "orders but no executions")
 
-    def test_only_a_known_status_is_an_execution(self):
+    def test_an_order_needs_a_status_that_shows_an_execution(self):
         def orders(*statuses):
             return listed(*(f"Buy,10,20,,,{status}" for status in statuses), "Deposit,,,,50,Approved", more=",Status")
 
         self.books(orders("Filled", "Untriggered", "Held", "Filled at $20"), A=(20, 0))
         self.assertIn("Open treated as executed", self.books(orders("Open", "Closed", "Settled", ""), A=(40, 0)))
         self.refused(orders("Untriggered"), "orders but no executions")
-        for statuses in ["Cancled"], ["Held"], ["Filled", "Cancled"], ["Filled", ""]:
+        for statuses in ["Filled", "Cancled"], ["Filled", ""]:
             self.refused(orders(*statuses), "--columns status=none")
-        self.books(orders("Fine"), "--columns", "status=none", A=(10, 0))
+        self.books(orders("Filled", "Fine"), "--columns", "status=none", A=(20, 0))
         self.refused(orders("Filled", "Void"), "cancels a trade")
         self.refused(listed("Buy,10,20,,,Busted,10", more=",Status,Filled"), "cancels a trade")
         self.books(listed("Buy,4,20,,,partially_filled,FILL", more=",order_status,activity_type"), A=(4, 0))
-        self.refused(documented("status", "buy,5,Cancelled"), "does not show an execution")
+        for status in "Cancelled", "Rejected", "Busted":
+            self.refused(documented("status", f"buy,5,{status}"), f"status '{status}'")
         self.books(documented("status", "buy,5,partially_filled", "buy,5,filled"), A=(2, 0))
+
+    def test_a_trade_with_a_harmless_status_is_booked_with_a_note(self):
+        for column, first, second in [("Trade Status", "Settled", "Pending"), ("Transaction Status", "Settled", "Accepted"),
+                                      ("Trade Status", "New", "New"), ("Status", "Settled", "Pending"), ("state", "OK", "NY"),
+                                      ("Order ID,Trade Status", "1,Open", "2,Closed"), ("ord_status", "1", "2"),
+                                      ("Status", "Reconciled", "Reconciled"), ("Status", "Held", "Sold")]:
+            for text in (listed(f"Buy,1,5,,,{first}", f"Sell,1,6,,,{second}", more="," + column),
+                         documented(column, f"buy,5,{first}", f"sell,6,{second}")):
+                with self.subTest(text):
+                    self.assertIn("treated as executed", self.books(text, A=(0, 1)))
+        self.books(documented("status", "buy,5,NEW", "buy,5,reconciled", "sell,6,pending"), A=(1, 1))
+        self.books(listed("Buy,1,5,,,Settled", "Buy,1,5,,,Cancelled", more=",Trade Status"), A=(1, 0))
+        self.books(listed("Buy,1,5,,,Filled", "Buy,1,5,,,Pending", more=",Status"), A=(1, 0))
 
     def test_an_amount_of_zero_is_checked(self):
         self.refused(listed("Buy,10,90,,0"), "is 0, but its price and quantity give 900")
@@ -242,21 +256,41 @@ class StatementChecksTest(ProgramTest):
                    **{"A MAR 24": (1, 0), "A JUN 24": (-1, 0)})
         self.books(described("Buy,1,70,,,AH4", "Sell,1,71,,,AM4"), **{"A H4": (1, 0), "A M4": (-1, 0)})
 
-    def test_unclear_contracts_are_never_matched(self):
-        call = "Buy,1,5,,,A 3/15/2024 Call $190"
-        months = described("Buy,1,70,,-70000,Crude Mar 24", "Sell,1,71,,71000,Crude Jun 24")
-        for text in (months, described(call, "Sell,1,6,,,"), described(call, "Sell,1,6,,,A 2024-03-15 Call $190"),
-                     described("Buy,1,180,,,Hedge for A 3/15/2024 Call $190", "Sell,1,185,,,A Inc"),
-                     described("Buy,1,5,,-500,CALL A", "Sell,1,2,,200,PUT A"),
-                     listed("Buy,1,5,,,470", "Sell,1,2,,,480", more=",Strike"),
-                     listed("Buy,1,50,,,Stock", "Sell,1,2,,,Option", more=",Asset Type"),
-                     listed("Buy,1,5,,,GTD,2024-03-15", "Sell,1,6,,,GTD,2024-03-18", more=",TIF,Expiry"),
+    def test_different_contracts_are_never_matched(self):
+        for text in (listed("Buy,1,5,,,470", "Sell,1,6,,,480", more=",Strike"),
+                     listed("Buy,1,5,,,Stock", "Sell,1,6,,,Option", more=",Asset Type"),
+                     described("Buy,1,5,,,A 3/15/2024 Call $190", "Sell,1,6,,,A 2024-03-15 Put $190"),
                      documented("expiry", "buy,5,2024-03", "sell,6,2024-06")):
             with self.subTest(text):
                 self.refused(text, "Give each contract its own symbol")
-        self.books(months, "--columns", "contract=none", A=(0, 1000))
+                self.books(text, "--columns", "contract=none", A=(0, 1))
+
+    def test_an_orders_expiry_is_no_contract(self):
+        for column, first, second in [("Order ID,Expiry", "1,2024-03-02", "2,2024-03-03"),
+                                      ("Order Type,Expiration", "Limit,2024-03-02", "Market,"),
+                                      ("TIF,Expiry", "GTD,2024-03-15", "GTD,2024-03-18"),
+                                      ("Expiration", "2023-01-01", "2023-01-02")]:
+            with self.subTest(column):
+                self.books(listed(f"Buy,1,5,,,{first}", f"Sell,1,6,,,{second}", more="," + column), A=(0, 1))
+        self.books(listed("Buy,1,5,,,50,2024-03-15", "Sell,1,6,,,50,2024-06-21", more=",Multiplier,Expiry"),
+                   **{"A 2024-03-15": (1, 0), "A 2024-06-21": (-1, 0)})
+
+    def test_unclear_contracts_are_noted(self):
+        call = "A 3/15/2024 Call $190"
+        for first, second in [(call, ""), (call, "A 2024-03-15 Call $190"), ("Hedge for A 3/15/2024 Call $5.50", "A Inc"),
+                              ("CALL A", "PUT A"), ("Bought 01/02/2024", "Sold 01/03/2024"), ("", "Sold 1 A stop put at 109"),
+                              ("FUTURE PLC S Date 04/01/24", "FUTURE PLC S Date 05/01/24")]:
+            with self.subTest(first=first, second=second):
+                text = listed(f"Buy,1,5,,,50,{first}", f"Sell,1,6,,,50,{second}", more=",Multiplier,Description")
+                self.assertIn("contract may differ (line 3", self.books(text, A=(0, 50)))
+        months = described("Buy,1,70,,-70000,Crude Mar 24", "Sell,1,71,,71000,Crude Jun 24")
+        self.assertIn("contract may differ", self.books(months, A=(0, 1000)))
         self.books(months, "--columns", "symbol=Description", **{"Crude Mar 24": (1, 0), "Crude Jun 24": (-1, 0)})
-        self.books(documented("expiry", "buy,5,2024-03", "sell,6,2024-03", "buy,7,2024-06"), A=(1, 1))
+
+    def test_a_flat_book_takes_the_next_contract_despite_duplicate_fills(self):
+        lines = documented("expiry", "buy,5,202403", "sell,6,202403", "buy,7,202406").splitlines(keepends=True)
+        for rows in lines, lines[:2] + lines[1:]:
+            self.books("".join(rows), A=(1, 1))
 
     def test_one_product_may_have_several_descriptions(self):
         for text in ("NASDAQ 100 COVERED CALL ETF", "Savings plan March 2024", "ASSIGNED PUTS AS OF 03-15-24", "Margin call",
