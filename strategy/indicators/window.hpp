@@ -20,7 +20,6 @@ class Window {
     const Number displaced = cells_[next_];
     cells_[next_] = value;
     if (++next_ == cells_.size()) next_ = 0;
-    __builtin_prefetch(&cells_[next_]);  // the windows of a large universe do not stay in the cache
     return displaced;
   }
 
