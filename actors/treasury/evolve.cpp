@@ -116,7 +116,9 @@ void note_unknown_payables(const HeldMarket& market, Time at, UnassignedDrift& d
 Money worst_drift_result(const TreasuryState& state, const UnassignedDrift& before, UnassignedDrift change) {
   change.quantity -= before.quantity;
   const auto worst = [&] {
-    const Money earlier = before.origin.cash ? *before.origin.cash + value_of_drift(state, before) : before.amount;
+    Money earlier = before.origin.cash ? *before.origin.cash + value_of_drift(state, before) : before.amount;
+    const bool is_unpriced_liquidation = !before.origin.cash && !before.origin.trade.empty() && before.origin.replaces == 0;
+    if (is_unpriced_liquidation) earlier = -abs(value_of_drift(state, before));
     return std::min(earlier, -abs(value_of_drift(state, change)));
   };
   return boundary::beyond_measure(worst) ? -boundary::amount_max : worst();
