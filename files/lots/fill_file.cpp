@@ -172,9 +172,10 @@ void FillFile::read_ids(Trade& trade) const {
 }
 
 void FillFile::read_documented(Trade& trade) {
-  // Each row has the id of a fill, so its order may well be open or partly filled.
+  // Each row has the id of a fill, so its order may well be open, or cancelled after a partial fill.
   const RowStatus status = status_ ? row_status(rows_.cell(*status_)) : RowStatus::blank;
-  if (status == RowStatus::cancelled || status == RowStatus::busted) refuse_status(rows_, *status_);
+  const bool is_of_order = status_ && name_key(rows_.written()[*status_]).starts_with("ord");
+  if ((status == RowStatus::cancelled && !is_of_order) || status == RowStatus::busted) refuse_status(rows_, *status_);
   if (status_ && status != RowStatus::partial) note_status(rows_, *status_);
   const std::string_view word = rows_.cell(*side_);
   const auto side = side_named(word);

@@ -219,6 +219,7 @@ class StatementChecksTest(ProgramTest):
         for status in "Cancelled", "Rejected", "Busted":
             self.refused(documented("status", f"buy,5,{status}"), f"status '{status}'")
         self.books(documented("status", "buy,5,partially_filled", "buy,5,filled"), A=(2, 0))
+        self.books(documented("order_status", "buy,5,Cancelled"), A=(1, 0))  # the rest of the order
 
     def test_a_trade_with_a_harmless_status_is_booked_with_a_note(self):
         for column, first, second in [("Trade Status", "Settled", "Pending"), ("Transaction Status", "Settled", "Accepted"),
