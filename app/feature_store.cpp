@@ -5,7 +5,7 @@
 #include "files/shortest_text.hpp"
 #include "files/staged_file.hpp"
 #include "files/time_text.hpp"
-#include "node/models/feature_file.hpp"
+#include "node/config/models/feature_file.hpp"
 #include "persistence/atomic_file.hpp"
 #include "training/attempts.hpp"
 

@@ -3,7 +3,7 @@
 #include <list>
 #include <mutex>
 
-#include "node/control/port_reservation.hpp"
+#include "node/core/control/port_reservation.hpp"
 
 namespace tally {
 

@@ -5,18 +5,18 @@
 #include <boost/json.hpp>
 
 #include "gateway/metrics/retrying_metrics_server.hpp"
-#include "node/access/standalone_ports.hpp"
+#include "node/account/access/standalone_ports.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/service_hooks.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/request_fields.hpp"
-#include "node/feeds/feed_view.hpp"
+#include "node/account/feeds/feed_view.hpp"
 #include "node/operations/journal_operations.hpp"
 #include "node/operations/node_operations.hpp"
-#include "node/topics/topic_access.hpp"
-#include "node/topics/topic_files.hpp"
-#include "node/topics/topic_operations.hpp"
+#include "node/views/topics/topic_access.hpp"
+#include "node/views/topics/topic_files.hpp"
+#include "node/views/topics/topic_operations.hpp"
 
 namespace tally {
 

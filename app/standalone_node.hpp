@@ -2,10 +2,10 @@
 // its control socket stay. Requests wait during that time.
 #pragma once
 
-#include "node/bundle/account_configuration.hpp"
+#include "node/account/bundle/account_configuration.hpp"
 #include "node/storage/journal_scrubber.hpp"
-#include "node/topics/cursor_keeper.hpp"
-#include "node/topics/topic_server.hpp"
+#include "node/views/topics/cursor_keeper.hpp"
+#include "node/views/topics/topic_server.hpp"
 
 namespace tally {
 

@@ -6,8 +6,8 @@
 
 #include "bench/account.hpp"
 #include "files/time_text.hpp"
-#include "node/statements/closing.hpp"
-#include "node/statements/statement_folder.hpp"
+#include "node/views/statements/closing.hpp"
+#include "node/views/statements/statement_folder.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 using namespace tally;

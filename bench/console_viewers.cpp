@@ -16,9 +16,9 @@
 
 #include "bench/account.hpp"
 #include "gateway/users/users.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/operations/journal_operations.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "persistence/rocksdb_journal.hpp"
 
 using namespace tally;

@@ -13,7 +13,7 @@
 #include "actors/host/cluster/cluster_transport.hpp"
 #include "actors/host/cluster/sockets.hpp"
 #include "app/warnings_log.hpp"
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 
 using namespace tally;
 using namespace tally::cluster;

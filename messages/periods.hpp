@@ -47,7 +47,7 @@ struct SealCheck {
 BOOST_DESCRIBE_STRUCT(SealCheck, (), (requested_after, unreachable, reason))
 
 // ---- commands ----
-// Made by prepare_close (node/statements/closing.hpp). Investors must never see this message, because it holds `secret`.
+// Made by prepare_close (node/views/statements/closing.hpp). Investors must never see this message, because it holds `secret`.
 struct ClosePeriod {
   static constexpr About about{300, 2, Layer::command, "system.period", "key", 6, Speaker::person, 8, {{{6, 6}}}};
   IdempotencyKey key;

@@ -8,7 +8,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "app/backtest/config_limits.hpp"
 #include "app/backtest/inputs.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/broker/broker_config.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/failure.hpp"

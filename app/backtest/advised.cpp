@@ -11,7 +11,7 @@
 #include "app/backtest/market_feed.hpp"
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 
 namespace tally::backtest {
 namespace {

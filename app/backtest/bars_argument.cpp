@@ -7,7 +7,7 @@
 #include "app/backtest/price_files.hpp"
 #include "app/exit_code.hpp"
 #include "files/tables/product_name.hpp"
-#include "node/feeds/tape_bars.hpp"
+#include "node/account/feeds/tape_bars.hpp"
 
 namespace tally::backtest {
 namespace {

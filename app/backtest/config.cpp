@@ -20,7 +20,7 @@
 #include "files/time_text.hpp"
 #include "files/yaml_document.hpp"
 #include "node/config/data_directory.hpp"
-#include "node/feeds/tape_bars.hpp"
+#include "node/account/feeds/tape_bars.hpp"
 
 namespace tally::backtest {
 namespace {

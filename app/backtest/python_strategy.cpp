@@ -4,7 +4,7 @@
 
 #include "app/backtest/market_feed.hpp"
 #include "app/backtest/warm_up.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 
 namespace tally::backtest {
 

@@ -7,9 +7,9 @@
 #include "app/noun_count.hpp"
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
-#include "node/admission/admit.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 #include "node/strategies/net_signals.hpp"
 #include "persistence/memory_journal.hpp"
 

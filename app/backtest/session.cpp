@@ -30,7 +30,7 @@
 #include "app/exit_code.hpp"
 #include "messages/hex.hpp"
 #include "messages/money_text.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 
 namespace tally::backtest {
 namespace {

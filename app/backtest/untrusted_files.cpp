@@ -4,8 +4,8 @@
 
 #include "app/backtest/python_strategy.hpp"
 #include "files/yaml_document.hpp"
-#include "node/bundle/api_keys.hpp"
-#include "node/bundle/uploaded_names.hpp"
+#include "node/account/bundle/api_keys.hpp"
+#include "node/account/bundle/uploaded_names.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally::backtest {

@@ -9,7 +9,7 @@
 
 #include "node/core/child_process.hpp"
 #include "node/core/failure.hpp"
-#include "node/external/external_settings.hpp"
+#include "node/broker/external/external_settings.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include "node/broker/make_binance.hpp"
 #include "node/broker/read_binance_settings.hpp"
 #include "node/broker/read_fix_settings.hpp"
-#include "node/external/external_adapter.hpp"
+#include "node/broker/external/external_adapter.hpp"
 #include "venues/binance_spot/networks.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 #include "app/broker/downloaded_file.hpp"
 #include "app/exit_code.hpp"
 #include "files/time_text.hpp"
-#include "node/external/adapter_wire.hpp"
+#include "node/broker/external/adapter_wire.hpp"
 #include "node/venue/history_progress.hpp"
 
 namespace tally {

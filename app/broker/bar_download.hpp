@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "node/external/history_client.hpp"
+#include "node/broker/external/history_client.hpp"
 
 namespace tally {
 

@@ -9,8 +9,8 @@
 #include "node/account/venue_guard.hpp"
 #include "node/broker/local_checks.hpp"
 #include "node/core/failure.hpp"
-#include "node/external/adapter_link.hpp"
-#include "node/external/warm_up_checks.hpp"
+#include "node/broker/external/adapter_link.hpp"
+#include "node/broker/external/warm_up_checks.hpp"
 #include "node/storage/starting_point.hpp"
 
 namespace tally {

@@ -8,12 +8,12 @@
 #include <map>
 #include <vector>
 
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "app/commands/certificate_errors.hpp"
 #include "app/exit_code.hpp"
-#include "node/certificates/drafting.hpp"
+#include "node/cluster/certificates/drafting.hpp"
 #include "node/cluster/access_list.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/replication/identity.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "node/config/cluster_settings.hpp"
 #include "node/config/profile.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 
 namespace tally {
 

@@ -7,7 +7,7 @@
 #include <iostream>
 
 #include "app/backtest/config_broker.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/health.hpp"
 #include "node/storage/own_journal.hpp"

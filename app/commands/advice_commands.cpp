@@ -7,7 +7,7 @@
 #include "app/commands/model_text.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 
 namespace tally {
 namespace {

@@ -15,7 +15,7 @@
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
-#include "node/bundle/bundle.hpp"
+#include "node/account/bundle/bundle.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"

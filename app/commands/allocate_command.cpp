@@ -13,7 +13,7 @@
 #include "messages/money_text.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/paper/allocation.hpp"
+#include "node/views/paper/allocation.hpp"
 #include "node/views/account_books.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/views/statement.hpp"

@@ -7,7 +7,7 @@
 #include "app/backup/backup.hpp"
 #include "app/commands/current_reads.hpp"
 #include "app/noun_count.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/shard_names.hpp"
 

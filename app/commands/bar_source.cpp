@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "app/exit_code.hpp"
-#include "node/feeds/tape_bars.hpp"
+#include "node/account/feeds/tape_bars.hpp"
 #include "strategy/engine/anchor_bars.hpp"
 
 namespace tally {

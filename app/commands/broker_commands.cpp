@@ -22,12 +22,12 @@
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/shape.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/local_checks.hpp"
 #include "node/config/read_service_settings.hpp"
 #include "node/core/request_fields.hpp"
-#include "node/external/warm_up_checks.hpp"
+#include "node/broker/external/warm_up_checks.hpp"
 
 namespace tally {
 namespace {

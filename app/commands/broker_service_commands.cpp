@@ -13,12 +13,12 @@
 #include "app/commands/parsed.hpp"
 #include "app/service/broker_setup.hpp"
 #include "app/stop_signal.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/simulated_broker.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/read_service_settings.hpp"
-#include "node/feeds/tape_history.hpp"
+#include "node/account/feeds/tape_history.hpp"
 
 namespace tally {
 namespace {

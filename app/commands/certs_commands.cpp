@@ -5,7 +5,7 @@
 #include <iostream>
 
 #include "app/noun_count.hpp"
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "app/commands/certificate_errors.hpp"
 #include "files/time_text.hpp"
 

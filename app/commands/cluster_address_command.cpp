@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/cluster/cluster_address.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/storage/directory_lock.hpp"
 #include "persistence/private_directory.hpp"
 #include "persistence/replication/identity.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/commands/command_line.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 
 namespace tally {
 

@@ -12,7 +12,7 @@
 #include "app/setup/broker_access.hpp"
 #include "app/setup/prompt.hpp"
 #include "node/config/profile.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/broker/key_file.hpp"
 #include "node/core/request_fields.hpp"
 

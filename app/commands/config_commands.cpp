@@ -11,10 +11,10 @@
 #include "app/service/service.hpp"
 #include "app/setup/prompt.hpp"
 #include "files/time_text.hpp"
-#include "node/access/node_access.hpp"
-#include "node/access/standalone_ports.hpp"
+#include "node/account/access/node_access.hpp"
+#include "node/account/access/standalone_ports.hpp"
 #include "node/account/account_node.hpp"
-#include "node/bundle/bundle_upload.hpp"
+#include "node/account/bundle/bundle_upload.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

@@ -8,7 +8,7 @@
 #include <iostream>
 #include <random>
 
-#include "node/external/conformance.hpp"
+#include "node/broker/external/conformance.hpp"
 
 namespace tally {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "app/stop_signal.hpp"
 #include "gateway/console/console.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/public_origin.hpp"
 
 namespace tally {

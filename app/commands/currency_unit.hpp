@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "messages/configuration.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 

@@ -3,8 +3,8 @@
 #include <boost/json.hpp>
 
 #include "node/config/cluster_settings.hpp"
-#include "node/control/control_client.hpp"
-#include "node/access/node_access.hpp"
+#include "node/core/control/control_client.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 

@@ -16,7 +16,7 @@
 #include "files/wall_time.hpp"
 #include "market/bars/timeframe.hpp"
 #include "node/config/profile.hpp"
-#include "node/external/adapter_wire.hpp"
+#include "node/broker/external/adapter_wire.hpp"
 
 namespace tally {
 namespace {

@@ -6,8 +6,8 @@
 #include "app/commands/fact_kinds.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/table_options.hpp"
-#include "node/answers/accounting_answers.hpp"
-#include "node/answers/state_after.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
+#include "node/operations/answers/state_after.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "app/commands/row_table.hpp"
 

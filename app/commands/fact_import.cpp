@@ -12,10 +12,10 @@
 #include "files/facts/minor_units.hpp"
 #include "files/facts/price_adjustment.hpp"
 #include "files/tables/product_name.hpp"
-#include "node/admission/fact_holders.hpp"
-#include "node/answers/account_trial.hpp"
-#include "node/answers/accounting_answers.hpp"
-#include "node/answers/state_after.hpp"
+#include "node/account/admission/fact_holders.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
+#include "node/operations/answers/state_after.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "files/facts/fact_file.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 

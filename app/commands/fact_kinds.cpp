@@ -9,7 +9,7 @@
 #include "app/commands/fact_import.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/answers/accounting_answers.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

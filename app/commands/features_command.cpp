@@ -5,7 +5,7 @@
 #include "app/commands/feature_bars.hpp"
 #include "app/commands/model_commands.hpp"
 #include "files/yaml_document.hpp"
-#include "node/models/feature_file.hpp"
+#include "node/config/models/feature_file.hpp"
 #include "app/feature_store.hpp"
 
 namespace tally {

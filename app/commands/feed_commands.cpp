@@ -11,10 +11,10 @@
 #include "app/stop_signal.hpp"
 #include "files/counters.hpp"
 #include "files/time_text.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/config/feed_config.hpp"
-#include "node/access/node_access.hpp"
-#include "node/feeds/tape_end.hpp"
+#include "node/account/access/node_access.hpp"
+#include "node/account/feeds/tape_end.hpp"
 
 namespace tally {
 namespace {

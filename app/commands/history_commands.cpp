@@ -8,7 +8,7 @@
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
 #include "messages/money_text.hpp"
-#include "node/history/history_index.hpp"
+#include "node/views/history/history_index.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 
 #include "app/noun_count.hpp"
 #include "app/setup/account_setup.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 namespace {

@@ -4,8 +4,8 @@
 #include "app/commands/typed_yes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/money_text.hpp"
-#include "node/answers/investor_closing.hpp"
-#include "node/statements/statement_folder.hpp"
+#include "node/operations/answers/investor_closing.hpp"
+#include "node/views/statements/statement_folder.hpp"
 
 namespace tally {
 namespace {

@@ -3,7 +3,7 @@
 #include "app/commands/opening_import.hpp"
 #include "app/commands/submit.hpp"
 #include "app/commands/transfer_amount.hpp"
-#include "node/answers/reconciliation_result.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
 
 namespace tally {
 namespace {

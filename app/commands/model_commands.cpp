@@ -8,7 +8,7 @@
 #include "app/commands/parsed.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
 #include "training/attempts.hpp"

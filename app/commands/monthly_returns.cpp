@@ -3,8 +3,8 @@
 #include "app/commands/row_table.hpp"
 #include "messages/money_text.hpp"
 #include "node/core/failure.hpp"
-#include "node/statements/equity_history.hpp"
-#include "node/statements/statement_tables.hpp"
+#include "node/views/statements/equity_history.hpp"
+#include "node/views/statements/statement_tables.hpp"
 #include "node/views/accounting_rows.hpp"
 
 namespace tally {

@@ -13,7 +13,7 @@
 #include "app/job/progress.hpp"
 #include "files/time_text.hpp"
 #include "messages/json.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/config/profile.hpp"
 
 namespace tally {

@@ -5,7 +5,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "app/job/bar_moments.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 
 namespace tally {
 

@@ -6,10 +6,10 @@
 
 #include "app/commands/user_commands.hpp"
 #include "gateway/proxy/caddyfile.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/config/public_origin.hpp"
-#include "node/control/port_reservation.hpp"
+#include "node/core/control/port_reservation.hpp"
 #include "node/core/health.hpp"
 
 namespace tally {

@@ -5,8 +5,8 @@
 #include "app/commands/statement_reconciliation.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/answers/reconciliation_result.hpp"
-#include "node/answers/state_after.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/operations/answers/state_after.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally {

@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "node/core/failure.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 

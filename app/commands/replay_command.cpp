@@ -17,7 +17,7 @@
 #include "app/commands/entry_out.hpp"
 #include "app/commands/parsed.hpp"
 #include "node/core/account_choice.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "app/replay/replay_player.hpp"
 #include "node/core/shard_names.hpp"
 #include "app/stop_signal.hpp"

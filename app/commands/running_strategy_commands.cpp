@@ -5,7 +5,7 @@
 #include "app/commands/running_strategy_commands.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 
 namespace tally {
 namespace {

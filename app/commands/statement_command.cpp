@@ -5,7 +5,7 @@
 #include "app/commands/current_reads.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/utf8.hpp"
-#include "node/statements/closing.hpp"
+#include "node/views/statements/closing.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/statement_text.hpp"
 

@@ -9,7 +9,7 @@
 
 #include "app/commands/account_notice.hpp"
 #include "files/time_text.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/health.hpp"

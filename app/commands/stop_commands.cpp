@@ -8,8 +8,8 @@
 #include "app/commands/scope_options.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/shape.hpp"
-#include "node/answers/stopping.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/operations/answers/stopping.hpp"
+#include "node/core/control/line_socket.hpp"
 
 namespace tally {
 namespace {

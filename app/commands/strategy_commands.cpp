@@ -13,8 +13,8 @@
 #include "files/facts/price_adjustment.hpp"
 #include "files/rows_out.hpp"
 #include "files/time_text.hpp"
-#include "node/programs/child_evaluator.hpp"
-#include "node/programs/determinism.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
+#include "node/strategies/programs/determinism.hpp"
 #include "node/strategies/strategy_file.hpp"
 
 namespace tally {

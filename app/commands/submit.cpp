@@ -3,9 +3,9 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "node/answers/state_after.hpp"
+#include "node/operations/answers/state_after.hpp"
 #include "messages/json.hpp"
-#include "node/answers/command_result.hpp"
+#include "node/operations/answers/command_result.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
 

@@ -3,7 +3,7 @@
 
 #include "app/commands/command_line.hpp"
 #include "app/commands/parsed.hpp"
-#include "node/answers/command_result.hpp"
+#include "node/operations/answers/command_result.hpp"
 
 namespace tally {
 

@@ -4,7 +4,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 
 namespace tally {
 namespace {

@@ -8,7 +8,7 @@
 #include "app/commands/current_reads.hpp"
 #include "files/time_text.hpp"
 #include "messages/topics.hpp"
-#include "node/topics/topic_reader.hpp"
+#include "node/views/topics/topic_reader.hpp"
 
 namespace tally {
 namespace {

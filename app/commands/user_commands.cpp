@@ -15,10 +15,10 @@
 #include "persistence/atomic_file.hpp"
 #include "node/core/account_choice.hpp"
 #include "gateway/wire/api_json.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/storage/known_investors.hpp"
 #include "node/storage/starting_point.hpp"
-#include "node/users/user_sync.hpp"
+#include "node/storage/users/user_sync.hpp"
 
 namespace tally {
 namespace {

@@ -1,7 +1,7 @@
 // Who may take part: certificates of another authority, and certificates that are over.
 #include <ctime>
 
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "app/drill/fault_lists.hpp"
 #include "persistence/replication/identity.hpp"
 

@@ -7,7 +7,7 @@
 #include "app/drill/entry_hash.hpp"
 #include "messages/hex.hpp"
 #include "messages/json.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/core/fresh_key.hpp"
 

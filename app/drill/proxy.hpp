@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 
 namespace tally::drill {
 

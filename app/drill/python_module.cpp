@@ -7,7 +7,7 @@
 
 #include "node/core/failure.hpp"
 #include "node/core/piped_process.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 
 namespace tally::drill {
 

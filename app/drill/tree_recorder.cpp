@@ -5,7 +5,7 @@
 #include <iostream>
 
 #include "gateway/wire/api_json.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally::drill {

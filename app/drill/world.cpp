@@ -9,10 +9,10 @@
 #include <set>
 #include <thread>
 
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "app/free_address.hpp"
 #include "node/config/cluster_settings.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "node/venue/venue_process.hpp"
 #include "persistence/atomic_file.hpp"

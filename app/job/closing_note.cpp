@@ -9,7 +9,7 @@
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/money_text.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/core/child_process.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/views/statement_text.hpp"

@@ -16,13 +16,13 @@
 #include "app/job/closing_note.hpp"
 #include "app/job/performance.hpp"
 #include "app/job/progress.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/core/child_process.hpp"
 #include "node/operations/node_operations.hpp"
-#include "node/topics/topic_operations.hpp"
-#include "node/topics/topic_files.hpp"
-#include "node/topics/topic_access.hpp"
-#include "node/topics/topic_server.hpp"
+#include "node/views/topics/topic_operations.hpp"
+#include "node/views/topics/topic_files.hpp"
+#include "node/views/topics/topic_access.hpp"
+#include "node/views/topics/topic_server.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "messages/json.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/core/failure.hpp"
 

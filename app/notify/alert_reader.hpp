@@ -8,7 +8,7 @@
 
 #include "app/notify/settings.hpp"
 #include "node/core/health.hpp"
-#include "node/topics/topic_reader.hpp"
+#include "node/views/topics/topic_reader.hpp"
 
 namespace tally {
 

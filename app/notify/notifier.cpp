@@ -13,7 +13,7 @@
 #include "files/wall_time.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/remedies.hpp"
 #include "node/core/worker.hpp"

@@ -7,7 +7,7 @@
 #include "files/yaml_section.hpp"
 #include "node/broker/key_file.hpp"
 #include "node/core/piped_process.hpp"
-#include "node/topics/cursor_table.hpp"
+#include "node/views/topics/cursor_table.hpp"
 
 namespace tally {
 namespace {

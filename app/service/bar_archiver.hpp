@@ -4,7 +4,7 @@
 #pragma once
 
 #include "node/config/read_service_settings.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/venue/bar_archive.hpp"
 #include "node/venue/remote_bar_tape.hpp"
 

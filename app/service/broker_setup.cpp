@@ -12,7 +12,7 @@
 #include "node/broker/read_fix_settings.hpp"
 #include "node/config/read_service_settings.hpp"
 #include "node/core/piped_process.hpp"
-#include "node/external/external_settings.hpp"
+#include "node/broker/external/external_settings.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

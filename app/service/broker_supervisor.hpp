@@ -16,7 +16,7 @@
 #include "node/broker/broker_authorization.hpp"
 #include "node/broker/broker_status.hpp"
 #include "node/config/read_service_settings.hpp"
-#include "node/control/port_reservation.hpp"
+#include "node/core/control/port_reservation.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 
 #include "actors/key_fingerprints.hpp"
 #include "app/broker/adapters.hpp"
-#include "node/external/external_checks.hpp"
+#include "node/broker/external/external_checks.hpp"
 
 namespace tally {
 namespace {

@@ -17,7 +17,7 @@
 #include "node/core/failure.hpp"
 #include "node/core/remedies.hpp"
 #include "node/core/worker_supervision.hpp"
-#include "node/external/broker_products.hpp"
+#include "node/broker/external/broker_products.hpp"
 
 namespace tally {
 namespace {

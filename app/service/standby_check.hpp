@@ -9,7 +9,7 @@
 #include "app/service/key_check.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/config/profile.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/core/worker.hpp"
 #include "node/strategies/strategy_watch.hpp"
 

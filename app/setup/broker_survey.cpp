@@ -5,8 +5,8 @@
 #include "app/exit_code.hpp"
 #include "app/setup/builtin_binance.hpp"
 #include "node/core/failure.hpp"
-#include "node/external/adapter_link.hpp"
-#include "node/external/report_translation.hpp"
+#include "node/broker/external/adapter_link.hpp"
+#include "node/broker/external/report_translation.hpp"
 
 namespace tally {
 namespace {

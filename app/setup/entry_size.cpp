@@ -3,7 +3,7 @@
 #include <random>
 
 #include "actors/subscription/sizing.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 #include "strategy/engine/anchor_bars.hpp"
 #include "strategy/engine/default_sizing.hpp"
 #include "strategy/engine/strategy.hpp"

@@ -8,7 +8,7 @@
 #include "node/config/data_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/piped_process.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
 

@@ -20,7 +20,7 @@
 #include "messages/json_codec.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/profile.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/storage/cached_fold.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/strategies/strategy_file.hpp"

@@ -14,7 +14,7 @@
 #include <thread>
 
 #include "venues/broker.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 
 namespace tally {
 

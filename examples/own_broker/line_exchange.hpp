@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "messages/orders.hpp"
-#include "node/control/line_server.hpp"
+#include "node/core/control/line_server.hpp"
 
 namespace tally {
 

@@ -3,8 +3,8 @@
 #include "gateway/api/identity_actions.hpp"
 #include "gateway/api/user_policy.hpp"
 #include "gateway/users/user_rules.hpp"
-#include "node/users/pending_changes.hpp"
-#include "node/users/user_sync.hpp"
+#include "node/storage/users/pending_changes.hpp"
+#include "node/storage/users/user_sync.hpp"
 
 namespace tally {
 namespace {

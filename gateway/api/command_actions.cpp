@@ -12,9 +12,9 @@
 #include "gateway/api/signal_deliveries.hpp"
 #include "gateway/api/user_policy.hpp"
 #include "gateway/reads/idle_cash.hpp"
-#include "node/admission/command_parties.hpp"
-#include "node/answers/account_trial.hpp"
-#include "node/answers/reconciliation_result.hpp"
+#include "node/account/admission/command_parties.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {

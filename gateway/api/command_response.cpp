@@ -7,8 +7,8 @@
 #include "gateway/mirror/rule_causes.hpp"
 #include "gateway/reads/reader_text.hpp"
 #include "messages/json.hpp"
-#include "node/answers/command_result.hpp"
-#include "node/answers/state_after.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/state_after.hpp"
 #include "node/core/command_intake.hpp"
 
 namespace tally {

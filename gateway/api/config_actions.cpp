@@ -6,7 +6,7 @@
 #include "gateway/api/user_policy.hpp"
 #include "gateway/strategies/config_snapshot.hpp"
 #include "market/bars/timeframe.hpp"
-#include "node/bundle/config_views.hpp"
+#include "node/account/bundle/config_views.hpp"
 #include "node/config/yaml_keys.hpp"
 
 namespace tally {

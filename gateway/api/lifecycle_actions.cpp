@@ -5,11 +5,11 @@
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
 #include "gateway/api/new_investor.hpp"
-#include "node/answers/account_trial.hpp"
-#include "node/answers/investor_closing.hpp"
-#include "node/answers/opening_preview.hpp"
-#include "node/bundle/upload_limits.hpp"
-#include "node/answers/investor_ids.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/investor_closing.hpp"
+#include "node/operations/answers/opening_preview.hpp"
+#include "node/account/bundle/upload_limits.hpp"
+#include "node/operations/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {

@@ -8,8 +8,8 @@
 #include "actors/treasury/treasury.hpp"
 #include "gateway/api/command_response.hpp"
 #include "gateway/api/command_text.hpp"
-#include "node/answers/account_trial.hpp"
-#include "node/answers/investor_ids.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/investor_ids.hpp"
 
 namespace tally {
 namespace {

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "gateway/users/users.hpp"
-#include "node/bundle/api_keys.hpp"
-#include "node/bundle/upload_limits.hpp"
+#include "node/account/bundle/api_keys.hpp"
+#include "node/account/bundle/upload_limits.hpp"
 
 namespace tally {
 

@@ -7,10 +7,10 @@
 
 #include "gateway/api/action.hpp"
 #include "gateway/reads/target.hpp"
-#include "node/answers/command_result.hpp"
-#include "node/answers/reconciliation_result.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/statements/closing.hpp"
+#include "node/views/statements/closing.hpp"
 
 namespace tally {
 namespace {

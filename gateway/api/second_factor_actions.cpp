@@ -1,7 +1,7 @@
 // Endpoints with which users manage their own second factor.
 #include "gateway/api/identity_actions.hpp"
 #include "gateway/users/totp.hpp"
-#include "node/users/user_sync.hpp"
+#include "node/storage/users/user_sync.hpp"
 
 namespace tally {
 namespace {

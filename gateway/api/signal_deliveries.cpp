@@ -15,7 +15,7 @@
 #include "messages/json_codec.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 
 namespace tally {
 namespace {

@@ -6,8 +6,8 @@
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "gateway/api/action.hpp"
-#include "node/answers/command_result.hpp"
-#include "node/answers/stopping.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/stopping.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {

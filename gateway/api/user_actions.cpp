@@ -3,7 +3,7 @@
 #include "gateway/api/user_policy.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/api/session_cookie.hpp"
-#include "node/users/user_sync.hpp"
+#include "node/storage/users/user_sync.hpp"
 
 namespace tally {
 namespace {

@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 
 #include "actors/transfers/transfers.hpp"
-#include "node/bundle/config_views.hpp"
+#include "node/account/bundle/config_views.hpp"
 #include "node/config/profile.hpp"
 #include "node/config/profile_in_force.hpp"
 

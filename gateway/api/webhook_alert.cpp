@@ -7,7 +7,7 @@
 #include <cmath>
 #include <map>
 
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {

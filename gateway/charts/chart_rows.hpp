@@ -1,7 +1,7 @@
 // Requests and responses of the chart endpoints.
 #pragma once
 
-#include "node/statements/equity_history.hpp"
+#include "node/views/statements/equity_history.hpp"
 
 namespace tally {
 

@@ -2,7 +2,7 @@
 
 #include "actors/host/live/time_authority.hpp"
 #include "gateway/runs/bar_export.hpp"
-#include "node/bundle/bundle_checks.hpp"
+#include "node/account/bundle/bundle_checks.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/venue/tape_search.hpp"
 #include "persistence/atomic_file.hpp"

@@ -12,7 +12,7 @@
 #include "gateway/api/signal_deliveries.hpp"
 #include "gateway/api/user_policy.hpp"
 #include "gateway/users/console_certificate.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

@@ -20,7 +20,7 @@
 #include <thread>
 
 #include "gateway/http/server_stream.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 
 namespace tally {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <chrono>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 
 namespace tally {
 namespace {

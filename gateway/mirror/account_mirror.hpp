@@ -8,7 +8,7 @@
 #include <span>
 
 #include "gateway/mirror/mirror_snapshot.hpp"
-#include "node/history/history_index.hpp"
+#include "node/views/history/history_index.hpp"
 #include "node/views/statement.hpp"
 
 namespace tally {

@@ -10,7 +10,7 @@
 
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/views/present_prices.hpp"
 
 namespace tally {

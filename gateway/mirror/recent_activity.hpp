@@ -1,5 +1,5 @@
 // The latest activity of each actor, subscription and strategy, and the open alerts. Its size does not depend on the length of
-// the journal. The complete history is in node/history.
+// the journal. The complete history is in node/views/history.
 #pragma once
 
 #include <map>

@@ -1,7 +1,7 @@
 // The rows that a mirror keeps in memory. The description of each struct gives its JSON, its types and its reference page.
 #pragma once
 
-#include "node/history/rows.hpp"
+#include "node/views/history/rows.hpp"
 
 namespace tally {
 

@@ -3,8 +3,8 @@
 #include "gateway/reads/target.hpp"
 #include "gateway/users/peer_address.hpp"
 #include "node/config/cluster_settings.hpp"
-#include "node/control/line_socket.hpp"
-#include "node/users/secret.hpp"
+#include "node/core/control/line_socket.hpp"
+#include "node/storage/users/secret.hpp"
 
 namespace tally {
 namespace {

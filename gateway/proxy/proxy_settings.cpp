@@ -7,8 +7,8 @@
 
 #include "gateway/users/peer_address.hpp"
 #include "messages/json_codec.hpp"
-#include "node/certificates/drafting.hpp"
-#include "node/users/secret.hpp"
+#include "node/cluster/certificates/drafting.hpp"
+#include "node/storage/users/secret.hpp"
 
 namespace tally {
 

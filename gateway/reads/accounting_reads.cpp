@@ -8,7 +8,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "gateway/reads/read.hpp"
 #include "gateway/reads/reader_text.hpp"
-#include "node/answers/accounting_answers.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
 #include "node/views/accounting_rows.hpp"
 #include "node/views/position_mismatches.hpp"
 #include "node/views/protection.hpp"

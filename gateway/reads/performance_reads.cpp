@@ -1,7 +1,7 @@
 // Time-weighted returns of the account, of investors and of signal sources.
 #include "gateway/charts/charts.hpp"
 #include "gateway/reads/history_query.hpp"
-#include "node/statements/equity_history.hpp"
+#include "node/views/statements/equity_history.hpp"
 
 namespace tally {
 namespace {

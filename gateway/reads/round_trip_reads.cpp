@@ -4,7 +4,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "gateway/charts/charts.hpp"
 #include "gateway/reads/history_query.hpp"
-#include "node/statements/equity_history.hpp"
+#include "node/views/statements/equity_history.hpp"
 #include "node/views/protection.hpp"
 #include "strategy/statistics/drawdown.hpp"
 #include "strategy/statistics/ratio.hpp"

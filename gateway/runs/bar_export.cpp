@@ -8,7 +8,7 @@
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/shard_names.hpp"
-#include "node/statements/reports.hpp"
+#include "node/views/statements/reports.hpp"
 #include "node/strategies/warm_up_sources.hpp"
 #include "persistence/atomic_file.hpp"
 

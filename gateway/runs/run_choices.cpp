@@ -6,7 +6,7 @@
 
 #include "messages/json_codec.hpp"
 #include "messages/utf8.hpp"
-#include "node/bundle/uploaded_names.hpp"
+#include "node/account/bundle/uploaded_names.hpp"
 #include "persistence/atomic_file.hpp"
 
 namespace tally {

@@ -9,7 +9,7 @@
 #include <mutex>
 
 #include "gateway/status/known_modes.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/core/health.hpp"
 #include "node/core/worker.hpp"
 

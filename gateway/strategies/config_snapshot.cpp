@@ -5,7 +5,7 @@
 
 #include <boost/json.hpp>
 
-#include "node/bundle/bundle_checks.hpp"
+#include "node/account/bundle/bundle_checks.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

@@ -4,7 +4,7 @@
 #pragma once
 
 #include "gateway/api/action.hpp"
-#include "node/bundle/config_views.hpp"
+#include "node/account/bundle/config_views.hpp"
 #include "node/config/profile_in_force.hpp"
 
 namespace tally {

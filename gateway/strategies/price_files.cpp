@@ -9,7 +9,7 @@
 #include "files/tables/table_file.hpp"
 #include "gateway/runs/bar_export.hpp"
 #include "market/bars/timeframe.hpp"
-#include "node/bundle/upload_limits.hpp"
+#include "node/account/bundle/upload_limits.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

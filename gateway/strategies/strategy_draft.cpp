@@ -5,7 +5,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "files/yaml_document.hpp"
-#include "node/bundle/api_keys.hpp"
+#include "node/account/bundle/api_keys.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "strategy/engine/role_copies.hpp"
 

@@ -1,7 +1,7 @@
 // The audit log: the user log as the API and the command line show it, without hashes.
 #pragma once
 
-#include "node/users/user_directory.hpp"
+#include "node/storage/users/user_directory.hpp"
 
 namespace tally {
 

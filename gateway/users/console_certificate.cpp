@@ -11,7 +11,7 @@
 #include <array>
 #include <system_error>
 
-#include "node/certificates/drafting.hpp"
+#include "node/cluster/certificates/drafting.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
 

@@ -6,7 +6,7 @@
 
 #include <stdexcept>
 
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "messages/hex.hpp"
 
 namespace tally {

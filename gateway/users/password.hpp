@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "node/users/user_record.hpp"
+#include "node/storage/users/user_record.hpp"
 
 namespace tally {
 

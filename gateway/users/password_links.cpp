@@ -1,9 +1,9 @@
 // The use of invitation and reset links. access_changes.cpp creates them.
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "gateway/users/totp.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "gateway/users/users.hpp"
-#include "node/users/pending_changes.hpp"
+#include "node/storage/users/pending_changes.hpp"
 
 namespace tally {
 namespace {

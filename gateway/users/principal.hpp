@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "messages/ids.hpp"
-#include "node/users/role.hpp"
+#include "node/storage/users/role.hpp"
 
 namespace tally {
 

@@ -8,7 +8,7 @@
 #include <cctype>
 #include <vector>
 
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
 

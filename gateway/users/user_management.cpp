@@ -3,7 +3,7 @@
 
 #include "files/time_text.hpp"
 #include "gateway/users/users.hpp"
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "gateway/users/user_rules.hpp"
 #include "messages/utf8.hpp"
 

@@ -1,6 +1,6 @@
 #include "gateway/users/user_rules.hpp"
 
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "gateway/users/users.hpp"
 
 namespace tally {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "gateway/users/principal.hpp"
-#include "node/users/user_directory.hpp"
+#include "node/storage/users/user_directory.hpp"
 
 namespace tally {
 

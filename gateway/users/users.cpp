@@ -7,7 +7,7 @@
 
 #include "files/wall_time.hpp"
 #include "gateway/users/peer_address.hpp"
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 #include "gateway/users/user_rules.hpp"
 
 namespace tally {

@@ -21,7 +21,7 @@
 #include "gateway/users/login_pauses.hpp"
 #include "gateway/users/password.hpp"
 #include "gateway/users/principal.hpp"
-#include "node/users/user_directory.hpp"
+#include "node/storage/users/user_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/worker.hpp"
 

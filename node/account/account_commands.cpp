@@ -1,10 +1,10 @@
-// How commands and the venue's reports enter a running account. The rules are in node/admission.
+// How commands and the venue's reports enter a running account. The rules are in node/account/admission.
 #include "actors/unattended_withdrawals.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/source_directions.hpp"
 #include "node/account/typo_warnings.hpp"
 #include "node/account/venue_guard.hpp"
-#include "node/admission/admit.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/venue/clock_poller.hpp"
 #include "node/venue/venue_protocol.hpp"

@@ -1,7 +1,7 @@
 // The part of AccountNode that connects it to its LiveMarks.
 #include "actors/host/live/process_clock.hpp"
 #include "node/account/account_node.hpp"
-#include "node/marks/live_marks.hpp"
+#include "node/account/marks/live_marks.hpp"
 
 namespace tally {
 

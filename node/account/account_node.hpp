@@ -24,7 +24,7 @@
 #include "node/core/market_view.hpp"
 #include "node/config/profile.hpp"
 #include "node/account/refusal_log.hpp"
-#include "node/admission/subscription_names.hpp"
+#include "node/account/admission/subscription_names.hpp"
 #include "node/venue/venue_port.hpp"
 #include "node/core/shard_names.hpp"
 

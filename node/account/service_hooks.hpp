@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "messages/symbol.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 
 namespace tally {
 

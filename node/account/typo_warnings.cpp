@@ -1,6 +1,6 @@
 #include "node/account/typo_warnings.hpp"
 
-#include "node/admission/command_parties.hpp"
+#include "node/account/admission/command_parties.hpp"
 
 namespace tally {
 

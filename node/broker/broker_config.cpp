@@ -4,7 +4,7 @@
 #include <set>
 
 #include "files/yaml_document.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/config/profile.hpp"
 #include "node/config/read_accounting.hpp"
 

@@ -6,7 +6,7 @@
 
 #include "actors/risk_authority/rules.hpp"
 #include "market/bars/timeframe.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/account/venue_guard.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/core/risk_text.hpp"

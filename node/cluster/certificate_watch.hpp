@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "messages/symbol.hpp"
-#include "node/certificates/expiry.hpp"
+#include "node/cluster/certificates/expiry.hpp"
 
 namespace tally {
 

@@ -8,7 +8,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "files/time_text.hpp"
 #include "node/account/service_hooks.hpp"
-#include "node/bundle/account_configuration.hpp"
+#include "node/account/bundle/account_configuration.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/cluster_accounts.hpp"
 #include "node/cluster/hosted_account.hpp"

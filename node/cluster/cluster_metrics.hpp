@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "node/certificates/expiry.hpp"
+#include "node/cluster/certificates/expiry.hpp"
 #include "node/cluster/link_watch.hpp"
 #include "node/core/metric_family.hpp"
 #include "persistence/replication/replica.hpp"

@@ -40,11 +40,11 @@
 #include "node/cluster/system_log.hpp"
 #include "node/cluster/pending_reports.hpp"
 #include "node/cluster/user_replication.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/core/metric_family.hpp"
 #include "node/core/worker.hpp"
-#include "node/topics/cursor_keeper.hpp"
-#include "node/topics/topic_server.hpp"
+#include "node/views/topics/cursor_keeper.hpp"
+#include "node/views/topics/topic_server.hpp"
 
 namespace tally {
 

@@ -8,11 +8,11 @@
 #include "actors/host/shard/standby.hpp"
 #include "actors/programs.hpp"
 #include "node/account/service_hooks.hpp"
-#include "node/bundle/account_configuration.hpp"
+#include "node/account/bundle/account_configuration.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/common_format.hpp"
 #include "node/core/request_fields.hpp"
-#include "node/feeds/feed_view.hpp"
+#include "node/account/feeds/feed_view.hpp"
 #include "node/operations/node_operations.hpp"
 #include "node/storage/starting_point.hpp"
 

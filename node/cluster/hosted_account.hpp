@@ -19,7 +19,7 @@
 
 #include "node/cluster/hosting_failures.hpp"
 #include "node/cluster/leaderships.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/config/data_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/worker.hpp"

@@ -3,7 +3,7 @@
 
 #include "node/account/account_node.hpp"
 #include "node/cluster/hosted_account.hpp"
-#include "node/feeds/feed_follower.hpp"
+#include "node/account/feeds/feed_follower.hpp"
 
 namespace tally {
 

@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 
 #include "actors/host/cluster/tls_connection.hpp"
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "node/cluster/access_list.hpp"
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_defaults.hpp"

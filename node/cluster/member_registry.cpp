@@ -9,7 +9,7 @@
 #include "actors/host/live/time_authority.hpp"
 #include "files/time_text.hpp"
 #include "messages/json_codec.hpp"
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "node/cluster/account_directory.hpp"
 #include "node/cluster/address_book.hpp"
 #include "node/cluster/invitation_token.hpp"

@@ -11,7 +11,7 @@
 #include <mutex>
 
 #include "node/core/worker.hpp"
-#include "node/users/user_log.hpp"
+#include "node/storage/users/user_log.hpp"
 #include "persistence/consensus/types.hpp"
 
 namespace tally {

@@ -17,7 +17,7 @@
 #include "node/config/read_service_settings.hpp"
 #include "node/config/read_indicator_settings.hpp"
 #include "node/core/checksummed_file.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/config/read_paper_settings.hpp"
 #include "node/core/risk_text.hpp"
 #include "node/core/shard_names.hpp"
@@ -125,7 +125,7 @@ void read_venue(YamlSection section, Profile& profile) {
   profile.account.venue = profile.venue.venue;
 }
 
-// With a broker file, the broker supplies the values that are omitted (node/external/broker_products.hpp).
+// With a broker file, the broker supplies the values that are omitted (node/broker/external/broker_products.hpp).
 void read_product_steps(YamlSection& section, bool has_broker, ProductDefined& product, Profile& profile) {
   const auto read_step = [&]<class T>(std::string_view key, T& step) {
     if (!has_broker) step = section.value<T>(key);

@@ -1,4 +1,4 @@
-// The configuration in force, as a node unpacks it from the account's journal (node/bundle/). Any process may read it.
+// The configuration in force, as a node unpacks it from the account's journal (node/account/bundle/). Any process may read it.
 #pragma once
 
 #include <functional>

@@ -4,7 +4,7 @@
 #include <stop_token>
 
 #include "messages/message.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/core/health.hpp"
 #include "venues/market_queries.hpp"
 

@@ -7,7 +7,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "actors/price_jump.hpp"
 #include "files/time_text.hpp"
-#include "node/admission/pro_rata.hpp"
+#include "node/account/admission/pro_rata.hpp"
 
 namespace tally {
 namespace {

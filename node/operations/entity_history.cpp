@@ -4,9 +4,9 @@
 #include <boost/json.hpp>
 
 #include "actors/programs.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/core/failure.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/core/shard_names.hpp"
 
 namespace tally {

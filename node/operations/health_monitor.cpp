@@ -7,7 +7,7 @@
 #include "actors/host/live/shifted_clock.hpp"
 #include "files/wall_time.hpp"
 #include "node/core/alert_causes.hpp"
-#include "node/marks/live_marks.hpp"
+#include "node/account/marks/live_marks.hpp"
 #include "node/operations/operator_tasks.hpp"
 #include "node/storage/starting_point.hpp"
 #include "node/strategies/strategy_runner.hpp"

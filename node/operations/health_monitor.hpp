@@ -12,7 +12,7 @@
 #include "node/operations/status_fold.hpp"
 #include "node/operations/token_watch.hpp"
 #include "node/operations/usual_pauses.hpp"
-#include "node/users/user_log.hpp"
+#include "node/storage/users/user_log.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 //   checkpoint                             the log as it is now, beside it, for a backup; how far each shard was committed
 #pragma once
 
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {

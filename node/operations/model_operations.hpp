@@ -1,7 +1,7 @@
 // What may be asked of the models that advise an account's strategies: models, model_adopt, model_switch, model_rollback.
 #pragma once
 
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 
 namespace tally {
 

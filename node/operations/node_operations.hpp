@@ -12,12 +12,12 @@
 //
 // Each may name the `account` it is about: another one than this node's is refused.
 //
-// tallyd adds `feeds`: the feeds that it follows (node/feeds/feed_view.hpp).
+// tallyd adds `feeds`: the feeds that it follows (node/account/feeds/feed_view.hpp).
 #pragma once
 
 #include "node/account/account_node.hpp"
 #include "node/config/data_directory.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 
 namespace tally {
 

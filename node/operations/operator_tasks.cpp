@@ -13,7 +13,7 @@
 #include "messages/money_text.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/first_and_last_line.hpp"
-#include "node/users/pending_changes.hpp"
+#include "node/storage/users/pending_changes.hpp"
 
 namespace tally {
 namespace {

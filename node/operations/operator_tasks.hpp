@@ -4,7 +4,7 @@
 
 #include "node/core/health.hpp"
 #include "node/storage/shard_reading.hpp"
-#include "node/users/user_log.hpp"
+#include "node/storage/users/user_log.hpp"
 #include "node/views/open_alerts.hpp"
 #include "node/views/position_mismatches.hpp"
 

@@ -4,7 +4,7 @@
 // try_again, and a later request for the same product, interval and start collects it.
 #pragma once
 
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_server.hpp"
 
 namespace tally {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "files/time_text.hpp"
-#include "node/users/secret.hpp"
+#include "node/storage/users/secret.hpp"
 
 namespace tally {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "messages/alerts.hpp"
 #include "node/operations/idle_subscriptions.hpp"
-#include "node/users/user_directory.hpp"
+#include "node/storage/users/user_directory.hpp"
 
 namespace tally {
 

@@ -9,7 +9,7 @@
 #include <map>
 #include <mutex>
 
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {

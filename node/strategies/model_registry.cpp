@@ -6,7 +6,7 @@
 
 #include "strategy/engine/anchor_bars.hpp"
 #include "node/core/failure.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 
 namespace tally {
 namespace {

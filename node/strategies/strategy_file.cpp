@@ -12,7 +12,7 @@
 #include "files/yaml_load.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/config/scalar_place.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 #include "node/strategies/calendar_setting.hpp"
 #include "persistence/atomic_file.hpp"
 

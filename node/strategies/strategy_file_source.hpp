@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "node/config/strategy_setting.hpp"
-#include "node/programs/child_evaluator.hpp"
+#include "node/strategies/programs/child_evaluator.hpp"
 
 namespace tally {
 

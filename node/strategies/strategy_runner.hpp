@@ -32,7 +32,7 @@
 
 #include "actors/host/live/node.hpp"
 #include "market/market_data/market_hours.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 #include "node/strategies/contract_roller.hpp"
 #include "node/strategies/model_registry.hpp"
 #include "node/strategies/strategy_facts.hpp"

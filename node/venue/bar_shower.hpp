@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {

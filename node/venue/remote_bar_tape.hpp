@@ -8,7 +8,7 @@
 
 #include <atomic>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/venue/bar_tape.hpp"
 #include "node/venue/venue_queries.hpp"
 

@@ -1,7 +1,7 @@
 // The state of one connection of a RemoteVenueLink, which its writing and its reading thread share.
 #pragma once
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/venue/remote_venue_link.hpp"
 
 namespace tally {

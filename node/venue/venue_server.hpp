@@ -14,7 +14,7 @@
 #include <memory>
 #include <mutex>
 
-#include "node/control/line_server.hpp"
+#include "node/core/control/line_server.hpp"
 #include "node/venue/lock_step.hpp"
 #include "node/venue/venue_history.hpp"
 #include "node/venue/served_venue.hpp"

@@ -1,6 +1,6 @@
 #include "node/views/archived_bars.hpp"
 
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/config/profile_in_force.hpp"
 #include "node/config/read_service_settings.hpp"
 #include "node/core/shard_names.hpp"

@@ -2,7 +2,7 @@
 
 #include "actors/accounting/drift_dates.hpp"
 #include "actors/venue_operator.hpp"
-#include "node/admission/ledger_summary.hpp"
+#include "node/account/admission/ledger_summary.hpp"
 #include "node/views/account_books.hpp"
 
 namespace tally {

@@ -1,7 +1,7 @@
 // indicator_history and indicator_latest: the venue's bars, through the indicators that the profile names.
 #pragma once
 
-#include "node/indicator_tables/indicator_tables.hpp"
+#include "node/views/indicator_tables/indicator_tables.hpp"
 #include "node/views/table_source.hpp"
 #include "node/views/venue_bars.hpp"
 

@@ -4,7 +4,7 @@
 // the venue is elsewhere this node's log may lag behind it: a day then also waits for an entry of the account after its end.
 #pragma once
 
-#include "node/paper/paper_book.hpp"
+#include "node/views/paper/paper_book.hpp"
 #include "node/views/table_source.hpp"
 #include "node/views/venue_bars.hpp"
 

@@ -10,7 +10,7 @@
 #include <boost/json/object.hpp>
 #include <set>
 
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 
 namespace tally {
 

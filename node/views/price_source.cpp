@@ -1,7 +1,7 @@
 #include "node/views/price_source.hpp"
 
 #include "files/wall_time.hpp"
-#include "node/indicator_tables/price_table.hpp"
+#include "node/views/indicator_tables/price_table.hpp"
 #include "strategy/indicators/state.hpp"
 
 namespace tally {

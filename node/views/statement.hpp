@@ -8,7 +8,7 @@
 #include <set>
 
 #include "messages/instructions.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/views/account_books.hpp"
 #include "node/storage/shard_reading.hpp"
 

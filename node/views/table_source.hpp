@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/tables/rows.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/storage/cached_rows.hpp"
 
 namespace tally {

@@ -1,5 +1,5 @@
 // The steps of an accounting history other than facts: trading, capital, fees, transfers and groups.
-#include "node/statements/closing.hpp"
+#include "node/views/statements/closing.hpp"
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
 #include "tests/account_simulation/undo_generators.hpp"

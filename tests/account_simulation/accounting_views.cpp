@@ -1,7 +1,7 @@
 #include "tests/account_simulation/accounting_views.hpp"
 
-#include "node/statements/closing.hpp"
-#include "node/topics/position_rows.hpp"
+#include "node/views/statements/closing.hpp"
+#include "node/views/topics/position_rows.hpp"
 #include "node/views/ledger_export.hpp"
 #include "tests/account_simulation/view_checks.hpp"
 

@@ -4,7 +4,7 @@
 #include "actors/programs.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "gateway/mirror/account_mirror.hpp"
-#include "node/paper/paper_account.hpp"
+#include "node/views/paper/paper_account.hpp"
 #include "tests/account_simulation/accounting_broker.hpp"
 #include "tests/account_simulation/generators.hpp"
 #include "tests/account_simulation/late_bounds.hpp"

@@ -1,6 +1,6 @@
 // Investors who arrive with holdings of their own, and investors who are closed.
 #include "actors/investor/first_deposit.hpp"
-#include "node/statements/reports.hpp"
+#include "node/views/statements/reports.hpp"
 #include "tests/account_simulation/accounting_world.hpp"
 #include "tests/account_simulation/generators.hpp"
 

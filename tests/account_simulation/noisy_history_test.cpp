@@ -4,7 +4,7 @@
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "messages/formats.hpp"
-#include "node/external/report_translation.hpp"
+#include "node/broker/external/report_translation.hpp"
 #include "node/views/ledger_export.hpp"
 #include "tests/account_simulation/generators.hpp"
 #include "tests/catch.hpp"

@@ -2,8 +2,8 @@
 
 #include <cmath>
 
-#include "node/history/history_index.hpp"
-#include "node/statements/reports.hpp"
+#include "node/views/history/history_index.hpp"
+#include "node/views/statements/reports.hpp"
 #include "node/views/compared_books.hpp"
 
 namespace tally::account_simulation {

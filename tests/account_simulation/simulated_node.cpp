@@ -6,7 +6,7 @@
 #include "actors/programs.hpp"
 #include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"
-#include "node/admission/admit.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
 
 namespace tally::account_simulation {

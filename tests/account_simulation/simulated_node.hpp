@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "actors/host/deterministic/deterministic_host.hpp"
-#include "node/admission/subscription_names.hpp"
+#include "node/account/admission/subscription_names.hpp"
 #include "node/core/market_view.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/account_simulation/scenario.hpp"

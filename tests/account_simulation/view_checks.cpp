@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "gateway/reads/read.hpp"
-#include "node/topics/position_rows.hpp"
+#include "node/views/topics/position_rows.hpp"
 #include "node/views/ledger_export.hpp"
 
 namespace tally::account_simulation {

@@ -3,7 +3,7 @@
 
 #include "actors/tables/account_tables.hpp"
 #include "gateway/mirror/account_mirror.hpp"
-#include "node/topics/computed_rows.hpp"
+#include "node/views/topics/computed_rows.hpp"
 #include "tests/account_simulation/oracle.hpp"
 
 namespace tally::account_simulation {

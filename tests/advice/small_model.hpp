@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "strategy/advice/model.hpp"
-#include "node/models/model_files.hpp"
+#include "node/config/models/model_files.hpp"
 
 namespace tally::test {
 

@@ -11,7 +11,7 @@
 
 #include "app/exit_code.hpp"
 #include "messages/json.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"

@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "messages/json.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"

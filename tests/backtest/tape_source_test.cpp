@@ -1,5 +1,5 @@
 // A recorded tape as the source of a backtest's bars.
-#include "node/feeds/tape_bars.hpp"
+#include "node/account/feeds/tape_bars.hpp"
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/backtest/daily_run.hpp"
 

@@ -12,7 +12,7 @@
 #include "node/core/child_process.hpp"
 #include "messages/json.hpp"
 #include "messages/stored.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "app/exit_code.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/replication/identity.hpp"

@@ -5,7 +5,7 @@
 
 #include "app/exit_code.hpp"
 #include "node/config/data_directory.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/core/child_process.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"

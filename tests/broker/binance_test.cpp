@@ -8,7 +8,7 @@
 #include "venues/binance_spot/adapter.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/broker/read_binance_key.hpp"
-#include "node/control/control_client.hpp"
+#include "node/core/control/control_client.hpp"
 #include "node/core/child_process.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/binance_spot/key_file.hpp"

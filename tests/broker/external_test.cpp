@@ -1,7 +1,7 @@
 // The pure parts of external adapters: order flags, the protocol's numbers, and the translation of fills and facts.
 #include <boost/json.hpp>
 
-#include "node/external/report_translation.hpp"
+#include "node/broker/external/report_translation.hpp"
 #include "tests/broker/desk_at_home.hpp"
 
 using namespace tally;

@@ -12,7 +12,7 @@
 #include "examples/own_broker/line_exchange.hpp"
 #include "node/broker/broker_process.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/venue/bar_shower.hpp"
 #include "node/venue/venue_process.hpp"

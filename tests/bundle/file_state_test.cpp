@@ -1,10 +1,10 @@
-#include "node/bundle/file_state.hpp"
+#include "node/account/bundle/file_state.hpp"
 
 #include <fstream>
 #include <random>
 
 #include "node/account/profile_commands.hpp"
-#include "node/bundle/local_files.hpp"
+#include "node/account/bundle/local_files.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

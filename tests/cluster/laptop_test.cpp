@@ -1,8 +1,8 @@
 // Nodes that go offline, move to another network and outlive their certificates.
 #include <spdlog/spdlog.h>
 
-#include "node/certificates/authority.hpp"
-#include "node/control/control_server.hpp"
+#include "node/cluster/certificates/authority.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/core/worker_supervision.hpp"
 #include "persistence/replication/identity.hpp"
 #include "tests/cluster/fleet.hpp"

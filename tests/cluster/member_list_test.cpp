@@ -1,7 +1,7 @@
 // The rules of the member list, the invitation token, key rotation, and the alerts about nodes.
 #include "node/cluster/member_list.hpp"
 
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "node/cluster/invitation_token.hpp"
 #include "node/cluster/node_alerts.hpp"
 #include "node/core/failure.hpp"

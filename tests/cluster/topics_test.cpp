@@ -2,7 +2,7 @@
 #include <spdlog/spdlog.h>
 
 #include "node/core/failure.hpp"
-#include "node/topics/topic_reader.hpp"
+#include "node/views/topics/topic_reader.hpp"
 #include "tests/cluster/fleet.hpp"
 
 using namespace tally;

@@ -8,7 +8,7 @@
 #include <mutex>
 
 #include "actors/host/cluster/cluster_transport.hpp"
-#include "node/certificates/authority.hpp"
+#include "node/cluster/certificates/authority.hpp"
 #include "tests/catch.hpp"
 #include "tests/eventually.hpp"
 

@@ -1,5 +1,5 @@
 // A broker's live bars and history, through outages of every kind, on a simulated clock.
-#include "node/external/bar_collector.hpp"
+#include "node/broker/external/bar_collector.hpp"
 
 #include <random>
 

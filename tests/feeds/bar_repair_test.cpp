@@ -1,7 +1,7 @@
 // Flawed bars in a broker's history.
 #include <boost/json.hpp>
 
-#include "node/external/history_client.hpp"
+#include "node/broker/external/history_client.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

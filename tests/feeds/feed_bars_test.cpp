@@ -1,5 +1,5 @@
 // What a tape's records come to: bars in order, each once, whole; prices between them; and what is left out, counted.
-#include "node/feeds/feed_bars.hpp"
+#include "node/account/feeds/feed_bars.hpp"
 #include "node/core/tape_place.hpp"
 #include "tests/catch.hpp"
 

@@ -4,7 +4,7 @@
 #include <thread>
 
 #include "files/bars/bar_generator.hpp"
-#include "node/feeds/feed_follower.hpp"
+#include "node/account/feeds/feed_follower.hpp"
 #include "node/core/shard_names.hpp"
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/catch.hpp"

@@ -1,5 +1,5 @@
 // Time steps from bars that arrive in any order: the assembler, a feed's use of it, and a download of history.
-#include "node/feeds/feed_steps.hpp"
+#include "node/account/feeds/feed_steps.hpp"
 #include "node/venue/history_download.hpp"
 #include "tests/catch.hpp"
 #include "tests/eventually.hpp"

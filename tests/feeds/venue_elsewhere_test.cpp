@@ -4,7 +4,7 @@
 #include "strategy/engine/intent.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "node/account/account_node.hpp"
-#include "node/feeds/feed_follower.hpp"
+#include "node/account/feeds/feed_follower.hpp"
 #include "node/core/tape_place.hpp"
 #include "node/strategies/strategy_runner.hpp"
 #include "persistence/tape/tape_writer.hpp"

@@ -19,7 +19,7 @@
 #include "files/market/tick_file.hpp"
 #include "files/statistics/equity_report.hpp"
 #include "messages/json_text.hpp"
-#include "node/models/feature_file.hpp"
+#include "node/config/models/feature_file.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/strategies/strategy_file.hpp"

@@ -1,5 +1,5 @@
 // The history index gives the same pages however it was built, and whatever happened to its file.
-#include "node/history/history_index.hpp"
+#include "node/views/history/history_index.hpp"
 
 #include <algorithm>
 #include <boost/json.hpp>

@@ -9,7 +9,7 @@
 #include <chrono>
 #include <thread>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

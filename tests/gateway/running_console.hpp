@@ -9,8 +9,8 @@
 
 #include "gateway/console/console.hpp"
 #include "gateway/users/users.hpp"
-#include "node/control/control_server.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/control_server.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/operations/node_operations.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"

@@ -12,7 +12,7 @@
 #include "gateway/metrics/account_metrics.hpp"
 #include "gateway/metrics/metrics_endpoint.hpp"
 #include "gateway/metrics/retrying_metrics_server.hpp"
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/eventually.hpp"

@@ -3,13 +3,13 @@
 #include <fstream>
 
 #include "gateway/metrics/led_accounts.hpp"
-#include "node/admission/fact_holders.hpp"
-#include "node/admission/recorded_fill.hpp"
-#include "node/bundle/bundle_log.hpp"
+#include "node/account/admission/fact_holders.hpp"
+#include "node/account/admission/recorded_fill.hpp"
+#include "node/account/bundle/bundle_log.hpp"
 #include "node/operations/cache_keeper.hpp"
 #include "node/operations/status_fold.hpp"
-#include "node/statements/closing.hpp"
-#include "node/statements/equity_history.hpp"
+#include "node/views/statements/closing.hpp"
+#include "node/views/statements/equity_history.hpp"
 #include "node/storage/closing_marks.hpp"
 #include "node/storage/observed_journal.hpp"
 #include "node/storage/starting_point.hpp"

@@ -5,10 +5,10 @@
 #include <boost/json.hpp>
 #include <thread>
 
-#include "node/control/control_client.hpp"
-#include "node/control/control_server.hpp"
+#include "node/core/control/control_client.hpp"
+#include "node/core/control/control_server.hpp"
 #include "node/core/failure.hpp"
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"
 

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <thread>
 
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/directory_lock.hpp"

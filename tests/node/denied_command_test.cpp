@@ -4,7 +4,7 @@
 #include "messages/json.hpp"
 #include "messages/json_codec.hpp"
 #include "node/core/fresh_key.hpp"
-#include "node/topics/computed_rows.hpp"
+#include "node/views/topics/computed_rows.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/statement.hpp"
 #include "tests/catch.hpp"

@@ -1,5 +1,5 @@
 // `drift resolve --pro-rata` by the holders at the time of each fact.
-#include "node/admission/pro_rata.hpp"
+#include "node/account/admission/pro_rata.hpp"
 #include "tests/account/pooled_account.hpp"
 
 using namespace tally;

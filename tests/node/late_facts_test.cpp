@@ -1,5 +1,5 @@
 // Facts that are booked after their time, through admission.
-#include "node/admission/admit.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/views/compared_books.hpp"
 #include "tests/accounting/fact_account.hpp"
 

@@ -1,5 +1,5 @@
 // Names, and the addresses that they stand for. This machine's own names are all that is asked for.
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 
 #include <sys/socket.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 // What an answer says of money: what is paid, what is missing, and what became of a command that was answered before.
-#include "node/answers/command_result.hpp"
+#include "node/operations/answers/command_result.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/command_intake.hpp"
 #include "tests/catch.hpp"

@@ -1,7 +1,7 @@
 // The account of a story as commands reach it.
 #pragma once
 
-#include "node/access/node_access.hpp"
+#include "node/account/access/node_access.hpp"
 #include "tests/node/account_story.hpp"
 
 namespace tally {

@@ -1,5 +1,5 @@
 // Risk limits as the running account applies them.
-#include "node/admission/complete_command.hpp"
+#include "node/account/admission/complete_command.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/core/risk_text.hpp"
 #include "messages/formats.hpp"

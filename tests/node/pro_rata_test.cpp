@@ -1,5 +1,5 @@
 // A drift that all carry who hold its product.
-#include "node/admission/pro_rata.hpp"
+#include "node/account/admission/pro_rata.hpp"
 
 #include <random>
 

@@ -3,8 +3,8 @@
 #include <future>
 
 #include "actors/host/live/outcome.hpp"
-#include "node/admission/admit.hpp"
-#include "node/admission/opening_comparison.hpp"
+#include "node/account/admission/admit.hpp"
+#include "node/account/admission/opening_comparison.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "node/venue/bar_shower.hpp"

@@ -1,6 +1,6 @@
 // The overloads that only programs written for an earlier release call.
 #include "actors/subscription/wishes.hpp"
-#include "node/feeds/feed_outlet.hpp"
+#include "node/account/feeds/feed_outlet.hpp"
 #include "tests/catch.hpp"
 #include "tests/node/account_story.hpp"
 #include "tests/venue_process/venue_at_home.hpp"

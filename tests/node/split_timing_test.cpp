@@ -1,5 +1,5 @@
 // Orders, bars and restarts around a stock split.
-#include "node/external/split_guard.hpp"
+#include "node/broker/external/split_guard.hpp"
 #include "node/storage/starting_point.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"

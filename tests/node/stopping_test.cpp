@@ -1,5 +1,5 @@
 // Stop and close everything while a part of the account has stopped.
-#include "node/answers/stopping.hpp"
+#include "node/operations/answers/stopping.hpp"
 
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/risk_authority/risk_authority.hpp"

@@ -4,10 +4,10 @@
 
 #include "actors/risk_authority/equity_checkpoints.hpp"
 #include "actors/risk_authority/exposure.hpp"
-#include "node/admission/admit.hpp"
-#include "node/paper/paper_book.hpp"
-#include "node/statements/closing.hpp"
-#include "node/statements/equity_history.hpp"
+#include "node/account/admission/admit.hpp"
+#include "node/views/paper/paper_book.hpp"
+#include "node/views/statements/closing.hpp"
+#include "node/views/statements/equity_history.hpp"
 #include "tests/accounting/fact_account.hpp"
 
 using namespace tally;

@@ -1,6 +1,6 @@
 // Value dates, corrections and postings. Most cases compare an account with one in which everything was booked right and on time.
 #include "actors/treasury/calendar.hpp"
-#include "node/admission/cost_period.hpp"
+#include "node/account/admission/cost_period.hpp"
 #include "tests/accounting/fact_account.hpp"
 
 using namespace tally;

@@ -1,7 +1,7 @@
 // Capital by weight: exact, within what is free and there, and nothing lost on the way.
 #include <rapidcheck.h>
 
-#include "node/paper/allocation.hpp"
+#include "node/views/paper/allocation.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

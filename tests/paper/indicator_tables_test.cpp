@@ -4,8 +4,8 @@
 #include "strategy/indicators/number_text.hpp"
 #include "strategy/engine/anchor_bars.hpp"
 #include "files/bars/bar_generator.hpp"
-#include "node/indicator_tables/indicator_tables.hpp"
-#include "node/indicator_tables/price_table.hpp"
+#include "node/views/indicator_tables/indicator_tables.hpp"
+#include "node/views/indicator_tables/price_table.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

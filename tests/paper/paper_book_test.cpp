@@ -5,7 +5,7 @@
 #include "files/time_text.hpp"
 #include "messages/formats.hpp"
 #include "messages/stored_codec.hpp"
-#include "node/paper/paper_book.hpp"
+#include "node/views/paper/paper_book.hpp"
 #include "tests/paper/paper_story.hpp"
 
 using namespace tally;

@@ -3,7 +3,7 @@
 
 #include <cmath>
 
-#include "node/paper/scoreboard.hpp"
+#include "node/views/paper/scoreboard.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

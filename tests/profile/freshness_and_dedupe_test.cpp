@@ -1,7 +1,7 @@
 // The profile keys dedupe.ttlDays and fluss.freshness.price, from the file to their effect.
 #include "actors/signal/signal.hpp"
 #include "node/config/profile.hpp"
-#include "node/indicator_tables/price_table.hpp"
+#include "node/views/indicator_tables/price_table.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"

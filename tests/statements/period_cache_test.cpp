@@ -1,5 +1,5 @@
 #include "files/time_text.hpp"
-#include "node/statements/closing.hpp"
+#include "node/views/statements/closing.hpp"
 #include "persistence/memory_journal.hpp"
 #include "tests/catch.hpp"
 #include "tests/starts/counted_reads.hpp"

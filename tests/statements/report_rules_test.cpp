@@ -2,9 +2,9 @@
 #include "files/time_text.hpp"
 #include "messages/hex.hpp"
 #include "node/core/failure.hpp"
-#include "node/statements/merkle_tree.hpp"
-#include "node/statements/period.hpp"
-#include "node/statements/statement_tables.hpp"
+#include "node/views/statements/merkle_tree.hpp"
+#include "node/views/statements/period.hpp"
+#include "node/views/statements/statement_tables.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -47,16 +47,21 @@ std::string entity_folder(const std::string& path) {
 }
 
 // The folders of node/. Each may include only itself and the folders before it.
-const std::vector<std::string> node_layers{
-    "core", "control", "config", "models", "storage", "users", "venue", "programs", "strategies", "admission", "paper",
-    "indicator_tables",
-    "marks", "account", "bundle", "access", "views", "history", "statements", "operations", "feeds", "certificates", "topics", "cluster",
-    "answers", "broker", "external"};
+const std::vector<std::string> node_folders{"core",    "config", "storage",    "venue",   "strategies",
+                                            "account", "views",  "operations", "cluster", "broker"};
 
-// The position in `order` of the folder that `path` begins with; -1 if it is not listed.
-std::ptrdiff_t rank_of(const std::string& path, const std::vector<std::string>& order) {
-  const auto found = std::ranges::find(order, path.substr(0, path.find('/')));
-  return found == order.end() ? -1 : found - order.begin();
+// A second order, in which each subfolder counts on its own.
+const std::vector<std::string> node_layers{
+    "core", "core/control", "config", "config/models", "storage", "storage/users", "venue", "strategies/programs", "strategies",
+    "account/admission", "views/paper", "views/indicator_tables", "account/marks", "account", "account/bundle", "account/access",
+    "views", "views/history", "views/statements", "operations", "account/feeds", "cluster/certificates", "views/topics", "cluster",
+    "operations/answers", "broker", "broker/external"};
+
+// The position in `order` of the innermost listed folder that contains `path`; -1 if there is none.
+std::ptrdiff_t rank_of(const fs::path& path, const std::vector<std::string>& order) {
+  if (path.empty()) return -1;
+  const auto found = std::ranges::find(order, path.string());
+  return found == order.end() ? rank_of(path.parent_path(), order) : found - order.begin();
 }
 
 const std::vector<std::string> impure = {"chrono", "ctime",    "time.h",  "thread",  "mutex",  "atomic",
@@ -96,8 +101,10 @@ TEST_CASE("Top-level folders, and the folders of node/, include only lower layer
     CHECK(rank_of(include.what, tally::test::layers) >= 0);
     CHECK(rank_of(include.what, tally::test::layers) <= rank_of(include.file, tally::test::layers));
     if (!under(include.file, {"node/"}) || !under(include.what, {"node/"})) continue;
-    CHECK(rank_of(include.what.substr(5), node_layers) >= 0);
-    CHECK(rank_of(include.what.substr(5), node_layers) <= rank_of(include.file.substr(5), node_layers));
+    for (const auto* order : {&node_folders, &node_layers}) {
+      CHECK(rank_of(include.what.substr(5), *order) >= 0);
+      CHECK(rank_of(include.what.substr(5), *order) <= rank_of(include.file.substr(5), *order));
+    }
   }
 }
 

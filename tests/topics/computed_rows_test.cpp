@@ -1,5 +1,5 @@
 // Events that follow from a log and stand in none.
-#include "node/topics/computed_rows.hpp"
+#include "node/views/topics/computed_rows.hpp"
 
 #include "tests/catch.hpp"
 

@@ -1,4 +1,4 @@
-#include "node/topics/cursor_keeper.hpp"
+#include "node/views/topics/cursor_keeper.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "node/topics/cursor_table.hpp"
+#include "node/views/topics/cursor_table.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally;

@@ -3,7 +3,7 @@
 #include <set>
 #include <sstream>
 
-#include "node/topics/topic_stream.hpp"
+#include "node/views/topics/topic_stream.hpp"
 #include "persistence/memory_journal.hpp"
 #include "strategy/indicators/spec.hpp"
 #include "tests/catch.hpp"

@@ -1,5 +1,5 @@
 // The server over real sockets: followers that read, one that does not, and who asks for nonsense.
-#include "node/topics/topic_server.hpp"
+#include "node/views/topics/topic_server.hpp"
 
 #include <spdlog/spdlog.h>
 

@@ -1,5 +1,5 @@
 // What a follower is sent, with a follower and a clock that do as the test says.
-#include "node/topics/topic_stream.hpp"
+#include "node/views/topics/topic_stream.hpp"
 
 #include <boost/json.hpp>
 

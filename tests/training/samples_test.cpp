@@ -1,7 +1,7 @@
 // Training samples: labels without a direction, long horizons, and the drift limits derived from the training data.
 #include <cmath>
 
-#include "node/models/feature_file.hpp"
+#include "node/config/models/feature_file.hpp"
 #include "strategy/advice/draws.hpp"
 #include "strategy/advice/drift.hpp"
 #include "tests/catch.hpp"

@@ -4,7 +4,7 @@
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
 
-#include "node/certificates/drafting.hpp"
+#include "node/cluster/certificates/drafting.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

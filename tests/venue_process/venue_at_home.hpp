@@ -4,7 +4,7 @@
 #include <memory>
 #include <optional>
 
-#include "node/control/line_socket.hpp"
+#include "node/core/control/line_socket.hpp"
 #include "node/venue/venue_audit.hpp"
 #include "node/venue/venue_node.hpp"
 #include "node/venue/venue_server.hpp"

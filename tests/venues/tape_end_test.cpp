@@ -1,5 +1,5 @@
 // The point on a tape at which a feed resumes its bars.
-#include "node/feeds/tape_end.hpp"
+#include "node/account/feeds/tape_end.hpp"
 
 #include "persistence/tape/tape_writer.hpp"
 #include "tests/catch.hpp"

@@ -8,7 +8,7 @@
 #include "app/exit_code.hpp"
 #include "app/trace_labels.hpp"
 #include "files/staged_file.hpp"
-#include "node/admission/admit.hpp"
+#include "node/account/admission/admit.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/views/ledger_export.hpp"
 #include "node/views/trace.hpp"

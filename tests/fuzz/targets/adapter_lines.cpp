@@ -1,7 +1,7 @@
 // The input is an adapter's standard output. There are no pending requests, so the id of a response is the name of its method.
 #include <boost/json/parse.hpp>
 
-#include "node/external/report_translation.hpp"
+#include "node/broker/external/report_translation.hpp"
 #include "tests/fuzz/inputs.hpp"
 #include "tests/fuzz/laws.hpp"
 #include "tests/fuzz/targets.hpp"

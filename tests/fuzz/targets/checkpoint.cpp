@@ -2,7 +2,7 @@
 // strategy and of its unfinished bars, which the JSON has in hexadecimal.
 #include <zstd.h>
 
-#include "node/bundle/bundle.hpp"
+#include "node/account/bundle/bundle.hpp"
 #include "node/strategies/anchor_builder.hpp"
 #include "node/strategies/missed_trades.hpp"
 #include "node/strategies/strategy_checkpoint.hpp"

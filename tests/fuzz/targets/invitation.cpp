@@ -1,7 +1,7 @@
 // The input is tried as the text of a token, and as the fields that its checksum covers.
 #include <algorithm>
 
-#include "node/bundle/bundle.hpp"
+#include "node/account/bundle/bundle.hpp"
 #include "node/cluster/invitation_token.hpp"
 #include "node/core/failure.hpp"
 #include "persistence/crc32c.hpp"

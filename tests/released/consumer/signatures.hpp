@@ -3,7 +3,7 @@
 
 #include "actors/subscription/wishes.hpp"
 #include "node/cluster/fitness.hpp"
-#include "node/feeds/feed_outlet.hpp"
+#include "node/account/feeds/feed_outlet.hpp"
 
 namespace tally::released {
 

@@ -1,0 +1,160 @@
+#include "node/account/admission/admit.hpp"
+
+#include <algorithm>
+
+#include "actors/accounting/exchange_terms.hpp"
+#include "actors/netting_book/correction.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/treasury/fact_questions.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "node/account/admission/complete_command.hpp"
+#include "node/account/admission/entry_window.hpp"
+#include "node/account/admission/fact_holders.hpp"
+#include "node/account/admission/opening_comparison.hpp"
+#include "node/account/admission/recorded_fill.hpp"
+#include "node/account/admission/withdrawal_guard.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/market_view.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t products_listed_bytes = 200;
+constexpr const char* not_yet_refusal = "NOT_YET: some cluster nodes do not support this command. Upgrade all nodes first";
+
+std::vector<ProductId> products_named_in(const Message& command) {
+  if (const auto* add = std::get_if<AddSubscription>(&command)) return {add->product};
+  if (const auto* group = std::get_if<AddGroup>(&command)) return group->products;
+  if (const auto* group = std::get_if<ChangeGroup>(&command)) return group->products;
+  return {};
+}
+
+// The checks that need no history. This and the next return an empty text if the command passes.
+std::string refusal_of_form(const Message& command, const AdmissionContext& context) {
+  if (!is_command(command)) return "NOT_A_COMMAND";
+  if (!context.can_record(command)) return not_yet_refusal;
+  if (const std::string field = too_long_text_in(command); !field.empty())
+    return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";
+  if (context.products.empty()) return "";
+  for (const ProductId named : products_named_in(command)) {
+    if (std::ranges::find(context.products, named, &ProductDefined::product) != context.products.end()) continue;
+    std::string known;
+    for (const ProductDefined& product : context.products)
+      if (known.size() < products_listed_bytes) known += (known.empty() ? "" : ", ") + std::string(product.product.text());
+    return "PRODUCT_UNKNOWN: this account has no product '" + std::string(named.text()) + "'. Its products are " + known;
+  }
+  return "";
+}
+
+std::string refusal_by_state(Message& command, AdmissionContext& context) {
+  if (!context.journal) return "";
+  if (auto* correction = std::get_if<CorrectFill>(&command)) {
+    if (!complete_correction(*correction, *context.journal, context.account))
+      return "FILL_UNKNOWN: the account has no such fill. See tally table exec_report_history";
+    note_uncorrected_part(*correction, context);
+  }
+  if (std::string why = refusal_by_stopped_entity(command, context); !why.empty()) return why;
+  if (std::string why = refusal_of_import(command, context); !why.empty()) return why;
+  return refusal_by_valuation(command, context);
+}
+
+void question_fact(const AccountFact& fact, AdmissionContext& context) {
+  if (!context.journal || !context.market || !may_be_questioned(fact.kind)) return;
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  std::ranges::move(questions_about(treasury, fact, context.market->mark(fact.product)), std::back_inserter(context.notes));
+}
+
+}  // namespace
+
+ShardReading& AdmissionContext::reading() {
+  if (!entities) {
+    built = std::make_shared<ShardReading>(*journal, account);
+    entities = built.get();
+  }
+  return *entities;
+}
+
+Offset AdmissionContext::history_end() {
+  if (end == 0) end = journal->end(account);
+  return end;
+}
+
+boundary::Context AdmissionContext::boundary_context() {
+  boundary::Context checks{products, machine, AccountId(account)};
+  if (market)
+    checks.last = [this](ProductId product) {
+      const auto mark = market->mark(product);
+      const auto top = market->top(product);
+      if (top && top->state == BookState::two_sided && (!mark || mark->at < top->at)) return std::optional(top->mid);
+      return mark ? std::optional(mark->price) : std::nullopt;
+    };
+  if (!journal) return checks;
+  checks.held = [this](ProductId product) {
+    const auto& compared = reading().state<Reconciliation>(account).positions;
+    const auto held = compared.find(product);
+    return held == compared.end() ? Quantity{} : held->second.ours;
+  };
+  checks.drifted = [this](std::uint64_t number) {
+    const auto& drifts = reading().state<Reconciliation>(account).drifts;
+    const auto drift = drifts.find(number);
+    return drift == drifts.end() ? ProductId{} : drift->second.product;
+  };
+  return checks;
+}
+
+std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& context) {
+  auto* fact = std::get_if<BookFact>(&command);
+  if (fact) *fact = BookFact{fact->key, fact->by, fact->fact};
+  if (context.minimum_unit) write_minimum_unit(command, *context.minimum_unit);
+  if (context.entry_expiry_ns) write_entry_window(command, context.now, *context.entry_expiry_ns);
+  fit_to_format(command, context);
+  if (std::string why = refusal_of_form(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
+  if (context.fetch_prices) context.fetch_prices(command);
+  if (std::string why = refusal_by_state(command, context); !why.empty()) return AdmissionRefusal{std::move(why)};
+  if (const auto why = boundary::refusal(command, context.boundary_context()))
+    return AdmissionRefusal{why->text(), std::string(why->rule.text())};
+
+  if (context.journal) complete_command(command, context);
+  fit_to_format(command, context);
+  // Older rules ignore the quantity, and would close every position.
+  if (fact && accounting::is_partial_offer(*fact->fact) && rules_of_format(context.format) < 7)
+    return AdmissionRefusal{not_yet_refusal};
+  if (fact) complete_fact(*fact, context);
+  if (fact) question_fact(*fact->fact, context);
+  if (!context.can_record(command)) return AdmissionRefusal{not_yet_refusal};
+  return std::nullopt;
+}
+
+bool admit_report(Message& report, AdmissionContext& context) {
+  if (const auto* reported = std::get_if<FactReported>(&report)) {
+    BookFact command{IdempotencyKey(reported->id.text()), venue_as_operator, reported->fact, {}, true};
+    complete_fact(command, context);
+    report = std::move(command);
+  } else if (const auto* revision = std::get_if<TradeRevisionReported>(&report)) {
+    std::optional<CorrectFill> correction = correction_of(*revision, *context.journal, context.account);
+    if (!correction) return false;
+    note_uncorrected_part(*correction, context);
+    report = *std::move(correction);
+    if (context.minimum_unit) write_minimum_unit(report, *context.minimum_unit);
+    fit_to_format(report, context);
+  }
+  return true;
+}
+
+void note_history_read(Message& command, const AdmissionContext& context) {
+  if (auto* fact = std::get_if<BookFact>(&command)) fact->read_through = context.end;
+}
+
+void readmit(Message& command, AdmissionContext& context) {
+  auto* fact = std::get_if<BookFact>(&command);
+  if (!fact || fact->read_through == 0) return;
+  if (has_past_changed(*fact, context)) complete_fact(*fact, context);
+  fact->read_through = 0;
+}
+
+void fit_to_format(Message& message, const AdmissionContext& context) {
+  if (!context.can_record(message)) remove_entry_window(message, context.now);
+  if (!context.can_record(message) && context.journal) express_for_older_nodes(message, *context.journal, context.account);
+}
+
+}  // namespace tally

@@ -1,0 +1,92 @@
+#include "node/account/admission/cost_period.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/amendments.hpp"
+#include "actors/treasury/calendar.hpp"
+#include "actors/treasury/cost_shares.hpp"
+#include "actors/treasury/fact_booking.hpp"
+#include "node/account/admission/ledger_summary.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+// The account records a price only when it needs one. A venue inside the node has every bar.
+void read_venue_closes(const CostPeriod& period, AdmissionContext& context, const std::function<void(const PeriodMark&)>& see) {
+  const Journal& journal = *context.journal;
+  const Time from = period.from + -default_mark_age_ms_max * ns_per_ms;
+  for (const Symbol shard : journal.shards())
+    if (is_venue_shard(shard))
+      for_each_entry(journal, shard, journal.offset_at(shard, from), journal.committed(shard), [&](const Entry& entry) {
+        for (const Event& event : entry.events)
+          if (const auto* bar = std::get_if<BarObserved>(&event.body)) see({bar->product, bar->closed_at, bar->close});
+      });
+}
+
+// The manager's fees measure a day's equity after its other accruals, which are dated at its end.
+CostPeriod read_cost_period(const AccountFact& fact, CostPeriod period, AdmissionContext& context, bool for_fees = false) {
+  PeriodChangeSums sums(fact, period);
+  std::map<std::pair<std::uint32_t, ProductId>, PeriodMark> marks;
+  const auto see = [&](const PeriodMark& mark) {
+    if (mark.at > period.to || (!fact.product.empty() && mark.product != fact.product)) return;
+    const std::uint32_t day = period_day_of(period, mark.at + -1);  // a bar that closes at the end of a day belongs to it
+    keep_newer_mark(marks.try_emplace({day, mark.product}, mark).first->second, mark);
+  };
+  const auto add = [&](accounting::DatedChange change, Time booked_at) {
+    const bool accrues =
+        change.kind == FactKind::interest || change.kind == FactKind::borrow_fee || change.kind == FactKind::provider_share;
+    if (for_fees && accrues) change.at = change.at + -1;
+    sums.add(change, booked_at);
+  };
+  const LedgerVisitor visit{add, see};
+  LedgerSummary before =
+      ledger_summary(*context.journal, context.account, context.history_end(), std::min(period.from, period.to));
+  before.replay(visit);
+  DatedLedger& ledger = before.ledger;
+  for_each_entry(*context.journal, context.account, ledger.sums.through + 1, context.history_end(),
+                 [&](const Entry& entry) { ledger.take(entry, visit); });
+  for (const Entry& entry : context.unrecorded) ledger.take(entry, visit);
+  if (for_fees) read_venue_closes(period, context, see);
+  period.changes = sums.changes();
+  for (const auto& [place, mark] : marks)
+    if (ledger.sums.positions.contains(mark.product) || mark.rate != Price{}) period.marks.push_back(mark);
+  return period;
+}
+
+}  // namespace
+
+void write_fee_period(AmendBooks& command, AdmissionContext& context) {
+  command.period.reset();
+  if (command.kind != BookingKind::fee) return;
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  const std::optional<Time> from = value_time_of(treasury, command);
+  if (!from || *from > context.now || context.now - *from > booking_age_max_ns + ns_per_day) return;  // the treasury denies it
+  const AccountFact equity{
+      .kind = FactKind::account_charge, .effective_at = start_of_day(treasury, context.now), .period_from = *from + -ns_per_day};
+  CostPeriod period = read_cost_period(equity, cost_period_of(treasury, equity, false), context, true);
+  if (period.changes.size() <= period_changes_max) command.period = std::move(period);
+}
+
+void write_cost_period(BookFact& command, bool undated, AdmissionContext& context) {
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  AccountFact fact = *command.fact;
+  if (validate_fact(treasury, fact)) return;  // the treasury denies it
+  CostPeriod period = read_cost_period(fact, cost_period_of(treasury, fact, undated), context);
+  while (period.changes.size() > period_changes_max && period.days > 1) {
+    period.days /= 2;
+    period = read_cost_period(fact, period, context);
+  }
+  if (restates_facts(rules_of_format(context.format))) {
+    command.period = std::move(period);
+    return;
+  }
+  command.holders = period_holders(treasury, fact, period);
+  if (fact.kind == FactKind::account_charge && command.holders->empty()) command.holders.reset();
+  if (fact.kind != FactKind::borrow_fee) return;
+  for (FactHolder& holder : *command.holders)  // an older node shares a borrow fee by position
+    holder.position = Quantity::from_units(-std::exchange(holder.weight, {}).units() / Quantity::whole(1).units());
+}
+
+}  // namespace tally

@@ -1,0 +1,124 @@
+#include "node/account/admission/drift_history.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "node/account/admission/position_history.hpp"
+
+namespace tally {
+namespace {
+
+struct RecordedFact {
+  EffectiveTime when;
+  ExecutionId trade;
+  DriftPart part;
+};
+
+// Takes the account's events from the newest to the oldest.
+class DriftTrail {
+ public:
+  DriftTrail(std::uint64_t drift, PositionTrail positions) : wanted_(drift), positions_(std::move(positions)) {}
+
+  bool needs(const Entry& entry) const { return wanted_ != 0 || oldest_ - entry.at <= venue_clock_lead_ns; }
+
+  void take(const Entry& entry, const Message& event) {
+    positions_.take(entry, event);
+    if (const auto* found = std::get_if<DriftDetected>(&event)) note_drift(entry, *found);
+    if (const auto* resolved = std::get_if<DriftResolved>(&event)) note_assignment(*resolved);
+  }
+
+  std::vector<DriftPart> parts(std::map<SubscriptionId, Quantity> positions) && {
+    const std::vector<PositionChange> changes = positions_.changes();
+    std::ranges::stable_sort(facts_, std::greater{}, &RecordedFact::when);
+    std::vector<DriftPart> all;
+    auto change = changes.begin();
+    for (RecordedFact& fact : facts_) {
+      for (; change != changes.end() && change->when > fact.when; ++change)
+        for (const DriftHolder& row : change->rows) positions[row.subscription] -= row.position;
+      if (const auto* trade = positions_.trade(fact.trade)) {
+        fact.part.holders = *trade;
+      } else if (fact.part.holders.empty()) {
+        for (const auto& [subscription, position] : positions)
+          if (position != Quantity{}) fact.part.holders.push_back({subscription, position});
+      }
+      append(all, std::move(fact.part));
+    }
+    return all;
+  }
+
+ private:
+  static void append(std::vector<DriftPart>& all, DriftPart part) {
+    const auto same = [](const DriftHolder& a, const DriftHolder& b) {
+      return a.subscription == b.subscription && a.position == b.position;
+    };
+    if (all.empty() || all.back().cause != part.cause || !std::ranges::equal(all.back().holders, part.holders, same))
+      return all.push_back(std::move(part));
+    all.back().quantity += part.quantity;
+    all.back().amount += part.amount;
+  }
+
+  // The event with the command's key names the whole drift, and precedes those of its shares.
+  void note_assignment(const DriftResolved& resolved) {
+    if (resolved.kind != DriftKind::position) return;
+    if (resolved.reverses != 0) return void(reversed_.insert(resolved.reverses));
+    if (resolved.subscription && !reversed_.contains(resolved.drift))
+      shares_.push_back({*resolved.subscription, resolved.quantity});
+    if (!resolved.key.empty()) takers_[resolved.drift] = std::exchange(shares_, {});
+  }
+
+  // The fee of a trade that was made at the broker belongs to those who were assigned that trade.
+  void note_assigned_trade(const Entry& entry, std::uint64_t drift, const DriftOrigin& origin) {
+    auto takers = takers_.extract(drift);
+    if (!takers) return;
+    if (drift + 1 == last_found_ && facts_.back().when == EffectiveTime{origin.last_at, entry.offset})
+      facts_.back().part.holders = takers.mapped();
+    takers_[origin.replaces] = std::move(takers.mapped());
+  }
+
+  void note_drift(const Entry& entry, const DriftDetected& found) {
+    const DriftOrigin origin = found.origin.value_or(DriftOrigin{0, found.at, found.at, {}, {}, {}});
+    if (found.drift != wanted_) return note_assigned_trade(entry, found.drift, origin);
+    last_found_ = found.drift;
+    if (!facts_.empty()) {  // each drift states the sum so far
+      facts_.back().part.quantity -= found.difference;
+      facts_.back().part.amount -= found.amount;
+    }
+    const std::string cause = found.cause.substr(0, found.cause.find(':'));  // without the quantity and price that may follow
+    const ExecutionId fee_of = found.kind == DriftKind::cash ? origin.trade : ExecutionId{};
+    facts_.push_back({{origin.last_at, entry.offset}, fee_of, {found.difference, found.amount, cause, {}}});
+    if (facts_.size() == 1) oldest_ = origin.first_at;
+    wanted_ = origin.replaces;
+  }
+
+  std::uint64_t wanted_;  // the next drift of the chain; 0: all were found
+  PositionTrail positions_;
+  Time oldest_;
+  std::vector<RecordedFact> facts_;
+  std::uint64_t last_found_ = 0;
+  std::map<std::uint64_t, std::vector<DriftHolder>> takers_;  // by position drift
+  std::vector<DriftHolder> shares_;                           // of the assignment that is being read
+  std::set<std::uint64_t> reversed_;
+};
+
+}  // namespace
+
+std::vector<DriftPart> drift_history(AdmissionContext& context, std::uint64_t drift, ProductId product) {
+  LedgerPositions today = ledger_positions(context);
+  DriftTrail trail(drift, PositionTrail(product, std::move(today.drifts)));
+  for_each_entry_backwards(context, [&](const Entry& entry) {
+    if (!trail.needs(entry)) return false;
+    for (auto event = entry.events.rbegin(); event != entry.events.rend(); ++event) trail.take(entry, event->body);
+    return true;
+  });
+  return std::move(trail).parts(std::move(today.positions[product]));
+}
+
+std::vector<DriftPart> drift_history(const Journal& journal, Symbol account, std::uint64_t drift, ProductId product,
+                                     const std::vector<DriftHolder>&) {
+  AdmissionContext context{&journal, account};
+  return drift_history(context, drift, product);
+}
+
+}  // namespace tally

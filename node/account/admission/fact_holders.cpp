@@ -1,0 +1,108 @@
+#include "node/account/admission/fact_holders.hpp"
+
+#include <algorithm>
+
+#include "actors/treasury/cost_shares.hpp"
+#include "actors/treasury/valuation.hpp"
+#include "node/account/admission/cost_period.hpp"
+#include "node/account/admission/position_history.hpp"
+#include "node/account/admission/trade_index.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t funding_tolerance_ns = 60 * ns_per_s;
+constexpr std::size_t nearby_sets_max = 16;
+
+// The time whose holders the fact belongs to. None if the treasury takes them from an earlier fact.
+std::optional<Time> holding_time_of(const AccountFact& fact) {
+  if (fact.kind == FactKind::withholding_tax) return fact.period_from;
+  if (fact.kind == FactKind::cash_in_lieu || fact.kind == FactKind::ticker_change || fact.product.empty()) return std::nullopt;
+  return fact.effective_at;
+}
+
+void write_trade_holders(BookFact& command, AdmissionContext& context) {
+  std::vector<FactHolder>& holders = command.holders.emplace();
+  const AccountFact& fact = *command.fact;
+  const auto take = [&](const Entry& entry) {
+    if (!holders.empty()) return;
+    for (const Event& event : entry.events)
+      for_each_ledger_change(event.body, [&](const LedgerChange& change) {
+        if (change.cause == ChangeCause::fill && change.product == fact.product && change.execution == fact.trade)
+          holders.push_back({change.investor, change.subscription, change.quantity});
+      });
+  };
+  std::for_each(context.unrecorded.rbegin(), context.unrecorded.rend(), take);
+  for (const EntryPtr& entry : entries_with_trade(*context.journal, context.account, fact.trade, context.history_end()))
+    take(*entry);
+  sort_holders(holders);
+}
+
+// For funding, it also notes the positions between the fills within a minute of `at`.
+void write_past_holders(BookFact& command, Time at, AdmissionContext& context) {
+  const AccountFact& fact = *command.fact;
+  const PositionHistory history = position_history(context, fact.product, at);
+  command.holders = history.holders_at(at);
+  if (history.mark && takes_past_mark(fact) && restates_facts(rules_of_format(context.format)))
+    command.period = CostPeriod{.from = at, .to = at, .marks = {*history.mark}};
+  if (fact.kind != FactKind::funding) return;
+  for (const PositionChange& change : history.changes) {
+    const Time changed = change.when.first;
+    if (changed + funding_tolerance_ns < at || command.nearby_holders.size() == nearby_sets_max) return;
+    if (changed <= at + funding_tolerance_ns)
+      command.nearby_holders.push_back(history.holders_at(changed < at ? changed : changed + 1));
+  }
+}
+
+}  // namespace
+
+void complete_fact(BookFact& command, AdmissionContext& context) {
+  AccountFact& fact = *command.fact;
+  command.holders.reset();
+  command.nearby_holders.clear();
+  command.period.reset();
+  const bool undated = command.undated || fact.effective_at == Time{};
+  if (undated) fact.effective_at = context.now;
+  command.undated = undated && restates_facts(rules_of_format(context.format));
+  if (is_period_cost(fact) && context.journal) {
+    const bool is_for_one_instant = fact.kind == FactKind::account_charge && !fact.period_from;
+    if (!is_for_one_instant || (!undated && fact.effective_at <= context.now)) write_cost_period(command, undated, context);
+    return;
+  }
+  if (fact.effective_at > context.now || (!context.journal && !context.positions)) return;
+  if (belongs_to_fill(fact) && context.journal) return write_trade_holders(command, context);
+  if (const std::optional<Time> at = holding_time_of(fact); at && !(undated && *at == context.now))
+    write_past_holders(command, *at, context);
+}
+
+bool has_past_changed(const BookFact& command, const AdmissionContext& context) {
+  const AccountFact& fact = *command.fact;
+  const std::int64_t tolerance = fact.kind == FactKind::funding ? funding_tolerance_ns : 0;
+  bool changed = false;
+  for_each_entry(*context.journal, context.account, command.read_through + 1, context.journal->end(context.account),
+                 [&](const Entry& entry) {
+                   for (const Event& event : entry.events)
+                     for_each_ledger_change(event.body, [&](const LedgerChange& change) {
+                       const Time at = change.cause == ChangeCause::cross
+                                           ? entry.at
+                                           : change.effective_at;  // zero for a drift, which may be old
+                       const bool matters = is_period_cost(fact) || (change.product == fact.product && change.moves_position());
+                       changed = changed || (matters && (at + -tolerance <= fact.effective_at || !fact.trade.empty()));
+                     });
+                 });
+  return changed;
+}
+
+void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now) {
+  AdmissionContext context{&journal, account, now};
+  complete_fact(command, context);
+}
+
+void complete_fact(BookFact& command, const Journal& journal, Symbol account, Time now, ShardReading& reading, Offset end,
+                   std::span<const Entry> unrecorded) {
+  AdmissionContext context{
+      .journal = &journal, .account = account, .now = now, .end = end, .unrecorded = unrecorded, .entities = &reading};
+  complete_fact(command, context);
+}
+
+}  // namespace tally

@@ -1,0 +1,67 @@
+#include "node/account/admission/position_trail.hpp"
+
+#include <algorithm>
+
+#include "actors/accounting/dated_changes.hpp"
+
+namespace tally {
+namespace {
+
+constexpr Offset history_piece = 1'024;  // entries read at once
+
+}  // namespace
+
+void PositionTrail::take(const Entry& entry, const Message& event) {
+  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {  // before rules 6 it did not record the fill's time
+    if (!corrected->price && !corrected->rows.empty()) busted_.emplace(corrected->order, corrected->execution);
+    return;
+  }
+  if (const auto* found = std::get_if<DriftDetected>(&event)) {
+    if (auto assignment = assigned_.extract(found->drift)) {
+      assignment.mapped().when.first = found->origin ? found->origin->first_at : found->at;
+      changes_.push_back(std::move(assignment.mapped()));
+    }
+    return;
+  }
+  const auto* fill = std::get_if<FillSplit>(&event);
+  if (fill && fill->batch.product != product_) return;
+  if (fill && !trades_.contains(fill->execution))
+    for_each_ledger_change(event, [this](const LedgerChange& part) {
+      if (part.quantity != Quantity{}) trades_[part.execution].push_back({part.subscription, part.quantity});
+    });
+  if (fill && busted_.contains({fill->order, fill->execution})) return;
+  const auto* drift = std::get_if<DriftResolved>(&event);
+  const bool is_undated = drift && drift->reverses == 0 && !drifts_.assigned.contains(drift->drift);
+  for (const auto& change : accounting::dated_changes(event, entry.at, drifts_, [](std::uint64_t) { return std::nullopt; })) {
+    if (change.product != product_ || change.quantity == Quantity{}) continue;
+    const EffectiveTime when{change.at, entry.offset};
+    if (!is_undated && (changes_.empty() || changes_.back().when != when)) changes_.push_back({when, {}});
+    PositionChange& listed = is_undated ? assigned_[drift->drift] : changes_.back();
+    listed.when = when;
+    listed.rows.push_back({change.subscription, change.quantity});
+  }
+}
+
+std::vector<PositionChange> PositionTrail::changes() const {
+  std::vector<PositionChange> sorted = changes_;
+  std::ranges::stable_sort(sorted, std::greater{}, &PositionChange::when);
+  return sorted;
+}
+
+const std::vector<DriftHolder>* PositionTrail::trade(const ExecutionId& execution) const {
+  const auto found = trades_.find(execution);
+  return found == trades_.end() ? nullptr : &found->second;
+}
+
+void for_each_entry_backwards(const Journal& journal, Symbol account, Offset end,
+                              const std::function<bool(const Entry&)>& visit) {
+  for (Offset to = end; to > 0;) {
+    const Offset from = to - std::min(to, history_piece) + 1;
+    std::vector<Entry> entries;
+    for_each_entry(journal, account, from, to, [&](const Entry& entry) { entries.push_back(entry); });
+    if (!std::all_of(entries.rbegin(), entries.rend(), std::cref(visit))) return;
+    to = from - 1;
+  }
+}
+
+}  // namespace tally

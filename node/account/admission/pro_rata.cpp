@@ -1,0 +1,151 @@
+#include "node/account/admission/pro_rata.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "actors/drift_facts.hpp"
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/netting_book/split.hpp"
+#include "actors/proportion.hpp"
+#include "market/boundary/possible.hpp"
+#include "node/account/admission/drift_history.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+Quantity held_by(const std::vector<DriftHolder>& holders) {
+  Quantity sum;
+  for (const DriftHolder& holder : holders) sum += holder.position;
+  return sum;
+}
+
+// Whole lots of each.
+struct HeldLots {
+  std::vector<Share> rows;
+  std::vector<std::int64_t> each;
+  std::int64_t all = 0;
+
+  HeldLots(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot) {
+    const std::string occasion = std::to_string(drift.first_seen.ns);
+    for (const DriftHolder& holder : holders) {
+      all += each.emplace_back(static_cast<std::int64_t>(abs(holder.position).units() / lot.units()));
+      rows.push_back({each.back(), 0, tie_of(occasion, holder.subscription.text())});
+    }
+  }
+};
+
+std::vector<Quantity> sizes_by_lots(Quantity whole, const std::vector<DriftHolder>& holders, const HeldLots& held, Quantity lot) {
+  std::vector<std::int64_t> lots(holders.size());
+  allot(held.rows, held.all, static_cast<std::int64_t>(whole.units() / lot.units()), lots);
+  const bool all = whole == abs(held_by(holders));
+  std::vector<Quantity> sizes;
+  std::size_t richest = 0;
+  const auto left_of = [&](std::size_t i) { return abs(holders[i].position) - sizes[i]; };
+  for (std::size_t i = 0; i < holders.size(); ++i) {
+    whole -= sizes.emplace_back(all ? abs(holders[i].position) : Quantity::from_units(lot.units() * lots[i]));
+    if (left_of(i) > left_of(richest)) richest = i;
+  }
+  sizes[richest] += whole;
+  return sizes;
+}
+
+}  // namespace
+
+std::vector<DriftShare> pro_rata(const OpenDrift& drift, std::vector<DriftHolder> holders, Quantity lot) {
+  const int side = sign(held_by(holders));
+  std::erase_if(holders, [&](const DriftHolder& holder) { return sign(holder.position) != side; });
+  if (std::max(abs(held_by(holders)), abs(drift.difference)).units() / lot.units() > INT64_MAX / 2) return {};
+  const HeldLots held(drift, holders, lot);
+  std::vector<DriftShare> shares;
+  if (held.all == 0) return shares;
+  if (drift.kind == DriftKind::cash) {
+    std::vector<Money> amounts(holders.size());
+    share_out(drift.amount, held.each, held.all, held.rows, amounts);
+    for (std::size_t i = 0; i < holders.size(); ++i)
+      if (amounts[i] != Money{}) shares.push_back({holders[i].subscription, {}, amounts[i]});
+    return shares;
+  }
+  const std::vector<Quantity> sizes = sizes_by_lots(abs(drift.difference), holders, held, lot);
+  for (std::size_t i = 0; i < holders.size(); ++i)
+    if (sizes[i] != Quantity{})
+      shares.push_back({holders[i].subscription, drift.difference > Quantity{} ? sizes[i] : -sizes[i], {}});
+  return shares;
+}
+
+// The side opposite the account's takes its part at the rate per unit, with the other sign. The net side takes that much more.
+std::vector<DriftShare> pro_rata(const OpenDrift& drift, const std::vector<DriftHolder>& holders, Quantity lot,
+                                 ProRataBasis basis) {
+  const Quantity net = held_by(holders);
+  std::vector<DriftHolder> opposite = holders;
+  std::erase_if(opposite, [&](const DriftHolder& holder) { return sign(holder.position) * sign(net) >= 0; });
+  if (basis == ProRataBasis::net_side || opposite.empty()) return pro_rata(drift, holders, lot);
+
+  const auto as_money = [](Quantity quantity) { return Money::from_units(quantity.units()); };
+  const auto opposite_part = [&](Money whole) {
+    const Money size = proportion_of(abs(whole), abs(held_by(opposite)).units(), abs(net).units());
+    return whole < Money{} ? size : -size;
+  };
+  if (boundary::beyond_measure([&] { return opposite_part(drift.amount) + opposite_part(as_money(drift.difference)); }))
+    return {};
+  OpenDrift theirs = drift, ours = drift;
+  theirs.amount = opposite_part(drift.amount);
+  theirs.difference = Quantity::from_units(opposite_part(as_money(drift.difference)).units() / lot.units() * lot.units());
+  std::vector<DriftShare> shares = pro_rata(theirs, opposite, lot);
+  if (!shares.empty()) {
+    ours.amount -= theirs.amount;
+    ours.difference -= theirs.difference;
+  }
+  const std::vector<DriftShare> net_shares = pro_rata(ours, holders, lot);
+  if (net_shares.empty()) return {};
+  shares.insert(shares.end(), net_shares.begin(), net_shares.end());
+  return shares;
+}
+
+std::vector<DriftShare> pro_rata(const ResolveDrift& command, AdmissionContext& context) {
+  ShardReading& reading = context.reading();
+  const std::span<const ProductDefined> products = context.products;
+  const auto drifts = reading.state<Reconciliation>(context.account).drifts;
+  const auto open = drifts.find(command.drift);
+  if (open == drifts.end()) return {};
+  const ProductId product = open->second.product;
+  const auto configured = std::ranges::find(products, product, &ProductDefined::product);
+  const Quantity lot = configured != products.end() ? configured->lot : reading.state<NettingBook>(product.symbol()).lot;
+  if (lot <= Quantity{}) return {};
+
+  std::map<SubscriptionId, std::pair<Quantity, Money>> sums;
+  for (const DriftPart& part : drift_history(context, command.drift, product)) {
+    if (part.quantity == Quantity{} && part.amount == Money{}) continue;
+    OpenDrift fact = open->second;
+    fact.difference = part.quantity;
+    fact.amount = part.amount;
+    const ProRataBasis by_reason = basis_named_by(command.reason).value_or(ProRataBasis::net_side);
+    const auto shares = pro_rata(fact, part.holders, lot, command.among.value_or(basis_named_by(part.cause).value_or(by_reason)));
+    if (shares.empty()) return {};
+    for (const DriftShare& share : shares) {
+      sums[share.subscription].first += share.quantity.value_or(Quantity{});
+      sums[share.subscription].second += share.amount.value_or(Money{});
+    }
+  }
+  std::vector<DriftShare> shares;
+  for (const auto& [subscription, sum] : sums) {
+    if (sum.first != Quantity{}) shares.push_back({subscription, sum.first, {}});
+    if (sum.second != Money{}) shares.push_back({subscription, {}, sum.second});
+  }
+  return shares;
+}
+
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, const ResolveDrift& command,
+                                 std::span<const ProductDefined> products) {
+  AdmissionContext context{.journal = &journal, .account = account, .products = products};
+  return pro_rata(command, context);
+}
+
+std::vector<DriftShare> pro_rata(const Journal& journal, Symbol account, std::uint64_t drift,
+                                 std::span<const ProductDefined> products) {
+  ResolveDrift command;
+  command.drift = drift;
+  return pro_rata(journal, account, command, products);
+}
+
+}  // namespace tally

@@ -1,0 +1,82 @@
+#include "node/account/admission/withdrawal_guard.hpp"
+
+#include <algorithm>
+
+#include "actors/investor/investor.hpp"
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+std::string unpriced_refusal(ProductId product) {
+  return "PRICE_UNKNOWN: the price of " + std::string(product.text()) +
+         " is stale, and the broker has not delivered a current one. Check `tally status`, then retry";
+}
+
+std::string equity_in_doubt(ShardReading& reading, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
+                            const std::set<ProductId>& unpriced) {
+  const Investor::State& investor = reading.state<Investor>(withdrawal.investor.symbol());
+  if (investor.answered.look({{}, withdrawal.key}, {}) != KeyMatch::no) return "";  // it is told what became of it
+  if (investor.withdrawal && investor.withdrawal->key == withdrawal.key) return "";
+  for (const auto& [name, holding] : investor.holdings)
+    if (prices_known && holding.stake.position != Quantity{} && unpriced.contains(holding.product))
+      return unpriced_refusal(holding.product);
+  const auto& drifts = reading.state<Reconciliation>(account).drifts;
+  const auto doubted = std::ranges::find_if(investor.holdings, [&](const auto& holding) {
+    const auto of_it = [&](const auto& drift) {
+      return drift.second.kind == DriftKind::position && drift.second.product == holding.second.product;
+    };
+    return holding.second.stake.position != Quantity{} && (!prices_known || std::ranges::any_of(drifts, of_it));
+  });
+  if (doubted == investor.holdings.end()) return "";
+  const std::string whose(withdrawal.investor.text()), product(doubted->second.product.text());
+  if (!prices_known)
+    return "PRICE_UNKNOWN: the venue is unreachable, and the amount that " + whose +
+           " can withdraw depends on the current price of " + product + ". Retry when the venue is connected";
+  return "DRIFT_OPEN: the broker's position in " + product + " differs from the books, so the equity of " + whose +
+         " may be overstated. Resolve the drift (see tally drift list), then retry";
+}
+
+std::string refusal_of_charge(const ChargeFees& charge, const std::set<ProductId>& unpriced, AdmissionContext& context) {
+  if (unpriced.empty()) return "";
+  const TreasuryState& treasury = context.reading().state<Treasury>(context.account);
+  if (treasury.fees.keys.find(fingerprint_of(charge.key.text()))) return "";  // a retry
+  const auto named = treasury.account_index.find(charge.investor);
+  for (const ProductId product : unpriced)
+    if (named == treasury.account_index.end() || treasury.accounts[named->second].positions.contains(product))
+      return unpriced_refusal(product);
+  return "";
+}
+
+}  // namespace
+
+std::string worth_in_doubt(const Journal& journal, Symbol account, const WithdrawFunds& withdrawal, bool prices_known,
+                           const std::set<ProductId>& unpriced) {
+  ShardReading reading(journal, account);
+  return equity_in_doubt(reading, account, withdrawal, prices_known, unpriced);
+}
+
+std::string refusal_by_valuation(Message& command, AdmissionContext& context) {
+  const auto condition = [&] { return context.venue ? context.venue() : VenueCondition{}; };
+  if (const auto* charge = std::get_if<ChargeFees>(&command)) return refusal_of_charge(*charge, condition().unpriced, context);
+  Boxed<WithdrawFunds> withdrawal;
+  if (const auto* requested = std::get_if<WithdrawFunds>(&command)) withdrawal = *requested;
+  if (const auto* closing = std::get_if<CloseInvestor>(&command)) {
+    withdrawal.emplace().key = closing->key;
+    withdrawal->investor = closing->investor;
+  }
+  if (auto* step = std::get_if<AdvanceTransfer>(&command)) {
+    const Transfer* transfer = context.reading().state<Transfers>(context.account).find(step->transfer);
+    if (transfer && transfer->status == TransferStatus::requested) withdrawal = transfer->command.withdrawal;
+    step->prices_for = withdrawal ? withdrawal->investor : InvestorId{};
+  }
+  if (!withdrawal) return "";
+  const VenueCondition venue = condition();
+  if (!venue.withdrawal_refusal.empty()) return venue.withdrawal_refusal;
+  return equity_in_doubt(context.reading(), context.account, *withdrawal, venue.reachable, venue.unpriced);
+}
+
+}  // namespace tally

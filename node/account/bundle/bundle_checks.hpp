@@ -1,0 +1,41 @@
+// The rules that a new version of a bundle must meet.
+#pragma once
+
+#include <stop_token>
+
+#include "node/account/bundle/bundle_log.hpp"
+#include "node/config/profile.hpp"
+#include "strategy/engine/compile.hpp"
+
+namespace tally {
+
+struct CheckedBundle {
+  Bundle bundle{};
+  Profile profile{};                               // its paths lead into the unpacked version
+  std::vector<strategy::ProgramPtr> strategies{};  // in the profile's order
+};
+
+// These throw ProfileError.
+void check_bundle_size(const Bundle& bundle);
+std::vector<strategy::ProgramPtr> load_strategies(const Profile& profile);
+void start_changed_programs(const CheckedBundle& next, const BundleLog& log,
+                            const std::stop_token& stop);                      // and stops them again
+void check_strategy_syntax(const std::string& name, const std::string& text);  // opens no file
+
+void check_distinct_products(const Profile& before, const Profile& after);  // throws BadRequest
+
+// These throw Denied.
+void check_needs_no_restart(const Profile& before, const Profile& after);
+void check_open_positions(const Bundle& before, const CheckedBundle& next, const BundleLog& log, const Journal& journal);
+
+// Whether this is the version of the strategy that the journal has last recorded.
+bool is_recorded_version(const strategy::Program& program, const StrategySetting& setting, const BundleLog& log);
+std::string strategy_name_in(const BundleItem& item);  // empty if it is no strategy file
+
+// False if a running account can take the changes as they are.
+bool needs_reload(const std::vector<BundleChange>& changes);
+
+// Fills in the lots, ticks and multipliers that `profile` omits and `before` has, so that they are requested only once.
+std::string with_known_products(const std::string& profile, const std::string& before);
+
+}  // namespace tally

@@ -1,0 +1,59 @@
+// The versions of an account's bundle, folded from its journal, with the few other facts that a change is checked against.
+#pragma once
+
+#include "node/account/bundle/bundle.hpp"
+#include "persistence/journal.hpp"
+
+namespace tally {
+
+struct BundleVersion {
+  BundleRecorded record{};
+  Time at{};  // by the system clock
+};
+BOOST_DESCRIBE_STRUCT(BundleVersion, (), (record, at))
+
+struct LoggedStrategy {
+  StrategyVersionAdopted version{};
+  Time added_at{};
+  std::map<std::string, Direction> held{};  // by role
+};
+BOOST_DESCRIBE_STRUCT(LoggedStrategy, (), (version, added_at, held))
+
+struct BundleLog {
+  static constexpr std::size_t versions_max = 256;
+  static constexpr std::size_t models_max = 4;  // under one name
+
+  Offset folded = 0;
+  std::vector<BundleVersion> versions{};                  // the newest ones, ascending; includes the one in force
+  std::map<std::string, std::vector<Offset>> contents{};  // the entries with a file's pieces, by its hash
+  TransferStatus approval = TransferStatus::requested;    // of the requested version
+  std::map<SignalSourceId, LoggedStrategy> strategies{};
+  std::map<std::string, std::vector<std::string>> models{};  // the files that were last adopted under each name
+  std::map<ProductId, Time> products_added_at{};
+  Time configured_at{};  // when a profile last changed a setting; zero: never
+
+  // Advances to the last committed entry.
+  void follow(const Journal& journal, Symbol account);
+  void fold(const Entry& entry);
+
+  // These return null if there is none.
+  const BundleVersion* in_force() const;
+  const BundleVersion* requested() const;
+  const BundleVersion* last_change(const std::string& file) const;
+
+  std::uint64_t version() const { return in_force() ? in_force()->record.version : 0; }
+  const BundleVersion& numbered(std::uint64_t number) const;  // 0: the one in force. Throws NotFound
+  bool has_listed(const BundleFile& file) const;              // with this content, in any applied version
+};
+BOOST_DESCRIBE_STRUCT(BundleLog, (), (folded, versions, contents, approval, strategies, models, products_added_at, configured_at))
+
+std::string model_file_name(std::string_view hash);
+
+// Takes intact files from the unpacked version `cache`, and the others from the journal. Throws Damaged.
+Bundle load_bundle(const Journal& journal, Symbol account, const BundleLog& log, const std::vector<BundleFile>& files,
+                   const std::filesystem::path& cache = {});
+
+// The pieces of the files that no version in the log has.
+std::vector<BundleContentStored> missing_content(const BundleLog& log, const Bundle& bundle);
+
+}  // namespace tally

@@ -1,0 +1,95 @@
+// The responses of `tally config`, which the API shares.
+#pragma once
+
+#include <boost/json/object.hpp>
+
+#include "messages/json_codec.hpp"
+#include "node/account/bundle/bundle_log.hpp"
+
+namespace tally {
+
+struct ConfigVersion {
+  std::uint64_t version = 0;
+  BundleStatus status = BundleStatus::applied;
+  Time at{};
+  OperatorId by{};
+  BundleOrigin origin = BundleOrigin::file;
+  std::string node{};
+  std::string reason{};
+  std::uint64_t transfer = 0;
+  OperatorId approved_by{};
+  std::vector<BundleChange> changes{};
+};
+BOOST_DESCRIBE_STRUCT(ConfigVersion, (), (version, status, at, by, origin, node, reason, transfer, approved_by, changes))
+
+struct ConfigHistory {
+  std::vector<ConfigVersion> rows{};  // the newest first
+};
+BOOST_DESCRIBE_STRUCT(ConfigHistory, (), (rows))
+
+struct ConfigListing {
+  std::uint64_t version = 0;
+  OperatorId by{};
+  Time at{};
+  std::string profile{};
+  std::vector<BundleFile> files{};
+  std::vector<BundleChange> overrides{};  // from the profile's value to the one in effect
+};
+BOOST_DESCRIBE_STRUCT(ConfigListing, (), (version, by, at, profile, files, overrides))
+
+struct ConfigFileContent {
+  BundleFile file{};
+  std::string base64{};
+};
+BOOST_DESCRIBE_STRUCT(ConfigFileContent, (), (file, base64))
+
+// valid: the result of a dry run.
+enum class ConfigOutcome : std::uint8_t { unchanged, valid, applied, requested };
+BOOST_DESCRIBE_ENUM(ConfigOutcome, unchanged, valid, applied, requested)
+
+struct ConfigResult {
+  ConfigOutcome outcome = ConfigOutcome::unchanged;
+  std::uint64_t version = 0;  // the new one if it was recorded, and otherwise the one in force
+  std::vector<BundleChange> changes{};
+  bool reloads = false;  // the account reconnects to its venue and reconciles
+  bool needs_approval = false;
+  std::uint64_t transfer = 0;
+  std::vector<std::string> notes{};
+  std::vector<BundleChange> effective{};  // of the settings that commands can change too
+};
+BOOST_DESCRIBE_STRUCT(ConfigResult, (), (outcome, version, changes, reloads, needs_approval, transfer, notes, effective))
+
+// The operation config_read. With `history` it returns a ConfigHistory, with `file` a ConfigFileContent, and otherwise a
+// ConfigListing. `version` defaults to the one in force. A listing has its overrides only with `overrides`.
+// Throws NotFound.
+boost::json::object read_configuration(const Journal& journal, Symbol account, const BundleLog& log,
+                                       const boost::json::object& request);
+
+// Nodes of earlier releases refuse a result with an unknown key, so this member travels beside the result.
+template <class View>
+inline constexpr std::string_view later_config_key = std::same_as<View, ConfigResult>    ? "effective"
+                                                     : std::same_as<View, ConfigListing> ? "overrides"
+                                                                                         : "";
+
+template <class View>
+boost::json::object config_response(const View& view) {
+  boost::json::object response, result = json_codec::write(view).as_object();
+  if (constexpr std::string_view key = later_config_key<View>; !key.empty()) {
+    response[key] = result.at(key);
+    result.erase(key);
+  }
+  response["result"] = std::move(result);
+  return response;
+}
+
+template <class View>
+View config_view(const boost::json::object& response) {
+  boost::json::value result = response.at("result");
+  if (constexpr std::string_view key = later_config_key<View>; !key.empty())
+    result.as_object()[key] = response.contains(key) ? response.at(key) : boost::json::value(boost::json::array_kind);
+  View view;
+  json_codec::read(result, JsonPath(), view);
+  return view;
+}
+
+}  // namespace tally

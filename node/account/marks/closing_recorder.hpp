@@ -1,0 +1,61 @@
+// Records each day's closing marks in the account's journal, in a worker.
+//
+// It continues after the last recorded day, or else after the last sealed period. Bars come from the venue's tape, and from the
+// broker's history if the tape begins too late. A day waits a bounded time for its last bars and for a running reconciliation.
+#pragma once
+
+#include "node/core/worker.hpp"
+#include "node/account/marks/daily_closes.hpp"
+#include "node/account/marks/mark_ports.hpp"
+#include "node/venue/history_download.hpp"
+
+namespace tally {
+
+class ClosingRecorder {
+ public:
+  explicit ClosingRecorder(const MarkPorts& ports) : ports_(ports) {}  // `ports` outlives it
+  ~ClosingRecorder() { stop(); }
+  ClosingRecorder(const ClosingRecorder&) = delete;
+  ClosingRecorder& operator=(const ClosingRecorder&) = delete;
+
+  // `awaited` are the days for which the treasury waited when the node started.
+  void start(Time sealed_until, const std::set<Time>& awaited);
+  void stop();
+
+  void await(Time day_end);
+  void set_reconciling(bool reconciling);
+  // If the treasury waits, records the days that are complete now. An entry is then sized after that day's fees.
+  void flush(std::chrono::milliseconds timeout);
+
+ private:
+  void step(Time sealed_until);
+  void start_over();
+  void load(Time sealed_until);
+  void record_due_days();
+  Time next_day_end();
+  bool read_bars();
+  bool download_missing_days();
+  bool has_all_bars(Time day_end) const;
+  bool record(Time day_end);
+
+  const MarkPorts& ports_;
+  bool started_ = false;
+  std::atomic<bool> reconciling_{true};
+
+  std::mutex mutex_;  // guards awaited_
+  std::set<Time> awaited_;
+
+  // These belong to the worker.
+  std::optional<DailyCloses> closes_;
+  std::uint64_t generation_ = 0;  // of the tape
+  Offset next_ = 0;               // on the tape; 0: not located yet
+  std::map<ProductId, Time> first_bars_;
+  std::optional<HistoryDownload> download_;
+  bool downloaded_ = false;
+  Time last_pass_{};
+  std::int64_t waited_ns_ = 0;       // since a day became due, without the time in which the machine slept
+  std::int64_t waited_live_ns_ = 0;  // the part of it in which the bars had caught up
+  Worker worker_;
+};
+
+}  // namespace tally

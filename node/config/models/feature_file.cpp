@@ -1,0 +1,79 @@
+#include "node/config/models/feature_file.hpp"
+
+#include "strategy/engine/mistake.hpp"
+#include "files/yaml_document.hpp"
+#include "node/config/scalar_place.hpp"
+
+namespace tally {
+namespace {
+
+using advice::FeatureDefinition;
+using strategy::Mistake;
+
+FeatureDefinition definition_of(const YAML::Node& root, const std::string& file) {
+  if (!root.IsMap()) throw ProfileError(file + ":1:1: a feature file must be a mapping of keys to values");
+  FeatureDefinition definition;
+  YamlSection all(file, "", root);
+  definition.features = all.value<std::string>("features");
+  if (all.has("description")) all.value<std::string>("description");
+  const auto universe = all.value<std::vector<std::string>>("universe");
+  if (universe.size() != 1) all.refuse("universe", "must list exactly one role, such as [main]");
+  definition.role = universe.front();
+  YamlSection timeframes = all.section("timeframes");
+  definition.anchor = timeframes.value<std::string>("anchor");
+  if (timeframes.has("coarser")) definition.timeframes = timeframes.value<std::vector<std::string>>("coarser");
+  if (timeframes.has("zone")) definition.zone = timeframes.value<std::string>("zone");
+  timeframes.finish();
+  YamlSection values = all.section("values");
+  for (const std::string& name : values.keys()) definition.values.push_back({name, values.value<std::string>(name)});
+  if (all.has("columns")) definition.columns = all.value<std::vector<std::string>>("columns");
+  all.finish();
+  return definition;
+}
+
+// By a path such as "values.z60" or "columns[0]"; where the end of it is not there, what would hold it.
+YAML::Node node_at(const YAML::Node& root, std::string_view path) {
+  YAML::Node node;
+  node.reset(root);
+  while (!path.empty()) {
+    const std::size_t end = path.find_first_of(".[]", 1);
+    std::string_view key = path.substr(0, end);
+    path.remove_prefix(std::min(end, path.size()));
+    while (path.starts_with('.') || path.starts_with(']')) path.remove_prefix(1);
+    const bool element = key.starts_with('[');
+    if (element) key.remove_prefix(1);
+    const YAML::Node found = element && node.IsSequence() ? node[std::stoul(std::string(key))]
+                             : !element && node.IsMap()   ? std::as_const(node)[std::string(key)]
+                                                          : YAML::Node(YAML::NodeType::Undefined);
+    if (!found.IsDefined()) break;
+    node.reset(found);
+  }
+  return node;
+}
+
+std::string told(const Mistake& mistake, const YAML::Node& root, const std::string& text, const std::string& file) {
+  const YAML::Node node = node_at(root, mistake.place);
+  std::size_t begin = 0;
+  for (int line = 0; line < node.Mark().line; ++line) begin = text.find('\n', begin) + 1;
+  begin += static_cast<std::size_t>(std::max(node.Mark().column, 0));
+  const TextPlace place = place_of(text, node.IsScalar() ? position_in(text, begin, node.Scalar(), mistake.offset) : begin);
+  return file + ':' + std::to_string(place.line) + ':' + std::to_string(place.column) + ": " + mistake.problem +
+         (mistake.suggestion.empty() ? "" : ". Did you mean '" + mistake.suggestion + "'?");
+}
+
+}  // namespace
+
+advice::FeatureSetPtr load_features(const std::string& text, const std::string& file) {
+  const YAML::Node root = yaml_root(text, file);
+  try {
+    return advice::FeatureSet::compile(definition_of(root, file));
+  } catch (const strategy::Mistakes& mistakes) {
+    std::string lines;
+    for (const Mistake& mistake : mistakes.found) lines += (lines.empty() ? "" : "\n") + told(mistake, root, text, file);
+    throw ProfileError(lines);
+  }
+}
+
+advice::FeatureSetPtr load_feature_file(const std::string& file) { return load_features(yaml_text_of(file), file); }
+
+}  // namespace tally

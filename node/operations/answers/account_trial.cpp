@@ -1,0 +1,126 @@
+#include "node/operations/answers/account_trial.hpp"
+
+#include <boost/json.hpp>
+
+#include "actors/host/live/time_authority.hpp"
+#include "actors/treasury/books.hpp"
+#include "node/core/failure.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "node/account/admission/admit.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/config/profile.hpp"
+#include "node/views/present_prices.hpp"
+
+namespace tally {
+namespace {
+
+// The time that the account's next command would have.
+Time account_time(const Where& where, Time newest_entry, std::span<const MarkCaptured> marks) {
+  const DataDirectory data = data_directory(where);
+  if (auto client = ControlClient::connect(data.socket())) {
+    client->about(where.account);
+    return Time{client->ask({{"op", "time"}}).at("now").to_number<std::int64_t>()};
+  }
+  if (read_profile(profile_file(where.profile, data.path, where.account)).clock == ClockChoice::live) return wall_clock();
+  for (const MarkCaptured& mark : marks) newest_entry = std::max(newest_entry, mark.at);
+  return newest_entry;
+}
+
+// A simulated second operator's approval of the request in `answer`, if there is one.
+std::optional<AdvanceTransfer> trial_approval(const CommandAnswer& answer) {
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* step = std::get_if<TransferUpdated>(&event.body);
+          step && step->transfer.status == TransferStatus::requested)
+        return AdvanceTransfer{IdempotencyKey("preview-approval"), OperatorId("preview-approver"), step->transfer.number};
+  return std::nullopt;
+}
+
+std::string drift_bearer_line(const DriftResolved& drift) {
+  std::string text(drift.investor.value_or(InvestorId{}).text());
+  if (drift.subscription) text += " (" + std::string(drift.subscription->text()) + ')';
+  const std::string currency = drift.cash_currency.empty() ? "" : ' ' + drift.cash_currency;
+  if (drift.kind == DriftKind::cash)
+    return text + (drift.amount < Money{} ? " pays " : " receives ") + allocated_amount_text(abs(drift.amount)) + currency;
+  return text + (drift.quantity < Quantity{} ? " sells " : " buys ") + abs(drift.quantity).text() + ' ' +
+         std::string(drift.product.text()) + " at " + drift.price.text() + currency;
+}
+
+std::vector<std::string> drift_bearer_lines(const CommandAnswer& answer) {
+  std::vector<std::string> lines;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* drift = std::get_if<DriftResolved>(&event.body); drift && drift->resolution == DriftResolution::assigned)
+        lines.push_back(drift_bearer_line(*drift));
+  if (lines.empty()) lines.emplace_back("No balance changes");
+  return lines;
+}
+
+void question_drift_price(const ResolveDrift& command, const TreasuryState& books, std::vector<std::string>& notes) {
+  const auto drift = books.drifts.find(command.drift);
+  if (!command.price || drift == books.drifts.end()) return;
+  const auto market = books.markets.find(drift->second.product);
+  if (market == books.markets.end() || !market->second.price) return;
+  if (const Price mark = *market->second.price; is_price_jump(mark, *command.price, Ratio::whole(2)))
+    notes.push_back("the price of " + command.price->text() + " is far from the last mark price of " + mark.text() +
+                    ". Check it for a typing error");
+}
+
+}  // namespace
+
+AccountTrial::AccountTrial(const Where& where)
+    : opened_(open_journal(where)),
+      reading_(*opened_.journal, opened_.account),
+      end_(opened_.journal->committed(opened_.account)) {
+  std::set<ProductId> products;
+  for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) {
+    market_.define(held.terms);
+    products.insert(product);
+  }
+  const std::vector<MarkCaptured> marks = present_prices(opened_, where, products);
+  for (const MarkCaptured& mark : marks) market_.set(mark);
+  now_ = account_time(where, reading_.core().now, marks);
+}
+
+CommandAnswer AccountTrial::run(Message command) {
+  AdmissionContext context{.journal = opened_.journal.get(),
+                           .account = opened_.account,
+                           .now = now_,
+                           .market = &market_,
+                           .machine = wall_clock(),
+                           .end = end_,
+                           .unrecorded = unrecorded_,
+                           .entities = &reading_};
+  std::vector<ProductDefined> products;
+  if (std::holds_alternative<ResolveDrift>(command)) {  // its shares are whole lots
+    for (const auto& [product, held] : reading_.state<Treasury>(opened_.account).markets) products.push_back(held.terms);
+    context.products = products;
+  }
+  if (const auto refusal = admit(command, context)) throw Denied("would be refused " + refusal->text);
+  CommandAnswer answer{{}, {}, std::move(context.notes)};
+  if (const auto* assignment = std::get_if<ResolveDrift>(&command))
+    question_drift_price(*assignment, reading_.state<Treasury>(opened_.account), answer.notes);
+  std::vector<Message> input;
+  if (unrecorded_.empty()) market_.capture(command, input);  // once, because a split converts the prices that are known
+  input.push_back(std::move(command));
+  for (const Entry& entry : reading_.try_out(std::move(input), now_)) {
+    unrecorded_.push_back(entry);
+    answer.cascade.push_back(std::make_shared<Entry>(entry));
+  }
+  return answer;
+}
+
+BookingPreview preview_booking(const Where& where, const Message& command) {
+  AccountTrial trial(where);
+  const CommandAnswer answer = trial.run(command);
+  require_booked(answer, command);
+  const std::optional<AdvanceTransfer> approval = trial_approval(answer);
+  const CommandAnswer result = approval ? trial.run(*approval) : answer;
+  const bool assigns_drift = std::holds_alternative<ResolveDrift>(command);
+  BookingPreview preview{assigns_drift ? drift_bearer_lines(result) : accounting_lines(command, result), answer.notes};
+  if (approval) preview.lines.insert(preview.lines.begin(), "This needs a second operator. After their approval:");
+  return preview;
+}
+
+}  // namespace tally

@@ -1,0 +1,35 @@
+// A copy of an account in memory, on which facts and reversals are previewed. Nothing is recorded.
+#pragma once
+
+#include "node/account/access/node_access.hpp"
+#include "node/core/market_view.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+class AccountTrial {
+ public:
+  explicit AccountTrial(const Where& where);
+
+  // Each command sees the result of the earlier ones. The answer's notes question an implausible fact.
+  CommandAnswer run(Message command);
+
+ private:
+  OpenedJournal opened_;
+  ShardReading reading_;
+  Offset end_;
+  MarketView market_;
+  Time now_;
+  std::vector<Entry> unrecorded_;
+};
+
+struct BookingPreview {
+  std::vector<std::string> lines{};      // the result, as the command would report it
+  std::vector<std::string> questions{};  // signs of a typing error
+};
+BOOST_DESCRIBE_STRUCT(BookingPreview, (), (lines, questions))
+
+// Throws Denied if the account would deny the command.
+BookingPreview preview_booking(const Where& where, const Message& command);
+
+}  // namespace tally

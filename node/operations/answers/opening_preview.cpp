@@ -1,0 +1,133 @@
+#include "node/operations/answers/opening_preview.hpp"
+
+#include <algorithm>
+
+#include "actors/reconciliation/reconciliation.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/opening_balances.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "market/lots/lots.hpp"
+#include "messages/money_text.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/config/profile_in_force.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+namespace {
+
+// The request also records the present prices. None if the broker does not respond.
+std::optional<ReconciliationCompleted> reconcile_for_opening(NodeAccess& node, const std::string& producer) {
+  return reconcile_and_wait(node, {fresh_key(), "opening balances"}, producer);
+}
+
+// It holds whatever is imported.
+bool has_simulated_exchange(const NodeAccess& node, const DataDirectory& data) try {
+  return !node.venue().empty() || profile_in_force(data, node.account()).service.simulated_broker;
+} catch (const ProfileError&) {
+  return false;  // the node was started with a profile outside its data directory
+}
+
+// Returns whether a broker has reported its positions.
+bool fetch_broker_holdings(NodeAccess& node, const DataDirectory& data, const std::string& producer) {
+  const auto completed = reconcile_for_opening(node, producer);
+  if (!completed)
+    throw Failure(
+        "the broker did not report its holdings, so nothing was imported. Start tallyd if it is not running, "
+        "check `tally status`, then retry");
+  return !completed->unverified && !has_simulated_exchange(node, data);
+}
+
+// Until the next reconciliation, the imported holdings are still listed as drifts, which block fees and payouts.
+void follow_import(NodeAccess& node, const IdempotencyKey& key, const std::string& producer, OpeningPreview& preview) {
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const TreasuryState& treasury = reading.state<Treasury>(node.account());
+  preview.booked = treasury.imports.find(fingerprint_of(key.text())).has_value();
+  for (const auto& [number, transfer] : reading.state<Transfers>(node.account()).open)
+    if (transfer.kind == TransferKind::opening && transfer.key == key) preview.transfer = number;
+  if (preview.booked && !treasury.drifts.empty()) reconcile_for_opening(node, producer);
+}
+
+// A total in the column of unit costs, or a cost from before a split, is off by a large factor.
+void question_opening_costs(const OpeningBalance& balance, std::vector<std::string>& questions) {
+  constexpr Int128 factor_max = 5;
+  for (const OpeningHolding& holding : balance.holdings)
+    for (const OpeningLot& lot : holding.lots) {
+      const Money value = abs(prorated(holding.market_value, lot.quantity, opening_position(holding))), cost = abs(lot.cost);
+      if (std::max(value, cost).units() / factor_max < std::min(value, cost).units()) continue;
+      questions.push_back("the cost of " + std::string(balance.investor.text()) + "'s " + lot.quantity.text() + ' ' +
+                          std::string(holding.product.text()) + " is " + money_text(cost) + ", far from their value of " +
+                          money_text(value) + " at the price " + holding.price.text() +
+                          ". Check that `cost` is per unit and after any split");
+    }
+}
+
+}  // namespace
+
+OpeningPreview preview_opening(NodeAccess& node, const DataDirectory& data, const ImportBalances& command,
+                               const std::string& producer, std::optional<BrokerHoldings> broker) {
+  const bool reported = !broker && fetch_broker_holdings(node, data, producer);
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  const TreasuryState& treasury = reading.state<Treasury>(node.account());
+  OpeningPreview preview{treasury.currency, treasury.minimum_unit};
+  preview.repeated = known_opening_digest(treasury, command.key).has_value();
+  if (preview.repeated) return preview;
+  if (!reading.core().stopped.empty())
+    throw Denied("denied ENTITY_STOPPED: a part of the account is stopped. Resume it first (see `tally tree`)");
+  const Time now = journal->read(node.account(), journal->committed(node.account()), 1).at(0)->at;
+  OpeningPlan plan = plan_opening(treasury, command.rows, now);
+  if (plan.refusal) throw Denied("denied " + std::string(plan.refusal->rule.text()) + ": " + plan.refusal->reason);
+  preview.investors = std::move(plan.balances);
+  for (const OpeningBalance& balance : preview.investors) question_opening_costs(balance, preview.questions);
+  const ReconciliationState& compared = reading.state<Reconciliation>(node.account());
+  if (reported) {
+    if (const std::string why = refusal_by_reference_price(compared, treasury, command.rows); !why.empty())
+      throw Denied("denied " + why);
+    broker = reported_holdings(compared);
+  }
+  preview.comparison = compare_opening(compared, command.rows, std::move(broker));
+  preview.differs = std::ranges::any_of(preview.comparison, &OpeningComparison::differs);
+  return preview;
+}
+
+void name_imported_investors(NodeAccess& node, const ImportBalances& command, const OpeningFile& file,
+                             const std::string& producer) {
+  for (const auto& [investor, name] : file.names) {
+    const IdempotencyKey key("name-" + std::to_string(fingerprint_of(name + ' ' + std::string(command.key.text()))));
+    const Message naming = NameInvestor{key, command.by, investor, name};
+    try {
+      require_booked(node.submit(naming, producer), naming);
+    } catch (const Failure& error) {
+      throw OutcomeUnknown("the balances are imported, but a name may be missing: " + std::string(error.what()) +
+                           ". Retry with the same key: " + std::string(command.key.text()));
+    }
+  }
+}
+
+void require_agreement(const OpeningPreview& preview, const std::string& option) {
+  if (preview.differs)
+    throw Denied(opening_difference(preview.comparison) + ". Nothing was imported. Correct the table, or pass " + option +
+                 " to leave the difference as a drift");
+}
+
+void book_opening(NodeAccess& node, const ImportBalances& command, const std::string& producer, OpeningPreview& preview) {
+  const CommandResult result = submit_once(node, command, producer);
+  require_booked(result.answer, command);
+  for (const EntryPtr& entry : result.answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* imported = std::get_if<BalancesImported>(&event.body)) preview.investors = imported->rows;
+  try {
+    follow_import(node, command.key, producer, preview);
+  } catch (const Unreachable& gone) {
+    throw OutcomeUnknown(std::string(gone.what()) +
+                         ". The import is recorded. Retry with the same key: " + std::string(command.key.text()));
+  }
+  if (!preview.booked && preview.transfer == 0)
+    throw Denied("the request with this key has ended without an import (see `tally transfer list --all`). Use a new key");
+}
+
+}  // namespace tally

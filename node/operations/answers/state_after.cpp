@@ -1,0 +1,203 @@
+#include "node/operations/answers/state_after.hpp"
+
+#include <algorithm>
+
+#include "actors/risk_authority/scopes.hpp"
+#include "messages/money_text.hpp"
+#include "messages/shape.hpp"
+#include "node/operations/answers/accounting_answers.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/risk_text.hpp"
+#include "node/views/protection.hpp"
+#include "node/views/statement.hpp"
+
+namespace tally {
+namespace {
+
+using Lines = std::vector<std::string>;
+
+constexpr Offset entries_read_max = 100'000;  // half a second
+constexpr std::size_t lines_max = 8;
+
+std::string name(const auto& id) { return std::string(id.text()); }
+
+std::string terms_of(const SubscriptionUpdated& now) {
+  std::string text = name(now.subscription) + " follows " + name(now.source) + " on " + name(now.product) +
+                     " with risk fraction " + now.terms.risk_fraction.text() + ", maximum leverage " +
+                     now.terms.leverage_max.text();
+  if (now.terms.loss_max) text += ", risk amount for sizing capped at " + money_for_people(*now.terms.loss_max);
+  if (now.terms.notional_max) text += ", maximum notional " + money_for_people(*now.terms.notional_max);
+  if (now.loss_limit) text += ", loss limit at an equity of " + money_for_people(now.loss_limit->level);
+  if (now.auto_convert) text += ", converting currency before each entry and after each exit";
+  return text + (now.terms.active ? "" : " (inactive: opens no new positions)");
+}
+
+std::string signal_of(const SignalReceived& heard) {
+  const char* way = heard.direction.value > 0 ? "long" : heard.direction.value < 0 ? "short" : "flat";
+  const std::size_t count = heard.subscriptions.size();
+  return name(heard.source) + " signals " + way + " on " + name(heard.product) + ": " +
+         (count == 0 ? "no subscription follows it"
+                     : std::to_string(count) + (count == 1 ? " subscription follows it" : " subscriptions follow it"));
+}
+
+std::string limits_of(const LimitsChanged& now, bool budgets) {
+  std::string text;
+  if (budgets) {
+    for (const SourceBudget& budget : now.budgets)
+      text += (text.empty() ? ": " : ", ") + name(budget.source) + ' ' + budget.weight.text();
+    return std::string("Budgets are ") + (now.budgets_on ? "on" : "off") + text;
+  }
+  for (const auto& [limit, value] : limits_as_text(now.limits, now.equity_limits, now.picker_key))
+    text.append("\n  ").append(limit).append(" ").append(value);
+  return "Limits are now:" + text;
+}
+
+// One sentence an event that a person asked for; empty for those that follow from it.
+struct Sentence {
+  const Message& asked;
+
+  std::string operator()(const SubscriptionUpdated& now) const {
+    const bool of_group = std::holds_alternative<AddGroup>(asked) || std::holds_alternative<ChangeGroup>(asked);
+    return of_group || std::holds_alternative<BookFact>(asked) ? "" : terms_of(now);
+  }
+  std::string operator()(const AlertAcknowledged&) const { return "The alerts are acknowledged"; }
+  std::string operator()(const InvestorCeilingSet& set) const {
+    std::string text = name(set.investor) + " may choose at most";
+    if (set.leverage_max) text += " leverage " + set.leverage_max->text() + (set.risk_fraction ? " and" : "");
+    return set.risk_fraction ? text + " risk fraction " + set.risk_fraction->text() : text;
+  }
+  std::string operator()(const WithdrawalCancelled& cancelled) const {
+    return "The withdrawal of " + name(cancelled.investor) + " is cancelled";
+  }
+  std::string operator()(const PriceConfirmed& confirmed) const {
+    return "The price of " + name(confirmed.product) + " is confirmed at " + confirmed.price.text();
+  }
+  std::string operator()(const InstructionsApplied& applied) const {
+    if (applied.key.empty()) return "";
+    std::string text;
+    for (const std::string& one : instruction_sentences(applied.instructions)) text.append(text.empty() ? "" : ". ").append(one);
+    return text.empty() ? "No standing instruction is in force" : text;
+  }
+  std::string operator()(const SignalReceived& heard) const { return signal_of(heard); }
+  std::string operator()(const LimitsChanged& now) const { return limits_of(now, std::holds_alternative<ChangeBudgets>(asked)); }
+  std::string operator()(const IntentCreated& wish) const {
+    if (wish.reason == IntentReason::conversion)
+      return name(wish.intent.subscription) + (wish.close > Quantity{} ? " buys " : " sells ") + abs(wish.close).text() + ' ' +
+             name(wish.product);
+    return name(wish.intent.subscription) + " has a target position of " + wish.target.text() + ' ' + name(wish.product);
+  }
+  std::string operator()(const OrderCommanded& order) const {
+    return "Order created: " + std::string(shape::enumerator_name(order.side)) + ' ' + order.quantity.text() + ' ' +
+           name(order.batch.product) + ", order " + name(order.order);
+  }
+  std::string operator()(const TradingHalted& halted) const {
+    return "Entry orders are halted for " + text_of(halted.scope) + ": " + halted.reason;
+  }
+  std::string operator()(const TradingRearmed& armed) const {
+    return "Entry orders are resumed for " + text_of(armed.scope) +
+           (armed.peak ? ". The peak equity is reset to " + money_for_people(*armed.peak) : "");
+  }
+  std::string operator()(const DriftResolved& drift) const {
+    const std::string taker = drift.subscription ? name(*drift.subscription) : drift.investor ? name(*drift.investor) : "";
+    if (!taker.empty() && drift.key.empty())  // a share
+      return taker + " is assigned " +
+             (drift.kind == DriftKind::cash ? money_for_people(drift.amount) : drift.quantity.text() + ' ' + name(drift.product));
+    return "Drift " + std::to_string(drift.drift) + " is resolved" + (taker.empty() ? "" : " and assigned to " + taker);
+  }
+  std::string operator()(const FillCorrected& fill) const {
+    return "Fill " + name(fill.execution) + " of " + name(fill.product) +
+           (fill.price ? " is corrected to " + fill.price->text() + " from " + fill.was.text() : " is busted") +
+           ". Account cash changed by " + money_for_people(fill.cash);
+  }
+  std::string operator()(const EntityResumed& resumed) const { return text_of(resumed.entity) + " is resumed"; }
+  std::string operator()(const InputQuarantined& aside) const {
+    return "Journal entry " + std::to_string(aside.input) + " is quarantined: " + text_of(aside.entity) + " will not process it";
+  }
+  std::string operator()(const auto&) const { return ""; }
+};
+
+Lines money_of(InvestorId investor, const CommandAnswer& answer, NodeAccess& node) {
+  Lines later{"Booked. To see the balance, run tally statement " + name(investor)};
+  try {
+    const auto journal = node.journal();
+    const Offset end = journal->committed(node.account());
+    const bool has_it = answer.cascade.empty() || end >= answer.cascade.back()->offset;
+    if (end > entries_read_max || !has_it) return later;
+    const AccountStatement all = account_statement(*journal, node.account(), node.venue());
+    const auto found = std::ranges::find(all.investors, investor, &InvestorStatement::investor);
+    return found == all.investors.end() ? Lines{} : Lines{money_sentence(*found, all.currency, all.minimum_unit)};
+  } catch (const Unreachable&) {  // the node went away behind its answer, which stands
+    return later;
+  }
+}
+
+}  // namespace
+
+std::string money_for_people(Money amount) {
+  const bool whole_cents = amount.units() % one_cent.units() == 0;
+  return money_text(amount, whole_cents ? one_cent : Money{});
+}
+
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency) {
+  return money_sentence(investor, currency, one_cent);
+}
+
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency, Money unit) {
+  std::string text = name(investor.investor) + " has " + money_text(investor.virtual_capital, unit) + ' ' + currency;
+  if (investor.subscriptions.empty()) return text;
+  for (std::size_t i = 0; i < investor.subscriptions.size() && i < lines_max; ++i) {
+    const SubscriptionStatement& one = investor.subscriptions[i];
+    text += (i == 0 ? ": " : ", ") + money_text(one.virtual_capital, unit) + " in " + name(one.subscription);
+  }
+  if (investor.subscriptions.size() > lines_max)
+    text += " and the rest in " + std::to_string(investor.subscriptions.size() - lines_max) + " more";
+  text += ", " + money_text(investor.unallotted, unit) + " in free cash";
+  if (investor.receivable == Money{} && investor.payable == Money{}) return text;
+  Money unpaid = investor.virtual_capital - investor.unallotted - investor.buffer;  // less what the subscriptions carry
+  for (const SubscriptionStatement& one : investor.subscriptions) unpaid -= one.virtual_capital - one.buffer;
+  if (unpaid == Money{}) return text;
+  return text + (unpaid > Money{} ? ", plus " : ", less ") + money_text(abs(unpaid), unit) +
+         (unpaid > Money{} ? " receivable" : " payable");
+}
+
+std::optional<InvestorId> whose_money(const Message& message) {
+  if (const auto* deposit = std::get_if<DepositFunds>(&message)) return deposit->investor;
+  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&message)) return withdrawal->investor;
+  if (const auto* cancel = std::get_if<CancelWithdrawal>(&message)) return cancel->investor;
+  if (const auto* added = std::get_if<AddSubscription>(&message)) return added->investor;
+  if (const auto* allotted = std::get_if<AllotCapital>(&message)) return allotted->investor;
+  if (const auto* released = std::get_if<ReleaseCapital>(&message)) return released->investor;
+  return std::nullopt;
+}
+
+std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer) {
+  Lines lines;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) {
+      std::string line = visit_message(Sentence{message}, event.body);
+      if (!line.empty()) lines.push_back(std::move(line));
+    }
+  if (lines.size() > lines_max) {
+    const std::size_t more = lines.size() - lines_max;
+    lines.resize(lines_max);
+    lines.push_back("and " + std::to_string(more) + " more (use --json to see all)");
+  }
+  const Lines accounting = accounting_lines(message, answer);
+  lines.insert(lines.begin(), accounting.begin(), accounting.end());
+  return lines;
+}
+
+std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node) {
+  Lines lines = said_by(message, answer);
+  std::optional<InvestorId> investor = whose_money(message);
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* moved = std::get_if<InvestorLedgerUpdated>(&event.body);
+          moved && (moved->reverses || moved->value_at || std::holds_alternative<AdvanceTransfer>(message)))
+        investor = moved->investor;
+  if (investor)
+    for (std::string& line : money_of(*investor, answer, node)) lines.push_back(std::move(line));
+  return lines;
+}
+
+}  // namespace tally

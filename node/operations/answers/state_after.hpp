@@ -1,0 +1,23 @@
+// Human-readable summaries of a command's effect, such as "bea has 20,000.00 USD". Programs read --json instead.
+#pragma once
+
+#include "node/account/access/node_access.hpp"
+#include "node/views/statement.hpp"
+
+namespace tally {
+
+// money_text for an amount whose currency unit is not known: "20,000.00", "-0.001". Fractions of a cent are not rounded.
+std::string money_for_people(Money amount);
+
+// One sentence per notable event of the response. Does not read the journal.
+std::vector<std::string> said_by(const Message& message, const CommandAnswer& answer);
+// The investor whose money the command moves, if any.
+std::optional<InvestorId> whose_money(const Message& message);
+// "bea has 20,000.00 USD", rounded to `unit` (the account's minimum unit), or to cents without it.
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency, Money unit);
+std::string money_sentence(const InvestorStatement& investor, const std::string& currency);
+
+// Summary of a booked command. Balances are omitted if the journal is long, because they require reading all of it.
+std::vector<std::string> state_after(const Message& message, const CommandAnswer& answer, NodeAccess& node);
+
+}  // namespace tally

@@ -1,0 +1,145 @@
+#include "node/operations/answers/stop_watch.hpp"
+
+#include <algorithm>
+#include <set>
+#include <thread>
+
+#include "actors/broker_session/broker_session.hpp"
+#include "actors/given_back.hpp"
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::milliseconds look_again{50};
+
+template <class Say>
+void of_order(StoppedOrders& orders, const ClientOrderId& id, Say&& say) {
+  if (const auto order = orders.find(id); order != orders.end()) say(order->second);
+}
+
+void take(StoppedOrders& orders, const Message& message) {
+  if (const auto* fill = std::get_if<OrderFilled>(&message))
+    of_order(orders, fill->order, [&](StoppedOrder& order) {
+      order.filled = fill->cumulative_quantity;
+      if (fill->leaves_quantity == Quantity{}) order.outcome = "filled";
+    });
+  else if (const auto* canceled = std::get_if<OrderCanceled>(&message))
+    of_order(orders, canceled->order, [](StoppedOrder& order) { order.outcome = "cancelled"; });
+  else if (const auto* rejected = std::get_if<OrderRejected>(&message))
+    of_order(orders, rejected->order, [](StoppedOrder& order) { order.outcome = "never worked"; });
+}
+
+void trade(ClosedPositions& positions, const std::vector<SplitRow>& rows) {
+  for (const SplitRow& row : rows)
+    if (const auto position = positions.find(row.intent.subscription); position != positions.end())
+      position->second.left += row.quantity;
+}
+
+// The remainder is dust if the order that was too small for the venue would have closed it.
+void note_dust(ClosedPositions& positions, const IntentReleased& released) {
+  const auto found = positions.find(released.intent.subscription);
+  if (found == positions.end()) return;
+  ClosedPosition& position = found->second;
+  const Quantity rest = position.left + released.quantity;
+  if (rest == Quantity{} || abs(rest) < position.lot) position.dust = position.left;
+}
+
+void take(ClosedPositions& positions, const Message& message) {
+  if (const auto* split = std::get_if<FillSplit>(&message))
+    trade(positions, split->rows);
+  else if (const auto* cross = std::get_if<InternalNettingSettled>(&message))
+    trade(positions, cross->rows);
+  else if (const auto* released = std::get_if<IntentReleased>(&message); released && given_back::is_dust(released->rule))
+    note_dust(positions, *released);
+}
+
+bool over(const StoppedOrders& orders) {
+  return std::ranges::none_of(orders, [](const auto& order) { return order.second.outcome.empty(); });
+}
+bool over(const ClosedPositions& positions) {
+  return std::ranges::all_of(positions, [](const auto& position) { return is_closed(position.second); });
+}
+
+// Whether one of those has stopped by whom a halt becomes a cancel: then the session does not know of all that it is to cancel.
+bool misses_halts(const ShardReading& reading, Symbol account, ProductId product) {
+  const auto& stopped = reading.core().stopped;
+  return stopped.contains({BrokerSession::kind, account}) || stopped.contains({RiskAuthority::kind, account}) ||
+         stopped.contains({NettingBook::kind, product.symbol()});
+}
+
+bool opens_for(ShardReading& reading, Symbol account, const TradingScope& scope, const Order& order) {
+  if (!order.opens || scope.kind == ScopeKind::account) return order.opens;
+  const std::vector<Batch>& open = reading.state<NettingBook>(order.batch.product.symbol()).open;
+  const auto batch = std::ranges::find(open, order.batch, &Batch::id);
+  if (batch == open.end()) return false;
+  const std::vector<SubscriptionId> whose = subscriptions_in(reading.state<RiskAuthority>(account), scope);
+  return std::ranges::any_of(batch->members, [&](const Member& member) {
+    return member.wish.open != Quantity{} && std::ranges::find(whose, member.wish.intent.subscription) != whose.end();
+  });
+}
+
+}  // namespace
+
+bool is_closed(const ClosedPosition& position) {
+  return position.left == Quantity{} || abs(position.left) < position.lot || position.left == position.dust;
+}
+
+StoppedOrders orders_to_cancel(ShardReading& reading, Symbol account, const std::vector<EntryPtr>& cascade) {
+  std::set<BatchId> batches;
+  std::set<ClientOrderId> told;
+  std::optional<TradingScope> halted;
+  for (const EntryPtr& entry : cascade)
+    for (const Event& event : entry->events) {
+      if (const auto* halt = std::get_if<HaltTrading>(&event.body)) halted = halt->scope;
+      if (const auto* request = std::get_if<CancelRequested>(&event.body)) batches.insert(request->batch);
+      if (const auto* command = std::get_if<OrderCancelCommanded>(&event.body)) told.insert(command->order);
+    }
+  StoppedOrders found;
+  const auto take = [&](const ClientOrderId& id, const Order& order) {
+    found[id] = {order.batch.product, order.side, order.quantity, order.cumulative, {}};
+  };
+  const BrokerSessionState& session = reading.state<BrokerSession>(account);
+  for (const auto& [id, order] : session.open)
+    if (order.cancel_wanted ||
+        (halted && misses_halts(reading, account, order.batch.product) && opens_for(reading, account, *halted, order)))
+      take(id, order);
+  for (const auto& [id, order] : session.closed)  // since then
+    if (batches.contains(order.batch) || told.contains(id)) take(id, order);
+  return found;
+}
+
+bool await_offset(const JournalNow& journal, Symbol account, Offset offset, std::chrono::milliseconds patience) {
+  const auto until = std::chrono::steady_clock::now() + patience;
+  while (journal()->committed(account) < offset) {
+    if (std::chrono::steady_clock::now() >= until) return false;
+    std::this_thread::sleep_for(look_again);
+  }
+  return true;
+}
+
+template <class Watched>
+bool StopWatch::follow(Watched& watched, std::chrono::milliseconds patience) {
+  const auto until = std::chrono::steady_clock::now() + patience;
+  for (;;) {
+    const auto journal = journal_();
+    const Offset committed = journal->committed(account_);
+    while (next_ <= committed) {
+      const auto entries = journal->read(account_, next_, std::min<Offset>(256, committed - next_ + 1));
+      if (entries.empty()) break;
+      for (const EntryPtr& entry : entries)
+        for (const Event& event : entry->events) take(watched, event.body);
+      next_ = entries.back()->offset + 1;
+    }
+    if (over(watched)) return true;
+    if (std::chrono::steady_clock::now() >= until) return false;
+    std::this_thread::sleep_for(look_again);
+  }
+}
+
+bool StopWatch::wait(StoppedOrders& orders, std::chrono::milliseconds patience) { return follow(orders, patience); }
+bool StopWatch::wait(ClosedPositions& positions, std::chrono::milliseconds patience) { return follow(positions, patience); }
+
+}  // namespace tally

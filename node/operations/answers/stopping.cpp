@@ -1,0 +1,100 @@
+#include "node/operations/answers/stopping.hpp"
+
+#include "actors/netting_book/netting_book.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/core/command_intake.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+
+Stopped told_of(const HaltTrading& halt, const CommandAnswer& answer) {
+  Stopped stopped;
+  stopped.remarks = remarks_on(answer);
+  stopped.waits = !waits_in(answer).empty();
+  const auto denied = denial_in(answer.cascade, halt.key);
+  if (!denied) return stopped;
+  if (denied->rule != RuleId("ALREADY_HALTED"))
+    throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
+  stopped.note = denied->reason;
+  return stopped;
+}
+
+void find_orders(Stopped& stopped, ShardReading& reading, Symbol account, const CommandAnswer& answer) {
+  if (reading.core().stopped.contains({RiskAuthority::kind, account}))
+    stopped.note =
+        "The risk authority is stopped, so it approves no orders. It will apply this halt when it is resumed (see tally tree).";
+  stopped.orders = orders_to_cancel(reading, account, answer.cascade);
+}
+
+Stopped stop_trading(NodeAccess& node, const HaltTrading& halt, const std::string& producer, std::chrono::milliseconds patience) {
+  const CommandAnswer answer = node.submit(halt, producer);
+  Stopped stopped = told_of(halt, answer);
+  const auto journal = [&node] { return node.journal(); };
+  const Offset from = answer.cascade.back()->offset;
+  try {
+    await_offset(journal, node.account(), from, patience);
+    const auto now = journal();
+    ShardReading reading(*now, node.account());
+    find_orders(stopped, reading, node.account(), answer);
+    stopped.all = StopWatch(journal, node.account(), from).wait(stopped.orders, patience);
+  } catch (const Unreachable& gone) {
+    throw OutcomeUnknown("entry orders are halted, but the state of open orders is unknown: " + std::string(gone.what()));
+  }
+  return stopped;
+}
+
+ClosedPositions positions_held(NodeAccess& node, const TradingScope& scope) {
+  const auto journal = node.journal();
+  ShardReading reading(*journal, node.account());
+  return positions_held(reading, node.account(), scope);
+}
+
+ClosedPositions positions_held(ShardReading& reading, Symbol account, const TradingScope& scope) {
+  const auto subscriptions = subscriptions_in(reading.state<RiskAuthority>(account), scope);
+  if (subscriptions.empty() && scope.kind != ScopeKind::account) throw NotFound("no subscription matches " + text_of(scope));
+  ClosedPositions held;
+  for (const SubscriptionId id : subscriptions) {
+    const Subscription::State& state = reading.state<Subscription>(id.symbol());
+    if (state.position == Quantity{}) continue;
+    const Quantity lot = reading.state<NettingBook>(state.product.symbol()).lot;
+    held[id] = {state.product, state.position, state.position, lot, state.dust, held_flat(state)};
+  }
+  return held;
+}
+
+Flattened told_of(ClosedPositions held, const CommandAnswer& answer) {
+  Flattened flattened{std::move(held), remarks_on(answer), !waits_in(answer).empty()};
+  for (const Event& event : answer.cascade.front()->events) {
+    const auto* command = std::get_if<FlattenPositions>(&event.body);
+    if (!command || !command->subscriptions.empty()) continue;
+    // A retry reaches no subscription. It reports on the positions that are still closing, not on those opened since.
+    if (std::erase_if(flattened.positions, [](const auto& position) { return !position.second.closing; }) > 0)
+      flattened.remarks.emplace_back("This key was already processed, so positions that were opened since then stay open.");
+  }
+  for (const EntryPtr& entry : answer.cascade)  // what was held when it was heard
+    for (const Event& event : entry->events)
+      if (const auto* handled = std::get_if<SignalForcedFlatHandled>(&event.body); handled && handled->position != Quantity{}) {
+        ClosedPosition& position = flattened.positions[handled->subscription];
+        position.held = position.left = handled->position;
+      }
+  return flattened;
+}
+
+Flattened flatten_positions(NodeAccess& node, const FlattenPositions& command, ClosedPositions held, const std::string& producer,
+                            std::chrono::milliseconds patience) {
+  const CommandAnswer answer = node.submit(command, producer);
+  Flattened flattened = told_of(std::move(held), answer);
+  const auto journal = [&node] { return node.journal(); };
+  try {
+    flattened.all = StopWatch(journal, node.account(), answer.cascade.front()->offset).wait(flattened.positions, patience);
+  } catch (const Unreachable& gone) {
+    throw OutcomeUnknown("the flatten command was recorded, but the remaining positions are unknown: " +
+                         std::string(gone.what()));
+  }
+  return flattened;
+}
+
+}  // namespace tally

@@ -1,0 +1,11 @@
+// The changes to users that wait for a second operator.
+#pragma once
+
+#include "node/storage/users/user_log.hpp"
+
+namespace tally {
+
+// The change_requested records that are not approved, rejected or expired at wall time `now`, oldest first.
+std::vector<UserRecordPtr> pending_user_changes(const UserLogContents& log, Time now);
+
+}  // namespace tally

@@ -1,0 +1,24 @@
+#include "node/views/paper/paper_days.hpp"
+
+#include "actors/accounting/dated_changes.hpp"
+
+namespace tally {
+
+bool restate_paper_days(std::vector<PaperDay>& days, ProductId product, const LedgerChange& change) {
+  bool changed = false;
+  for (auto day = days.rbegin(); day != days.rend() && day->end > change.effective_at; ++day) {
+    const auto own = day->marks.find(product), moved = day->marks.find(change.product);
+    if (own == day->marks.end()) continue;
+    // A price from before a dividend or a split still includes it.
+    if (own->second.at <= change.effective_at && (change.row || change.kind < FactKind::exercise)) continue;
+    PeriodMark mark = own->second;
+    mark.price = moved == day->marks.end() ? change.price : moved->second.price;
+    const Money value =
+        accounting::past_value(mark, change.currency, change.cash + change.unpaid, change.quantity, change.multiplier);
+    day->equity += value;
+    changed = changed || value != Money{};
+  }
+  return changed;
+}
+
+}  // namespace tally

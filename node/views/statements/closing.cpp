@@ -1,0 +1,246 @@
+#include "actors/rule_changes.hpp"
+#include "node/views/statements/closing.hpp"
+
+#include <sys/random.h>
+
+#include <bit>
+
+#include "actors/treasury/seal_check.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "messages/hex.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/storage/cached_fold.hpp"
+#include "node/storage/closing_marks.hpp"
+#include "node/views/statements/merkle_tree.hpp"
+#include "node/views/statements/period_ledger.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "node/views/accounting_rows.hpp"
+
+namespace tally {
+namespace {
+
+constexpr StatementFormat sealed_formats[] = {StatementFormat::text, StatementFormat::csv, StatementFormat::html};
+constexpr std::size_t sealed_leaves_min = 64;  // hides the number of investors in a small account
+
+constexpr std::string_view verifier_script = R"(#!/usr/bin/env python3
+"""Checks a statement file against the root hash that was published for its period.
+
+Usage: verify_statement.py STATEMENT PROOF.json ROOT
+Take ROOT from the message that all investors received, not from the proof.
+"""
+import hashlib
+import json
+import sys
+
+if len(sys.argv) != 4:
+    sys.exit(__doc__)
+try:
+    with open(sys.argv[1], "rb") as statement, open(sys.argv[2], "rb") as proof_file:
+        body, proof = statement.read(), json.load(proof_file)
+    for file in proof["files"]:
+        node = hashlib.sha256(b"\x00" + bytes.fromhex(file["salt"]) + body).digest()
+        for step in file["path"]:
+            other = bytes.fromhex(step["hash"])
+            node = hashlib.sha256(b"\x01" + (other + node if step["side"] == "left" else node + other)).digest()
+        if node.hex() == sys.argv[3].lower():
+            print("OK: this file was sealed under that root and has not changed.")
+            sys.exit(0)
+except (OSError, ValueError, KeyError, TypeError) as error:
+    sys.exit(f"FAILED: cannot read the files ({error}). Give the statement first, and then its .proof.json.")
+sys.exit("FAILED: this file was not sealed under that root.")
+)";
+
+std::string fresh_period_secret() {
+  Digest secret;
+  if (getrandom(secret.data(), secret.size(), 0) != static_cast<ssize_t>(secret.size()))
+    throw Failure("cannot get random bytes from the kernel. Check that the getrandom system call is allowed");
+  return to_hex(secret);
+}
+
+// The secret comes last, so that one salt cannot be extended into another.
+Digest derived_salt(const std::string& secret, std::string_view purpose, std::string_view owner) {
+  const std::string text = std::string(purpose) + '\n' + std::string(owner) + '\n' + secret;
+  return sha256(std::as_bytes(std::span(text)));
+}
+
+Digest file_salt(const std::string& secret, InvestorId investor, StatementFormat format) {
+  return derived_salt(secret, shape::enumerator_name(format), investor.text());
+}
+
+// All statement files of a period, as a tree.
+class SealedStatements {
+ public:
+  SealedStatements(const PeriodLedger& ledger, std::string secret) : secret_(std::move(secret)), tree_(hash_files(ledger)) {}
+
+  std::string root() const { return to_hex(tree_.root()); }
+
+  StatementProof proof(const PeriodStatement& statement) const {
+    StatementProof proof{statement.account, statement.investor, statement.period, root(), {}};
+    for (const StatementFormat format : sealed_formats) {
+      FileProof file{format, to_hex(file_salt(secret_, statement.investor, format)), {}};
+      for (const MerkleTree::Neighbour& step : tree_.path(leaves_.at({statement.investor, format})))
+        file.path.push_back({step.left ? "left" : "right", to_hex(step.hash)});
+      proof.files.push_back(std::move(file));
+    }
+    return proof;
+  }
+
+ private:
+  std::vector<Digest> hash_files(const PeriodLedger& ledger) {
+    std::vector<Digest> leaves;
+    for (const InvestorId investor : ledger.investors()) {
+      const PeriodStatement statement = ledger.statement(investor);
+      for (const StatementFormat format : sealed_formats) {
+        leaves.push_back(merkle_leaf(file_salt(secret_, investor, format), statement_file(statement, format)));
+        leaves_[{investor, format}] = leaves.back();
+      }
+    }
+    const std::size_t count = std::bit_ceil(std::max(leaves.size(), sealed_leaves_min));
+    while (leaves.size() < count)
+      leaves.push_back(merkle_leaf(derived_salt(secret_, "padding", std::to_string(leaves.size())), ""));
+    return leaves;
+  }
+
+  std::string secret_;
+  std::map<std::pair<InvestorId, StatementFormat>, Digest> leaves_;
+  MerkleTree tree_;
+};
+
+// Calls use(ledger, sealed) after the tree has been rebuilt and checked.
+template <class Use>
+void with_sealed_period(const ReportSource& source, std::string_view period, Use use) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const ClosedPeriod* closed = find_closed(index, resolve_period(index, period).label);
+  if (!closed)
+    throw NotFound("the period " + std::string(period) +
+                   " is not closed, so it has no proofs. `tally period list` shows the closed ones");
+  const PeriodLedger ledger(source, index, {period});
+  const SealedStatements sealed(ledger, close_command_of(source, *closed).secret);
+  if (sealed.root() != closed->closed.seal.root)
+    throw Damaged("the statements of " + std::string(period) + " do not match their published root. Run `tally journal verify`");
+  use(ledger, sealed);
+}
+
+void require_next_period(const AccountBooks& index, const ReportPeriod& period) {
+  if (!period.closable) throw BadRequest("only a month, a quarter or a year can be closed, such as 2026-03, 2026-Q1 or 2026");
+  if (index.periods.empty()) return;
+  const PeriodSeal& last = index.periods.back().closed.seal;
+  if (period.from == last.to) return;
+  const std::string next = account_zone(index).date(last.to.ns + 2 * ns_per_day).substr(0, 7);
+  throw Denied("cannot close " + period.label + ": the account is closed through " + last.period + ". Close " + next + " next");
+}
+
+// An idle account's records may end before a period that is over. The treasury checks the time itself.
+void require_current_prices(const AccountBooks& index, const PeriodLedger& ledger) {
+  const PeriodSeal& seal = ledger.seal();
+  const auto oldest = ledger.oldest_price();
+  if (!oldest || seal.to - oldest->second <= index.account.mark_age_ms_max * ns_per_ms) return;
+  const Zone zone(seal.time_zone);
+  if (ledger.data_end() < seal.to)
+    throw Denied("cannot close " + seal.period + ": it has not ended. The account's records end on " +
+                 zone.date(ledger.data_end().ns));
+  throw Denied("cannot close " + seal.period + ": the last price of " + oldest->first + " in the period is from " +
+               zone.date(oldest->second.ns) + ". Pass --allow-stale to value the position at that price");
+}
+
+// After an outage, the last days' bars may still be on their way from the broker.
+void require_closing_marks(const ReportSource& source, const PeriodLedger& ledger) {
+  const auto oldest = ledger.oldest_price();
+  if (!oldest || oldest->second >= ledger.seal().to || std::ranges::any_of(source.journal->shards(), is_venue_shard)) return;
+  Time recorded;
+  for_each_closing(*source.journal, source.account, 0,
+                   [&](const ClosingMarksRecorded& close) { recorded = std::max(recorded, close.day_end); });
+  if (recorded != Time{} && recorded < ledger.seal().to)
+    throw Denied("cannot close " + ledger.seal().period +
+                 ": the closing marks of its last day are not recorded yet. Retry when the period has ended and "
+                 "the node has caught up (see `tally status`), or pass --allow-stale");
+}
+
+// A seal must not depend on the node that makes it. Each node's broker process may have other bars.
+ReportSource source_for_seal(ReportSource source, const AccountBooks& index, std::string_view period, bool unreachable) {
+  if (std::ranges::any_of(source.journal->shards(), is_venue_shard)) return source;
+  if (for_each_closing(*source.journal, source.account, 0, [](const ClosingMarksRecorded&) {}) > 0 ||
+      (unreachable && source.venue_down))
+    source.bars = nullptr;
+  else if (source.venue_down && !index.marks.empty())
+    throw Refused("cannot close " + std::string(period) +
+                  ": its prices are stored at the venue, which is not reachable. Start the venue, then try again");
+  return source;
+}
+
+// Every node of a cluster must be able to rebuild the files. Layout 2 came with rules 7, and layout 3 with rules 8.
+std::uint16_t layout_for_seal(const ReportSource& source) {
+  const auto rules =
+      folded<std::uint16_t>(*source.journal, source.account, "seal-rules/1", [](std::uint16_t& newest, const Entry& entry) {
+        for (const Event& event : entry.events)
+          if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
+      });
+  if (rules >= 8) return statement_layout;
+  return seals_newest_layout(rules) ? 2 : 1;
+}
+
+}  // namespace
+
+std::vector<PeriodClosed> closed_periods(const Journal& journal, Symbol account) {
+  return closed_periods(account_books(journal, account, {}));
+}
+
+ClosePeriod prepare_close(const ReportSource& source, std::string_view period, const CloseOptions& options) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  require_next_period(index, resolve_period(index, period));
+  if (const ClockHistory& clock = index.clock;
+      clock.rules < 8 && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
+    throw Refused(
+        "cannot close " + std::string(period) +
+        ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
+  const ReportSource sealed = source_for_seal(source, index, period, options.check.unreachable);
+  const std::uint16_t layout = layout_for_seal(source);
+  const std::string remark =  // earlier rules have none
+      layout < 3 ? "" : seal_remark(ShardReading(*source.journal, source.account).state<Treasury>(source.account), options.check);
+  const std::string note = options.note + (options.note.empty() || remark.empty() ? "" : " ") + remark;
+  const PeriodLedger ledger(sealed, index, {period, LedgerPurpose::closing, std::nullopt, note, layout});
+  if (!options.allow_stale) {
+    require_current_prices(index, ledger);
+    require_closing_marks(source, ledger);
+  }
+  if (ledger.used_bars().size() > valuation_prices_max)
+    throw Denied("cannot close " + std::string(period) + ": its valuation needs more than " +
+                 std::to_string(valuation_prices_max) + " prices. Keep fewer products in one account");
+  ClosePeriod command{{}, {}, ledger.seal(), index.offset, fresh_period_secret(), ledger.used_bars()};
+  if (options.check != SealCheck{}) command.check = options.check;
+  command.seal.root = SealedStatements(ledger, command.secret).root();
+  return command;
+}
+
+std::string open_periods_warning(const ReportSource& source, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const Time from = resolve_period(index, period).from;
+  if (!index.periods.empty() || from <= index.started_at) return {};
+  const Zone zone = account_zone(index);
+  const std::string first = zone.date(index.started_at.ns).substr(0, 7), last = zone.date(from.ns - 1).substr(0, 7);
+  return "earlier months are still open (" + (first == last ? first : first + " to " + last) + "). They cannot be closed after " +
+         std::string(period) + ", so their statements stay provisional";
+}
+
+StatementProof statement_proof(const ReportSource& source, InvestorId investor, std::string_view period) {
+  StatementProof proof;
+  with_sealed_period(source, period, [&](const PeriodLedger& ledger, const SealedStatements& sealed) {
+    proof = sealed.proof(ledger.statement(investor));
+  });
+  return proof;
+}
+
+void for_each_sealed_statement(const ReportSource& source, std::string_view period,
+                               const std::function<void(const PeriodStatement&, const StatementProof&)>& visit) {
+  with_sealed_period(source, period, [&](const PeriodLedger& ledger, const SealedStatements& sealed) {
+    for (const InvestorId investor : ledger.investors()) {
+      const PeriodStatement statement = ledger.statement(investor);
+      visit(statement, sealed.proof(statement));
+    }
+  });
+}
+
+std::string_view statement_verifier() { return verifier_script; }
+
+}  // namespace tally

@@ -1,0 +1,23 @@
+// The corrections that changed each investor's books, with the reasons that the operators gave.
+//
+// A booking's title may name other investors, so a statement has only the kind of the correction.
+#pragma once
+
+#include <map>
+
+#include "messages/entry.hpp"
+#include "node/views/statements/period_statement.hpp"
+
+namespace tally {
+
+class CorrectionLog {
+ public:
+  void take(const Entry& entry, Time at);
+  std::vector<StatementCorrection> of(InvestorId investor) const;
+
+ private:
+  std::map<std::string, std::string> requested_;  // the reasons of ReverseFact, by key
+  std::map<InvestorId, std::vector<StatementCorrection>> corrections_;
+};
+
+}  // namespace tally

@@ -1,0 +1,168 @@
+// Equity and time-weighted return over time, of each investor, each signal source and the account. It follows the journal
+// incrementally, with the books, prices and return formula of period statements. Its memory depends on the investors and the
+// months, not on the length of the journal.
+//
+// A late booking or a reversal restates the past returns. Past equity stays as it was booked.
+//
+// One thread at a time.
+#pragma once
+
+#include <atomic>
+
+#include "node/views/statements/equity_samples.hpp"
+#include "node/views/statements/period_ledger.hpp"
+#include "node/views/statements/accrual_window.hpp"
+#include "node/views/trade_log.hpp"
+
+namespace tally {
+
+struct EquityChartPoint {
+  Time at;
+  Money equity;
+  Money net_deposits;
+  std::optional<Ratio> time_weighted;  // since the first point; none: equity was negative
+  std::optional<Ratio> benchmark;      // the product's price return since the first point that has its price
+};
+BOOST_DESCRIBE_STRUCT(EquityChartPoint, (), (at, equity, net_deposits, time_weighted, benchmark))
+
+struct EquityQuery {
+  std::optional<InvestorId> investor{};  // none: the whole account
+  std::optional<Time> from{};
+  std::optional<Time> to{};
+  std::optional<ProductId> benchmark{};
+  std::optional<SignalSourceId> source{};  // instead of an investor
+};
+
+struct PeriodPerformance {
+  std::string period;                    // "all", a month or a day, in the account's time zone
+  std::optional<Ratio> time_weighted{};  // none: nothing was invested, or equity was negative
+  std::optional<Money> profit{};         // as booked. None for a source, because its provider must not see the capital
+};
+BOOST_DESCRIBE_STRUCT(PeriodPerformance, (), (period, time_weighted, profit))
+
+struct PerformanceReport {
+  std::optional<Time> at{};  // of the valuation; none: there is no history yet
+  std::optional<Time> since{};
+  PeriodPerformance total{"all"};
+  std::optional<PeriodPerformance> today{};  // the day that contains `at`, or ends with it
+  std::vector<PeriodPerformance> months{};   // oldest first
+};
+BOOST_DESCRIBE_STRUCT(PerformanceReport, (), (at, since, total, today, months))
+
+struct InvestorReturn {
+  InvestorId investor;
+  std::optional<Ratio> time_weighted;  // since inception
+};
+BOOST_DESCRIBE_STRUCT(InvestorReturn, (), (investor, time_weighted))
+
+class EquityHistory {
+ public:
+  static constexpr std::size_t open_flows_max = 256;  // of each book
+
+  EquityHistory();
+  EquityHistory(const EquityHistory&) = delete;
+  EquityHistory& operator=(const EquityHistory&) = delete;
+
+  // Reads the entries and bars that are new. If it throws or is cancelled, the next call continues from there.
+  // The first call starts from the journal's cache, and updates it.
+  void follow(const ReportSource& source, const std::atomic<bool>& cancelled);
+  // Whether a new history must replace this one, because the journal was restored, its clock was corrected or it has a new value
+  // date.
+  bool is_outdated(const ReportSource& source);
+
+  // Oldest first, beginning with the last point at or before `from`. Amounts are rounded to the currency's minimum unit.
+  std::vector<EquityChartPoint> points(const EquityQuery& query) const;
+  // These two use the last valuation at or before `to`. A closed month keeps the return of its statement.
+  PerformanceReport performance(const EquityQuery& query) const;
+  std::vector<InvestorReturn> investor_returns(std::optional<Time> to) const;
+  bool knows(const EquityQuery& query) const { return index_of(query).has_value(); }
+  const AccountBooks& books() const { return books_; }
+  const TradeLog& trades() const { return trades_; }
+  // The newest version of each strategy.
+  const std::map<SignalSourceId, StrategyVersionAdopted>& strategies() const { return strategies_; }
+
+ private:
+  struct Book {
+    PeriodBook period;  // keeps only its newest flows, which a late booking may still change
+    GrowthChain chain;  // of the flows before those
+    Money net_deposits;
+    CashFlow first_flow;
+    std::vector<double> first_prices;  // of the first few products, which start a benchmark at the first deposit
+    std::map<std::string, PeriodPerformance> closed_months;
+    BOOST_DESCRIBE_CLASS(Book, (), (period, chain, net_deposits, first_flow, first_prices, closed_months), (), ())
+  };
+  struct Follower {
+    InvestorId investor;
+    std::size_t book = 0;  // of its source
+    Quantity position{};
+    Time entered_at{};  // most recently
+    Time exited_at{};
+    BOOST_DESCRIBE_CLASS(Follower, (), (investor, book, position, entered_at, exited_at), (), ())
+  };
+
+  // The place of the query's subject in EquitySample::books.
+  std::optional<std::size_t> index_of(const EquityQuery& query) const;
+  const EquitySample* last_sample(std::optional<Time> to) const;
+  void take_accrual(const Message& event);
+  void close_month(const PeriodSeal& seal);
+  void resume(const ReportSource& source);  // these two are in equity_cache.cpp
+  void save(const ReportSource& source, const ReportSlots& slots) const;
+
+  // In source_books.cpp. The ledger changes of an event come before the event itself.
+  void fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains);
+  void fold_sources(const Message& event);
+  void move_capital(InvestorId investor, SubscriptionId subscription, Money amount);
+
+  void fold(const Entry& entry);
+  void sample_until(Time at);
+  void fold(const Message& event);
+  void fold_change(const LedgerChange& change);
+  void add_flow(Book& book, const InvestorLedgerUpdated& flow);
+  void count_flow(Book& book, Money amount) const;
+  void close_flows(Book& book) const;
+  void open_book();
+  void watch_book(std::size_t index);
+  void restate_samples(std::size_t index, const EarningTime& earned, const ValueAt& change);
+  void restate_growth(std::size_t index, Time since);
+  Book& book_of(InvestorId investor);
+  void follow_bars(BarTape* tape);
+  void update_prices(ValuationPrices& prices, Time at) const;
+  std::vector<double> product_prices(const ValuationPrices& prices, std::size_t count_max) const;
+  EquitySample sample(ValuationPrices& prices, Time at) const;
+
+  AccountBooks books_;
+  ValuationPrices prices_;  // as of the last entry
+  LotLedger lots_;
+  LateAmounts late_;
+  TradeLog trades_;
+  std::vector<AccrualWindow> accruing_;
+  BookingClock clock_{{}, {}};
+  ClockHistory clock_history_;
+  ValueDates value_dates_;
+  Offset clock_read_ = 0;
+  std::deque<Book> all_;  // the account's is the first
+  std::unordered_map<InvestorId, std::size_t> book_index_;
+  std::map<SignalSourceId, std::size_t> source_index_;
+  std::unordered_map<SubscriptionId, Follower> followers_;
+  std::map<std::size_t, Money> source_flows_;  // of the present event, by book
+  std::vector<ProductId> products_;
+  std::vector<Book*> assessed_flows_;     // in the present entry
+  std::map<std::size_t, Time> restated_;  // the books that it has restated, and since when
+  std::map<SignalSourceId, StrategyVersionAdopted> strategies_;
+
+  Time now_;         // of the last entry; zero until the account has a clock
+  Time started_at_;  // the first such time
+  Time newest_;      // of the journal and the bars
+  EquitySamples samples_;
+  // Bars go on after the last entry. Their samples are provisional, because an entry of an earlier time may still arrive.
+  std::optional<ValuationPrices> later_prices_;
+  Time sampled_through_;
+  std::optional<EquitySample> latest_;
+
+  // What the cache holds, besides the states of prices_, lots_ and late_.
+  BOOST_DESCRIBE_CLASS(EquityHistory, (), (), (),
+                       (books_, accruing_, clock_, all_, book_index_, source_index_, followers_, products_, strategies_, now_,
+                        started_at_, samples_, sampled_through_, trades_))
+};
+
+}  // namespace tally

@@ -1,0 +1,127 @@
+// The time at which each ledger change was earned, and its value in each valuation since. Returns and track records
+// follow these.
+//
+//   a dividend and its tax          the ex-date
+//   interest or a charge            over its period
+//   a split or a settlement         its effective time
+//   a bust or a corrected price     the fill
+//   an assigned drift               the broker's reports. Cash counts by the investor's last exit if they have withdrawn since
+//   a reversal                      as the booking that it takes back
+//   a deposit or a withdrawal       its value date
+//   a write-off                     the start of the shortfall, or the deposit that covers the investor's share
+//   corrected daily accruals        the days that the treasury has computed again
+//   a corrected fee                 the assessment that the treasury has computed again
+#pragma once
+
+#include <set>
+
+#include "actors/accounting/drift_dates.hpp"
+#include "actors/treasury/fee_formula.hpp"
+#include "node/views/statements/past_prices.hpp"
+#include "node/views/statements/period_book.hpp"
+
+namespace tally {
+
+struct FirstBooking {
+  Offset entry = 0;
+  Time earned_by{INT64_MAX};
+  bool accrued = false;  // a fact that has taken over days of the treasury's dated ledger
+};
+BOOST_DESCRIBE_STRUCT(FirstBooking, (), (entry, earned_by, accrued))
+
+using FirstBookings = std::map<std::uint64_t, FirstBooking>;  // the newest ones, by number
+
+struct DebtorDates {
+  Time short_since{};
+  std::map<InvestorId, EarningTime> written_off{};  // the shares of the last write-off
+};
+BOOST_DESCRIBE_STRUCT(DebtorDates, (), (short_since, written_off))
+
+// A ledger change or a part of it, before fees. `value` is valid during the change's event.
+struct LateGain {
+  EarningTime earned;
+  ValueAt value;
+};
+
+struct LateAmountsState {
+  std::map<ProductId, PastPriceSeries> prices{};
+  std::map<std::string, PastPriceSeries> rates{};
+  std::set<ProductId> disputable{};  // a drift or a reversal may show that these were held, so they need prices too
+  accounting::DriftDates drift_dates{};
+  FirstBookings facts{};
+  FirstBookings drifts{};
+  FirstBookings assessments{};
+  Time mistake_at{};  // when the most recently reversed booking was made
+  Time reversed_at{};
+  Time accrued_until{INT64_MIN};  // the end of the last day in the treasury's dated ledger
+  std::map<InvestorId, DebtorDates> debtors{};
+};
+BOOST_DESCRIBE_STRUCT(LateAmountsState, (),
+                      (prices, rates, disputable, drift_dates, facts, drifts, assessments, mistake_at, reversed_at, accrued_until,
+                       debtors))
+
+// Visits the value dates from `from` until before `to` that the entries up to `through` have used, oldest first. A date before
+// the account's `start` counts as that time.
+void for_each_value_date(const ValueDates& dates, Offset through, Time start, Time from, Time to,
+                         const std::function<void(Time, InvestorId)>& visit);
+
+class LateAmounts {
+ public:
+  using FindBook = std::function<PeriodBook*(InvestorId)>;  // null: there is none
+
+  // Both outlive this object. `books` has each fact before its changes arrive.
+  LateAmounts(const AccountBooks& books, const ValuationPrices& prices, FindBook find_book)
+      : books_(books), prices_(prices), find_book_(std::move(find_book)) {}
+
+  // Call it at each valuation. Times never decrease.
+  void keep_prices(Time at, bool at_bound = false);
+
+  // For each event, call begin(), then take() before each of its changes is booked, then finish(). take() restates the
+  // investor, and returns the gains for any other book that holds the change.
+  void begin(const Message& event, Offset entry);
+  std::vector<LateGain> take(const LedgerChange& change, Multiplier multiplier, PeriodBook& investor);
+  void finish(PeriodBook& account);
+
+  const LateAmountsState& state() const { return state_; }
+  void restore(LateAmountsState state) { state_ = std::move(state); }
+
+ private:
+  struct Amounts {
+    EarningTime earned{};
+    std::string currency{};
+    ProductId product{};
+    Multiplier multiplier = 1;
+    Money cash{};
+    Quantity quantity{};
+    Quantity split{};  // the position before a split
+  };
+
+  std::optional<EarningTime> earning_time(const LedgerChange& change);
+  void take_write_off(const LedgerChange& change, PeriodBook& investor);
+  std::vector<LateGain> take_drift(const DriftResolved& drift, Amounts amounts, PeriodBook& investor);
+  void take_accrued_days(const AccrualsRecorded& recorded);
+  bool corrects_accrued_days() const;
+  void add_daily_accrual(const CashRow& row, PeriodBook& book) const;
+  void take_corrected_fees(const FeeBasisRecorded& basis);
+  void estimate_added_fee(const FeeBasisRecorded& basis, const FeeBasis& row);
+  LateGain restate(const Amounts& amounts, bool of_subscription, PeriodBook& investor);
+  Money value_at(const Amounts& amounts, Time at) const;
+
+  const AccountBooks& books_;
+  const ValuationPrices& prices_;
+  FindBook find_book_;
+  LateAmountsState state_;
+  RestatedFeeCosts fee_costs_;
+  std::map<InvestorId, std::pair<Time, Money>> added_fees_;  // the last accrual that the present entry has added
+  std::optional<Time> reaccrued_from_;  // the start of the first day that the present entry has computed again
+  bool amends_ = false;                 // whether it has a BooksAmended
+  InvestorId debtor_;                   // of its write-off
+
+  // These describe the event that is being processed.
+  const Message* event_ = nullptr;
+  Offset entry_ = 0;
+  PastPriceSeries before_split_;
+  std::vector<Amounts> sums_;
+};
+
+}  // namespace tally

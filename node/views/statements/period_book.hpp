@@ -1,0 +1,107 @@
+// An investor's history, or the account's: the portfolio, and the valuations between which returns are measured.
+//
+// An amount that is booked late restates the valuations since it was earned. It is therefore measured against the equity that
+// earned it, and never against the remainder that a withdrawal left.
+#pragma once
+
+#include "node/views/statements/period_statement.hpp"
+#include "node/views/statements/portfolio.hpp"
+
+namespace tally {
+
+// Income precedes a withdrawal of the same instant. Anything else keeps the order of the journal.
+enum class EarningKind : std::uint8_t { holding, income, fee };
+BOOST_DESCRIBE_ENUM(EarningKind, holding, income, fee)
+
+// A span, or one instant if both times are equal.
+struct EarningTime {
+  Time from{};
+  Time to{};
+  Offset entry = 0;  // of the first booking
+  EarningKind kind = EarningKind::holding;
+  std::uint64_t fact = 0;  // of a cash fact
+  bool reverses = false;   // that fact
+  bool operator==(const EarningTime&) const = default;
+};
+BOOST_DESCRIBE_STRUCT(EarningTime, (), (from, to, entry, kind, fact, reverses))
+
+struct EarnedAmount {
+  Money amount{};
+  EarningTime earned{};
+};
+BOOST_DESCRIBE_STRUCT(EarnedAmount, (), (amount, earned))
+
+// A gain (> 0) or a cost in the account's currency, at the prices of a past valuation.
+using ValueAt = std::function<Money(Time)>;
+
+// The valuation at the start or the end of a period.
+struct PeriodBound {
+  PortfolioValue value{};
+  std::uint64_t flows = 0;  // before it
+  Time at{INT64_MIN};
+  Money late{};   // belongs before it, and was booked after it
+  Money later{};  // the part of `late` that was booked after the report's end
+};
+BOOST_DESCRIBE_STRUCT(PeriodBound, (), (value, flows, at, late, later))
+
+using ValuationId = std::pair<Time, Offset>;  // with the entry of a flow, or the index of a bound
+
+struct PeriodBook {
+  Portfolio portfolio;
+  std::vector<CashFlow> flows;  // since inception
+  PeriodBound period;
+  PeriodBound year;
+  PeriodBound end;
+  FeeBalance performance_fee{};
+  std::vector<FeeBalance> fees;    // of every kind, as last assessed
+  bool awaits_assessment = false;  // of its last flow
+  std::optional<Time> flat_since;  // none: it has a position, or never had one
+  std::optional<Time> closed_at;   // none: never closed, or deposited since
+  EarnedAmount unassessed{};       // late income on which a signal provider's share is still to accrue
+  // The parts of recent cash facts in the valuations within their spans. They depend on equity, so a reversal cannot compute
+  // them.
+  std::map<std::uint64_t, std::map<ValuationId, Money>> fact_parts{};
+  // The exchange rates at which facts were booked, by number and currency. Number 0 is the opening balance.
+  std::map<std::pair<std::uint64_t, std::string>, Price> booking_rates{};
+
+  // The details of one period. They are not cached.
+  std::map<LineKind, Money> lines;  // at the rates of their booking dates
+  std::vector<StatementTrade> trades;
+  // By fact, line, product and currency, so that an accrual and its payment are one posting.
+  std::map<std::tuple<std::uint64_t, LineKind, ProductId, std::string>, StatementPosting> postings;
+  std::vector<StatementPosting> transfers;  // deposits, withdrawals and assigned drift
+  std::vector<DayEquity> curve;
+  std::vector<StatementFee> fee_steps;
+
+  // For an owner with further valuations. It receives the change of equity at any time after `from`.
+  std::function<void(const EarningTime&, const ValueAt&)> on_restated{};
+
+  // Equity less the performance fee on the gain since the last assessment.
+  Money net_equity(const ValuationPrices& prices) const;
+  // A further gain less the performance fee on it.
+  Money net_gain(Money gain, const ValuationPrices& prices) const;
+  // Books a deposit, a withdrawal or the reversal of one.
+  void add_flow(Time at, Offset entry, const InvestorLedgerUpdated& moved, const ValuationPrices& prices);
+  // Equity below zero makes the time-weighted return undefined, even between two cash flows.
+  void add_shortfall(Time at, Offset entry, Money amount);
+  // Keeps the equity on a value date, for a flow that is still to be booked.
+  void add_valuation(Time at, Offset entry, const ValuationPrices& prices);
+  // Takes a reversed flow out of the returns, or adds a flow on its value date. Returns false if it counts from its booking.
+  bool restate_flow(const InvestorLedgerUpdated& moved);
+  // Returns true if it assesses the flow that was just booked. Call revalue_flow() at the end of that entry.
+  bool add_assessment(const FeeBalance& row, FeeOccasion occasion, Time at);
+  // The treasury assesses fees just after a flow. They belong to the time before it. Otherwise a large deposit would dilute them,
+  // and their rounding would be measured against the remainder of a withdrawal.
+  void revalue_flow(Offset entry, const ValuationPrices& prices);
+  // Returns what Portfolio::apply returns.
+  int add_change(const LedgerChange& change, Multiplier multiplier);
+  // Call it before the amount is booked. Returns false if no valuation has changed.
+  bool restate(EarningTime earned, const ValueAt& value);
+  void close(const InvestorClosed& closed);
+  void add_late(PeriodBound& bound, Money amount) const;
+};
+BOOST_DESCRIBE_STRUCT(PeriodBook, (),
+                      (portfolio, flows, year, performance_fee, fees, awaits_assessment, flat_since, closed_at, unassessed,
+                       booking_rates, fact_parts))
+
+}  // namespace tally

@@ -1,0 +1,163 @@
+// All investors' books for one period, from a single pass over the account's journal since the last close before it.
+//
+// An entry belongs to the period in which it was booked, so a late fact appears in a later statement. The exception is the
+// accrual of a period's last day. It is booked just after midnight, and counts for the day that it covers. Returns follow
+// the time at which an amount was earned (late_amounts.hpp).
+#pragma once
+
+#include <set>
+
+#include "node/views/statements/corrections.hpp"
+#include "node/views/statements/late_amounts.hpp"
+#include "node/views/statements/period.hpp"
+#include "node/views/statements/report_cache.hpp"
+#include "node/views/statements/reports.hpp"
+
+namespace tally {
+
+// What the treasury needs, besides equity, to share out shortfalls.
+struct OpenShortfalls {
+  std::set<InvestorId> insolvent;
+  std::map<InvestorId, Money> flows;  // as in TreasuryState
+};
+BOOST_DESCRIBE_STRUCT(OpenShortfalls, (), (insolvent, flows))
+
+enum class LedgerPurpose : std::uint8_t { returns, statements, closing };
+
+struct PeriodRequest {
+  std::string_view period;
+  LedgerPurpose purpose = LedgerPurpose::statements;
+  std::optional<InvestorId> only{};         // whose trades and daily equity are kept; none: everybody's
+  std::string note{};                       // for closing
+  std::uint16_t layout = statement_layout;  // unless the period is closed
+};
+
+// The period that `text` names, with the bounds of the closed periods that it touches.
+ReportPeriod resolve_period(const AccountBooks& index, std::string_view text);
+Zone account_zone(const AccountBooks& index);
+const ClosedPeriod* find_closed(const AccountBooks& index, std::string_view label);
+ClosePeriod close_command_of(const ReportSource& source, const ClosedPeriod& closed);
+
+// The time at which each entry counts. It never decreases, follows corrections of the clock, and ignores a time in the future.
+class BookingClock {
+ public:
+  BookingClock(Time start, std::vector<ClosedPeriod> periods, std::vector<ClockCorrection> corrections = {})
+      : now_(start), periods_(std::move(periods)), corrections_(std::move(corrections)) {}
+  Time advance(const Entry& entry);
+
+ private:
+  Time now_;
+  std::vector<ClosedPeriod> periods_;
+  std::vector<ClockCorrection> corrections_;
+  std::size_t passed_ = 0;
+
+  BOOST_DESCRIBE_CLASS(BookingClock, (), (), (), (now_))
+};
+
+struct StateAtClose;
+
+class PeriodLedger {
+ public:
+  // `index` is the account's books as of the end of its journal. It and `source` outlive the ledger.
+  PeriodLedger(const ReportSource& source, const AccountBooks& index, const PeriodRequest& request);
+  PeriodLedger(const PeriodLedger&) = delete;
+  PeriodLedger& operator=(const PeriodLedger&) = delete;
+
+  std::vector<InvestorId> investors() const;  // ascending
+  // Both throw NotFound for an investor who had no account by the end of the period.
+  PeriodStatement statement(InvestorId investor) const;
+  PeriodReturns returns(InvestorId investor) const;
+  PeriodReturns account_returns() const;
+
+  const AccountConfigured& account() const { return books_.account; }
+  const PeriodSeal& seal() const { return seal_; }  // without a root, unless the period is closed
+  const std::vector<ValuationPrice>& used_bars() const { return used_bars_; }
+  Time data_end() const { return data_end_; }  // of the journal and the bars, or the end of the period if that is earlier
+  // The held product or currency with the oldest price at the end of the period.
+  std::optional<std::pair<std::string, Time>> oldest_price() const;
+
+ private:
+  bool is_first_layout() const { return seal_.layout == 1; }
+  void start_from_last_close();
+  // `number` is a position in `earlier_` (period_cache.cpp).
+  bool resume_from(std::size_t number);
+  void cache_close(std::size_t number);
+  std::string cache_version(Time until) const;
+  StateAtClose state() const;
+  void restore(StateAtClose&& state);
+  // The same at the journal's end, for returns since inception. The name is empty for any other report.
+  std::string running_cache_name() const;
+  bool resume_running();
+  bool restore_running(const kept_fold::Row& row);
+  void cache_running();
+  void cache_checkpoint(Time next);
+  void save_running(const ReportSlots& slots);
+  void read_journal();
+  void read_later_bookings();
+  void share_shortfalls();
+  bool cross_boundaries(Time until);
+  void pass_value_dates(Time until);
+  void finish();
+  Time boundary_after(Time at) const;
+  bool is_closed_end(Time at) const;
+  void cross(Time at);
+  Offset horizon_at(Time at) const;
+  void pull_accruals(Time at);
+  void update_prices(Time at, bool essential);
+  void add_curve_points(Time at);
+  void fold(const Message& event);
+  void fold_assessment(const FeesAssessed& assessed);
+  void revalue_flows();
+  void fold_flow(const InvestorLedgerUpdated& flow);
+  void fold_shortfall(const ShortfallUpdated& shortfall);
+  void fold_change(const LedgerChange& change);
+  void add_details(PeriodBook& book, const LedgerChange& change);
+  bool has_details(InvestorId investor) const;
+  const PeriodBook& book_of(InvestorId investor) const;
+  PeriodReturns returns_since(const PeriodBook& book, const PeriodBound& start, Time from) const;
+  void add_positions(PeriodStatement& statement, const PeriodBook& book) const;
+  void add_fees(PeriodStatement& statement, const PeriodBook& book) const;
+
+  const ReportSource& source_;
+  const AccountBooks& index_;
+  PeriodRequest request_;
+  const ClosedPeriod* closed_;
+  std::vector<ClosedPeriod> earlier_;    // the closed periods whose bounds and prices apply
+  std::map<Time, Offset> read_through_;  // by the end of each of them
+  Offset through_;
+  PeriodSeal seal_;
+  Zone zone_;
+  Time start_;  // of the account
+
+  AccountBooks books_;
+  ValuationPrices prices_;
+  LotLedger lots_;
+  LateAmounts late_;
+  std::unordered_map<InvestorId, PeriodBook> investors_;
+  PeriodBook account_;
+  std::map<ProductId, int> held_;  // the number of open positions
+  OpenShortfalls shortfalls_;
+  std::map<InvestorId, Money> held_back_;  // at the end
+  IdempotencyKey import_key_;              // of the newest opening balances
+  CorrectionLog corrections_;
+  bool paper_ = false;
+
+  std::size_t settled_ = 0;       // how many of `earlier_` the report needs no details of
+  Time settled_end_{INT64_MIN};   // the end of the last of them
+  Time cached_end_;               // of the close whose cached state is complete
+  Offset resumed_at_ = 0;         // the entries and bars that the running cache covers
+  bool awaits_accruals_ = false;  // a valuation may lack accruals that are still to be booked
+
+  Time now_;
+  Time next_boundary_;
+  Time year_from_;
+  Time priced_at_;
+  Time data_end_;
+  Offset next_entry_ = 1;
+  bool opened_ = false;
+  std::set<std::pair<Offset, std::size_t>> pulled_;  // events that were folded ahead of their entry
+  std::vector<PeriodBook*> assessed_flows_;          // in the present entry
+  std::vector<ValuationPrice> used_bars_;
+};
+
+}  // namespace tally

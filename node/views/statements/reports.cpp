@@ -1,0 +1,57 @@
+#include "node/views/statements/reports.hpp"
+
+#include "node/config/profile.hpp"
+#include "node/core/shard_names.hpp"
+#include "node/views/statements/period_ledger.hpp"
+#include "node/venue/journal_bar_tape.hpp"
+#include "node/venue/remote_bar_tape.hpp"
+#include "node/views/archived_bars.hpp"
+
+namespace tally {
+
+ReportSource report_source(const OpenedJournal& opened, const Where& where) {
+  ReportSource source{opened.journal.get(), opened.account};
+  source.journal_directory = data_directory(where).journal();
+  source.bars = open_bar_archive(where, opened.account);
+  if (source.bars) return source;
+  if (!opened.venue.empty()) {
+    source.bars = std::make_shared<JournalBarTape>(opened.journal, opened.venue);
+    return source;
+  }
+  try {
+    const Profile profile = read_profile(profile_file(where.profile, data_directory(where).path, where.account));
+    if (profile.venue_reach.address.empty()) return source;
+    source.venue_down = true;
+    auto tape = std::make_shared<RemoteBarTape>(profile.venue_reach.address, venue_shard_of(profile.venue.venue));
+    tape->ask_end();
+    source.venue_down = false;
+    source.bars = std::move(tape);
+    return source;
+  } catch (const std::runtime_error&) {  // no profile, or the venue is down. Statements show the time of each mark
+    return source;
+  }
+}
+
+PeriodStatement period_statement(const ReportSource& source, InvestorId investor, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  return PeriodLedger(source, index, {period, LedgerPurpose::statements, investor}).statement(investor);
+}
+
+void for_each_statement(const ReportSource& source, std::string_view period,
+                        const std::function<void(const PeriodStatement&)>& visit) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const PeriodLedger ledger(source, index, {period});
+  for (const InvestorId investor : ledger.investors()) visit(ledger.statement(investor));
+}
+
+ReturnsReport returns_report(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const PeriodLedger ledger(source, index, {period, LedgerPurpose::returns});
+  ReturnsReport report{std::string(period), ledger.account().currency, ledger.account().minimum_unit, {}, {}};
+  if (!only) report.account = ledger.account_returns();
+  for (const InvestorId investor : only ? std::vector{*only} : ledger.investors())
+    report.investors.push_back({investor, index.name_of(investor, index.offset), ledger.returns(investor)});
+  return report;
+}
+
+}  // namespace tally

@@ -1,0 +1,77 @@
+// The track record of each signal source: the time-weighted growth of the capital in all subscriptions that follow it.
+//
+// It is after commissions and before the fees of the manager and the provider, so it does not depend on who follows the source.
+#include "actors/treasury/fee_register.hpp"
+#include "node/views/statements/equity_history.hpp"
+
+namespace tally {
+
+void EquityHistory::fold_source_change(const LedgerChange& change, Multiplier multiplier, std::span<const LateGain> gains) {
+  const auto value = [&] {
+    Portfolio moved;
+    moved.apply(change, {}, multiplier);
+    return moved.value(prices_).equity();
+  };
+  // Delivered shares leave the source at their value, so that an exercise or a spin-off is no loss.
+  if (change.delivery && followers_.contains(change.converted->subscription))
+    source_flows_[followers_.at(change.converted->subscription).book] -= value();
+  const auto found = followers_.find(change.subscription);
+  if (found == followers_.end()) return;
+  Follower& follower = found->second;
+  if (change.moves_position()) {
+    if (follower.position == Quantity{}) follower.entered_at = now_;
+    follower.position += change.quantity;
+    if (follower.position == Quantity{}) follower.exited_at = now_;
+  }
+  // Income after the exit could be measured against a tiny remainder of the capital that earned it.
+  const Time earned_at = gains.empty() ? now_ : gains.front().earned.from;
+  const bool was_flat = earned_at >= follower.exited_at &&
+                        (follower.position == Quantity{} || (!gains.empty() && gains.back().earned.to < follower.entered_at));
+  const bool is_income = change.row || change.cause == ChangeCause::cash_drift;
+  // The residual belongs to the investor's buffer. It would otherwise remain after all capital has been released.
+  const Money residual = change.currency.empty() && !change.row ? change.residual : Money{};
+  PeriodBook& book = all_[follower.book].period;
+  if (change.delivery || (is_income && was_flat) || (change.row && is_fee(change.kind))) {
+    source_flows_[follower.book] += value();
+  } else if (!change.converted || change.converted->receiver.empty()) {
+    for (const LateGain& gain : gains) book.restate(gain.earned, [&](Time at) { return gain.value(at) - residual; });
+  }
+  book.portfolio.apply(change, {}, multiplier);
+  book.portfolio.balances[""].cash -= residual;
+}
+
+void EquityHistory::fold_sources(const Message& event) {
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event); updated && !followers_.contains(updated->subscription)) {
+    const auto [index, added] = source_index_.try_emplace(updated->source, all_.size());
+    if (added) open_book();
+    followers_[updated->subscription] = {updated->investor, index->second};
+  } else if (const auto* allotted = std::get_if<CapitalAllotted>(&event)) {
+    move_capital(allotted->investor, allotted->subscription, allotted->amount);
+  } else if (const auto* released = std::get_if<CapitalReleased>(&event)) {
+    move_capital(released->investor, released->subscription, -released->amount);
+  }
+  if (!source_flows_.empty() && now_ != sampled_through_) late_.keep_prices(now_);  // a sample keeps its own
+  for (const auto& [index, amount] : source_flows_) {
+    Book& book = all_[index];
+    std::vector<CashFlow>& flows = book.period.flows;
+    const Money before = book.period.portfolio.value(prices_).equity() - amount;
+    if (!flows.empty() && flows.back().entry == books_.offset && flows.back().equity + flows.back().amount == before) {
+      flows.back().amount += amount;  // such as each kind of fee
+    } else {
+      close_flows(book);
+      flows.push_back({now_, before, amount, {}, FlowRole::ordinary, books_.offset});
+    }
+    count_flow(book, amount);
+  }
+  source_flows_.clear();
+}
+
+// Capital for a name that another investor has taken is returned at once.
+void EquityHistory::move_capital(InvestorId investor, SubscriptionId subscription, Money amount) {
+  const auto follower = followers_.find(subscription);
+  if (follower == followers_.end() || follower->second.investor != investor) return;
+  all_[follower->second.book].period.portfolio.balances[""].cash += amount;
+  source_flows_[follower->second.book] += amount;
+}
+
+}  // namespace tally

@@ -1,0 +1,252 @@
+#include "node/views/statements/statement_tables.hpp"
+
+#include <sstream>
+
+#include "files/csv_text.hpp"
+#include "messages/money_text.hpp"
+#include "node/views/statements/fee_steps.hpp"
+#include "node/views/statements/period.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::string_view section_titles[] = {"Deposits and withdrawals", "Trading", "Income", "Costs", "Fees", "Other"};
+
+std::string grouped_quantity(Quantity quantity) { return with_thousands_separators(quantity.text()); }
+
+// Exact, with at least two decimals.
+std::string statement_price(Price price) {
+  std::string text = price.text();
+  if (text.find('.') == std::string::npos) text += '.';
+  while (text.size() - text.find('.') < 3) text += '0';
+  return with_thousands_separators(std::move(text));
+}
+
+StatementTable summary_table(const PeriodStatement& statement) {
+  const auto shown = [&](Money amount) { return money_text(amount, statement.minimum_unit); };
+  StatementTable table{"Change in equity", {{""}, {statement.currency, true}}, {}};
+  table.rows.push_back({{"Opening equity", shown(statement.opening)}, StatementRowStyle::total});
+  std::optional<LineSection> section;
+  for (const StatementLine& line : statement.lines) {
+    if (section != line.section)
+      table.rows.push_back(
+          {{std::string(section_titles[static_cast<std::size_t>(line.section)]), ""}, StatementRowStyle::heading});
+    section = line.section;
+    table.rows.push_back({{line.label, shown(line.amount)}});
+  }
+  table.rows.push_back({{"Closing equity", shown(statement.closing)}, StatementRowStyle::total});
+  return table;
+}
+
+StatementTable holdings_table(const PeriodStatement& statement) {
+  StatementTable table{"Holdings", {{""}, {statement.currency, true}}, {}};
+  for (const StatementLine& line : statement.holdings)
+    table.rows.push_back({{line.label, money_text(line.amount, statement.minimum_unit)}});
+  table.rows.push_back({{"Closing equity", money_text(statement.closing, statement.minimum_unit)}, StatementRowStyle::total});
+  if (statement.held_back > Money{})
+    table.rows.push_back({{"Of which held back for a shortfall", money_text(statement.held_back, statement.minimum_unit)}});
+  return table;
+}
+
+StatementTable returns_table(const PeriodStatement& statement) {
+  StatementTable table{"Returns, net of fees", {{""}, {"Time-weighted", true}, {"Money-weighted", true}}, {}};
+  const auto add = [&](const char* label, const PeriodReturns& returns) {
+    table.rows.push_back({{label, time_weighted_text(returns), money_weighted_text(returns)}});
+  };
+  add("This period", statement.period_return);
+  add("Year to date", statement.year_return);
+  add("Since inception", statement.inception_return);
+  return table;
+}
+
+StatementTable positions_table(const PeriodStatement& statement, const Zone& zone) {
+  const auto shown = [&](Money amount) { return money_text(amount, statement.minimum_unit); };
+  StatementTable table{"Open positions",
+                       {{"Product"},
+                        {"Subscription"},
+                        {"Quantity", true},
+                        {"Mark", true},
+                        {"Marked at"},
+                        {"Ccy"},
+                        {"Cost basis", true},
+                        {"Value " + statement.currency, true},
+                        {"Unrealized " + statement.currency, true}},
+                       {}};
+  Money value, unrealized;
+  for (const StatementPosition& one : statement.positions) {
+    table.rows.push_back(
+        {{std::string(one.product.text()), std::string(one.subscription.text()), grouped_quantity(one.quantity),
+          statement_price(one.mark), local_time_text(one.mark_at, zone), one.currency,
+          money_text(one.cost, display_unit(statement, one.currency)), shown(one.value), shown(one.unrealized)}});
+    value += rounded_to_unit(one.value, statement.minimum_unit);
+    unrealized += rounded_to_unit(one.unrealized, statement.minimum_unit);
+  }
+  if (table.rows.size() > 1)
+    table.rows.push_back({{"Total", "", "", "", "", "", "", shown(value), shown(unrealized)}, StatementRowStyle::total});
+  return table;
+}
+
+StatementTable trades_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Trades",
+                       {{"Time"},
+                        {"Product"},
+                        {"Subscription"},
+                        {"Type"},
+                        {"Quantity", true},
+                        {"Price", true},
+                        {"Ccy"},
+                        {"Amount", true},
+                        {"Commission", true},
+                        {"Realized", true}},
+                       {}};
+  for (const StatementTrade& one : statement.trades) {
+    const Money unit = display_unit(statement, one.currency);
+    table.rows.push_back({{local_time_text(one.at, zone), std::string(one.product.text()), std::string(one.subscription.text()),
+                           one.type, grouped_quantity(one.quantity), statement_price(one.price), one.currency,
+                           money_text(one.amount, unit), money_text(-one.commission, unit), money_text(one.realized, unit)}});
+  }
+  return table;
+}
+
+StatementTable postings_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Cash activity", {{"Date"}, {"Description"}, {"Product"}, {"Ccy"}, {"Amount", true}}, {}};
+  for (const StatementPosting& one : statement.postings)
+    table.rows.push_back(
+        {{zone.date(one.at.ns), one.at < statement.from ? one.label + " (booked late)" : one.label,
+          std::string(one.product.text()), one.currency, money_text(one.amount, display_unit(statement, one.currency))}});
+  return table;
+}
+
+StatementTable fees_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Fee calculation", {{"Fee"}, {"Paid to"}, {"Rate", true}, {"Basis"}, {statement.currency, true}}, {}};
+  for (const StatementFee& fee : statement.fees) {
+    std::string label(title_of(line_of_row(fee.kind, {})).label);
+    if (!fee.source.empty()) label += " (" + std::string(fee.source.text()) + ')';
+    table.rows.push_back({{label, fee.recipient, fee_rate_text(fee), fee_calculation_text(fee, statement.minimum_unit, zone),
+                           money_text(fee.amount, statement.minimum_unit)}});
+  }
+  return table;
+}
+
+StatementTable corrections_table(const PeriodStatement& statement, const Zone& zone) {
+  StatementTable table{"Corrections", {{"Date"}, {"Correction"}, {"Reason"}}, {}};
+  for (const StatementCorrection& one : statement.corrections)
+    table.rows.push_back({{zone.date(one.at.ns), one.description, one.reason}});
+  return table;
+}
+
+std::vector<std::string> statement_footnotes(const PeriodStatement& statement, const Zone& zone) {
+  std::vector<std::string> notes;
+  const auto add_amount = [&](const char* before, Money amount, const char* after) {
+    if (rounded_to_unit(amount, statement.minimum_unit) != Money{})
+      notes.push_back(before + money_text(amount, statement.minimum_unit) + ' ' + statement.currency + after);
+  };
+  if (statement.investor_closed_at)
+    notes.push_back("Final statement: your account was closed on " + zone.date(statement.investor_closed_at->ns) +
+                    ". Any remaining equity and later income are still yours.");
+  add_amount("Another investor's equity is negative. Until that is covered, ", statement.held_back,
+             " of your equity cannot be withdrawn, and may be lost.");
+  add_amount("Corrections of earlier periods: ", statement.period_return.corrections,
+             ". They are left out of this period's returns.");
+  add_amount("The returns include ", statement.period_return.booked_later,
+             " that was booked after this period, and appears in a later statement.");
+  if (statement.closing < Money{})
+    notes.push_back("Equity is negative. The deficit of " + money_text(-statement.closing, statement.minimum_unit) + ' ' +
+                    statement.currency + " is owed to the account.");
+  if (statement.high_water_mark)
+    notes.push_back("High-water mark for the performance fee: " + money_text(*statement.high_water_mark, statement.minimum_unit) +
+                    ' ' + statement.currency + '.');
+  notes.push_back("Times are in " + statement.time_zone +
+                  ". An internal cross is a trade with another investor of this account, at the mid price.");
+  if (statement_status(statement) != "final")
+    notes.emplace_back(statement.closed ? "This period is closed. Anything that is booked later appears in a later statement."
+                                        : "This statement is provisional. It can change until its period is closed.");
+  notes.push_back("Last journal entry: " + std::to_string(statement.last_entry) + ", SHA-256 " + statement.entry_hash);
+  return notes;
+}
+
+void print_statement_table(std::ostream& out, const StatementTable& source, bool indented) {
+  out << '\n' << source.title << '\n';
+  if (source.rows.empty()) return void(out << "None\n");
+  Table table(source.columns);
+  for (StatementRow row : source.rows) {
+    if (indented && row.style == StatementRowStyle::plain) row.cells.front().insert(0, "  ");
+    table.row(std::move(row.cells));
+  }
+  table.print(out, false);
+}
+
+std::string statement_plain_text(const PeriodStatement& statement) {
+  const StatementTables tables = statement_tables(statement);
+  std::ostringstream out;
+  out << "Statement " << statement.period << " (" << statement_status(statement) << ")\n";
+  if (statement.paper) out << paper_statement_notice << '\n';
+  out << "Investor  " << statement.investor.text() << (statement.name.empty() ? "" : ", " + statement.name) << '\n'
+      << "Account   " << statement.account.text() << '\n'
+      << "Period    " << tables.dates << '\n';
+  if (!statement.manager.empty()) out << "Manager   " << statement.manager << '\n';
+  if (!statement.note.empty()) out << "Note      " << statement.note << '\n';
+  print_statement_table(out, tables.summary, true);
+  print_statement_table(out, tables.holdings, true);
+  print_statement_table(out, tables.returns, false);
+  for (const StatementTable& table : tables.details) print_statement_table(out, table, false);
+  out << '\n';
+  for (const std::string& note : tables.footnotes) out << note << '\n';
+  return std::move(out).str();
+}
+
+}  // namespace
+
+StatementTables statement_tables(const PeriodStatement& statement) {
+  const Zone zone(statement.time_zone);
+  StatementTables tables{zone.date(statement.from.ns) + " to " + zone.date(std::max(statement.from.ns, statement.to.ns - 1)),
+                         summary_table(statement),
+                         holdings_table(statement),
+                         returns_table(statement),
+                         {positions_table(statement, zone), trades_table(statement, zone), postings_table(statement, zone)},
+                         statement_footnotes(statement, zone)};
+  if (!statement.fees.empty()) tables.details.insert(tables.details.begin(), fees_table(statement, zone));
+  if (!statement.corrections.empty()) tables.details.push_back(corrections_table(statement, zone));
+  return tables;
+}
+
+std::string statement_status(const PeriodStatement& statement) {
+  return statement.closed ? "closed" : statement.investor_closed_at && statement.layout >= 3 ? "final" : "provisional";
+}
+
+std::string return_text(const std::optional<Ratio>& rate, std::string_view otherwise) {
+  if (!rate) return std::string(otherwise);
+  return money_text(Money::from_units(Int128{rate->units()} * 100'000'000'000)) + '%';
+}
+
+std::string time_weighted_text(const PeriodReturns& returns) { return return_text(returns.time_weighted, "undefined"); }
+
+std::string money_weighted_text(const PeriodReturns& returns) {
+  if (returns.money_weighted_annualized) return return_text(returns.money_weighted_annualized, "") + " p.a.";
+  return return_text(returns.money_weighted, "none");
+}
+
+Money rounded_to_unit(Money amount, Money unit) {
+  const Money size = whole_units(abs(amount) + Money::from_units(unit.units() / 2), unit).whole;
+  return amount < Money{} ? -size : size;
+}
+
+Money display_unit(const PeriodStatement& statement, const std::string& currency) {
+  return currency == statement.currency ? statement.minimum_unit : std::min(statement.minimum_unit, one_cent);
+}
+
+// A leading apostrophe makes the cell text. Some spreadsheets also split at semicolons, so those are quoted too.
+std::string inert_csv_cell(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(' ');
+  const bool formula =
+      first != std::string_view::npos && std::string_view("=+-@\t\r").find(text[first]) != std::string_view::npos;
+  const std::string cell = csv_cell((formula ? "'" : "") + std::string(text));
+  return cell.find(';') == std::string::npos || cell.starts_with('"') ? cell : '"' + cell + '"';
+}
+
+std::string statement_file(const PeriodStatement& statement, StatementFormat format) {
+  if (format == StatementFormat::csv) return statement_csv(statement);
+  return format == StatementFormat::html ? statement_html(statement) : statement_plain_text(statement);
+}
+
+}  // namespace tally

@@ -1,0 +1,198 @@
+// The yearly export, from one pass over the journal with each investor's lots matched across their subscriptions.
+#include <algorithm>
+
+#include "actors/capital.hpp"
+#include "node/core/failure.hpp"
+#include "node/views/statements/period_ledger.hpp"
+
+namespace tally {
+namespace {
+
+class TaxYear {
+ public:
+  TaxYear(const AccountBooks& index, std::optional<InvestorId> only, ReportPeriod period)
+      : index_(index),
+        only_(only),
+        period_(std::move(period)),
+        zone_(account_zone(index)),
+        clock_(index.started_at, index.periods, index.clock.corrections),
+        lots_(LotMatching::tax, [this](const LedgerChange& change) { fold_change(change); }) {}
+
+  void fold(const Entry& entry) {
+    now_ = clock_.advance(entry);
+    for (const Event& event : entry.events) {
+      books_.fold(event.body);
+      fold_as_corrected(event.body);
+    }
+  }
+
+  YearlyExport result() && {
+    YearlyExport year{period_.label, index_.account.currency, std::move(gains_), {}};
+    std::erase_if(year.gains, [](const RealizedGain& gain) { return gain.investor.empty(); });
+    std::ranges::stable_sort(year.gains, {}, &RealizedGain::investor);
+    for (auto& [key, total] : income_)
+      if (total.amount != Money{}) year.income.push_back(std::move(total));
+    return year;
+  }
+
+ private:
+  // A fill counts at its corrected price, and a busted one not at all. Of a correction, only the change of the fee remains.
+  void fold_as_corrected(const Message& event) {
+    if (const auto* lot = std::get_if<PositionsConverted>(&event); lot && lot->corrected_lot) correct_sold_parts(*lot);
+    if (const auto* correction = std::get_if<FillCorrected>(&event)) {
+      if (!index_.corrections.at({correction->order, correction->execution})) return;
+      FillCorrected fees = *correction;
+      for (CorrectedRow& row : fees.rows) row.quantity = {};
+      return lots_.fold(fees);
+    }
+    const auto* fill = std::get_if<FillSplit>(&event);
+    const auto price = fill ? index_.corrections.find({fill->order, fill->execution}) : index_.corrections.end();
+    if (price == index_.corrections.end()) return lots_.fold(event);
+    if (!price->second) return;
+    FillSplit corrected = *fill;
+    corrected.price = *price->second;
+    lots_.fold(corrected);
+  }
+
+  // A late fact counts in the year in which it took effect. A daily accrual is dated at the midnight after its day.
+  void fold_change(const LedgerChange& change) {
+    if (only_ && *only_ != change.investor) return;
+    const std::string currency(change.currency);
+    const Time at = change.at == Time{} ? now_ : change.at + (change.row && change.fact == 0 ? -1 : 0);
+    if (!currency.empty() && change.quantity != Quantity{}) rates_[currency][at] = books_.rate_of(currency);
+    if (change.cause == ChangeCause::drift && change.reversal) return drop_gains(change.execution);
+    if (!is_taxable(change) || at < period_.from || at >= period_.to) return;
+    if (change.row && amend_gains(change)) return;
+    Money unmatched = change.realized;
+    for (const TradeMatch& match : change.matches) {
+      if (change.fact != 0) settled_[{change.investor, change.fact}].push_back(gains_.size());
+      if (change.cause == ChangeCause::drift) assigned_[change.execution].push_back(gains_.size());
+      sold_[match.opening].push_back(gains_.size());
+      add_gain(change, match, at);
+      unmatched -= match.realized;
+    }
+    if (unmatched != Money{}) add_gain(change, {{}, {}, {}, {}, {}, at, at, unmatched, {}}, at);
+    if (change.cause == ChangeCause::cash_drift) add_income(change, LineKind::adjustments, change.cash);
+    if (change.row && change.kind == FactKind::dividend) add_income(change, LineKind::dividends, {}, change.row->from_issuer);
+    if (!change.base_currency.empty()) add_income(change, LineKind::commissions, -change.fee);
+    if (change.row)
+      for_each_line(change.kind, *change.row, [&](LineKind line, Money amount) { add_income(change, line, amount); });
+  }
+
+  bool is_taxable(const LedgerChange& change) const {
+    if (change.kind == FactKind::opening_balance || change.kind == FactKind::conversion) return false;
+    const auto fact = index_.facts.find(change.fact);
+    return fact == index_.facts.end() || fact->second.status != FactStatus::reversed;
+  }
+
+  void correct_sold_parts(const PositionsConverted& correction) {
+    for (const std::size_t row : sold_[*correction.corrected_lot]) {
+      RealizedGain& gain = gains_[row];
+      const bool is_short = gain.quantity < Quantity{};
+      const Money cost = is_short ? -gain.proceeds : gain.cost, change = corrected_cost(correction, cost, gain.quantity) - cost;
+      (is_short ? gain.proceeds : gain.cost) += is_short ? -change : change;
+      gain.gain -= change;
+      gain.account_gain -= in_account_currency(change, gain.open_rate);
+    }
+  }
+
+  // result() removes them, so that the indices stay valid.
+  void drop_gains(const ExecutionId& drift) {
+    for (const std::size_t row : assigned_[drift]) gains_[row].investor = {};
+  }
+
+  // A corrected settlement price, or a fee that is reported later, belongs to the lots that its fact closed.
+  bool amend_gains(const LedgerChange& change) {
+    const auto rows = settled_.find({change.investor, change.fact});
+    if (rows == settled_.end() || change.basis != Money{}) return false;
+    Money left = change.row->amount();
+    Quantity quantity;
+    for (const std::size_t row : rows->second) quantity += abs(gains_[row].quantity);
+    for (const std::size_t row : rows->second) {
+      RealizedGain& gain = gains_[row];
+      const Money part = prorated(left, abs(gain.quantity), quantity);
+      left -= part;
+      quantity -= abs(gain.quantity);
+      if (gain.quantity < Quantity{})
+        gain.cost -= part;
+      else
+        gain.proceeds += part;
+      gain.gain += part;
+      gain.account_gain += in_account_currency(part, gain.close_rate);
+    }
+    return true;
+  }
+
+  Price rate_when_opened(const std::string& currency, Time at) const {
+    const auto history = rates_.find(currency);
+    if (history == rates_.end()) return books_.rate_of(currency);
+    const auto later = history->second.upper_bound(at);
+    return (later == history->second.begin() ? later : std::prev(later))->second;
+  }
+
+  void add_gain(const LedgerChange& change, const TradeMatch& match, Time at) {
+    const std::string currency(change.currency);
+    const auto product = index_.products.find(change.product);
+    const bool is_short = match.quantity < Quantity{};
+    const Money closing = match.cost + match.realized;
+    RealizedGain gain;
+    gain.investor = change.investor;
+    gain.product = change.product;
+    if (product != index_.products.end()) gain.isin = product->second.isin;
+    gain.quantity = match.quantity;
+    gain.opened = zone_.date(match.opened_at.ns);
+    gain.closed = zone_.date(at.ns);
+    gain.days_held = zone_.day_number(at.ns) - zone_.day_number(match.opened_at.ns);
+    gain.currency = currency.empty() ? index_.account.currency : currency;
+    gain.proceeds = is_short ? -match.cost : closing;
+    gain.cost = is_short ? -closing : match.cost;
+    gain.gain = match.realized;
+    gain.open_rate = rate_when_opened(currency, match.opened_at);
+    gain.close_rate = books_.rate_of(currency);
+    gain.account_gain = in_account_currency(closing, gain.close_rate) - in_account_currency(match.cost, gain.open_rate);
+    gains_.push_back(std::move(gain));
+  }
+
+  // A settlement adjustment is already among the gains.
+  void add_income(const LedgerChange& change, LineKind line, Money amount, Money from_issuer = {}) {
+    if (line == LineKind::settlement_adjustment) return;
+    const std::string currency(change.currency);
+    IncomeTotal& total = income_[{change.investor, line, change.product, currency}];
+    total.investor = change.investor;
+    total.kind = key_of(line);
+    total.product = change.product;
+    total.currency = currency.empty() ? index_.account.currency : currency;
+    total.amount += amount;
+    total.from_issuer += from_issuer;
+    total.account_amount += in_account_currency(amount, books_.rate_of(currency));
+  }
+
+  const AccountBooks& index_;
+  std::optional<InvestorId> only_;
+  ReportPeriod period_;
+  Zone zone_;
+  BookingClock clock_;
+  Time now_;
+  AccountBooks books_;
+  LotLedger lots_;
+  std::map<std::string, std::map<Time, Price>> rates_;  // at each trade in a foreign currency
+  std::vector<RealizedGain> gains_;
+  std::map<std::pair<InvestorId, std::uint64_t>, std::vector<std::size_t>> settled_;  // indices of gains, by fact
+  std::map<ExecutionId, std::vector<std::size_t>> assigned_;                          // the same by drift
+  std::map<ExecutionId, std::vector<std::size_t>> sold_;                              // and by lot
+  std::map<std::tuple<InvestorId, LineKind, ProductId, std::string>, IncomeTotal> income_;
+};
+
+}  // namespace
+
+YearlyExport yearly_export(const ReportSource& source, const std::optional<InvestorId>& only, std::string_view period) {
+  const AccountBooks index = account_books(*source.journal, source.account, {});
+  const auto has_income = [&](const auto& totals) { return totals.first.first == *only; };
+  if (only && !index.flows.contains(*only) && std::ranges::none_of(index.income, has_income))
+    throw NotFound("there is no investor '" + std::string(only->text()) + "'. `tally statement` lists all investors.");
+  TaxYear year(index, only, resolve_period(index, period));
+  for_each_entry(*source.journal, source.account, 1, index.offset, [&](const Entry& entry) { year.fold(entry); });
+  return std::move(year).result();
+}
+
+}  // namespace tally

@@ -1,0 +1,193 @@
+#include "node/views/statements/valuation_prices.hpp"
+
+#include "market/boundary/possible.hpp"
+#include "node/core/market_view.hpp"
+#include "node/storage/cached_fold.hpp"
+#include "node/storage/closing_marks.hpp"
+
+namespace tally {
+namespace {
+
+const PositionsConverted* split_in(const Message& event) {
+  const auto* converted = std::get_if<PositionsConverted>(&event);
+  return converted && converted->kind == FactKind::split && converted->new_shares != converted->old_shares ? converted : nullptr;
+}
+
+}  // namespace
+
+ValuationPrices::ValuationPrices(const AccountBooks& books, std::vector<ValuationPrice> recorded, BarTape* tape)
+    : books_(books), recorded_(std::move(recorded)) {
+  read_from(tape);
+}
+
+void ValuationPrices::read_from(BarTape* tape) {
+  tape_ = tape;
+  tape_end_ = tape ? tape->end().value_or(0) : 0;
+  if (tape && read_.last_read.first != 0 && !has_entry(read_.last_read)) {  // the venue has a new journal
+    read_.last_read = {};
+    read_.tape_next = 1;
+  }
+}
+
+bool ValuationPrices::has_entry(const TapePosition& position) const {
+  if (position.first == 0 || position.first > tape_end_) return false;
+  const BarTape::Piece piece = tape_->read(position.first);
+  return !piece.entries.empty() && TapePosition(piece.entries.front()->offset, piece.entries.front()->recorded_at) == position;
+}
+
+bool ValuationPrices::resume(PriceProgress cached, const Journal& journal, Symbol account) {
+  if (cached.last_read.first == 0) cached.tape_next = 1;
+  if (cached.last_read.first != 0 && !has_entry(cached.last_read)) return false;
+  if (cached.awaits_bars()) {
+    while (cached.ahead.empty() && read_piece(cached)) continue;
+    if (!cached.ahead.empty() && cached.ahead.front().second.at <= cached.valued_at) return false;
+  }
+  bool missed = false;
+  for_each_closing(journal, account, cached.closes_read, [&](const ClosingMarksRecorded& close) {
+    for (const ClosingMark& mark : close.marks) {
+      const auto bar = cached.last_bars.find(mark.product);
+      const bool is_known = bar != cached.last_bars.end() && bar->second.at == mark.at && bar->second.price == mark.price;
+      missed = missed || (mark.at <= cached.valued_at && !is_known);
+    }
+  });
+  if (!missed) read_ = std::move(cached);
+  return !missed;
+}
+
+void ValuationPrices::replay(Time now) {
+  for (; replayed_ < recorded_.size() && recorded_[replayed_].used_at <= now; ++replayed_) apply(recorded_[replayed_]);
+}
+
+void ValuationPrices::apply(const ValuationPrice& price) {
+  DatedPrice& known = read_.applied[price.product];
+  if (known.at < price.at) known = {price.price, price.at};
+}
+
+void ValuationPrices::read_closing_marks(const Journal& journal, Symbol account) {
+  read_.closes_read = for_each_closing(journal, account, read_.closes_read, [this](const ClosingMarksRecorded& close) {
+    for (const ClosingMark& mark : close.marks) read_.closes_ahead[{mark.at, mark.product}] = mark.price;
+  });
+}
+
+void ValuationPrices::take_bar(ProductId product, const DatedPrice& bar) {
+  if (DatedPrice& last = read_.last_bars[product]; last.at <= bar.at) last = bar;
+  read_.last_bar_at = std::max(read_.last_bar_at, bar.at);
+}
+
+void ValuationPrices::read_bars(Time until) {
+  for (auto close = read_.closes_ahead.begin(); close != read_.closes_ahead.end() && close->first.first <= until;
+       close = read_.closes_ahead.erase(close))
+    take_bar(close->first.second, {close->second, close->first.first});
+  while (true) {
+    for (; !read_.ahead.empty(); read_.ahead.pop_front()) {
+      const auto& [product, bar] = read_.ahead.front();
+      if (bar.at > until) return;
+      take_bar(product, bar);
+    }
+    if (!read_piece(read_)) return;
+  }
+}
+
+// Returns false at the end of the tape. The marks of a tape stand in for bars that its archive has removed.
+bool ValuationPrices::read_piece(PriceProgress& progress) {
+  if (progress.tape_next > tape_end_) return false;
+  const BarTape::Piece piece = tape_->read(progress.tape_next);
+  progress.tape_next = piece.through < progress.tape_next ? tape_end_ + 1 : piece.through + 1;
+  if (!piece.entries.empty()) {
+    progress.last_read = {piece.entries.back()->offset, piece.entries.back()->recorded_at};
+    piece_start_ = {piece.entries.front()->offset, piece.entries.front()->recorded_at};
+  }
+  for (const EntryPtr& entry : piece.entries) {
+    const auto add = [&](ProductId product, const DatedPrice& close) {
+      if (boundary::is_future(close.at, entry->recorded_at)) return;
+      progress.ahead.emplace_back(product, close);
+      progress.tape_bar_at = std::max(progress.tape_bar_at, close.at);
+    };
+    for (const Event& event : entry->events) {
+      if (const auto* bar = std::get_if<BarObserved>(&event.body)) add(bar->product, {bar->close, bar->closed_at});
+      if (const auto* mark = std::get_if<MarkCaptured>(&event.body)) add(mark->product, {mark->price, mark->at});
+    }
+  }
+  return true;
+}
+
+ValuationPrices::TapePosition ValuationPrices::tape_position(Time at) {
+  read_bars(at);
+  return piece_start_;
+}
+
+bool ValuationPrices::skip_to(const TapePosition& position) {
+  if (tape_end_ == 0) return true;
+  if (!has_entry(position)) return false;
+  read_.tape_next = position.first;
+  return true;
+}
+
+Time ValuationPrices::bars_end(Time limit) {
+  read_bars(limit);
+  return read_.ahead.empty() && read_.closes_ahead.empty() ? read_.last_bar_at : limit;
+}
+
+std::vector<ValuationPrice> ValuationPrices::newer_bars(Time now, const std::vector<ProductId>& products) {
+  read_bars(now);
+  read_.valued_at = now;
+  std::vector<ValuationPrice> newer;
+  const auto add = [&](ProductId product) {
+    const auto bar = read_.last_bars.find(product);
+    if (bar != read_.last_bars.end() && bar->second.at > price(product).at)
+      newer.push_back({now, bar->second.at, bar->second.price, product});
+  };
+  for (const ProductId product : products) add(product);
+  for (const auto& [product, quote] : books_.rate_quotes) add(product);
+  return newer;
+}
+
+SplitBookings split_bookings(const Journal& journal, Symbol account) {
+  return folded<SplitBookings>(journal, account, "split-bookings/1", [](SplitBookings& all, const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const PositionsConverted* split = split_in(event.body))
+        all[split->product].emplace_back(BookedSplit{split->effective_at, split->new_shares, split->old_shares}, entry.offset);
+  });
+}
+
+void ValuationPrices::expect_splits(const Journal& journal, Symbol account, Offset from) {
+  splits_ = split_bookings(journal, account);
+  for (auto& [product, bookings] : splits_)
+    std::erase_if(bookings, [from](const auto& booking) { return booking.second < from; });
+}
+
+void ValuationPrices::pass_split(const Message& event) {
+  if (const PositionsConverted* split = split_in(event))
+    if (auto& bookings = splits_[split->product]; !bookings.empty()) bookings.erase(bookings.begin());
+}
+
+DatedPrice ValuationPrices::price(ProductId product) const {
+  DatedPrice newest = newest_price(product);
+  const auto all = splits_.find(product);
+  if (all == splits_.end()) return newest;
+  for (const auto& [split, entry] : all->second)
+    if (entry <= horizon_ && newest.at > split.effective_at)
+      newest.price = price_after_split(newest.price, split.old_shares, split.new_shares);
+  return newest;
+}
+
+DatedPrice ValuationPrices::newest_price(ProductId product) const {
+  const auto mark = books_.marks.find(product);
+  const DatedPrice own = mark == books_.marks.end() ? DatedPrice{} : DatedPrice{mark->second.price, mark->second.at};
+  const auto bar = read_.applied.find(product);
+  if (bar == read_.applied.end() || bar->second.at <= own.at) return own;
+  return {split_adjusted(books_.splits, product, bar->second.price, bar->second.at), bar->second.at};
+}
+
+DatedPrice ValuationPrices::dated_rate(const std::string& currency) const {
+  const auto own = books_.rates.find(currency);
+  DatedPrice newest = own == books_.rates.end() ? DatedPrice{} : DatedPrice{own->second.price, own->second.at};
+  for (const auto& [product, quote] : books_.rate_quotes) {
+    const auto bar = read_.applied.find(product);
+    if (quote.currency == currency && bar != read_.applied.end() && bar->second.at > newest.at && bar->second.price > Price{})
+      newest = {exchange_rate_of(bar->second.price, quote.inverted), bar->second.at};
+  }
+  return newest;
+}
+
+}  // namespace tally

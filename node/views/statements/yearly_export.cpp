@@ -1,0 +1,34 @@
+#include "node/views/statements/yearly_export.hpp"
+
+#include "node/views/statements/statement_tables.hpp"
+
+namespace tally {
+namespace {
+
+void add_export_row(std::string& text, std::initializer_list<std::string> cells) {
+  for (const std::string& cell : cells) text.append(cell) += ',';
+  text.back() = '\n';
+}
+
+}  // namespace
+
+std::string gains_csv(const YearlyExport& year) {
+  std::string text =
+      "investor,product,isin,quantity,opened,closed,proceeds,cost,gain,days_held,currency,open_rate,close_rate,account_gain\n";
+  for (const RealizedGain& row : year.gains)
+    add_export_row(text, {inert_csv_cell(row.investor.text()), inert_csv_cell(row.product.text()), inert_csv_cell(row.isin),
+                          row.quantity.text(), row.opened, row.closed, row.proceeds.text(), row.cost.text(), row.gain.text(),
+                          std::to_string(row.days_held), inert_csv_cell(row.currency), row.open_rate.text(),
+                          row.close_rate.text(), row.account_gain.text()});
+  return text;
+}
+
+std::string income_csv(const YearlyExport& year) {
+  std::string text = "investor,kind,product,currency,amount,from_issuer,account_amount\n";
+  for (const IncomeTotal& row : year.income)
+    add_export_row(text, {inert_csv_cell(row.investor.text()), row.kind, inert_csv_cell(row.product.text()),
+                          inert_csv_cell(row.currency), row.amount.text(), row.from_issuer.text(), row.account_amount.text()});
+  return text;
+}
+
+}  // namespace tally

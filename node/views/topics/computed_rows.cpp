@@ -1,0 +1,112 @@
+#include "node/views/topics/computed_rows.hpp"
+
+#include <algorithm>
+
+#include "actors/tables/income_lines.hpp"
+#include "actors/tables/split_history.hpp"
+
+namespace tally {
+namespace {
+
+// Income is not part of PnlUpdated, and a fact's rows include flat subscriptions.
+bool changes_pnl_row(const LedgerChange& change) {
+  if (change.row) return changes_trading_pnl(line_of_row(change.kind, *change.row)) && change.row->amount() != Money{};
+  if (const ConvertedRow* row = change.converted)
+    return row->before != Quantity{} || row->after != Quantity{} || !row->receiver.empty();
+  return change.base_currency.empty() && (change.cause != ChangeCause::position_fact || change.quantity != Quantity{});
+}
+
+}  // namespace
+
+ComputedRows::ComputedRows(const TopicFilter& wanted, const std::vector<IndicatorSetting>& indicators)
+    : pnl_(wanted.takes(Message(PnlUpdated{}))) {
+  const auto is_wanted = [&](std::string_view topic) { return wanted.takes_topic(topic); };
+  const bool any_wanted = wanted.takes(Message(IndicatorUpdated{})) || std::ranges::any_of(indicator_topics(), is_wanted);
+  if (!indicators.empty() && any_wanted) indicators_.emplace(indicators);
+}
+
+std::vector<Message> ComputedRows::take(const Message& event) {
+  std::vector<Message> rows;
+  kind_topics_.clear();
+  if (const auto* bar = std::get_if<BarObserved>(&event); bar && indicators_) {
+    std::vector<tables::Change> changes;
+    indicators_->take(*bar, changes);
+    for (const tables::Change& change : changes)
+      if (const auto* value = std::get_if<tables::IndicatorHistory>(&change.row)) {
+        rows.emplace_back(IndicatorUpdated{value->symbol, value->timeframe, value->indicator, value->value, true, value->ts});
+        kind_topics_.push_back(value->version);
+      }
+  }
+  if (!pnl_) return rows;
+  if (const auto* added = std::get_if<SubscriptionUpdated>(&event)) {
+    add_holding({added->subscription, added->investor, added->source, added->product, {}, {}});
+    follow_roll(places_.at(added->subscription), *added);
+  }
+  if (const auto* converted = std::get_if<PositionsConverted>(&event)) convert_marks(*converted);
+  if (const auto* mark = std::get_if<MarkCaptured>(&event)) see(mark->product, mark->price, mark->at, rows);
+  lots_.fold(event, [&](const LedgerChange& change) { book(event, change, rows); });
+  return rows;
+}
+
+void ComputedRows::add_holding(const Holding& holding) {
+  if (!places_.try_emplace(holding.subscription, holdings_.size()).second) return;
+  of_product_[holding.product].push_back(holdings_.size());
+  holdings_.push_back(holding);
+}
+
+// An update from another investor is a denied attempt to use the same name.
+void ComputedRows::follow_roll(std::size_t place, const SubscriptionUpdated& updated) {
+  Holding& holding = holdings_[place];
+  if (updated.investor != holding.investor || updated.product == holding.product) return;
+  std::erase(of_product_[holding.product], place);
+  holding.product = updated.product;
+  of_product_[holding.product].push_back(place);
+}
+
+void ComputedRows::convert_marks(const PositionsConverted& event) {
+  auto& [mark, marked_at] = marks_[event.product];
+  mark = price_after_conversion(event, mark, marked_at);
+  if (!event.into.empty()) marks_.try_emplace(event.into, event.price, event.effective_at);
+}
+
+// A receiver is added here, because its SubscriptionUpdated follows the delivery.
+void ComputedRows::book(const Message& event, const LedgerChange& change, std::vector<Message>& rows) {
+  if (change.delivery) add_holding({change.subscription, change.investor, delivery_source(), change.product, {}, {}});
+  const auto place = places_.find(change.subscription);
+  if (place == places_.end() || !changes_pnl_row(change)) return;
+  Holding& holding = holdings_[place->second];
+  holding.realized += change.realized;
+  holding.fees += change.cause == ChangeCause::cash_drift ? -change.cash : change.fee;
+  auto& [mark, marked_at] = marks_[holding.product];
+  Time at = change.at;
+  if (change.row)
+    at = std::get<CashAttributed>(event).at;
+  else if (change.converted)
+    at = std::get<PositionsConverted>(event).at;
+  else if (change.cause != ChangeCause::cash_drift && change.product == holding.product && at >= marked_at)
+    std::tie(mark, marked_at) = std::pair(change.price, at);
+  repricing_ = change.reprices && !repricing_;
+  if (!repricing_) rows.emplace_back(row_of(holding, mark, at));
+}
+
+void ComputedRows::see(ProductId product, Price price, Time at, std::vector<Message>& rows) {
+  auto& [known, known_at] = marks_[product];
+  if (at < known_at || price == known) return;
+  known = price;
+  known_at = at;
+  for (const std::size_t place : of_product_[product])
+    if (!lots_.lots(product, holdings_[place].subscription).empty()) rows.emplace_back(row_of(holdings_[place], price, at));
+}
+
+PnlUpdated ComputedRows::row_of(const Holding& holding, Price mark, Time at) const {
+  const Lots& lots = lots_.lots(holding.product, holding.subscription);
+  const Multiplier multiplier = lots_.multiplier(holding.product);
+  const Money unrealized = notional(mark, position_of(lots), multiplier) - cost_basis(lots, multiplier);
+  return {holding.subscription, holding.investor,
+          holding.source,       holding.product,
+          position_of(lots),    mark,
+          holding.realized,     unrealized,
+          holding.fees,         at};
+}
+
+}  // namespace tally

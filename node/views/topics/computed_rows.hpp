@@ -1,0 +1,57 @@
+// Events that no log holds, because they follow from it: PnlUpdated of an account's, IndicatorUpdated of its venue's. Whoever
+// reads a log computes them, from its first entry on; the same entries give the same rows.
+//
+//   PnlUpdated         a subscription's, after each fill, and of all that hold a product after each new price that the account
+//   recorded IndicatorUpdated   after each bar, of the indicators that the profile names; called as in the table
+//   indicator_history
+#pragma once
+
+#include <unordered_map>
+#include <vector>
+
+#include "actors/tables/lot_ledger.hpp"
+#include "messages/entry.hpp"
+#include "messages/topics.hpp"
+#include "node/views/indicator_tables/indicator_tables.hpp"
+
+namespace tally {
+
+class ComputedRows {
+ public:
+  ComputedRows(const TopicFilter& wanted, const std::vector<IndicatorSetting>& indicators);
+
+  bool any() const { return pnl_ || indicators_; }
+
+  // What follows from the next event, in a fixed order. All events of the log, from its first entry on.
+  std::vector<Message> take(const Message& event);
+  // If the last call returned indicator values: the topic of each one's kind, such as "indicator.rsi.v1". Otherwise empty.
+  const std::vector<std::string>& kind_topics() const { return kind_topics_; }
+
+ private:
+  struct Holding {
+    SubscriptionId subscription;
+    InvestorId investor;
+    SignalSourceId source;
+    ProductId product;
+    Money realized, fees;
+  };
+
+  void follow_roll(std::size_t place, const SubscriptionUpdated& updated);
+  void add_holding(const Holding& holding);
+  void convert_marks(const PositionsConverted& event);
+  void book(const Message& event, const LedgerChange& change, std::vector<Message>& rows);
+  void see(ProductId product, Price price, Time at, std::vector<Message>& rows);
+  PnlUpdated row_of(const Holding& holding, Price mark, Time at) const;
+
+  bool pnl_ = false;
+  std::vector<Holding> holdings_;  // in the order in which they were added
+  std::unordered_map<SubscriptionId, std::size_t> places_;
+  std::unordered_map<ProductId, std::vector<std::size_t>> of_product_;
+  std::unordered_map<ProductId, std::pair<Price, Time>> marks_;
+  LotLedger lots_{LotMatching::subscription};
+  bool repricing_ = false;  // between the two trades of a corrected price
+  std::optional<IndicatorTables> indicators_;
+  std::vector<std::string> kind_topics_;
+};
+
+}  // namespace tally

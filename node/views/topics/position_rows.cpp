@@ -1,0 +1,20 @@
+#include "node/views/topics/position_rows.hpp"
+
+#include "market/lots/ledger_changes.hpp"
+
+namespace tally {
+
+// If a conversion delivers another product, its price is that of the delivery.
+std::vector<PositionUpdated> positions_in(const Message& message) {
+  std::vector<PositionUpdated> positions;
+  for_each_ledger_change(message, [&](const LedgerChange& change) {
+    if (!change.moves_position()) return;
+    const bool is_given_up = change.converted && !change.delivery && !std::get<PositionsConverted>(message).into.empty();
+    const ExecutionId execution =
+        change.reversal ? ExecutionId("undo:" + std::string(change.execution.text())) : change.execution;
+    positions.push_back({change.subscription, change.product, execution, change.quantity, is_given_up ? Price{} : change.price});
+  });
+  return positions;
+}
+
+}  // namespace tally
