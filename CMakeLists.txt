@@ -16,10 +16,11 @@ include(GNUInstallDirs)
 include(cmake/compiler.cmake)
 include(cmake/packages.cmake)
 include(cmake/targets.cmake)
-include_directories(${PROJECT_SOURCE_DIR})
+set(include_roots ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/lib)
+include_directories(${include_roots})
 
 # The libraries, lowest layer first. A library whose packages are missing is left out (cmake/packages.cmake).
-foreach(layer messages market strategy persistence actors venues files node)
+foreach(layer messages lib/market lib/strategy persistence actors lib/venues lib/files lib/node)
   add_subdirectory(${layer})
 endforeach()
 include(cmake/libraries.cmake)

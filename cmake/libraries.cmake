@@ -24,7 +24,7 @@ foreach(part messages calendar market strategy entities actors consensus persist
   if(PROJECT_IS_TOP_LEVEL)
     target_include_directories(tally_${part} INTERFACE $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}/tallystick>)
   else()
-    target_include_directories(tally_${part} INTERFACE ${PROJECT_SOURCE_DIR} ${forwarding_headers_dir})
+    target_include_directories(tally_${part} INTERFACE ${include_roots} ${forwarding_headers_dir})
   endif()
   list(APPEND offered tally_${part})
 endforeach()
@@ -49,7 +49,7 @@ endif()
 set(described ${CMAKE_INSTALL_LIBDIR}/cmake/tallystick)
 install(TARGETS ${offered} EXPORT tallystick ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT library)
 install(EXPORT tallystick NAMESPACE tallystick:: DESTINATION ${described} FILE tallystick-targets.cmake COMPONENT library)
-install(DIRECTORY messages market strategy persistence actors venues files node ${forwarding_headers_dir}/
+install(DIRECTORY messages persistence actors lib/ ${forwarding_headers_dir}/
         DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/tallystick COMPONENT library FILES_MATCHING PATTERN "*.hpp")
 configure_package_config_file(cmake/tallystick-config.cmake.in generated/tallystick-config.cmake INSTALL_DESTINATION ${described})
 write_basic_package_version_file(generated/tallystick-config-version.cmake COMPATIBILITY SameMajorVersion)

@@ -5,7 +5,7 @@ import unittest
 
 from support import ROOT, main
 
-LAYERS = "actors", "app", "gateway", "market", "messages", "node", "strategy"
+LAYERS = "actors", "app", "gateway", "lib/market", "messages", "lib/node", "lib/strategy"
 ENVIRONMENT_VARIABLE = r"(TALLY|LC|LD|SSL|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS"
 
 

@@ -141,7 +141,7 @@ class PageSource(unittest.TestCase):
         arithmetic = re.compile(r"import \{[^}]*\b(sum|minus|times|ratio)\b[^}]*\} from '[./]+decimal'")
         calculating = {file.name for file in (ROOT / "console/src").rglob("*.ts*") if arithmetic.search(file.read_text())}
         self.assertIn("typed_number.ts", calculating)
-        self.assertEqual(calculating - allowed, set(), "add the figure to a read in node/views/ instead")
+        self.assertEqual(calculating - allowed, set(), "add the figure to a read in lib/node/views/ instead")
 
 
 if __name__ == "__main__":

@@ -14,7 +14,7 @@ namespace fs = std::filesystem;
 namespace {
 
 struct Include {
-  std::string file;   // relative to the project
+  std::string file;   // as an #include would name it
   std::string what;   // between the quotes or brackets
   bool quoted = false;
 };
@@ -27,7 +27,7 @@ std::vector<Include> includes_of_project() {
     for (std::string line; std::getline(in, line);) {
       std::smatch match;
       if (line.find("include") != std::string::npos && std::regex_search(line, match, line_form))
-        all.push_back({path, match[2], match[1] == "\""});
+        all.push_back({tally::test::include_path(path), match[2], match[1] == "\""});
     }
   }
   return all;
@@ -95,11 +95,13 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
 TEST_CASE("Top-level folders, and the folders of node/, include only lower layers") {
   const std::vector<Include> includes = includes_of_project();
   CHECK(includes.size() > 3'000);
+  std::vector<std::string> layers;
+  for (const std::string& folder : tally::test::layers) layers.push_back(tally::test::include_path(folder));
   for (const Include& include : includes) {
     if (!include.quoted) continue;
     CAPTURE(include.file, include.what);
-    CHECK(rank_of(include.what, tally::test::layers) >= 0);
-    CHECK(rank_of(include.what, tally::test::layers) <= rank_of(include.file, tally::test::layers));
+    CHECK(rank_of(include.what, layers) >= 0);
+    CHECK(rank_of(include.what, layers) <= rank_of(include.file, layers));
     if (!under(include.file, {"node/"}) || !under(include.what, {"node/"})) continue;
     for (const auto* order : {&node_folders, &node_layers}) {
       CHECK(rank_of(include.what.substr(5), *order) >= 0);
@@ -142,7 +144,7 @@ TEST_CASE("How a program ends is known to programs alone: below app/ a failure i
   static const std::regex number(
       R"(\b(CommandFailed|ExitCode|exit_(done|failed|usage|denied|refused|not_found|differs|busy|interrupted))\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const char* room : {"messages", "market", "strategy", "persistence", "actors", "venues", "files", "node", "gateway"})
+  for (const char* room : {"messages", "persistence", "actors", "lib", "gateway"})
     for (const auto& found : fs::recursive_directory_iterator(root / room)) {
       if (!found.is_regular_file()) continue;
       std::ifstream in(found.path());
@@ -178,8 +180,8 @@ TEST_CASE("An entity has no clock, thread, file or log at hand") {
 
 TEST_CASE("Money, price and quantity never meet floating point in an entity") {
   static const std::regex floating(R"(\b(double|float|long double)\b)");
-  for (const auto& [path, text] : tally::test::files_in({"actors", "market"})) {
-    if (entity_folder(path).empty() && !under(path, {"market/"})) continue;
+  for (const auto& [path, text] : tally::test::files_in({"actors", "lib/market"})) {
+    if (entity_folder(path).empty() && !under(path, {"lib/market/"})) continue;
     std::istringstream in(text);
     int number = 0;
     for (std::string line; std::getline(in, line);) {
@@ -195,9 +197,9 @@ TEST_CASE("Money, price and quantity never meet floating point in an entity") {
 TEST_CASE("A strategy's numbers become decimals in one place") {
   static const std::regex rounding(R"(\b(from_units|nearbyint|llround|lround|round)\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const auto& found : fs::recursive_directory_iterator(root / "strategy/engine")) {
+  for (const auto& found : fs::recursive_directory_iterator(root / "lib/strategy/engine")) {
     const std::string path = fs::relative(found.path(), root).string();
-    if (path == "strategy/engine/intent.cpp" || path == "strategy/engine/mean.hpp")
+    if (path == "lib/strategy/engine/intent.cpp" || path == "lib/strategy/engine/mean.hpp")
       continue;  // out of the rules; into an exact sum
     std::ifstream in(found.path());
     for (std::string line; std::getline(in, line);) {

@@ -78,7 +78,7 @@ TEST_CASE("Every link in the documentation leads to an installed page or picture
 
 TEST_CASE("Every page and source file that a page, comment or message names by its full path exists") {
   std::string folders = "docs|tests|bench|examples|cmake";
-  for (const std::string& layer : tally::test::layers) folders += '|' + layer;
+  for (const std::string& layer : tally::test::layers) folders += '|' + layer + '|' + tally::test::include_path(layer);
   const std::regex path(R"((?:^|[ `("\[])((?:)" + folders + R"()/[a-z0-9_/-]+\.(?:md|hpp|cpp))(?:#([a-z0-9-]+))?)");
 
   std::vector<SourceFile> files = pages();
@@ -93,7 +93,8 @@ TEST_CASE("Every page and source file that a page, comment or message names by i
       for (std::sregex_iterator match(line.begin(), line.end(), path), end; match != end; ++match, ++paths) {
         if (match->str(1).starts_with("docs/runbooks/") && file.path.find("legacy") != std::string::npos) continue;
         CAPTURE(file.path, match->str());
-        check_exists(match->str(1), match->str(2));
+        const bool is_include_path = fs::exists(root / "lib" / match->str(1));
+        if (!is_include_path) check_exists(match->str(1), match->str(2));
       }
     }
   }

@@ -29,13 +29,13 @@ TEST_CASE("A test names each rule code of the entities, each note of a venue, an
   for (const auto& file : tally::test::files_in({"tests", "python/tallystick/rehearsal"}, {".hpp", ".cpp", ".py"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t) { named.insert(word); });
   std::size_t codes = 0;
-  for (const auto& file : tally::test::files_in({"actors", "node", "gateway", "app", "venues"}))
+  for (const auto& file : tally::test::files_in({"actors", "lib/node", "gateway", "app", "lib/venues"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t at) {
       if (at == 0 || file.text[at - 1] != '"' || file.text.compare(at, word.size(), word) != 0) return;
       const char next = file.text[at + word.size()];
       // A venue passes its codes as arguments. Its other constants are words of the broker's protocol.
       const bool is_code = file.path.starts_with("actors/") ||
-                           (file.path.starts_with("venues/") && file.text.compare(at + word.size(), 2, "\",") == 0);
+                           (file.path.starts_with("lib/venues/") && file.text.compare(at + word.size(), 2, "\",") == 0);
       if (word.starts_with("TALLY_") || (next != ':' && (next != '"' || !is_code))) return;
       ++codes;
       if (!named.contains(word)) FAIL_CHECK("no test names " << word << " of " << file.path);

@@ -12,9 +12,12 @@
 
 namespace tally::test {
 
-// The top-level folders of the product. Each may include only itself and the folders before it.
-inline const std::vector<std::string> layers{"messages", "market", "strategy", "persistence", "actors", "venues",
-                                             "files",    "node",   "gateway",  "training",    "app"};
+// The path of a file or folder as an #include names it: lib/ is a second include root.
+inline std::string include_path(const std::string& path) { return path.starts_with("lib/") ? path.substr(4) : path; }
+
+// The layers of the product. Each may include only itself and the folders before it.
+inline const std::vector<std::string> layers{"messages",  "lib/market", "lib/strategy", "persistence", "actors", "lib/venues",
+                                             "lib/files", "lib/node",   "gateway",      "training",    "app"};
 
 struct SourceFile {
   std::string path;  // relative to the project

@@ -54,7 +54,7 @@ std::string rules_page() {
       "# Instrument resolver rules\n\n"
       "This page lists every reason why the [resolver](instrument-resolver.md) can fail to select an instrument. The rules are\n"
       "evaluated in this order, and the first one that fails is reported. The page is generated from\n"
-      "`market/instrument_resolver/rules.cpp`.\n\n"
+      "`lib/market/instrument_resolver/rules.cpp`.\n\n"
       "| # | Rule | Reason |\n|---|---|---|\n";
   for (std::size_t i = 0; i < table.size(); ++i)
     page += "| " + std::to_string(i + 1) + " | `" + std::string(table[i].id) + "` | " + std::string(table[i].meaning) + " |\n";
