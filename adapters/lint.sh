@@ -5,4 +5,4 @@ here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
 for lock in "$here"/*/package-lock.json; do
   "$here/build.sh" "$1" "$(basename "$(dirname "$lock")")"
 done
-exec "$here/../console/lint/run.sh" "$1" "$here"
+exec "$here/../app/console/lint/run.sh" "$1" "$here"

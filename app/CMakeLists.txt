@@ -1,3 +1,7 @@
+foreach(folder console gateway training)
+  add_subdirectory(${folder})
+endforeach()
+
 # The stage on which scenarios play is pure, so tests of entities can link it too.
 tally_library(stage "-Og job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_entities tally_persistence)
@@ -12,7 +16,7 @@ tally_library(app
   "-Og drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
   "-Og job/*.cpp job/scenarios/*.cpp"
   "-Og *.cpp */*.cpp"
-  EXCEPT tally.cpp tallyd.cpp huge_pages.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
+  EXCEPT tally.cpp tallyd.cpp huge_pages.cpp training/*.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
 target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
 precompiled_header(node tally_app)
 

@@ -7,7 +7,7 @@
 #include "files/time_text.hpp"
 #include "node/config/models/feature_file.hpp"
 #include "persistence/atomic_file.hpp"
-#include "training/attempts.hpp"
+#include "app/training/attempts.hpp"
 
 namespace tally::training {
 namespace {

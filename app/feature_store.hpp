@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "training/samples.hpp"
+#include "app/training/samples.hpp"
 
 namespace tally::training {
 

@@ -4,7 +4,7 @@
 
 #include <boost/json.hpp>
 
-#include "gateway/metrics/retrying_metrics_server.hpp"
+#include "app/gateway/metrics/retrying_metrics_server.hpp"
 #include "node/account/access/standalone_ports.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/service_hooks.hpp"

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "bench/account.hpp"
-#include "gateway/users/users.hpp"
+#include "app/gateway/users/users.hpp"
 #include "node/core/control/control_server.hpp"
 #include "node/operations/journal_operations.hpp"
 #include "node/core/control/line_socket.hpp"

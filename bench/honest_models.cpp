@@ -6,7 +6,7 @@
 #include <cstdlib>
 
 #include "tests/models/planted.hpp"
-#include "training/training.hpp"
+#include "app/training/training.hpp"
 
 using namespace tally;
 

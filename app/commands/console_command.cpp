@@ -6,7 +6,7 @@
 #include <iostream>
 
 #include "app/stop_signal.hpp"
-#include "gateway/console/console.hpp"
+#include "app/gateway/console/console.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/public_origin.hpp"
 

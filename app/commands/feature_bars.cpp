@@ -7,8 +7,8 @@
 #include "app/commands/table_options.hpp"
 #include "files/bars/bar_generator.hpp"
 #include "files/time_text.hpp"
-#include "training/column_program.hpp"
-#include "training/look_ahead.hpp"
+#include "app/training/column_program.hpp"
+#include "app/training/look_ahead.hpp"
 
 namespace tally {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "app/commands/bar_source.hpp"
 #include "app/commands/command.hpp"
-#include "training/samples.hpp"
+#include "app/training/samples.hpp"
 
 namespace tally {
 

@@ -11,10 +11,10 @@
 #include "node/config/models/model_files.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
-#include "training/attempts.hpp"
+#include "app/training/attempts.hpp"
 #include "app/feature_store.hpp"
-#include "training/report.hpp"
-#include "training/training.hpp"
+#include "app/training/report.hpp"
+#include "app/training/training.hpp"
 
 namespace tally {
 namespace {

@@ -5,7 +5,7 @@
 #include <iostream>
 
 #include "app/commands/user_commands.hpp"
-#include "gateway/proxy/caddyfile.hpp"
+#include "app/gateway/proxy/caddyfile.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/config/public_origin.hpp"

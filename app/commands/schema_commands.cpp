@@ -2,7 +2,7 @@
 #include <iostream>
 
 #include "app/commands/command_line.hpp"
-#include "gateway/api/api_description.hpp"
+#include "app/gateway/api/api_description.hpp"
 #include "messages/catalog.hpp"
 #include "messages/json.hpp"
 #include "messages/reference.hpp"

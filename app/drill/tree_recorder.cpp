@@ -4,7 +4,7 @@
 #include <boost/json.hpp>
 #include <iostream>
 
-#include "gateway/wire/api_json.hpp"
+#include "app/gateway/wire/api_json.hpp"
 #include "node/core/control/control_client.hpp"
 #include "persistence/atomic_file.hpp"
 

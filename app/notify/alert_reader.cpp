@@ -3,7 +3,7 @@
 #include <boost/json.hpp>
 
 #include "actors/subscription/subscription.hpp"
-#include "gateway/reads/reader_text.hpp"
+#include "app/gateway/reads/reader_text.hpp"
 #include "messages/json.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"

@@ -9,7 +9,7 @@
 #include "app/notify/settings.hpp"
 #include "app/service/service_operations.hpp"
 #include "files/yaml_document.hpp"
-#include "gateway/console/console.hpp"
+#include "app/gateway/console/console.hpp"
 #include "node/account/account_node.hpp"
 #include "node/config/feed_config.hpp"
 #include "node/config/profile_in_force.hpp"

@@ -1,4 +1,4 @@
-// The headers that most units of node/, gateway/ and app/ include, compiled once in a unity build. Sources still include
+// The headers that most units of node/ and app/ include, compiled once in a unity build. Sources still include
 // what they use.
 #pragma once
 

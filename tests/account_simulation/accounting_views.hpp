@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/tables/account_tables.hpp"
-#include "gateway/mirror/account_mirror.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
 #include "tests/account_simulation/accounting_oracle.hpp"
 
 namespace tally::account_simulation {

@@ -3,7 +3,7 @@
 #include "actors/host/deterministic/verify.hpp"
 #include "actors/programs.hpp"
 #include "actors/treasury/treasury.hpp"
-#include "gateway/mirror/account_mirror.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
 #include "node/views/paper/paper_account.hpp"
 #include "tests/account_simulation/accounting_broker.hpp"
 #include "tests/account_simulation/generators.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "gateway/reads/read.hpp"
+#include "app/gateway/reads/read.hpp"
 #include "node/views/topics/position_rows.hpp"
 #include "node/views/ledger_export.hpp"
 

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "actors/tables/account_tables.hpp"
-#include "gateway/mirror/account_mirror.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
 #include "node/views/topics/computed_rows.hpp"
 #include "tests/account_simulation/oracle.hpp"
 

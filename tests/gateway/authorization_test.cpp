@@ -1,5 +1,5 @@
 // Who may see and do what, over every route that there is.
-#include "gateway/api/action.hpp"
+#include "app/gateway/api/action.hpp"
 #include "tests/gateway/running_console.hpp"
 
 using namespace tally;

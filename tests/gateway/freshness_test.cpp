@@ -1,5 +1,5 @@
 // The API never presents an earlier state of an account as the current one.
-#include "gateway/mirror/mirrors.hpp"
+#include "app/gateway/mirror/mirrors.hpp"
 #include "tests/gateway/running_console.hpp"
 
 using namespace tally;

@@ -1,5 +1,5 @@
 // A WebSocket that takes nothing is ended, and nobody waits for it meanwhile.
-#include "gateway/http/http_server.hpp"
+#include "app/gateway/http/http_server.hpp"
 
 #include <sys/socket.h>
 #include <unistd.h>

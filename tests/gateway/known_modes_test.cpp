@@ -1,5 +1,5 @@
 // The trading mode that the console shows while no leader reports one.
-#include "gateway/status/known_modes.hpp"
+#include "app/gateway/status/known_modes.hpp"
 
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"

@@ -2,7 +2,7 @@
 // whoever failed, stopped or was resumed meanwhile.
 #include <boost/json.hpp>
 
-#include "gateway/mirror/account_mirror.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
 #include "messages/json_codec.hpp"
 #include "tests/account/history.hpp"
 #include "tests/catch.hpp"

@@ -1,4 +1,4 @@
-#include "gateway/reads/paging.hpp"
+#include "app/gateway/reads/paging.hpp"
 
 #include "tests/catch.hpp"
 

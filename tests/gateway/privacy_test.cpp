@@ -1,5 +1,5 @@
 // Command responses, denial reasons and histories reveal no other investor and no total of the account.
-#include "gateway/reads/reader_text.hpp"
+#include "app/gateway/reads/reader_text.hpp"
 #include "tests/gateway/running_console.hpp"
 
 using namespace tally;

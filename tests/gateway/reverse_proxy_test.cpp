@@ -1,5 +1,5 @@
 // Logging in through a reverse proxy that terminates TLS.
-#include "gateway/proxy/proxy_endpoint.hpp"
+#include "app/gateway/proxy/proxy_endpoint.hpp"
 #include "node/config/public_origin.hpp"
 #include "tests/gateway/running_console.hpp"
 

@@ -7,8 +7,8 @@
 #include <boost/json.hpp>
 #include <thread>
 
-#include "gateway/console/console.hpp"
-#include "gateway/users/users.hpp"
+#include "app/gateway/console/console.hpp"
+#include "app/gateway/users/users.hpp"
 #include "node/core/control/control_server.hpp"
 #include "node/core/control/line_socket.hpp"
 #include "node/operations/node_operations.hpp"

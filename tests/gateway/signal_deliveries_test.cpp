@@ -1,8 +1,8 @@
 // No signal with a known token is lost without an alert, and nobody else can cause one.
-#include "gateway/api/signal_deliveries.hpp"
+#include "app/gateway/api/signal_deliveries.hpp"
 
 #include "files/wall_time.hpp"
-#include "gateway/api/webhook_alert.hpp"
+#include "app/gateway/api/webhook_alert.hpp"
 #include "node/operations/token_watch.hpp"
 #include "tests/gateway/running_console.hpp"
 

@@ -1,7 +1,7 @@
 // Who follows the changes of a read has the same rows in the end, however seldom he looks and wherever he was cut off.
 #include <boost/json.hpp>
 
-#include "gateway/stream/watched_rows.hpp"
+#include "app/gateway/stream/watched_rows.hpp"
 #include "tests/account/history.hpp"
 #include "tests/catch.hpp"
 

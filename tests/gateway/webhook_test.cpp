@@ -1,5 +1,5 @@
 // The webhook reads what charting sites send, ignores duplicates, and never drops a change of direction.
-#include "gateway/api/webhook_alert.hpp"
+#include "app/gateway/api/webhook_alert.hpp"
 #include "tests/gateway/running_console.hpp"
 
 using namespace tally;

@@ -1,5 +1,5 @@
 // Metrics of a node of a cluster: the accounts that it leads, and what it sees of links and shards.
-#include "gateway/metrics/led_accounts.hpp"
+#include "app/gateway/metrics/led_accounts.hpp"
 
 #include <algorithm>
 #include <set>

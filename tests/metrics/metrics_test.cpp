@@ -9,9 +9,9 @@
 
 #include "actors/risk_authority/rules.hpp"
 #include "app/job/scenarios/play.hpp"
-#include "gateway/metrics/account_metrics.hpp"
-#include "gateway/metrics/metrics_endpoint.hpp"
-#include "gateway/metrics/retrying_metrics_server.hpp"
+#include "app/gateway/metrics/account_metrics.hpp"
+#include "app/gateway/metrics/metrics_endpoint.hpp"
+#include "app/gateway/metrics/retrying_metrics_server.hpp"
 #include "node/core/control/line_socket.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"

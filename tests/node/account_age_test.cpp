@@ -2,7 +2,7 @@
 #include <boost/json/serialize.hpp>
 #include <fstream>
 
-#include "gateway/metrics/led_accounts.hpp"
+#include "app/gateway/metrics/led_accounts.hpp"
 #include "node/account/admission/fact_holders.hpp"
 #include "node/account/admission/recorded_fill.hpp"
 #include "node/account/bundle/bundle_log.hpp"

@@ -5,8 +5,8 @@ import unittest
 
 from support import ROOT, main
 
-LAYERS = "actors", "app", "gateway", "lib/market", "messages", "lib/node", "lib/strategy"
-ENVIRONMENT_VARIABLE = r"(TALLY|LC|LD|SSL|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS"
+LAYERS = "actors", "app", "lib/market", "messages", "lib/node", "lib/strategy"
+ENVIRONMENT_VARIABLE = r"(TALLY|LC|LD|OMP|SSL|XDG)_\w+|(HTTPS?|NO)_PROXY|NODE_EXTRA_CA_CERTS"
 
 
 def lines(folders, suffixes):
@@ -21,7 +21,7 @@ class Codes(unittest.TestCase):
     def test_every_code_is_named_by_a_test(self):
         codes = {code: file for file, line in lines(LAYERS, (".cpp", ".hpp")) if "getenv" not in line
                  for code in re.findall(r'"([A-Z]+(?:_[A-Z]+)+)"', line) if not re.fullmatch(ENVIRONMENT_VARIABLE, code)}
-        tests = lines(("tests", "console/browser"), (".cpp", ".hpp", ".py", ".mjs"))
+        tests = lines(("tests", "app/console/browser"), (".cpp", ".hpp", ".py", ".mjs"))
         named = {word.upper().removesuffix("_CODE") for word in set(re.findall(r"\w+", " ".join(line for _, line in tests)))}
         named |= {word.removeprefix("CONSOLE_") for word in named}  # the console adds this to its codes
         self.assertGreater(len(codes), 300)

@@ -139,7 +139,7 @@ class PageSource(unittest.TestCase):
                    "trade_marks.ts", "intent_timeline.tsx",  # the position before a trade
                    "why_held.ts"}  # compares a subscription's terms
         arithmetic = re.compile(r"import \{[^}]*\b(sum|minus|times|ratio)\b[^}]*\} from '[./]+decimal'")
-        calculating = {file.name for file in (ROOT / "console/src").rglob("*.ts*") if arithmetic.search(file.read_text())}
+        calculating = {file.name for file in (ROOT / "app/console/src").rglob("*.ts*") if arithmetic.search(file.read_text())}
         self.assertIn("typed_number.ts", calculating)
         self.assertEqual(calculating - allowed, set(), "add the figure to a read in lib/node/views/ instead")
 

@@ -168,7 +168,7 @@ class Lint(ScriptTest):
         self.put(".ci/lint_exempt", "# A comment\nold/moved.cpp\n")
         self.put(".ci/linted", "")
         for program in ("bin/clang-format", "bin/shellcheck", "bin/flake8", "bin/mypy", "tools/tidy", "tools/check_commits",
-                        "console/build.sh", "console/lint/run.sh", "adapters/lint.sh"):
+                        "app/console/build.sh", "app/console/lint/run.sh", "adapters/lint.sh"):
             name = program.split("/")[-1]
             self.put(program, f'#!/bin/sh\necho "$@" >calls/{name}\n[ "$BROKEN" != {name} ]\n', executable=True)
         (self.folder / "calls").mkdir()

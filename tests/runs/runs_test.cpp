@@ -8,7 +8,7 @@
 #include <sstream>
 #include <thread>
 
-#include "gateway/runs/runs.hpp"
+#include "app/gateway/runs/runs.hpp"
 #include "node/core/failure.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"

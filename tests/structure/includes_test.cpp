@@ -73,14 +73,16 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
   for (const Include& include : includes_of_project()) {
     CAPTURE(include.file, include.what);
     if (under(include.what, {"caf/"}))
-      CHECK(under(include.file, {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/"}));
+      CHECK((under(include.file, {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/"}) &&
+             !under(include.file, {"app/gateway/"})));
+    if (under(include.what, {"caf/", "boost/beast", "boost/asio", "spdlog/"})) CHECK_FALSE(under(include.file, {"app/training/"}));
     if (under(include.what, {"date/"})) CHECK(under(include.file, {"market/calendar/"}));
     if (under(include.what, {"systemd/"}))
       CHECK(under(include.file, {"node/cluster/sleep_notice.cpp", "app/service/heartbeat.cpp", "tests/cluster/"}));
     if (under(include.what, {"quickfix/"})) CHECK(under(include.file, {"venues/fix/engine/", "tests/fix/counterparty/"}));
-    if (under(include.what, {"prometheus/"})) CHECK(under(include.file, {"gateway/metrics/"}));
+    if (under(include.what, {"prometheus/"})) CHECK(under(include.file, {"app/gateway/metrics/"}));
     if (under(include.what, {"rocksdb/"})) CHECK(under(include.file, {"persistence/"}));
-    if (under(include.what, {"boost/beast", "boost/asio"})) CHECK(under(include.file, {"gateway/", "venues/", "node/", "app/"}));
+    if (under(include.what, {"boost/beast", "boost/asio"})) CHECK(under(include.file, {"venues/", "node/", "app/"}));
     const bool sockets =
         under(include.what, {"boost/beast", "boost/asio", "openssl/", "sys/socket",
                              "venues/secured_line.hpp", "venues/tls_client.hpp"});
@@ -88,7 +90,7 @@ TEST_CASE("Every library stays in the rooms that the architecture gives it") {
       CHECK(include.file.ends_with("/connection.cpp"));
     if (under(include.what, {"spdlog/"}))
       CHECK(under(include.file,
-                  {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/", "gateway/", "persistence/"}));
+                  {"actors/host/live/", "actors/host/cluster/", "venues/", "node/", "app/", "persistence/"}));
   }
 }
 
@@ -136,7 +138,7 @@ TEST_CASE("Some folders see less than their layer allows") {
                                           "actors/capital.hpp", "actors/entry_obstacles.hpp"});
     sees_only("venues/", {"messages/", "market/market_data/"});
     sees_only("files/", {"messages/", "market/", "strategy/", "persistence/wall_time.hpp"});
-    sees_only("training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
+    sees_only("app/training/", {"messages/", "market/", "strategy/", "files/", "persistence/sha256.hpp"});
   }
 }
 
@@ -144,7 +146,7 @@ TEST_CASE("How a program ends is known to programs alone: below app/ a failure i
   static const std::regex number(
       R"(\b(CommandFailed|ExitCode|exit_(done|failed|usage|denied|refused|not_found|differs|busy|interrupted))\b)");
   const fs::path root = TALLY_SOURCE_DIR;
-  for (const char* room : {"messages", "persistence", "actors", "lib", "gateway"})
+  for (const char* room : {"messages", "persistence", "actors", "lib", "app/gateway"})
     for (const auto& found : fs::recursive_directory_iterator(root / room)) {
       if (!found.is_regular_file()) continue;
       std::ifstream in(found.path());
@@ -213,8 +215,8 @@ TEST_CASE("Indicators, which are floating point, advise strategies only") {
   for (const Include& include : includes_of_project()) {
     if (!under(include.what, {"strategy/indicators/"})) continue;
     CAPTURE(include.file, include.what);
-    CHECK(under(include.file, {"strategy/indicators/", "strategy/engine/", "strategy/advice/", "training/", "node/", "app/",
-                               "gateway/charts/"}));
+    CHECK(under(include.file, {"strategy/indicators/", "strategy/engine/", "strategy/advice/", "node/", "app/"}));
+    CHECK((!under(include.file, {"app/gateway/"}) || under(include.file, {"app/gateway/charts/"})));
   }
 }
 

@@ -82,7 +82,7 @@ TEST_CASE("Every page and source file that a page, comment or message names by i
   const std::regex path(R"((?:^|[ `("\[])((?:)" + folders + R"()/[a-z0-9_/-]+\.(?:md|hpp|cpp))(?:#([a-z0-9-]+))?)");
 
   std::vector<SourceFile> files = pages();
-  for (const auto& more : {files_in(tally::test::layers), files_in({"bench", "examples", "console/src", "cfg"},
+  for (const auto& more : {files_in(tally::test::layers), files_in({"bench", "examples", "app/console/src", "cfg"},
                                                                    {".hpp", ".cpp", ".ts", ".tsx", ".yaml", ".yml", ".service"})})
     files.insert(files.end(), more.begin(), more.end());
   int paths = 0;

@@ -29,7 +29,7 @@ TEST_CASE("A test names each rule code of the entities, each note of a venue, an
   for (const auto& file : tally::test::files_in({"tests", "python/tallystick/rehearsal"}, {".hpp", ".cpp", ".py"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t) { named.insert(word); });
   std::size_t codes = 0;
-  for (const auto& file : tally::test::files_in({"actors", "lib/node", "gateway", "app", "lib/venues"}))
+  for (const auto& file : tally::test::files_in({"actors", "lib/node", "app", "lib/venues"}))
     for_each_compound_word(file.text, [&](const std::string& word, std::size_t at) {
       if (at == 0 || file.text[at - 1] != '"' || file.text.compare(at, word.size(), word) != 0) return;
       const char next = file.text[at + word.size()];

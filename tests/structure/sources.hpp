@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -16,22 +17,23 @@ namespace tally::test {
 inline std::string include_path(const std::string& path) { return path.starts_with("lib/") ? path.substr(4) : path; }
 
 // The layers of the product. Each may include only itself and the folders before it.
-inline const std::vector<std::string> layers{"messages",  "lib/market", "lib/strategy", "persistence", "actors", "lib/venues",
-                                             "lib/files", "lib/node",   "gateway",      "training",    "app"};
+inline const std::vector<std::string> layers{"messages",  "lib/market", "lib/strategy", "persistence",  "actors", "lib/venues",
+                                             "lib/files", "lib/node",   "app/gateway",  "app/training", "app"};
 
 struct SourceFile {
   std::string path;  // relative to the project
   std::string text;
 };
 
-// The files with these extensions below these folders. Throws if a folder is missing.
+// The files with these extensions below these folders, each once. Throws if a folder is missing.
 inline std::vector<SourceFile> files_in(const std::vector<std::string>& folders,
                                         const std::vector<std::string>& extensions = {".hpp", ".cpp"}) {
   const std::filesystem::path root = TALLY_SOURCE_DIR;
   std::vector<SourceFile> files;
+  std::set<std::filesystem::path> seen;
   for (const std::string& folder : folders)
     for (const auto& found : std::filesystem::recursive_directory_iterator(root / folder)) {
-      if (std::ranges::count(extensions, found.path().extension().string()) == 0) continue;
+      if (std::ranges::count(extensions, found.path().extension().string()) == 0 || !seen.insert(found.path()).second) continue;
       std::ostringstream text;
       text << std::ifstream(found.path()).rdbuf();
       files.push_back({found.path().lexically_relative(root).string(), text.str()});

@@ -3,7 +3,7 @@
 
 #include "tests/recorded_bars/program.hpp"
 #include "tests/skip.hpp"
-#include "training/xgboost.hpp"
+#include "app/training/xgboost.hpp"
 
 using namespace tally;
 

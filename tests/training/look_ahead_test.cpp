@@ -3,7 +3,7 @@
 
 #include "tests/catch.hpp"
 #include "tests/models/planted.hpp"
-#include "training/look_ahead.hpp"
+#include "app/training/look_ahead.hpp"
 
 using namespace tally;
 using training::Known;

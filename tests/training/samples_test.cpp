@@ -6,8 +6,8 @@
 #include "strategy/advice/drift.hpp"
 #include "tests/catch.hpp"
 #include "tests/places.hpp"
-#include "training/drift_limits.hpp"
-#include "training/samples.hpp"
+#include "app/training/drift_limits.hpp"
+#include "app/training/samples.hpp"
 
 using namespace tally;
 

@@ -7,8 +7,8 @@
 #include "tests/catch.hpp"
 #include "tests/models/planted.hpp"
 #include "tests/skip.hpp"
-#include "training/training.hpp"
-#include "training/xgboost_model.hpp"
+#include "app/training/training.hpp"
+#include "app/training/xgboost_model.hpp"
 
 using namespace tally;
 using advice::Forest;

@@ -1,5 +1,5 @@
 // The console's own certificate, judged by OpenSSL as a browser would judge it that trusts the console's authority.
-#include "gateway/users/console_certificate.hpp"
+#include "app/gateway/users/console_certificate.hpp"
 
 #include <openssl/x509v3.h>
 #include <sys/stat.h>

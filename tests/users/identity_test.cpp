@@ -3,8 +3,8 @@
 #include <future>
 #include <set>
 
-#include "gateway/users/totp.hpp"
-#include "gateway/users/users.hpp"
+#include "app/gateway/users/totp.hpp"
+#include "app/gateway/users/users.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

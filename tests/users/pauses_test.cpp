@@ -4,11 +4,11 @@
 #include <atomic>
 #include <thread>
 
-#include "gateway/users/audit_log.hpp"
-#include "gateway/users/failed_logins.hpp"
-#include "gateway/users/login_pauses.hpp"
-#include "gateway/users/peer_address.hpp"
-#include "gateway/users/users.hpp"
+#include "app/gateway/users/audit_log.hpp"
+#include "app/gateway/users/failed_logins.hpp"
+#include "app/gateway/users/login_pauses.hpp"
+#include "app/gateway/users/peer_address.hpp"
+#include "app/gateway/users/users.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"
 

@@ -3,7 +3,7 @@
 #include <unistd.h>
 
 #include "app/exit_code.hpp"
-#include "gateway/users/users.hpp"
+#include "app/gateway/users/users.hpp"
 #include "tests/catch.hpp"
 #include "tests/ended.hpp"
 #include "tests/places.hpp"

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <random>
 
-#include "gateway/users/audit_log.hpp"
-#include "gateway/users/users.hpp"
-#include "gateway/wire/api_json.hpp"
+#include "app/gateway/users/audit_log.hpp"
+#include "app/gateway/users/users.hpp"
+#include "app/gateway/wire/api_json.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

@@ -1,12 +1,12 @@
 // Who gets in, and who does not. Passwords cost next to nothing here.
-#include "gateway/users/users.hpp"
+#include "app/gateway/users/users.hpp"
 
 #include <sys/stat.h>
 
 #include <atomic>
 #include <thread>
 
-#include "gateway/users/audit_log.hpp"
+#include "app/gateway/users/audit_log.hpp"
 #include "persistence/atomic_file.hpp"
 #include "tests/catch.hpp"
 #include "tests/temporary_directory.hpp"

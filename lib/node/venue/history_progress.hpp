@@ -1,6 +1,7 @@
 // The limit on pages of price history that barely advance. Without it, an adapter could keep a download busy for days.
 //
-// Pages count in groups, so a few short ones do no harm. console/src/history_progress.ts applies the same limit in the browser.
+// Pages count in groups, so a few short ones do no harm. app/console/src/history_progress.ts applies the same limit in the
+// browser.
 #pragma once
 
 #include <optional>

@@ -1,0 +1,310 @@
+// Endpoints that submit commands to an account. They use the same commands, idempotency keys, responses and denials as the CLI.
+#include <boost/json.hpp>
+
+#include "actors/subscription/subscription.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "actors/wording.hpp"
+#include "files/facts/fact_file.hpp"
+#include "files/time_text.hpp"
+#include "app/gateway/api/command_response.hpp"
+#include "app/gateway/api/command_text.hpp"
+#include "app/gateway/api/signal_deliveries.hpp"
+#include "app/gateway/api/user_policy.hpp"
+#include "app/gateway/reads/idle_cash.hpp"
+#include "node/account/admission/command_parties.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/reconciliation_result.hpp"
+#include "node/core/fresh_key.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+struct DepositAnnounced {
+  std::string amount;
+  std::optional<std::string> reference;  // identifies the payment on the broker's statement
+};
+BOOST_DESCRIBE_STRUCT(DepositAnnounced, (), (amount, reference))
+
+// Each date may also be a UTC time. A date is the start of that day, or its end for an expiry or an exercise.
+struct FactToBook {
+  json::value fact;  // the fields of AccountFact, without its three times
+  std::string date;
+  std::optional<std::string> pay_date;
+  std::optional<std::string> from_date;
+  std::optional<std::string> zone;  // default: the account's
+};
+BOOST_DESCRIBE_STRUCT(FactToBook, (), (fact, date, pay_date, from_date, zone))
+
+struct BookingToReverse {
+  static constexpr std::size_t required = 3;
+  std::string kind;  // a BookingKind
+  std::uint32_t number = 0;
+  std::string reason;
+  std::optional<std::string> to{};  // this and the next book a deposit or a withdrawal again
+  std::optional<std::string> date{};
+};
+BOOST_DESCRIBE_STRUCT(BookingToReverse, (), (kind, number, reason, to, date))
+
+struct ReconciliationReport {
+  bool clean = false;
+  bool verified = false;  // the broker reported its positions
+  std::vector<std::string> lines{};
+};
+BOOST_DESCRIBE_STRUCT(ReconciliationReport, (), (clean, verified, lines))
+
+bool is_of(Mirrors& mirrors, Symbol account, SubscriptionId subscription, std::string_view investor) {
+  mirrors.require_loaded(account);
+  return mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    return mirror.states().state<Subscription>(subscription.symbol()).investor.text() == investor;
+  });
+}
+
+// Investors may announce, withdraw and convert their own money, and change their own terms. Providers may send signals for their
+// own source. Operators may do anything.
+void refuse_unless_allowed(const RequestContext& context, Symbol account, const Message& command) {
+  const Principal& who = context.who;
+  if (rights_of(who.role).changes == Reach::all) return;
+  const CommandParties parties = command_parties(command);
+  const bool own = may_change(who, {Role::provider, parties.provider.text()}) ||
+                   (may_change(who, {Role::investor, parties.investor.text()}) &&
+                    (!parties.subscription || is_of(context.mirrors, account, *parties.subscription, who.of)));
+  if (!own && who.role == Role::provider && !parties.provider.empty())
+    throw Forbidden("you can send signals only for the source '" + who.of + "'. Correct the field 'source'");
+  if (!own) throw Forbidden("your role does not permit this command. Ask an operator to send the command for you");
+}
+
+bool tracks_transfers(Mirrors& mirrors, Symbol account) {
+  mirrors.require_loaded(account);
+  return mirrors.with(account, {},
+                      [&](AccountMirror& mirror) { return mirror.states().state<Transfers>(account).policy.enabled; });
+}
+
+// Whether to mark a withdrawal as the investor's own. Under a policy, an operator's restricted token keeps the operator's name,
+// who could otherwise approve their own request.
+bool withdraws_as_investor(const RequestContext& context, Symbol account) {
+  return context.who.role == Role::investor && !(context.who.restricted && tracks_transfers(context.mirrors, account));
+}
+
+CommandTold release_and_withdraw(const RequestContext& context, Symbol account, const WithdrawFunds& withdrawal) {
+  std::vector<Message> releases;
+  std::string maximum;  // set if the amount exceeds it. The entity's denial names only the free cash
+  if (!withdrawal.immediate && context.mirrors.require_loaded(account) == Freshness::current)
+    context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+      releases = releases_before(mirror, withdrawal);
+      for (const InvestorStatement& one : mirror.statement().investors) {
+        if (one.investor != withdrawal.investor) continue;
+        const Money most = withdrawable_without_sales(mirror, one);
+        if (one.withdrawable < most && most < withdrawal.amount) maximum = recorded_money_text(most);
+      }
+    });
+  for (const Message& release : releases) submit_command(context, account, release);
+  try {
+    return submit_command(context, account, withdrawal);
+  } catch (const Denied& denial) {
+    if (maximum.empty() || !std::string_view(denial.what()).starts_with("denied INSUFFICIENT_CASH")) throw;
+    throw Denied("denied INSUFFICIENT_CASH: only " + maximum +
+                 " can be withdrawn without reducing positions. Request less, or consent to the sales");
+  }
+}
+
+// An investor cannot release capital, so their withdrawal always takes idle cash.
+HttpAnswer submit(const RequestContext& context, Symbol account, Message command, bool takes_idle_cash = false) {
+  if (auto* cancel = std::get_if<CancelTransfer>(&command);
+      cancel && cancel->investor.empty() && context.who.role == Role::investor)
+    cancel->investor = InvestorId(context.who.of);
+  refuse_unless_allowed(context, account, command);
+  // Another operator may have created the token, and may still have it.
+  if (const auto* step = std::get_if<AdvanceTransfer>(&command);
+      step && step->action == TransferAction::approve && context.who.by_token)
+    throw Forbidden("an API token cannot approve a request. Log in with your password, in the console or with POST /v1/login");
+  if (const auto* change = std::get_if<SetTransferPolicy>(&command)) refuse_lockout(context, change->policy);
+  if (std::holds_alternative<ClosePeriod>(command))
+    throw BadRequest("the server computes this command. Close a period with POST /v1/accounts/{account}/periods");
+  // Ceilings bind everyone but operators, whatever the request claims.
+  if (rights_of(context.who.role).changes != Reach::all) {
+    if (auto* change = std::get_if<ChangeSubscription>(&command)) change->by_investor = true;
+    if (auto* change = std::get_if<ChangeGroup>(&command)) change->by_investor = true;
+  }
+  if (auto* withdrawal = std::get_if<WithdrawFunds>(&command)) {
+    if (withdraws_as_investor(context, account)) withdrawal->by = OperatorId(context.who.of);
+    if (takes_idle_cash || context.who.role == Role::investor)
+      return json_response(release_and_withdraw(context, account, *withdrawal));
+  }
+  const CommandTold response = submit_command(context, account, command);
+  if (const auto* sent = std::get_if<SendSignal>(&command); sent && response.repeated) record_duplicate(context, account, *sent);
+  return json_response(response);
+}
+
+HttpAnswer command(RequestContext& context) {
+  const Symbol account = account_in(context);
+  return submit(context, account, command_in(context.body, context.who.name, context.request.idempotency_key));
+}
+
+HttpAnswer any_command(RequestContext& context) {
+  if (!context.body.is_object() || !context.body.get_object().contains("account"))
+    throw BadRequest("$.account: required field is missing. GET /v1/accounts lists the accounts");
+  json::object body = context.body.get_object();
+  Named named;
+  named.set("account", std::string(body.at("account").is_string() ? std::string_view(body.at("account").get_string()) : ""));
+  body.erase("account");
+  const json::value command_body(std::move(body));
+  RequestContext inner{context.request, command_body,  named,        context.who,
+                       context.mirrors, context.users, context.data, context.runs};
+  return command(inner);
+}
+
+HttpAnswer signal(RequestContext& context) {
+  json::object body = context.body.is_object() ? context.body.get_object() : json::object();
+  body["message"] = "SendSignal";
+  if (context.who.role == Role::provider && !body.contains("source")) body["source"] = context.who.of;
+  const Symbol account = account_in(context);
+  return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key));
+}
+
+HttpAnswer withdraw_with_idle_cash(RequestContext& context) {
+  json::object body = context.body.is_object() ? context.body.get_object() : json::object();
+  body["message"] = "WithdrawFunds";
+  const Symbol account = account_in(context);
+  return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key), true);
+}
+
+Time time_of_fact_date(const std::string& text, const char* field, FactKind kind, const std::string& zone) {
+  try {
+    return text.size() == 10 ? fact_time_on(day_of(text), kind, Zone(zone.empty() ? "UTC" : zone)) : time_of_iso(text);
+  } catch (const std::exception& error) {
+    throw BadRequest(std::string("$.") + field + ": " + error.what());
+  }
+}
+
+Message dated_fact(const RequestContext& context, const std::string& key) {
+  auto asked = parse_body<FactToBook>(context);
+  if (!asked.fact.is_object()) throw BadRequest("$.fact: expected a JSON object");
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const std::string zone = asked.zone.value_or(context.mirrors.with(
+      account, {}, [&](AccountMirror& mirror) { return mirror.states().state<Treasury>(account).time_zone; }));
+  asked.fact.get_object()["effective_at"] = 0;
+  Message booking = command_in(json::object{{"message", "BookFact"}, {"fact", asked.fact}}, context.who.name, key);
+  AccountFact& fact = *std::get<BookFact>(booking).fact;
+  fact.effective_at = time_of_fact_date(asked.date, "date", fact.kind, zone);
+  if (asked.pay_date) fact.pay_at = time_of_fact_date(*asked.pay_date, "pay_date", FactKind::dividend, zone);
+  if (asked.from_date) fact.period_from = time_of_fact_date(*asked.from_date, "from_date", FactKind::dividend, zone);
+  return booking;
+}
+
+Message named_reversal(const RequestContext& context, const std::string& key) {
+  const auto asked = parse_body<BookingToReverse>(context);
+  json::object body{{"message", "ReverseBooking"}, {"kind", asked.kind}, {"number", asked.number}, {"reason", asked.reason}};
+  if (asked.to || asked.date) body["message"] = "AmendBooks";
+  if (asked.to) body["investor"] = *asked.to;
+  if (asked.date) body["date"] = *asked.date;
+  return command_in(std::move(body), context.who.name, key);
+}
+
+Message drift_assignment(const RequestContext& context, const std::string& key) {
+  json::object body = context.body.is_object() ? context.body.get_object() : json::object();
+  body["message"] = "ResolveDrift";
+  return command_in(body, context.who.name, key);
+}
+
+template <auto Read>
+HttpAnswer submit_booking(RequestContext& context) {
+  const Message booking = Read(context, context.request.idempotency_key);
+  return submit(context, account_in(context), booking);
+}
+
+// A preview rebuilds the account. Only one runs at a time, so that a halt always finds a free worker.
+HttpAnswer preview_answer(const RequestContext& context, const Message& booking) {
+  static std::mutex running;
+  const std::unique_lock turn(running, std::try_to_lock);
+  if (!turn) throw TryAgain("another preview is being prepared. Try again in a moment");
+  BookingPreview preview = preview_booking({context.data.path, {}, std::string(account_in(context).text())}, booking);
+  std::erase_if(preview.lines, [](const std::string& line) { return line.starts_with("Next step: "); });
+  return json_response(preview);
+}
+
+template <auto Read>
+HttpAnswer try_booking(RequestContext& context) {
+  return preview_answer(context, Read(context, std::string(fresh_key().text())));
+}
+
+// It ignores the idempotency key, because a retry needs a new comparison.
+HttpAnswer reconciliation_response(RequestContext& context) {
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const auto completed = reconcile_and_wait(*node, {fresh_key(), "operator"}, "console:" + context.who.name);
+  if (!completed)
+    throw TryAgain("the broker did not respond within 15 s. The request is still pending. Check the broker's connection");
+  return json_response(ReconciliationReport{completed->clean, !completed->unverified, reconciliation_lines(*completed, *node)});
+}
+
+// The funds are credited when an operator confirms the deposit.
+HttpAnswer announce_deposit(RequestContext& context) {
+  if (context.who.role != Role::investor)
+    throw Forbidden(
+        "only an investor can announce a deposit. As an operator, record it with `tally investor deposit` or the DepositFunds "
+        "command");
+  const auto announced = parse_body<DepositAnnounced>(context);
+  const Symbol account = account_in(context);
+  try {
+    if (Money::parse(announced.amount) <= Money{}) throw BadRequest("$.amount: the deposit must be greater than 0");
+  } catch (const DecimalError& error) {
+    throw BadRequest(std::string("$.amount: ") + error.what());
+  }
+  const json::object body{{"message", "AnnounceDeposit"},
+                          {"investor", context.who.of},
+                          {"amount", announced.amount},
+                          {"reference", announced.reference.value_or("")}};
+  const std::string& by = tracks_transfers(context.mirrors, account) ? context.who.name : context.who.of;
+  try {
+    return submit(context, account, command_in(body, by, context.request.idempotency_key));
+  } catch (const Denied& denial) {  // until every node is upgraded, there is only an alert
+    if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
+  }
+  context.mirrors.journal().ask({{"op", "note"},
+                                 {"rule", "DEPOSIT_ANNOUNCED"},
+                                 {"severity", "info"},
+                                 {"subject", context.who.of},
+                                 {"text", "Investor " + context.who.of + " announced a deposit of " + announced.amount +
+                                              ". When the funds arrive, record it with tally investor deposit."}},
+                                std::string(account.text()));
+  return json_answer(json::object{});
+}
+
+}  // namespace
+
+std::vector<Action> command_actions() {
+  using api::type_of;
+  const api::TypePtr any = type_of<json::value>();
+  return {
+      {"POST", "/v1/accounts/{account}/commands", "Submit a command (see `tally schema NAME` for its fields)", Access::some, any,
+       type_of<CommandTold>(), command},
+      {"POST", "/v1/commands", "Submit a command, with the account named in the body", Access::some, any, type_of<CommandTold>(),
+       any_command},
+      {"POST", "/v1/accounts/{account}/signals", "Send a signal (the body has the fields of SendSignal)", Access::some, any,
+       type_of<CommandTold>(), signal},
+      {"POST", "/v1/accounts/{account}/deposits", "Announce a deposit to the operators (investors only)", Access::some,
+       type_of<DepositAnnounced>(), nullptr, announce_deposit},
+      {"POST", "/v1/accounts/{account}/withdrawals",
+       "Withdraw free cash, and then the idle cash of subscriptions (the body has the fields of WithdrawFunds)", Access::some,
+       any, type_of<CommandTold>(), withdraw_with_idle_cash},
+      {"POST", "/v1/accounts/{account}/facts", "Book a dividend, split, charge or other fact by its dates", Access::operators,
+       type_of<FactToBook>(), type_of<CommandTold>(), submit_booking<dated_fact>},
+      {"POST", "/v1/accounts/{account}/facts/preview", "Show a fact's result and signs of a typing error, and record nothing",
+       Access::operators, type_of<FactToBook>(), type_of<BookingPreview>(), try_booking<dated_fact>},
+      {"POST", "/v1/accounts/{account}/reversals", "Reverse a booking of any kind", Access::operators,
+       type_of<BookingToReverse>(), type_of<CommandTold>(), submit_booking<named_reversal>},
+      {"POST", "/v1/accounts/{account}/reversals/preview", "Show a reversal's result, and record nothing", Access::operators,
+       type_of<BookingToReverse>(), type_of<BookingPreview>(), try_booking<named_reversal>},
+      {"POST", "/v1/accounts/{account}/drifts/preview", "Show who would bear a drift (the body has the fields of ResolveDrift)",
+       Access::operators, any, type_of<BookingPreview>(), try_booking<drift_assignment>},
+      {"POST", "/v1/accounts/{account}/reconciliations", "Reconcile with the broker, and wait for the result", Access::operators,
+       nullptr, type_of<ReconciliationReport>(), reconciliation_response},
+  };
+}
+
+}  // namespace tally

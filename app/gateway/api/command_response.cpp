@@ -1,0 +1,105 @@
+#include "app/gateway/api/command_response.hpp"
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "app/gateway/mirror/rule_causes.hpp"
+#include "app/gateway/reads/reader_text.hpp"
+#include "messages/json.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/state_after.hpp"
+#include "node/core/command_intake.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t response_events_max = 1'000;
+
+// Denials that a signal provider may learn of. They concern the signal or its source, and reveal nothing about a subscriber.
+constexpr auto rules_about_signals = std::to_array<std::string_view>(
+    {"MARK_MISSING", "MARK_STALE", "SOURCE_HALTED", "STOP_REQUIRED", "STRATEGY_OFF", "TRADING_HALTED"});
+
+// require_booked, with the reason rewritten for the reader.
+void require_booked_for(const Principal& who, const CommandAnswer& answer, const Message& command) {
+  if (const auto denied = denial_in(answer.cascade, key_of(command)))
+    throw Denied("denied " + std::string(denied->rule.text()) + ": " + reason_for_reader(who, denied->rule, denied->reason));
+  try {
+    require_booked(answer, command);
+  } catch (const Failure&) {
+    if (sees_everything(who)) throw;
+    throw Failure("WAITS: the request is recorded, but a component of the server has stopped. Ask an operator to resume it");
+  }
+}
+
+// The command itself and the events that belong to the investor.
+CommandAnswer investors_part(const Principal& who, ShardReading& states, const CommandAnswer& answer) {
+  CommandAnswer own{{answer.cascade.front()}, {}, {}};
+  for (std::size_t i = 1; i < answer.cascade.size(); ++i) {
+    const auto entry = std::make_shared<Entry>(*answer.cascade[i]);
+    std::erase_if(entry->events, [&](const Event& event) {
+      return !may_see_event(who, states, event) || std::holds_alternative<EntityStopped>(event.body);
+    });
+    for (Event& event : entry->events) event.body = for_reader(who, std::move(event.body));
+    own.cascade.push_back(entry);
+  }
+  return own;
+}
+
+std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
+  std::set<std::string> remarks;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* released = std::get_if<IntentReleased>(&event.body))
+        if (std::ranges::find(rules_about_signals, released->rule.text()) != rules_about_signals.end())
+          remarks.insert("denied " + std::string(released->rule.text()) + ": " + cause_of_rule(released->rule));
+  return {remarks.begin(), remarks.end()};
+}
+
+// The balance of the investor whose money the command moved. It is omitted if the mirror cannot catch up in time.
+void add_balance(std::vector<std::string>& lines, Mirrors& mirrors, Symbol account, const Message& command) {
+  const auto investor = whose_money(command);
+  if (!investor || mirrors.synchronize(account) != Freshness::current) return;
+  mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    const AccountStatement& all = mirror.statement();
+    for (const InvestorStatement& one : all.investors)
+      if (one.investor == *investor) lines.push_back(money_sentence(one, all.currency, all.minimum_unit));
+  });
+}
+
+}  // namespace
+
+CommandTold submit_command(const RequestContext& context, Symbol account, const Message& command) {
+  const Principal& who = context.who;
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const CommandResult result = submit_once(*node, command, "console:" + who.name);
+  const CommandAnswer& answer = result.answer;
+  require_booked_for(who, answer, command);
+
+  CommandTold response{std::string(key_of(command).text()), answer.cascade.front()->offset, result.repeated, {}, {}, {}};
+  if (sees_everything(who)) {
+    response.said = said_by(command, answer);
+    response.remarks = remarks_on(answer);
+    std::size_t events = 0;
+    for (const EntryPtr& entry : answer.cascade) {
+      events += entry->events.size();
+      if (events <= response_events_max) response.entries.push_back(to_json(*entry, account));
+    }
+  } else if (who.role == Role::investor) {
+    const CommandAnswer own =
+        context.mirrors.with(account, {}, [&](AccountMirror& mirror) { return investors_part(who, mirror.states(), answer); });
+    response.said = said_by(command, own);
+    std::erase_if(response.said, [](const std::string& line) { return line.starts_with("Next step: "); });  // an operator's
+    response.remarks = remarks_on(own);
+    for (auto* lines : {&response.said, &response.remarks})
+      for (std::string& line : *lines) line = without_command_advice(std::move(line));
+    if (!waits_in(answer).empty())
+      response.remarks.emplace_back("part of the request is queued until an operator resumes a stopped component of the server");
+  } else {
+    response.remarks = remarks_for_provider(answer);
+  }
+  add_balance(response.said, context.mirrors, account, command);
+  return response;
+}
+
+}  // namespace tally

@@ -1,0 +1,137 @@
+#include "app/gateway/api/config_actions.hpp"
+
+#include <boost/json.hpp>
+
+#include "files/yaml_section.hpp"
+#include "app/gateway/api/user_policy.hpp"
+#include "app/gateway/strategies/config_snapshot.hpp"
+#include "market/bars/timeframe.hpp"
+#include "node/account/bundle/config_views.hpp"
+#include "node/config/yaml_keys.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+struct ConfigFileText {
+  std::string name{};  // profile.yaml, or a path as the profile specifies it
+  std::string text{};
+};
+BOOST_DESCRIBE_STRUCT(ConfigFileText, (), (name, text))
+
+struct ConfigChangeRequest {
+  std::string base{};                                  // the version in force when the user began
+  std::optional<std::vector<ConfigFileText>> files{};  // those that change
+  std::optional<std::string> rollback{};
+  std::optional<std::string> reason{};
+  std::optional<bool> dry_run{};
+};
+BOOST_DESCRIBE_STRUCT(ConfigChangeRequest, (), (base, files, rollback, reason, dry_run))
+
+template <class View>
+HttpAnswer config_answer(RequestContext& context, const json::object& request) {
+  return json_response(config_view<View>(context.mirrors.journal().ask(request, std::string(account_in(context).text()))));
+}
+
+std::uint64_t config_version_in(const RequestContext& context) { return context.named.number("version", 0, INT32_MAX); }
+
+// The API writes 64-bit numbers as strings.
+std::uint64_t config_version_of(const std::string& field, const std::string& digits) {
+  Named value;
+  value.set(field, digits);
+  return value.number(field, 0, INT32_MAX);
+}
+
+HttpAnswer config_listing(RequestContext& context) {
+  return config_answer<ConfigListing>(context,
+                                      {{"op", "config_read"}, {"overrides", true}, {"version", config_version_in(context)}});
+}
+
+HttpAnswer config_file_content(RequestContext& context) {
+  const std::string name = context.named.given("name").value_or("profile.yaml");
+  return config_answer<ConfigFileContent>(context,
+                                          {{"op", "config_read"}, {"version", config_version_in(context)}, {"file", name}});
+}
+
+HttpAnswer config_history(RequestContext& context) {
+  return config_answer<ConfigHistory>(context, {{"op", "config_read"}, {"history", true}});
+}
+
+HttpAnswer config_change(RequestContext& context) {
+  const auto body = parse_body<ConfigChangeRequest>(context);
+  if (body.files.has_value() == body.rollback.has_value()) throw BadRequest("specify either `files` or `rollback`");
+  json::object request{{"op", "config_apply"},
+                       {"from_api", true},
+                       {"by", context.who.name},
+                       {"base", config_version_of("base", body.base)},
+                       {"reason", body.reason.value_or("")}};
+  if (!context.request.idempotency_key.empty()) request["key"] = context.request.idempotency_key;
+  if (body.dry_run.value_or(false)) request["dry_run"] = true;
+  if (body.rollback) request["rollback"] = config_version_of("rollback", *body.rollback);
+  if (body.files) {
+    json::object& files = request["files"].emplace_object();
+    for (const ConfigFileText& file : *body.files) files[bundle_name(file.name)] = file.text;
+  }
+  refuse_lockout_by_config(context, request);
+  return config_answer<ConfigResult>(context, request);
+}
+
+// The handler parses YAML and timeframes from the request, so their errors are the caller's.
+Action with_input_errors(Action action) {
+  action.handler = [handler = std::move(action.handler)](RequestContext& context) {
+    try {
+      return handler(context);
+    } catch (const ProfileError& error) {
+      throw BadRequest(error.what());
+    } catch (const bars::TimeframeError& error) {
+      throw BadRequest(error.what());
+    }
+  };
+  return action;
+}
+
+struct GuarantorChange {
+  std::string base{};                     // the version of the configuration that is in force
+  std::optional<std::string> investor{};  // none removes the guarantor
+};
+BOOST_DESCRIBE_STRUCT(GuarantorChange, (), (base, investor))
+
+HttpAnswer change_guarantor(RequestContext& context) {
+  const auto body = parse_body<GuarantorChange>(context);
+  const ConfigSnapshot config(context, body.base);
+  const auto value = body.investor ? std::optional(yaml_scalar(*body.investor)) : std::nullopt;
+  const std::string profile = with_yaml_value(config.profile_text(), {"account", "guarantor"}, value);
+  return json_response(config.apply({{{bundled_profile, profile}}, "change the guarantor"}));
+}
+
+}  // namespace
+
+std::string prepared_run_key(const RequestContext& context, const std::string& part) {
+  const HttpRequest& request = context.request;
+  return request.idempotency_key.empty() ? "" : content_hash(request.idempotency_key + request.path + request.body) + '\n' + part;
+}
+
+std::vector<Action> config_actions() {
+  using api::type_of;
+  const Parameter version{"version", "Number of the version (default: the one in force)"};
+  const Parameter name{"name", "Name of the file (default: profile.yaml)"};
+  std::vector<Action> all{
+      {"GET", "/v1/accounts/{account}/config", "Get the profile and the list of the configuration's files", Access::all_seeing,
+       nullptr, type_of<ConfigListing>(), config_listing, std::vector{version}},
+      {"GET", "/v1/accounts/{account}/config/file", "Get one file of the configuration", Access::all_seeing, nullptr,
+       type_of<ConfigFileContent>(), config_file_content, std::vector{name, version}},
+      {"GET", "/v1/accounts/{account}/config/history", "List the versions of the configuration, and who changed what",
+       Access::all_seeing, nullptr, type_of<ConfigHistory>(), config_history},
+      {"POST", "/v1/accounts/{account}/guarantor", "Choose the investor who bears a shortfall first", Access::operators,
+       type_of<GuarantorChange>(), type_of<ConfigResult>(), change_guarantor},
+      {"POST", "/v1/accounts/{account}/config",
+       "Change files of the configuration, or roll back to a version. Programs, commands, paths and addresses cannot change",
+       Access::operators, type_of<ConfigChangeRequest>(), type_of<ConfigResult>(), config_change},
+  };
+  for (auto part : {product_actions, strategy_actions})
+    for (Action& action : part()) all.push_back(with_input_errors(std::move(action)));
+  return all;
+}
+
+}  // namespace tally

@@ -1,0 +1,95 @@
+// Endpoints for new investors, opening balances and closing an investor.
+#include "files/lots/opening_file.hpp"
+#include "files/tables/input_error.hpp"
+#include "app/gateway/api/action.hpp"
+#include "app/gateway/api/command_response.hpp"
+#include "app/gateway/api/command_text.hpp"
+#include "app/gateway/api/new_investor.hpp"
+#include "node/operations/answers/account_trial.hpp"
+#include "node/operations/answers/investor_closing.hpp"
+#include "node/operations/answers/opening_preview.hpp"
+#include "node/account/bundle/upload_limits.hpp"
+#include "node/operations/answers/investor_ids.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::seconds investor_closing_wait{2};  // short, because it occupies a worker
+
+struct OpeningTable {
+  std::optional<boost::json::value> rows;  // as in ImportBalances
+  std::optional<std::string> csv;          // instead of `rows`: the text of a file for `tally investor import`
+  std::optional<bool> dry_run;
+  std::optional<bool> allow_difference;
+};
+BOOST_DESCRIBE_STRUCT(OpeningTable, (), (rows, csv, dry_run, allow_difference))
+
+struct InvestorToClose {
+  std::string investor;
+};
+BOOST_DESCRIBE_STRUCT(InvestorToClose, (), (investor))
+
+template <class M>
+M lifecycle_command(const RequestContext& context, boost::json::object fields) {
+  return std::get<M>(command_in(std::move(fields), context.who.name, context.request.idempotency_key));
+}
+
+OpeningFile uploaded_opening_file(const RequestContext& context, const std::string& csv) {
+  const Symbol account = account_in(context);
+  context.mirrors.require_loaded(account);
+  const OpeningAccount terms =
+      context.mirrors.with(account, {}, [](AccountMirror& mirror) { return opening_account_of(mirror.books()); });
+  const TemporaryUpload file(csv);
+  check_unpacked_size("the table", file.path());
+  try {
+    return read_opening_file(file.path(), {}, terms);
+  } catch (const InputError& error) {
+    throw BadRequest((error.line == 0 ? "the table: " : "line " + std::to_string(error.line) + ": ") + error.cause);
+  }
+}
+
+HttpAnswer opening_balances_response(RequestContext& context) {
+  const auto table = parse_body<OpeningTable>(context);
+  if (table.rows.has_value() == table.csv.has_value()) throw BadRequest("$: specify either rows or csv");
+  auto command = lifecycle_command<ImportBalances>(
+      context, {{"message", "ImportBalances"}, {"rows", table.rows.value_or(boost::json::array())}});
+  const OpeningFile file = table.csv ? uploaded_opening_file(context, *table.csv) : OpeningFile{command.rows};
+  command.rows = file.rows;
+  command.allow_difference = table.allow_difference.value_or(false);
+  const auto node = access_running_node(context.data, std::string(account_in(context).text()));
+  const std::string producer = "console:" + context.who.name;
+  OpeningPreview preview = preview_opening(*node, context.data, command, producer);
+  std::ranges::copy(file.questions, std::back_inserter(preview.questions));
+  if (table.dry_run.value_or(false)) return json_response(preview);
+  if (!command.allow_difference) require_agreement(preview, "allow_difference");
+  book_opening(*node, command, producer, preview);
+  if (preview.booked) name_imported_investors(*node, command, file, producer);
+  return json_response(preview);
+}
+
+HttpAnswer investor_closing_response(RequestContext& context) {
+  const auto body = parse_body<InvestorToClose>(context);
+  const auto command = lifecycle_command<CloseInvestor>(context, {{"message", "CloseInvestor"}, {"investor", body.investor}});
+  const auto node = access_running_node(context.data, std::string(account_in(context).text()));
+  return json_response(close_investor(*node, command, "console:" + context.who.name, investor_closing_wait));
+}
+
+}  // namespace
+
+std::vector<Action> lifecycle_actions() {
+  using api::type_of;
+  return {
+      {"POST", "/v1/accounts/{account}/investors", "Add an investor with a first deposit. An existing name is refused",
+       Access::operators, type_of<NewInvestor>(), type_of<CommandTold>(), add_new_investor},
+      {"POST", "/v1/accounts/{account}/investors/preview", "Check a new investor's name, and show the id", Access::operators,
+       type_of<NewInvestor>(), type_of<BookingPreview>(), preview_new_investor},
+      {"POST", "/v1/accounts/{account}/opening-balances",
+       "Compare opening balances with the broker, and book all or none of them", Access::operators, type_of<OpeningTable>(),
+       type_of<OpeningPreview>(), opening_balances_response},
+      {"POST", "/v1/accounts/{account}/close-investor",
+       "Close an investor. Repeat it with the same Idempotency-Key until `closed` is true", Access::operators,
+       type_of<InvestorToClose>(), type_of<InvestorClosingResult>(), investor_closing_response},
+  };
+}
+
+}  // namespace tally

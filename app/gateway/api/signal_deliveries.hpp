@@ -1,0 +1,51 @@
+// The log of signal deliveries, and the alerts about those that did not become a signal.
+//
+// An accepted signal is in the journal. Any other delivery with a known token is a note in the user log, which needs no leader.
+// Its alert is raised as soon as the account accepts one, also after a restart. A request without a known token leaves no trace.
+#pragma once
+
+#include "app/gateway/api/action.hpp"
+
+namespace tally {
+
+enum class DeliveryOutcome : std::uint8_t {
+  accepted,
+  duplicate,
+  refused,
+  failed  // the account was unreachable, so a retry may succeed
+};
+BOOST_DESCRIBE_ENUM(DeliveryOutcome, accepted, duplicate, refused, failed)
+
+struct SignalDelivery {
+  std::string id{};
+  Time at{};
+  std::string source{};
+  std::string product{};  // empty if the message is unreadable
+  std::optional<Direction> direction{};
+  DeliveryOutcome outcome = DeliveryOutcome::accepted;
+  std::string reason{};
+};
+BOOST_DESCRIBE_STRUCT(SignalDelivery, (), (id, at, source, product, direction, outcome, reason))
+
+inline constexpr std::size_t deliveries_listed_max = 100;
+inline constexpr std::size_t daily_delivery_notes = 200;  // for each token and outcome; beyond them, one a minute
+
+// Also true at a mistyped address.
+bool is_meant_as_webhook(const HttpRequest& request);
+
+// Does nothing unless the request is a webhook or a provider's signal. Never throws.
+void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
+                     const std::string& reason);
+
+// A late retry looks like a new signal with a fixed key. If the followers have another direction, an exit may be lost, so the
+// delivery counts as refused. Never throws.
+void record_duplicate(const RequestContext& context, Symbol account, const SendSignal& signal);
+
+// Newest first. Without a source, those of all sources that have had a provider's token.
+std::vector<SignalDelivery> signal_deliveries(Users& users, Mirrors& mirrors, Symbol account,
+                                              const std::optional<std::string>& source);
+
+// Raises the alerts that are due on this node. Returns false if none is left for a later call.
+bool raise_delivery_alerts(Users& users, Mirrors& mirrors, const std::string& node, Time now);
+
+}  // namespace tally

@@ -1,0 +1,279 @@
+// Endpoints that halt trading, close positions and resume trading.
+#include <boost/json.hpp>
+#include <thread>
+
+#include "actors/risk_authority/risk_authority.hpp"
+#include "actors/risk_authority/scopes.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "app/gateway/api/action.hpp"
+#include "node/operations/answers/command_result.hpp"
+#include "node/operations/answers/stopping.hpp"
+#include "node/core/fresh_key.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::milliseconds outcome_timeout{2'500};  // then the response lists what is still open
+constexpr std::chrono::milliseconds outcome_poll_interval{15};
+constexpr std::chrono::milliseconds reader_timeout{50};  // the longest that a stop waits for another user's read
+constexpr std::chrono::milliseconds mirror_poll_interval{2};
+
+struct ScopeAsked {
+  std::string kind;  // account, source, investor, subscription
+  std::optional<std::string> name;
+};
+BOOST_DESCRIBE_STRUCT(ScopeAsked, (), (kind, name))
+
+struct StopAsked {
+  std::optional<ScopeAsked> scope;  // default: the whole account
+  std::optional<std::string> reason;
+};
+BOOST_DESCRIBE_STRUCT(StopAsked, (), (scope, reason))
+
+struct FlattenAsked {
+  bool confirm = false;  // must be true
+  std::optional<ScopeAsked> scope;
+  std::optional<std::string> reason;
+};
+BOOST_DESCRIBE_STRUCT(FlattenAsked, (), (confirm, scope, reason))
+
+struct ClosePositionRequest {
+  bool confirm = false;  // must be true
+  std::optional<std::string> reason;
+};
+BOOST_DESCRIBE_STRUCT(ClosePositionRequest, (), (confirm, reason))
+
+struct RearmAsked {
+  std::string reason;
+  std::optional<ScopeAsked> scope;
+  std::optional<bool> reset_peak{};
+};
+BOOST_DESCRIBE_STRUCT(RearmAsked, (), (reason, scope, reset_peak))
+
+struct StoppedRow {
+  ClientOrderId order;
+  ProductId product;
+  Side side = Side::buy;
+  Quantity quantity;
+  Quantity filled;
+  std::string now;  // "cancelled", "filled", "rejected", or "still works" if the order is open
+};
+BOOST_DESCRIBE_STRUCT(StoppedRow, (), (order, product, side, quantity, filled, now))
+
+struct StopTold {
+  std::string key;
+  std::string scope;
+  std::string note;
+  std::uint32_t working = 0;
+  std::vector<StoppedRow> orders;
+  std::vector<std::string> remarks;
+};
+BOOST_DESCRIBE_STRUCT(StopTold, (), (key, scope, note, working, orders, remarks))
+
+struct ClosedRow {
+  SubscriptionId subscription;
+  ProductId product;
+  Quantity held;
+  Quantity left;
+  bool closed = false;  // nothing is left, or only dust that the venue does not accept
+};
+BOOST_DESCRIBE_STRUCT(ClosedRow, (), (subscription, product, held, left, closed))
+
+struct FlattenTold {
+  std::string key;
+  std::string scope;
+  std::vector<ClosedRow> positions;
+  std::vector<std::string> remarks;
+};
+BOOST_DESCRIBE_STRUCT(FlattenTold, (), (key, scope, positions, remarks))
+
+struct RearmTold {
+  std::string scope;
+  std::vector<std::string> remarks;
+};
+BOOST_DESCRIBE_STRUCT(RearmTold, (), (scope, remarks))
+
+TradingScope scope_in(const std::optional<ScopeAsked>& asked) {
+  if (!asked || asked->kind == "account") return {};
+  TradingScope scope;
+  bool known = false;
+  boost::mp11::mp_for_each<boost::describe::describe_enumerators<ScopeKind>>([&](auto e) {
+    if (asked->kind == e.name) scope.kind = e.value, known = true;
+  });
+  if (!known) throw BadRequest("$.scope.kind: must be account, source, investor or subscription");
+  if (!asked->name || asked->name->empty())
+    throw BadRequest("$.scope.name: required field is missing. Send the name of the " + asked->kind);
+  scope.name = Symbol(*asked->name);
+  return scope;
+}
+
+// Waits until the mirror reaches offset `from`, then polls `look(mirror)` until it returns true or the timeout expires.
+template <class Look>
+void watch(Mirrors& mirrors, Symbol account, Offset from, Look look) {
+  const auto until = std::chrono::steady_clock::now() + outcome_timeout;
+  for (bool over = false; !over && std::chrono::steady_clock::now() < until;) {
+    over = mirrors.with(account, {}, [&](AccountMirror& mirror) { return mirror.offset() >= from && look(mirror); });
+    if (!over) std::this_thread::sleep_for(outcome_poll_interval);
+  }
+}
+
+// Finds the orders that a halt cancels. Returns false if the mirror is loading, or a slow read keeps it from catching up.
+bool find_cancelled_orders(Stopped& stopped, Mirrors& mirrors, Symbol account, const CommandAnswer& answer) {
+  const auto began = std::chrono::steady_clock::now();
+  for (bool found = false;; std::this_thread::sleep_for(mirror_poll_interval)) {
+    const auto waited = std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+    const bool loading = !mirrors.caught_up(account);
+    if (waited >= (loading ? reader_timeout : outcome_timeout)) return false;
+    if (loading) continue;
+    const bool available = mirrors.try_with(account, reader_timeout - waited, [&](AccountMirror& mirror) {
+      found = mirror.offset() >= answer.cascade.back()->offset;
+      if (found) find_orders(stopped, mirror.states(), account, answer);
+    });
+    if (found || !available) return found;
+  }
+}
+
+std::uint32_t cancels_in(const CommandAnswer& answer) {
+  std::uint32_t count = 0;
+  for (const EntryPtr& entry : answer.cascade)
+    for (const Event& event : entry->events) count += std::holds_alternative<OrderCancelCommanded>(event.body) ? 1 : 0;
+  return count;
+}
+
+std::string status_text(const StoppedOrder& order) {
+  if (order.outcome.empty()) return "still works";
+  return order.outcome == "never worked" ? "rejected" : order.outcome;
+}
+
+OperatorId operator_in(const RequestContext& context) { return OperatorId(context.who.name); }
+
+IdempotencyKey key_in(const RequestContext& context) {
+  return context.request.idempotency_key.empty() ? fresh_key() : IdempotencyKey(context.request.idempotency_key);
+}
+
+HttpAnswer stop(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const auto asked = parse_body<StopAsked>(context);
+  const HaltTrading halt{key_in(context), operator_in(context), asked.reason.value_or("no reason given"), scope_in(asked.scope)};
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const CommandAnswer answer = node->submit(halt, "console:" + context.who.name);
+  Stopped stopped = told_of(halt, answer);
+  const bool found = find_cancelled_orders(stopped, context.mirrors, account, answer);
+  // The outcome is read from the node's journal, which no reader of the console can delay.
+  try {
+    if (!stopped.orders.empty())
+      StopWatch([&node] { return node->journal(); }, account, answer.cascade.back()->offset)
+          .wait(stopped.orders, outcome_timeout);
+  } catch (const Unreachable&) {
+    throw OutcomeUnknown("trading is halted, but the status of its orders is not known yet. Check the open orders");
+  }
+  if (!found) stopped.note += stopped.note.empty() ? "" : " ";
+  if (!found) stopped.note += "The console is busy, so it has not listed the orders being cancelled. Check the open orders.";
+  StopTold response{
+      std::string(halt.key.text()), text_of(halt.scope), stopped.note, found ? 0 : cancels_in(answer), {}, stopped.remarks};
+  for (const auto& [id, order] : stopped.orders) {
+    response.working += order.outcome.empty() ? 1 : 0;
+    response.orders.push_back({id, order.product, order.side, order.quantity, order.filled, status_text(order)});
+  }
+  return tally::json_response(response);
+}
+
+FlattenTold close_positions(RequestContext& context, Symbol account, const FlattenPositions& command) {
+  const bool positions_known = context.mirrors.synchronize(account) != Freshness::behind;  // the command is sent either way
+  ClosedPositions held = context.mirrors.with(
+      account, {}, [&](AccountMirror& mirror) { return positions_held(mirror.states(), account, command.scope); });
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const CommandAnswer answer = node->submit(command, "console:" + context.who.name);
+  Flattened flattened = told_of(std::move(held), answer);
+  if (!positions_known)
+    throw OutcomeUnknown(
+        "the positions are being closed, but the console is still loading and cannot list them. Check the positions in a moment");
+  watch(context.mirrors, account, answer.cascade.back()->offset, [&](AccountMirror& mirror) {
+    bool over = true;
+    for (auto& [id, position] : flattened.positions) {
+      const Subscription::State& state = mirror.states().state<Subscription>(id.symbol());
+      position.left = state.position;
+      position.dust = state.dust;
+      over = over && is_closed(position);
+    }
+    return over;
+  });
+  FlattenTold response{std::string(command.key.text()), text_of(command.scope), {}, flattened.remarks};
+  for (const auto& [id, position] : flattened.positions)
+    response.positions.push_back({id, position.product, position.held, position.left, is_closed(position)});
+  return response;
+}
+
+HttpAnswer flatten(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const auto asked = parse_body<FlattenAsked>(context);
+  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close positions at market");
+  const FlattenPositions command{key_in(context), operator_in(context), asked.reason.value_or("flatten"), scope_in(asked.scope)};
+  return tally::json_response(close_positions(context, account, command));
+}
+
+// Another investor's subscription gets the same error as an unknown one.
+SubscriptionId own_subscription_in(RequestContext& context, Symbol account) {
+  const std::string& name = context.named.text("subscription");
+  context.mirrors.require_loaded(account);
+  return context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    for (const auto& [id, subscriber] : mirror.states().state<RiskAuthority>(account).subscribers)
+      if (id.text() == name && may_change(context.who, {Role::investor, subscriber.investor.text()})) return id;
+    throw NotFound("subscription '" + name.substr(0, 64) + "' not found. GET /v1/accounts/{account}/subscriptions lists them");
+  });
+}
+
+HttpAnswer close_one_position(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const SubscriptionId subscription = own_subscription_in(context, account);
+  const auto asked = parse_body<ClosePositionRequest>(context);
+  if (!asked.confirm) throw BadRequest("$.confirm: must be true to close the position at market");
+  const FlattenPositions command{key_in(context),
+                                 operator_in(context),
+                                 asked.reason.value_or("close position"),
+                                 {ScopeKind::subscription, subscription.symbol()}};
+  FlattenTold response = close_positions(context, account, command);
+  if (!sees_everything(context.who)) response.remarks.clear();  // they can describe other investors' orders
+  return tally::json_response(response);
+}
+
+// Requests and confirms the resume in one call, because the console has already shown the halt and asked for a reason.
+HttpAnswer rearm(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const auto asked = parse_body<RearmAsked>(context);
+  if (asked.reason.empty()) throw BadRequest("$.reason: a reason is required to resume trading");
+  const RequestRearm request{key_in(context), operator_in(context), asked.reason, scope_in(asked.scope),
+                             asked.reset_peak.value_or(false)};
+  const auto node = access_running_node(context.data, std::string(account.text()));
+  const CommandAnswer first = node->submit(request, "console:" + context.who.name);
+  require_booked(first, request);
+  std::uint64_t number = 0;
+  for (const EntryPtr& entry : first.cascade)
+    for (const Event& event : entry->events)
+      if (const auto* requested = std::get_if<RearmRequested>(&event.body)) number = requested->request;
+  if (number == 0)
+    return tally::json_response(
+        RearmTold{text_of(request.scope), {"This idempotency key was already used, so the request was not applied again."}});
+  const ConfirmRearm confirm{fresh_key(), operator_in(context), number};
+  const CommandAnswer second = node->submit(confirm, "console:" + context.who.name);
+  require_booked(second, confirm);
+  return tally::json_response(RearmTold{text_of(request.scope), remarks_on(second)});
+}
+
+}  // namespace
+
+std::vector<Action> stop_actions() {
+  using api::type_of;
+  return {
+      {"POST", "/v1/accounts/{account}/stop", "Halt new entries and cancel open entry orders (positions are kept)",
+       Access::operators, type_of<StopAsked>(), type_of<StopTold>(), stop},
+      {"POST", "/v1/accounts/{account}/flatten", "Close positions at market", Access::operators, type_of<FlattenAsked>(),
+       type_of<FlattenTold>(), flatten},
+      {"POST", "/v1/accounts/{account}/subscriptions/{subscription}/close", "Close one subscription's position at market",
+       Access::some, type_of<ClosePositionRequest>(), type_of<FlattenTold>(), close_one_position},
+      {"POST", "/v1/accounts/{account}/rearm", "Resume trading after a halt", Access::operators, type_of<RearmAsked>(),
+       type_of<RearmTold>(), rearm},
+  };
+}
+
+}  // namespace tally

@@ -1,0 +1,137 @@
+// Webhook for charting sites, which cannot set headers and so send the token in the body.
+#include <algorithm>
+#include <boost/algorithm/string/predicate.hpp>
+
+#include "files/wall_time.hpp"
+#include "app/gateway/api/command_response.hpp"
+#include "app/gateway/api/signal_deliveries.hpp"
+#include "app/gateway/api/webhook_alert.hpp"
+#include "app/gateway/reads/reader_text.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::size_t earlier_signals_max = 5'000;
+constexpr std::chrono::seconds earlier_signals_timeout{2};
+
+// The body, for the API description. parse_alert accepts more than this.
+struct ChartSignal {
+  std::string token;
+  std::string product;
+  std::optional<std::string> action;
+  std::optional<std::string> market_position;
+  std::optional<std::string> key;
+  std::optional<std::string> stop_loss_ratio;
+};
+BOOST_DESCRIBE_STRUCT(ChartSignal, (), (token, product, action, market_position, key, stop_loss_ratio))
+
+struct SignalDeliveries {
+  std::vector<SignalDelivery> rows;
+};
+BOOST_DESCRIBE_STRUCT(SignalDeliveries, (), (rows))
+
+// An exact match wins. Otherwise letter case is ignored, if that leaves exactly one product.
+ProductId product_of_alert(const AccountBooks& books, const std::string& name) {
+  std::vector<ProductId> matches;
+  for (const auto& [product, definition] : books.products) {
+    if (product.text() == name) return product;
+    if (boost::algorithm::iequals(product.text(), name)) matches.push_back(product);
+  }
+  return matches.size() == 1 ? matches.front() : ProductId(name);
+}
+
+// Newest first. Nothing if the index cannot provide them in time.
+std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offset upto, SignalSourceId source,
+                                                      ProductId product) {
+  try {
+    const HistoryQuery query{.upto = upto,
+                             .limit = earlier_signals_max,
+                             .source = std::string(source.text()),
+                             .product = std::string(product.text()),
+                             .timeout = earlier_signals_timeout};
+    return index.page<SignalRow>(query).rows;
+  } catch (const Failure&) {
+    return std::nullopt;
+  }
+}
+
+// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror or the index
+// is behind or they are queued for a stopped entity, the alert is therefore sent as a new signal, even if it may be a duplicate.
+SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert,
+                           std::int64_t relayed_at_ms) {
+  const bool current = mirrors.synchronize(account) == Freshness::current;
+  const auto [product, stopped, index, upto] = mirrors.with(account, {}, [&](AccountMirror& mirror) {
+    const ProductId named = product_of_alert(mirror.books(), alert.product);
+    return std::tuple(named, mirror.states().core().stopped.contains({EntityKind::signal, named.symbol()}), mirror.history(),
+                      mirror.offset());
+  });
+  const bool known = current && !stopped;
+  const auto history = known || relayed_at_ms != 0 ? earlier_signals(*index, upto, source, product) : std::nullopt;
+  if (relayed_at_ms != 0 && alert.direction.value != 0 && !(current && history))  // it might undo a later exit
+    throw TryAgain("the console does not know the latest signals yet");
+  const IdempotencyKey key = relayed_at_ms != 0
+                                 ? relayed_key_for_alert(alert, relayed_at_ms, history.value_or(std::vector<SignalRow>()), known)
+                             : history ? key_for_alert(alert, *history, wall_time())
+                                       : unique_key_for_alert(alert, wall_time());
+  return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
+}
+
+// The node would wait for a leader, although the proxy may know a console that has one.
+void refuse_if_cut_off(const Mirrors& mirrors, Symbol account) {
+  constexpr std::int64_t election_ns = 3 * ns_per_s;
+  const NodeStatus node = mirrors.node().latest();
+  const AccountHealth* health = node.health->find(account.text());
+  if (!node.reachable) throw TryAgain("the console cannot reach its node");
+  if (health && health->leader_lost_at != 0 && wall_time().ns - health->leader_lost_at > election_ns)
+    throw TryAgain("the account has no leader");
+}
+
+HttpAnswer list_deliveries(RequestContext& context) {
+  const Symbol account = account_in(context);
+  const bool all = sees_everything(context.who);
+  std::optional<std::string> source = context.named.text("source");
+  if (source->empty()) source = all ? std::nullopt : std::optional(context.who.of);
+  if (source && !may_see(context.who, {Role::provider, *source}))
+    throw NotFound("you can see the deliveries of your own signal source only. Ask an operator about others");
+  context.mirrors.require_loaded(account);
+  SignalDeliveries list{signal_deliveries(context.users, context.mirrors, account, source)};
+  for (SignalDelivery& row : list.rows)
+    if (!all && !row.reason.empty()) row.reason = without_command_advice(row.reason);
+  return json_response(list);
+}
+
+HttpAnswer receive_alert(RequestContext& context) {
+  const auto who = context.users.by_token(token_in_alert(context.body));
+  if (!who) throw NotLetIn("the token is invalid or has expired. Create a new one in the console, or ask an operator");
+  if (who->role != Role::provider)
+    throw Forbidden(
+        "a webhook requires a signal provider's token. Create one with `tally user token NAME --role provider --of SOURCE`");
+  const WebhookAlert alert = parse_alert(context.body);
+  const RequestContext as_provider{context.request, context.body,  context.named, *who,
+                                   context.mirrors, context.users, context.data,  context.runs};
+  const Symbol account = account_in(as_provider);
+  if (context.request.relayed_at_ms != 0) refuse_if_cut_off(context.mirrors, account);
+  SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert, context.request.relayed_at_ms);
+  try {
+    const CommandTold response = submit_command(as_provider, account, signal);
+    if (response.repeated) record_duplicate(context, account, signal);
+    return json_response(response);
+  } catch (const Denied& denied) {
+    if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;
+  }
+  // The key belongs to a different signal that is not in the mirror: an old one, or one that another console just sent.
+  signal.key = unique_key_for_alert(alert, wall_time());
+  return json_response(submit_command(as_provider, account, signal));
+}
+
+}  // namespace
+
+std::vector<Action> webhook_actions() {
+  return {{"POST", "/v1/hooks/{account}", "Send a signal by webhook, with a signal provider's token in the body", Access::anybody,
+           api::type_of<ChartSignal>(), api::type_of<CommandTold>(), receive_alert},
+          {"GET", "/v1/accounts/{account}/deliveries", "List the last 100 signal deliveries, with the reason for each refusal",
+           Access::everybody, nullptr, api::type_of<SignalDeliveries>(), list_deliveries,
+           std::vector{Parameter{"source", "Only this signal source. A provider sees only their own"}}}};
+}
+
+}  // namespace tally

@@ -1,0 +1,43 @@
+// An alert from a charting site such as TradingView: its body, and the idempotency key of the signal that it becomes. Pure.
+//
+// Charting sites repeat alerts, and often give different alerts the same key, such as the time of the bar. An alert is a
+// duplicate only if its direction and stop ratio equal those of
+//   - the source's latest signal for the product, sent under the same key (without a key: within the same minute), or
+//   - an earlier signal under the same key, if a signal under another key has followed. The alert is then a late retry.
+// Every other alert becomes a new signal, so "long, flat, long" under one key ends long.
+#pragma once
+
+#include <boost/json/value.hpp>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "app/gateway/mirror/rows.hpp"
+
+namespace tally {
+
+struct WebhookAlert {
+  std::string product;
+  Direction direction;
+  std::string key;  // the sender's own; empty: none
+  std::optional<Ratio> stop_loss_ratio;
+};
+
+// Both ignore letter case and unknown fields, and accept numbers in place of strings. They throw BadRequest.
+std::string token_in_alert(const boost::json::value& body);
+WebhookAlert parse_alert(const boost::json::value& body);
+
+// For a duplicate, the key of the signal that it repeats. Otherwise a new key, which is the same for equal arguments.
+// `history` holds the source's signals for the product, newest first. `now` is the wall clock.
+IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRow> history, Time now);
+
+// A key that no earlier signal has, for use when the history is not known.
+IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now);
+
+// The key of an alert that the proxy received at `at_ms`. Every console derives the same one, so the proxy may repeat the alert.
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms);
+// That key, or for a duplicate the key of the signal that it repeats. Throws Denied if a later alert has overtaken this one.
+IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
+                                     bool is_current);
+
+}  // namespace tally

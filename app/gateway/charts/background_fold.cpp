@@ -1,0 +1,62 @@
+#include "app/gateway/charts/background_fold.hpp"
+
+#include <utility>
+
+#include "node/core/failure.hpp"
+#include "node/venue/bar_tape.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::seconds fold_timeout{2};
+constexpr std::chrono::milliseconds fold_timeout_of_polls{50}, fold_age_of_polls{500};
+constexpr const char* chart_is_loading = "the chart is still being computed from the history. Try again in a moment";
+
+}  // namespace
+
+void BackgroundFold::with(Update update, const std::function<void(bool stale)>& read, bool may_wait) {
+  const Clock::time_point start = Clock::now(), deadline = may_wait ? start + fold_timeout : start + fold_timeout_of_polls;
+  const std::unique_lock lock(turn_, deadline);
+  if (!lock) throw TryAgain(chart_is_loading);
+  if (job_.valid()) {
+    stale_ = !finish(deadline);
+    served_at_ = Clock::now();
+    // If every update is slower than the timeout, only this result can ever be served.
+    if (finished_at_ + fold_timeout > start && (!may_wait || job_was_awaited_)) return read(stale_);
+  } else if (!may_wait && loaded_ && served_at_ + fold_age_of_polls > start) {
+    return read(stale_);
+  }
+  job_was_awaited_ = may_wait;
+  running_ = true;
+  job_ = std::async(std::launch::async, [this, update = std::move(update)] {
+    std::exception_ptr failure;
+    try {
+      update(cancelled_);
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    finished_at_ = Clock::now();
+    running_ = false;
+    if (failure) std::rethrow_exception(failure);
+  });
+  stale_ = !finish(deadline);
+  served_at_ = Clock::now();
+  read(stale_);
+}
+
+// Returns false if the node or the venue was unreachable.
+bool BackgroundFold::finish(Clock::time_point deadline) {
+  if (job_.wait_until(deadline) != std::future_status::ready) throw TryAgain(chart_is_loading);
+  try {
+    job_.get();
+    loaded_ = true;
+    return true;
+  } catch (const Unreachable&) {
+    if (!loaded_) throw;
+  } catch (const TapeUnavailable& error) {
+    if (!loaded_) throw Unreachable(std::string("cannot read the venue's bars: ") + error.what());
+  }
+  return false;
+}
+
+}  // namespace tally

@@ -1,0 +1,107 @@
+#include "app/gateway/charts/candle_series.hpp"
+
+#include <algorithm>
+
+#include "strategy/indicators/number_text.hpp"
+
+namespace tally {
+
+CandleSeries::CandleSeries(ProductId product, const std::optional<bars::Timeframe>& timeframe,
+                           std::optional<StrategyIndicators> indicators, std::shared_ptr<const ChartHistory> history)
+    : product_(product), timeframe_(timeframe), indicators_(std::move(indicators)), history_(std::move(history)) {
+  if (!timeframe) return;
+  resampler_.emplace(*timeframe);
+  const bars::Bucket bucket = timeframe->bucket_of(0);
+  is_finer_than_anchor_ = bucket.end - bucket.start < history_->anchor_ns;
+}
+
+void CandleSeries::follow(BarTape& tape, std::optional<Time> to) {
+  const StrategyIndicators::Visit annotate = [this](Time closed_at, const std::vector<double>& values) {
+    const auto candle =
+        std::find_if(candles_.rbegin(), candles_.rend(), [&](const Kept& one) { return one.bar.bucket.start < closed_at.ns; });
+    if (candle != candles_.rend()) candle->values = values;
+  };
+  const Offset end = tape.end().value_or(0);
+  if (!still_holds(tape, last_)) next_ = 1;  // the bars that are known already are skipped by their time
+  const std::vector<BarObserved>& past = history_->bars;
+  while (!to || candles_.empty() || candles_.back().bar.bucket.start <= to->ns) {
+    if (ahead_.empty() && next_ <= end && read_piece(tape)) continue;
+    if (history_taken_ < past.size() && (ahead_.empty() || past[history_taken_].closed_at <= ahead_.front().closed_at))
+      take_history(annotate);
+    else if (!ahead_.empty())
+      take_recorded(annotate);
+    else
+      return;
+  }
+}
+
+bool CandleSeries::read_piece(BarTape& tape) {
+  const BarTape::Piece piece = tape.read(next_);
+  if (piece.through < next_) return false;
+  next_ = piece.through + 1;
+  if (!piece.entries.empty()) last_ = piece.entries.back();
+  for (const EntryPtr& entry : piece.entries)
+    for (const Event& event : entry->events)
+      if (const auto* bar = std::get_if<BarObserved>(&event.body)) ahead_.push_back(*bar);
+  return true;
+}
+
+void CandleSeries::take_history(const StrategyIndicators::Visit& annotate) {
+  const BarObserved& bar = history_->bars[history_taken_++];
+  if (bar.product == product_ && (!is_finer_than_anchor_ || bar.opened_at >= last_close_)) take(bar);
+  indicators_->take(bar, annotate);
+  if (history_taken_ == history_->bars.size()) indicators_->end_history(history_->until, annotate);
+}
+
+// The warm-up replaces the recorded bars of its period, except as the candles of a shorter timeframe.
+void CandleSeries::take_recorded(const StrategyIndicators::Visit& annotate) {
+  const BarObserved& bar = ahead_.front();
+  const bool is_replaced = history_taken_ > 0 && bar.closed_at <= history_->bars.back().closed_at;
+  if (bar.product == product_ && (!is_replaced || is_finer_than_anchor_)) take(bar);
+  if (indicators_ && !is_replaced) indicators_->take(bar, annotate);
+  ahead_.pop_front();
+}
+
+void CandleSeries::take(const BarObserved& bar) {
+  if (bar.closed_at <= last_close_) return;  // late or repeated
+  last_close_ = bar.closed_at;
+  Kept candle{{{bar.opened_at.ns, bar.closed_at.ns}, bar.open, bar.high, bar.low, bar.close, bar.volume}};
+  if (timeframe_) {
+    const std::int64_t length = bar.closed_at - bar.opened_at, middle = bar.opened_at.ns + length / 2;
+    if (const bars::Bucket bucket = timeframe_->bucket_of(middle); length < bucket.end - bucket.start) {
+      resampler_->add({middle, bar.open, bar.high, bar.low, bar.close, bar.volume});
+      if (resampler_->open()) candle.bar = *resampler_->open();
+    }
+  }
+  if (!candles_.empty() && candles_.back().bar.bucket.end >= candle.bar.bucket.end) {
+    if (candles_.back().bar.bucket.start == candle.bar.bucket.start) candles_.back().bar = candle.bar;
+    return;
+  }
+  candles_.push_back(std::move(candle));
+  if (candles_.size() <= candles_max) return;
+  candles_.pop_front();
+  dropped_ = true;
+}
+
+std::size_t CandleSeries::closed_by(std::optional<Time> to) const {
+  if (!to || *to >= last_close_) return candles_.size();
+  const auto later = std::ranges::upper_bound(candles_, to->ns, {}, [](const Kept& one) { return one.bar.bucket.end; });
+  return static_cast<std::size_t>(later - candles_.begin());
+}
+
+bool CandleSeries::can_serve(std::optional<Time> to, std::size_t count) const { return !dropped_ || closed_by(to) >= count; }
+
+CandleChart CandleSeries::chart(std::optional<Time> to, std::size_t count) const {
+  const std::size_t end = closed_by(to), begin = end - std::min(end, count);
+  CandleChart chart{{}, indicators_ ? indicators_->names() : std::vector<std::string>(), dropped_ || begin > 0};
+  for (std::size_t i = begin; i < end; ++i) {
+    const auto& [bar, values] = candles_[i];
+    ChartCandle candle{{bar.bucket.start}, {bar.bucket.end}, bar.open, bar.high, bar.low, bar.close, bar.volume};
+    for (std::size_t n = 0; n < values.size(); ++n)
+      if (std::isfinite(values[n])) candle.indicators[chart.indicators[n]] = indicators::number_text(values[n]);
+    chart.candles.push_back(std::move(candle));
+  }
+  return chart;
+}
+
+}  // namespace tally

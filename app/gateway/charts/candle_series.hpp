@@ -1,0 +1,55 @@
+// The newest candles of one product and timeframe. They are folded from the strategy's warm-up and the start of the venue's tape,
+// so that indicators have the values that the strategy saw. One thread at a time.
+#pragma once
+
+#include <deque>
+
+#include "app/gateway/charts/chart_rows.hpp"
+#include "app/gateway/charts/chart_warm_up.hpp"
+#include "app/gateway/charts/strategy_indicators.hpp"
+
+namespace tally {
+
+class CandleSeries {
+ public:
+  static constexpr std::size_t candles_max = 10'000;
+
+  // Without a timeframe, each bar is a candle. So is a bar that is longer than the timeframe.
+  CandleSeries(ProductId product, const std::optional<bars::Timeframe>& timeframe, std::optional<StrategyIndicators> indicators,
+               std::shared_ptr<const ChartHistory> history);
+
+  // Reads the tape to its end, or until a candle opens after `to`. If the tape throws, the next call continues from there.
+  void follow(BarTape& tape, std::optional<Time> to);
+  // False if some of the requested candles were already dropped.
+  bool can_serve(std::optional<Time> to, std::size_t count) const;
+  // The last `count` candles that closed no later than `to`.
+  CandleChart chart(std::optional<Time> to, std::size_t count) const;
+
+ private:
+  struct Kept {
+    bars::CoarserBar<Price, Quantity> bar;
+    std::vector<double> values{};
+  };
+
+  bool read_piece(BarTape& tape);
+  void take_history(const StrategyIndicators::Visit& annotate);
+  void take_recorded(const StrategyIndicators::Visit& annotate);
+  void take(const BarObserved& bar);
+  std::size_t closed_by(std::optional<Time> to) const;
+
+  ProductId product_;
+  std::optional<bars::Timeframe> timeframe_;
+  std::optional<bars::Resampler<Price, Quantity>> resampler_;
+  std::optional<StrategyIndicators> indicators_;
+  std::shared_ptr<const ChartHistory> history_;  // not null; empty without indicators
+  std::size_t history_taken_ = 0;
+  bool is_finer_than_anchor_ = false;
+  std::deque<BarObserved> ahead_;  // the rest of one piece of the tape
+  std::deque<Kept> candles_;
+  bool dropped_ = false;
+  Time last_close_;
+  Offset next_ = 1;
+  EntryPtr last_;  // that was read
+};
+
+}  // namespace tally

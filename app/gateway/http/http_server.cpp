@@ -1,0 +1,479 @@
+#ifdef __clang__  // with concepts, clang finds two async_teardown overloads for the ssl_stream of Boost 1.81
+#define BOOST_ASIO_DISABLE_CONCEPTS
+#endif
+
+#include "app/gateway/http/http_server.hpp"
+
+#include <spdlog/spdlog.h>
+#include <zlib.h>
+
+#include <atomic>
+#include <boost/asio/bind_executor.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/ssl/context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core.hpp>
+#include <boost/beast/http.hpp>
+#include <boost/beast/websocket.hpp>
+#include <future>
+#include <thread>
+
+#include "app/gateway/http/server_stream.hpp"
+#include "node/core/control/line_socket.hpp"
+
+namespace tally {
+namespace {
+
+namespace asio = boost::asio;
+namespace beast = boost::beast;
+namespace http = beast::http;
+namespace websocket = beast::websocket;
+using tcp = asio::ip::tcp;
+using boost::system::error_code;
+
+constexpr std::size_t worth_compressing = 1'024;  // bytes
+
+std::string gzipped(const std::string& text) {
+  z_stream stream{};
+  if (deflateInit2(&stream, 6, Z_DEFLATED, 15 + 16, 8, Z_DEFAULT_STRATEGY) != Z_OK) return {};
+  std::string out(deflateBound(&stream, text.size()), '\0');
+  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(text.data()));  // NOLINT: zlib reads it only
+  stream.avail_in = static_cast<uInt>(text.size());
+  stream.next_out = reinterpret_cast<Bytef*>(out.data());
+  stream.avail_out = static_cast<uInt>(out.size());
+  const bool whole = deflate(&stream, Z_FINISH) == Z_STREAM_END;
+  out.resize(stream.total_out);
+  deflateEnd(&stream);
+  return whole ? out : std::string();
+}
+
+using Message = http::request<http::string_body>;
+
+// Of a header that came twice nobody knows which one counts.
+std::string only(const Message& message, std::string_view name) {
+  const auto [first, last] = message.equal_range(name);
+  return std::distance(first, last) == 1 ? std::string(first->value()) : std::string();
+}
+
+HttpRequest request_of(Message message, const tcp::endpoint& peer, bool secure, bool on_second_address) {
+  HttpRequest request;
+  request.on_second_address = on_second_address;
+  request.method = message.method_string();
+  const std::string target(message.target());
+  const std::size_t mark = target.find('?');
+  request.path = target.substr(0, mark);
+  if (mark != std::string::npos) request.query = target.substr(mark + 1);
+  request.peer = peer.address().to_string();
+  request.from_loopback = peer.address().is_loopback();
+  request.secure = secure;
+  request.takes_gzip = only(message, "Accept-Encoding").find("gzip") != std::string::npos;
+  request.host = only(message, "Host");
+  request.origin = only(message, "Origin");
+  request.cookie = only(message, "Cookie");
+  request.authorization = only(message, "Authorization");
+  request.content_type = only(message, "Content-Type");
+  request.idempotency_key = only(message, "Idempotency-Key");
+  for (auto [header, end] = message.equal_range("X-Forwarded-For"); header != end; ++header) {
+    const std::string addresses(header->value());
+    request.forwarded_for = addresses.substr(addresses.find_last_of(", ") + 1);
+  }
+  request.proxy_secret = only(message, "Tally-Proxy");
+  for (const char* name : {"X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP", "Forwarded", "Via"})
+    request.is_forwarded = request.is_forwarded || message.count(name) > 0;
+  request.body = std::move(message.body());
+  return request;
+}
+
+http::response<http::string_body> response_of(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
+  http::response<http::string_body> response{http::int_to_status(static_cast<unsigned>(answer.status)), version};
+  response.set(http::field::content_type, answer.type);
+  for (const auto& [name, value] : answer.headers) response.set(name, value);
+  if (takes_gzip && answer.body.size() >= worth_compressing) {
+    if (std::string small = gzipped(answer.body); !small.empty()) {
+      answer.body = std::move(small);
+      response.set(http::field::content_encoding, "gzip");
+    }
+    response.set(http::field::vary, "Accept-Encoding");
+  }
+  response.keep_alive(keep_alive);
+  response.body() = std::move(answer.body);
+  response.prepare_payload();
+  if (head) response.body().clear();
+  return response;
+}
+
+// Everything that sessions share.
+struct Serving {
+  HttpServer::Bounds bounds;
+  HttpServer::Answer answer;
+  HttpServer::Upgrade upgrade;
+  std::atomic<std::size_t> connections{0};
+};
+
+struct Counted {
+  explicit Counted(Serving& serving) : serving_(serving) { ++serving_.connections; }
+  ~Counted() { --serving_.connections; }
+  Counted(const Counted&) = delete;
+  Counted& operator=(const Counted&) = delete;
+
+ private:
+  Serving& serving_;
+};
+
+// Rung from any thread, heard on the server's.
+struct Bell {
+  asio::any_io_executor executor;
+  std::function<void()> rings{};  // the server's thread alone sees it
+
+  static HttpServer::Wake wake(const std::shared_ptr<Bell>& bell) {
+    return [bell] {
+      asio::post(bell->executor, [bell] {
+        if (bell->rings) bell->rings();
+      });
+    };
+  }
+};
+
+// A WebSocket connection. It reads continuously and writes the handler's messages one at a time.
+class WebSocketSession : public std::enable_shared_from_this<WebSocketSession> {
+ public:
+  WebSocketSession(ServerStream stream, Serving& serving, std::shared_ptr<Counted> counted)
+      : socket_(std::move(stream)), serving_(serving), counted_(std::move(counted)), write_timer_(socket_.get_executor()) {}
+
+  void begin(const Message& message, std::shared_ptr<WebSocketHandler> handler, Bell& bell) {
+    auto timeout = websocket::stream_base::timeout::suggested(beast::role_type::server);
+    timeout.idle_timeout = std::chrono::seconds(serving_.bounds.idle_seconds);
+    timeout.keep_alive_pings = true;
+    socket_.set_option(timeout);
+    websocket::permessage_deflate deflate;
+    deflate.server_enable = true;
+    deflate.server_max_window_bits = 12;
+    deflate.memLevel = 5;
+    deflate.msg_size_threshold = worth_compressing;
+    socket_.set_option(deflate);
+    socket_.read_message_max(serving_.bounds.text_max);
+    bell.rings = [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) self->write();
+    };
+    handler_ = std::move(handler);
+    socket_.async_accept(message, [self = shared_from_this()](error_code error) {
+      if (error) return;
+      self->open_ = true;
+      self->read();
+      self->write();
+    });
+  }
+
+ private:
+  void read() {
+    socket_.async_read(buffer_, [self = shared_from_this()](error_code error, std::size_t) {
+      if (error) return self->end();
+      const bool text = self->socket_.got_text();
+      std::string heard = beast::buffers_to_string(self->buffer_.data());
+      self->buffer_.consume(self->buffer_.size());
+      if (!text) return self->close(websocket::close_code::unknown_data);
+      self->handler_->hear(std::move(heard));
+      self->write();
+      self->read();
+    });
+  }
+
+  void write() {
+    if (!open_ || writing_) return;
+    auto next = handler_->next();
+    if (!next) {
+      if (handler_->over()) close(websocket::close_code::normal);
+      return;
+    }
+    writing_ = true;
+    out_ = std::move(*next);
+    write_timer_.expires_after(std::chrono::seconds(serving_.bounds.deaf_seconds));
+    write_timer_.async_wait([self = shared_from_this()](error_code error) {
+      if (!error && self->writing_) beast::get_lowest_layer(self->socket_).close();
+    });
+    socket_.text(true);
+    socket_.async_write(asio::buffer(out_), [self = shared_from_this()](error_code error, std::size_t) {
+      self->writing_ = false;
+      self->write_timer_.cancel();
+      if (error) return self->end();
+      self->write();
+    });
+  }
+
+  void close(websocket::close_code why) {
+    if (!open_) return;
+    open_ = false;
+    socket_.async_close(why, [self = shared_from_this()](error_code) {});
+  }
+
+  void end() {
+    open_ = false;
+    write_timer_.cancel();
+  }
+
+  websocket::stream<ServerStream> socket_;
+  Serving& serving_;
+  std::shared_ptr<Counted> counted_;
+  asio::steady_timer write_timer_;
+  beast::flat_buffer buffer_;
+  std::string out_;
+  std::shared_ptr<WebSocketHandler> handler_;
+  bool open_ = false;
+  bool writing_ = false;
+};
+
+class HttpSession : public std::enable_shared_from_this<HttpSession> {
+ public:
+  HttpSession(ServerStream stream, tcp::endpoint peer, bool on_second_address, Serving& serving)
+      : stream_(std::move(stream)),
+        peer_(std::move(peer)),
+        on_second_address_(on_second_address),
+        serving_(serving),
+        counted_(std::make_shared<Counted>(serving)) {}
+
+  void begin() {
+    if (!stream_.secure()) return read();
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
+    stream_.async_handshake([self = shared_from_this()](error_code error) {
+      if (!error) self->read();
+    });
+  }
+
+ private:
+  void read() {
+    parser_.emplace();
+    parser_->header_limit(static_cast<std::uint32_t>(serving_.bounds.header_max));
+    parser_->body_limit(serving_.bounds.body_max);
+    // A connection that says nothing is kept a while; once a request begins it has its own time.
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.request_seconds));
+    http::async_read(stream_, buffer_, *parser_, [self = shared_from_this()](error_code error, std::size_t) {
+      if (error) return self->refuse(error);
+      self->take(self->parser_->release());
+    });
+  }
+
+  void refuse(error_code error) {
+    if (error == http::error::end_of_stream) return finish();
+    int status = 0;
+    if (error == http::error::body_limit)
+      status = 413;
+    else if (error == http::error::header_limit)
+      status = 431;
+    else if (error.category() == http::make_error_code(http::error::bad_method).category() &&
+             error != http::error::partial_message)
+      status = 400;
+    if (status == 0) return;  // the socket is gone, or its time was over
+    write({status, "text/plain; charset=utf-8",
+           status == 413   ? "the request body is too large. Send at most 1 MiB\n"
+           : status == 431 ? "the request headers are too large. Send at most 16 KiB\n"
+                           : "malformed HTTP request\n"},
+          11, false, false, false);
+  }
+
+  void take(Message message) {
+    if (websocket::is_upgrade(message) && serving_.upgrade) return upgrade(message);
+    const unsigned version = message.version();
+    const bool keep_alive = message.keep_alive(), head = message.method() == http::verb::head;
+    HttpRequest request = request_of(std::move(message), peer_, stream_.secure(), on_second_address_);
+    const bool takes_gzip = request.takes_gzip;
+    beast::get_lowest_layer(stream_).expires_never();  // whoever answers has bounds of his own
+    auto respond = [self = shared_from_this(), version, keep_alive, head, takes_gzip](HttpAnswer answer) {
+      if (answer.status == HttpAnswer::hang_up) {
+        asio::post(self->stream_.get_executor(), [self] { self->finish(); });
+        return;
+      }
+      // The caller's thread compresses the body, so that a large response does not delay other connections.
+      auto response = response_of(std::move(answer), version, keep_alive, head, takes_gzip);
+      asio::post(self->stream_.get_executor(), [self, response = std::move(response)]() mutable {
+        if (!std::exchange(self->answered_, true)) self->send(std::move(response));
+      });
+    };
+    answered_ = false;
+    try {
+      serving_.answer(std::move(request), respond);
+    } catch (const std::exception& error) {
+      spdlog::error("http: {}", error.what());
+      respond({500, "text/plain; charset=utf-8", "internal server error. See the server log for details\n"});
+    }
+  }
+
+  void upgrade(const Message& message) {
+    const auto bell = std::make_shared<Bell>(Bell{stream_.get_executor()});
+    auto granted = serving_.upgrade(request_of(message, peer_, stream_.secure(), on_second_address_), Bell::wake(bell));
+    if (auto* refused = std::get_if<HttpAnswer>(&granted))
+      return write(std::move(*refused), message.version(), false, false, false);
+    beast::get_lowest_layer(stream_).expires_never();
+    const auto session = std::make_shared<WebSocketSession>(std::move(stream_), serving_, counted_);
+    session->begin(message, std::move(std::get<std::shared_ptr<WebSocketHandler>>(granted)), *bell);
+  }
+
+  void write(HttpAnswer answer, unsigned version, bool keep_alive, bool head, bool takes_gzip) {
+    send(response_of(std::move(answer), version, keep_alive, head, takes_gzip));
+  }
+
+  void send(http::response<http::string_body> response) {
+    response_ = std::move(response);
+    beast::get_lowest_layer(stream_).expires_after(std::chrono::seconds(serving_.bounds.idle_seconds));
+    http::async_write(stream_, response_, [self = shared_from_this()](error_code error, std::size_t) {
+      if (error) return;
+      if (self->response_.need_eof()) return self->finish();
+      self->response_ = {};
+      self->read();
+    });
+  }
+
+  void finish() {
+    error_code ignored;
+    beast::get_lowest_layer(stream_).socket().shutdown(tcp::socket::shutdown_send, ignored);
+  }
+
+  ServerStream stream_;
+  const tcp::endpoint peer_;
+  const bool on_second_address_;
+  Serving& serving_;
+  std::shared_ptr<Counted> counted_;
+  beast::flat_buffer buffer_;
+  std::optional<http::request_parser<http::string_body>> parser_;
+  http::response<http::string_body> response_;
+  bool answered_ = false;
+};
+
+tcp::endpoint endpoint_of(const std::string& address) {
+  const std::string numeric = numeric_address(address);
+  const std::size_t colon = numeric.rfind(':');
+  std::string host = numeric.substr(0, colon);
+  if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
+  return {asio::ip::make_address(host), static_cast<std::uint16_t>(std::stoi(numeric.substr(colon + 1)))};
+}
+
+asio::ssl::context server_tls() {
+  asio::ssl::context tls(asio::ssl::context::tls_server);
+  tls.set_options(asio::ssl::context::default_workarounds | asio::ssl::context::no_tlsv1 | asio::ssl::context::no_tlsv1_1);
+  return tls;
+}
+
+// Its sessions may outlive it, because OpenSSL counts the references to a context.
+class HttpListener : public std::enable_shared_from_this<HttpListener> {
+ public:
+  HttpListener(asio::io_context& io, const std::string& address, std::optional<asio::ssl::context> tls, bool is_second,
+               Serving& serving)
+      : serving_(serving), is_second_(is_second), tls_(std::move(tls)), acceptor_(io, endpoint_of(address)), pause_(io) {}
+
+  tcp::endpoint local() const { return acceptor_.local_endpoint(); }
+  void close() { acceptor_.close(); }
+
+  void accept() {
+    acceptor_.async_accept([this, self = shared_from_this()](error_code error, tcp::socket socket) {
+      if (!acceptor_.is_open()) return;
+      if (error) {  // no descriptor is free: a moment later one may be
+        pause_.expires_after(std::chrono::milliseconds(100));
+        pause_.async_wait([self](error_code) { self->accept(); });
+        return;
+      }
+      error_code gone;
+      const tcp::endpoint peer = socket.remote_endpoint(gone);
+      if (!gone && serving_.connections < serving_.bounds.connections_max) {
+        socket.set_option(tcp::no_delay(true), gone);
+        std::make_shared<HttpSession>(ServerStream(std::move(socket), tls_ ? &*tls_ : nullptr), peer, is_second_, serving_)
+            ->begin();
+      }
+      accept();
+    });
+  }
+
+ private:
+  Serving& serving_;
+  const bool is_second_;
+  std::optional<asio::ssl::context> tls_;
+  tcp::acceptor acceptor_;
+  asio::steady_timer pause_;
+};
+
+void explain_listen_failure(const std::string& address, const std::function<void()>& listen) {
+  try {
+    listen();
+  } catch (const boost::system::system_error& error) {  // what() names a line of a library, too
+    throw std::runtime_error("cannot listen on " + address + ": " + error.code().message() + ". Choose another address or port");
+  } catch (const std::exception& error) {
+    throw std::runtime_error("cannot listen on " + address + " (" + error.what() + ")");
+  }
+}
+
+}  // namespace
+
+class HttpServer::Sockets {
+ public:
+  Sockets(const std::string& address, const std::optional<TlsFiles>& files, Bounds bounds, Answer answer, Upgrade upgrade)
+      : serving_{bounds, std::move(answer), std::move(upgrade)} {
+    std::optional<asio::ssl::context> tls;
+    if (files) {
+      tls.emplace(server_tls());
+      tls->use_certificate_chain_file(files->certificate.string());
+      tls->use_private_key_file(files->key.string(), asio::ssl::context::pem);
+    }
+    first_ = std::make_shared<HttpListener>(io_, address, std::move(tls), false, serving_);
+    first_->accept();
+    thread_ = std::thread([this] { run(); });
+  }
+
+  ~Sockets() {
+    io_.stop();
+    thread_.join();
+  }
+
+  tcp::endpoint local() const { return first_->local(); }
+
+  void listen_also(const std::string& address, const std::string& pem) {
+    const auto replace = std::make_shared<std::packaged_task<void()>>([&] {
+      if (second_) std::exchange(second_, nullptr)->close();
+      if (address.empty()) return;
+      asio::ssl::context tls = server_tls();
+      tls.use_certificate(asio::buffer(pem), asio::ssl::context::pem);
+      tls.use_private_key(asio::buffer(pem), asio::ssl::context::pem);
+      second_ = std::make_shared<HttpListener>(io_, address, std::move(tls), true, serving_);
+      second_->accept();
+    });
+    std::future<void> done = replace->get_future();
+    asio::post(io_, [replace] { (*replace)(); });
+    done.get();
+  }
+
+ private:
+  void run() {
+    while (!io_.stopped()) {
+      try {
+        io_.run();
+      } catch (const std::exception& error) {
+        spdlog::error("http: {}", error.what());
+      }
+    }
+  }
+
+  Serving serving_;
+  asio::io_context io_{1};
+  std::shared_ptr<HttpListener> first_, second_;
+  std::thread thread_;
+};
+
+HttpServer::HttpServer(const std::string& address, const std::optional<TlsFiles>& tls, Bounds bounds, Answer answer,
+                       Upgrade upgrade) {
+  explain_listen_failure(
+      address, [&] { sockets_ = std::make_unique<Sockets>(address, tls, bounds, std::move(answer), std::move(upgrade)); });
+}
+
+void HttpServer::listen_also(const std::string& address, const std::string& pem) {
+  explain_listen_failure(address, [&] { sockets_->listen_also(address, pem); });
+}
+
+HttpServer::~HttpServer() = default;
+
+std::string HttpServer::address() const {
+  const tcp::endpoint at = sockets_->local();
+  const std::string host = at.address().to_string();
+  return (at.address().is_v6() ? '[' + host + ']' : host) + ':' + std::to_string(at.port());
+}
+
+int HttpServer::port() const { return sockets_->local().port(); }
+
+}  // namespace tally

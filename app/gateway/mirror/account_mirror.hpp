@@ -1,0 +1,64 @@
+// An account as it was after one entry of its journal: the states of its entities, its books and its latest activity. It is never
+// ahead of what is committed, and its size does not depend on the length of the journal.
+//
+// One thread at a time.
+#pragma once
+
+#include <memory>
+#include <span>
+
+#include "app/gateway/mirror/mirror_snapshot.hpp"
+#include "node/views/history/history_index.hpp"
+#include "node/views/statement.hpp"
+
+namespace tally {
+
+class AccountMirror {
+ public:
+  enum class Purpose : std::uint8_t {
+    present,   // starts from the newest snapshot, and then folds every entry
+    past,      // skips to a snapshot whenever there is a nearer one
+    indexing,  // like `present`, and adds its entries and snapshots to the history index
+  };
+  // The most that a jump in time replays, unless snapshots are so large that loading one costs more.
+  static constexpr std::size_t events_per_snapshot = 12'000;
+
+  // Before the first entry. `journal` outlives it. Without `history`, it has a temporary index of its own.
+  AccountMirror(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history = nullptr,
+                Purpose purpose = Purpose::present);
+
+  // Moves to `upto`, folding about `entries_max` entries at most. Returns whether it got there. Only a mirror of the past moves
+  // backward. If the journal or the index throws, the mirror stays valid.
+  bool follow(Offset upto, std::size_t entries_max = SIZE_MAX);
+  // Prices that are newer than the journal's.
+  void see(const std::vector<MarkCaptured>& prices);
+
+  Symbol account() const { return account_; }
+  Offset offset() const { return state_->books.offset; }
+  Time at() const { return state_->books.at; }
+  Time first_at() const { return state_->first_at; }
+  ShardReading& states() { return state_->entities; }
+  const AccountBooks& books() const { return state_->books; }
+  const OrderFold& orders() const { return state_->orders; }
+  const RecentActivity& happenings() const { return state_->activity; }
+  const AccountStatement& statement();  // valid until the mirror changes
+  // Thread-safe, so it may be used without the mirror's lock.
+  const std::shared_ptr<HistoryIndex>& history() const { return history_; }
+
+ private:
+  void restart(Offset upto);
+  void skip_to_snapshot(Offset upto);
+  bool take(std::span<const EntryPtr> entries);
+  void save_snapshot();
+
+  const Journal& journal_;
+  const Symbol account_;
+  const std::shared_ptr<HistoryIndex> history_;
+  const Purpose purpose_;
+  std::unique_ptr<MirrorState> state_;
+  std::size_t snapshot_bytes_ = 0;  // of the last one
+  std::size_t events_since_snapshot_ = 0;
+  std::optional<AccountStatement> statement_;
+};
+
+}  // namespace tally

@@ -1,0 +1,63 @@
+#include "app/gateway/mirror/mirror_snapshot.hpp"
+
+#include "node/storage/cached_fold.hpp"
+#include "persistence/sha256.hpp"
+#include "persistence/wire.hpp"
+
+namespace tally {
+
+BOOST_DESCRIBE_STRUCT(RecentActivity::Life, (), (version, last_input, restarts, last))
+
+namespace {
+
+struct StoredMirror {
+  HostState entities;
+  AccountBooks books;
+  std::vector<OrderFold::Known> orders;
+  std::map<AlertGroups::Key, AlertGroup> open_alerts;
+  std::optional<AlertRow> last_alert;
+  std::map<SubscriptionId, IntentRow> last_intents;
+  std::map<EntityRef, RecentActivity::Life> lives;
+  RecentActivity::Decisions decisions;
+  Time first_at;
+};
+BOOST_DESCRIBE_STRUCT(StoredMirror, (),
+                      (entities, books, orders, open_alerts, last_alert, last_intents, lives, decisions, first_at))
+
+// Raise the version whenever the same journal gives other values. Entities have versions of their own.
+const std::string& stored_mirror_header() {
+  static const std::string header = [] {
+    std::string layout = "mirror/2/";
+    kept_fold::add_layout<StoredMirror>(layout);
+    std::string hash;
+    wire::append_be(hash, state_hash(wire::bytes_of(layout)));
+    return hash;
+  }();
+  return header;
+}
+
+}  // namespace
+
+std::string MirrorSnapshot::store(MirrorState& state) {
+  const RecentActivity& activity = state.activity;
+  const Bytes bytes = store_state(StoredMirror{state.entities.snapshot(), state.books, state.orders.known(),
+                                               activity.open_alerts_.groups(), activity.last_alert_, activity.last_intents_,
+                                               activity.lives_, activity.decisions_, state.first_at});
+  return stored_mirror_header() + std::string(wire::text_of(bytes));
+}
+
+void MirrorSnapshot::restore(std::string_view bytes, MirrorState& state) {
+  if (!bytes.starts_with(stored_mirror_header())) throw StoredError("another version of Tallystick wrote its snapshots");
+  auto stored = read_state<StoredMirror>(wire::bytes_of(bytes.substr(stored_mirror_header().size())));
+  state.entities.restore(stored.entities);
+  state.books = std::move(stored.books);
+  state.orders.know(std::move(stored.orders));
+  state.activity.open_alerts_.groups() = std::move(stored.open_alerts);
+  state.activity.last_alert_ = std::move(stored.last_alert);
+  state.activity.last_intents_ = std::move(stored.last_intents);
+  state.activity.lives_ = std::move(stored.lives);
+  state.activity.decisions_ = std::move(stored.decisions);
+  state.first_at = stored.first_at;
+}
+
+}  // namespace tally

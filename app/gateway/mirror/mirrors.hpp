@@ -1,0 +1,159 @@
+// The accounts of a running node as this process sees them: one current mirror of each, which one thread keeps up by calling
+// follow(), and a few mirrors of past moments.
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+
+#include "app/gateway/charts/charts.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
+#include "app/gateway/mirror/past_mirrors.hpp"
+#include "app/gateway/status/node_monitor.hpp"
+#include "app/gateway/status/trading_state.hpp"
+#include "node/storage/remote_journal.hpp"
+
+namespace tally {
+
+// An entry's offset or a time; none: now.
+struct AsOf {
+  std::optional<Offset> offset{};
+  std::optional<Time> time{};
+  bool now() const { return !offset && !time; }
+};
+// "13974" or "2024-01-02T03:04:05Z"; empty: now. Throws BadRequest.
+AsOf as_of(std::string_view text);
+
+// How recent a mirror is.
+enum class Freshness : std::uint8_t {
+  current,     // it has every entry and price that the leader had when the caller asked
+  last_known,  // it was current until the node, or the account's leader, became unreachable
+  behind,      // it is still reading the journal
+};
+
+struct MirrorStatus {
+  bool behind = true;
+  std::optional<std::chrono::steady_clock::time_point> complete_at{};  // when it last had every entry of the node
+  std::shared_ptr<const TradingState> trading{};                       // as of then
+};
+
+class Mirrors {
+ public:
+  static constexpr int answer_seconds = 20;  // of the node
+  static constexpr std::size_t entries_at_once = 4'096;
+
+  explicit Mirrors(const std::filesystem::path& control_socket);
+
+  // Takes what was committed since, a piece of it at most. Returns the accounts that moved, or whose prices did. Throws Failure
+  // where no node answers.
+  std::vector<Symbol> follow();
+  bool connected() const { return connected_; }
+  // Whether it has all that was committed when it looked last.
+  bool caught_up(Symbol account) const;
+
+  MirrorStatus status(Symbol account) const;  // never waits for the mirror
+
+  bool had_entries() const { return had_entries_; }  // whether the last follow() found new entries; for its thread
+  // `wake` is called when a thread waits in synchronize() for the next follow().
+  void on_request(std::function<void()> wake);
+
+  // Waits, for a few seconds at most, until the mirror has everything that the leader has committed by now. Not for the
+  // follower's thread.
+  Freshness synchronize(Symbol account);
+  // The same, but throws TryAgain instead of returning `behind`.
+  Freshness require_loaded(Symbol account);
+
+  std::vector<Symbol> accounts() const;
+  // Throws NotFound, or TryAgain if the node has not yet listed its accounts.
+  Symbol account_named(std::string_view name) const;
+  // Calls `use(mirror)` while nothing else does. Throws NotFound if there is no such account.
+  template <class Use>
+  auto with(Symbol account, const AsOf& moment, Use use) {
+    return with_release(account, moment, [&](AccountMirror& mirror, const std::function<void()>&) { return use(mirror); });
+  }
+  // The same with `use(mirror, release)`. After calling `release`, it must not touch the mirror, and others may have it.
+  template <class Use>
+  auto with_release(Symbol account, const AsOf& moment, Use use) {
+    Held& held = held_of(account);
+    if (!moment.now())
+      return past_.with(account, moment.offset, moment.time, [&](AccountMirror& mirror) { return use(mirror, [] {}); });
+    ReaderLock lock(held);
+    return use(held.mirror, [&lock] { lock.release(); });
+  }
+  // The same for the current mirror, ahead of all waiting readers. Returns false if a reader still uses it after `timeout`.
+  bool try_with(Symbol account, std::chrono::milliseconds timeout, const std::function<void(AccountMirror&)>& use);
+
+  const RemoteJournal& journal() const { return journal_; }
+  NodeMonitor& node() { return node_; }
+  const NodeMonitor& node() const { return node_; }
+  Charts& charts() { return charts_; }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  // Calls of synchronize() up to `ticket` are served once the mirror has `offset`.
+  struct Barrier {
+    std::uint64_t ticket = 0;
+    Offset offset = 0;
+    bool confirmed = false;  // by the leader
+  };
+
+  struct Held {
+    Held(const Journal& journal, Symbol account, std::shared_ptr<HistoryIndex> history)
+        : mirror(journal, account, std::move(history)) {}
+
+    std::mutex readers;          // held by the one reader that may have `mutex`
+    std::atomic<int> urgent{0};  // threads that go before that reader
+    std::atomic<bool> being_read{false};
+    std::timed_mutex mutex;
+    AccountMirror mirror;
+
+    // Guarded by status_mutex_.
+    MirrorStatus status{};
+    std::uint64_t requested = 0, served = 0;
+    bool confirmed = true;  // the leader confirmed the barrier that was served last
+
+    // These belong to the follower.
+    std::optional<Barrier> barrier{};
+    std::string prices{};  // as last received
+    bool had_leader = true;
+  };
+
+  class ReaderLock {
+   public:
+    explicit ReaderLock(Held& held);
+    ~ReaderLock() { release(); }
+    ReaderLock(const ReaderLock&) = delete;
+    ReaderLock& operator=(const ReaderLock&) = delete;
+
+    void release();
+
+   private:
+    Held& held_;
+    std::unique_lock<std::mutex> turn_;
+  };
+
+  static std::unique_lock<std::timed_mutex> lock_before_readers(Held& held, Clock::time_point give_up_at);
+  Held& held_of(Symbol account) const;
+  void set_barrier(Symbol account);
+  bool follow_account(Symbol account, Clock::time_point looked_at, bool with_prices);
+  std::optional<std::vector<MarkCaptured>> new_prices(Symbol account, Held& held);
+
+  RemoteJournal journal_;
+  PastMirrors past_;
+  NodeMonitor node_;
+  Charts charts_;
+  std::atomic<bool> connected_{false};
+  mutable std::mutex accounts_mutex_;
+  std::map<Symbol, std::unique_ptr<Held>> accounts_;
+  Clock::time_point prices_received_{};
+  std::atomic<bool> accounts_known_{false};
+  mutable std::mutex status_mutex_;
+  std::condition_variable status_changed_;
+  std::function<void()> wake_follower_ = [] {};
+  bool had_entries_ = false;
+};
+
+}  // namespace tally

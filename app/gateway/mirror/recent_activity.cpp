@@ -1,0 +1,77 @@
+#include "app/gateway/mirror/recent_activity.hpp"
+
+namespace tally {
+
+class RecentActivity::Taking {
+ public:
+  Taking(RecentActivity& all, const Entry& entry, std::uint32_t number) : all_(all), entry_(entry), number_(number) {}
+
+  // An actor exists before it emits anything.
+  void operator()(const SubscriptionUpdated& updated) { all_.lives_[{EntityKind::subscription, updated.subscription.symbol()}]; }
+  void operator()(const ProductDefined& defined) {
+    for (const EntityKind kind : {EntityKind::signal, EntityKind::netting_book}) all_.lives_[{kind, defined.product.symbol()}];
+  }
+  void operator()(const AccountConfigured& configured) {
+    using enum EntityKind;
+    for (const EntityKind kind : {broker_session, reconciliation, risk_authority, transfers, treasury})
+      all_.lives_[{kind, configured.account.symbol()}];
+  }
+
+  void operator()(const IntentCreated& intent) { all_.last_intents_[intent.intent.subscription] = intent_row(entry_, intent); }
+  void operator()(const IntentReleased& released) {
+    if (IntentRow* row = find(released.intent)) add_released(*row, released);
+  }
+  void operator()(const FillSplit& split) { fill(split.rows); }
+  void operator()(const InternalNettingSettled& cross) { fill(cross.rows); }
+  void operator()(const AlertTriggered& alert) {
+    all_.last_alert_ = {entry_.offset, number_, alert.at, alert.rule, alert.severity, alert.subject, alert.text};
+  }
+  void operator()(const StrategyIntent& wish) {
+    all_.decisions_[{wish.strategy, wish.role}] = {entry_.offset,  wish.version, wish.role,     wish.product,
+                                                   wish.direction, wish.rule,    wish.evidence, wish.anchor_closed_at};
+  }
+  void operator()(const EntityRestarted& restarted) {
+    ++all_.lives_[restarted.entity].restarts;
+    note(restarted.entity, {entry_.offset, entry_.recorded_at, restarted.input, restarted.attempt, restarted.cause, false});
+  }
+  void operator()(const EntityStopped& stopped) {
+    all_.lives_[stopped.entity].restarts += stopped.attempt;
+    note(stopped.entity, {entry_.offset, entry_.recorded_at, stopped.input, stopped.attempt, stopped.cause, true});
+  }
+  template <class M>
+  void operator()(const M&) {}
+
+ private:
+  IntentRow* find(const IntentId& intent) {
+    const auto last = all_.last_intents_.find(intent.subscription);
+    return last != all_.last_intents_.end() && last->second.intent == intent ? &last->second : nullptr;
+  }
+  void fill(const auto& shares) {
+    for (const SplitRow& share : shares)
+      if (IntentRow* row = find(share.intent)) add_filled(*row, share.quantity);
+  }
+  void note(const EntityRef& entity, RestartRow row) {
+    std::vector<RestartRow>& last = all_.lives_[entity].last;
+    if (last.size() >= restarts_max) last.erase(last.begin());
+    last.push_back(std::move(row));
+  }
+
+  RecentActivity& all_;
+  const Entry& entry_;
+  const std::uint32_t number_;
+};
+
+void RecentActivity::fold(const Entry& entry) {
+  for (std::uint32_t number = 0; number < entry.events.size(); ++number) {
+    const Event& event = entry.events[number];
+    if (event.stream.kind != EntityKind::none) {
+      Life& life = lives_[event.stream];
+      life.version = event.stream_sequence;
+      life.last_input = entry.causation;
+    }
+    fold_open_alerts(open_alerts_, event.body, entry.offset);
+    visit_message(Taking(*this, entry, number), event.body);
+  }
+}
+
+}  // namespace tally

@@ -1,0 +1,36 @@
+// A console's side of the public address: a second listener that follows the recorded settings and serves only the proxy.
+#pragma once
+
+#include "app/gateway/http/http_server.hpp"
+#include "app/gateway/proxy/proxy_settings.hpp"
+
+namespace tally {
+
+class ProxyEndpoint {
+ public:
+  static constexpr int silent_updates_max = 150;  // five minutes. Counting them leaves out the time in which a laptop sleeps
+
+  // `own_origin` is that of another reverse proxy on this machine (console.publicOrigin), or empty.
+  ProxyEndpoint(DataDirectory data, std::string own_origin) : data_(std::move(data)), own_origin_(std::move(own_origin)) {}
+
+  // These three are thread-safe.
+  std::string origin() const;  // for links; empty if there is none
+  const std::string& own_origin() const { return own_origin_; }
+  // Restores the request that the client sent to the proxy. Returns false if it must be refused. Throws BadRequest.
+  bool admit(HttpRequest& request);
+
+  // Call it every two seconds, from one thread. Returns why the public address does not lead here, or an empty string.
+  std::string update(const UserDirectory& users, HttpServer& server);
+
+ private:
+  std::string listen(const ProxySettings& settings, HttpServer& server);
+
+  const DataDirectory data_;
+  const std::string own_origin_;
+  Published<ProxySettings> settings_;
+  std::string applied_;  // the id of the record for which it listens
+  bool is_listening_ = false;
+  std::atomic<int> silent_updates_{0};
+};
+
+}  // namespace tally

@@ -1,0 +1,103 @@
+// The actors behind an account: what each is doing, what it knows, and what restarted it.
+#include <boost/json.hpp>
+
+#include "app/gateway/reads/read.hpp"
+#include "app/gateway/reads/reader_text.hpp"
+#include "app/gateway/reads/tree_reads.hpp"
+#include "messages/event_line.hpp"
+
+namespace tally {
+namespace {
+
+struct ActorRow {
+  EntityRef entity;
+  EntityKind kind = EntityKind::none;
+  std::string key;
+  std::string state;  // running, passive, restarting, stopped; at rest: of a past moment; unknown: there is no leader
+  std::uint64_t restarts = 0;
+  std::uint64_t version = 0;  // of what it decided
+  std::uint64_t mailbox = 0;
+  Offset last_input = 0;
+  std::vector<Offset> waiting;  // entries that it has not taken, where it is stopped
+};
+BOOST_DESCRIBE_STRUCT(ActorRow, (), (entity, kind, key, state, restarts, version, mailbox, last_input, waiting))
+
+struct ActorState {
+  EntityRef entity;
+  boost::json::value state;
+  bool stopped = false;              // it waits for an operator
+  std::vector<Offset> waiting;       // entries that it has not taken since
+  std::vector<RestartRow> restarts;  // newest last
+};
+BOOST_DESCRIBE_STRUCT(ActorState, (), (entity, state, stopped, waiting, restarts))
+
+// Adds the states and mailboxes that only the leader knows. Without a leader, the states stay unknown.
+void add_live_states(Keyed<ActorRow>& rows, const RemoteJournal& node, const std::string& account) {
+  const auto tree = leader_tree_rows(node, account);
+  if (!tree) return;
+  std::map<std::string, const TreeRow*> live;
+  for (const TreeRow& row : *tree) live[entity_name_of(row, account)] = &row;
+  for (auto& [name, row] : rows) {
+    const auto found = live.find(name);
+    if (row.state != "stopped") row.state = found == live.end() ? "running" : found->second->state;
+    if (found != live.end()) row.mailbox = found->second->mailbox;
+  }
+}
+
+// Entries that a stopped one has not taken; null where it is not stopped.
+const std::vector<Offset>* waiting_for(QueryContext& query, const EntityRef& entity) {
+  const auto& stopped = query.account.states().core().stopped;
+  const auto found = stopped.find(entity);
+  return found == stopped.end() ? nullptr : &found->second;
+}
+
+Keyed<ActorRow> actors(QueryContext& query) {
+  Keyed<ActorRow> rows;
+  const auto kind = query.named.given("kind");
+  const Principal viewer = tree_viewer(query);
+  for (const auto& [entity, life] : query.account.happenings().lives()) {
+    if (kind && *kind != shape::enumerator_name(entity.kind)) continue;
+    if (!may_see_entity(viewer, query.account.states(), entity)) continue;
+    const std::vector<Offset>* waiting = waiting_for(query, entity);
+    ActorRow row{entity,
+                 entity.kind,
+                 std::string(entity.key.text()),
+                 query.now ? "unknown" : "at rest",
+                 life.restarts,
+                 life.version,
+                 waiting ? waiting->size() : 0,
+                 life.last_input,
+                 waiting ? *waiting : std::vector<Offset>{}};
+    if (waiting) row.state = "stopped";
+    rows.emplace_back(text_of(entity), std::move(row));
+  }
+  const std::string account(query.account.account().text());
+  if (query.release) query.release();
+  if (query.now) add_live_states(rows, query.node, account);
+  return rows;
+}
+
+Keyed<ActorState> state(QueryContext& query) {
+  const EntityRef entity = visible_actor(query.who, query.account, query.named.text("kind") + '/' + query.named.text("key"));
+  const std::vector<Offset>* waiting = waiting_for(query, entity);
+  std::vector<RestartRow> restarts;
+  for (const RestartRow& restart : query.account.happenings().lives().at(entity).last)
+    restarts.push_back(for_reader(query.who, restart));
+  return {{"",
+           {entity, query.account.states().state_json_of(entity), waiting != nullptr, waiting ? *waiting : std::vector<Offset>{},
+            std::move(restarts)}}};
+}
+
+}  // namespace
+
+std::vector<Read> actor_reads() {
+  const Parameter kind{"kind", "Filter by actor kind, such as subscription"};
+  const Parameter investor{"investor", "Only the actors of this investor"};
+  return {
+      read_of<ActorRow>("actors", "Actors and their status", Visibility::by_investors, true, actors, {kind, investor})
+          .each(1'000),
+      read_of<ActorState>("actors/{kind}/{key}", "State and restart history of an actor", Visibility::by_investors, false, state),
+  };
+}
+
+}  // namespace tally

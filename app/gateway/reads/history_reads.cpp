@@ -1,0 +1,56 @@
+// The histories of payments, bookings and alerts.
+#include "app/gateway/reads/history_query.hpp"
+
+namespace tally {
+namespace {
+
+template <class Row>
+Keyed<Row> keyed_by_event(std::vector<Row> page) {
+  Keyed<Row> rows;
+  for (Row& row : page) rows.emplace_back(event_key(row.offset, row.number), std::move(row));
+  return rows;
+}
+
+Keyed<PaymentRow> listed_payments(QueryContext& query) {
+  HistoryRequest request(query);
+  if (query.named.flag("external")) request.filter.name = PaymentRow::external;
+  return keyed_by_event(request.rows<PaymentRow>());
+}
+
+// The numbers of facts would reveal how many concerned others.
+Keyed<BookingRow> listed_bookings(QueryContext& query) {
+  HistoryRequest request(query);
+  const std::uint64_t fact = query.named.number("fact", 0, UINT64_MAX);
+  if (fact != 0 && !query.sees_all()) throw BadRequest("only operators and auditors can filter by 'fact'. Remove that parameter");
+  if (fact != 0) request.filter.name = std::to_string(fact);
+  Keyed<BookingRow> rows = keyed_by_event(request.rows<BookingRow>());
+  if (!query.sees_all())
+    for (auto& [key, row] : rows) row.fact = row.number = 0;
+  return rows;
+}
+
+Keyed<AlertRow> listed_alerts(QueryContext& query) {
+  HistoryRequest request(query);
+  request.filter.name = query.named.given("rule");
+  return keyed_by_event(request.rows<AlertRow>());
+}
+
+}  // namespace
+
+std::vector<Read> history_reads() {
+  const Parameter investor{"investor", "Filter by investor"};
+  return {
+      read_of<PaymentRow>("payments", "Deposits, withdrawals and moves of capital to and from subscriptions, newest first",
+                          Visibility::by_investors, true, listed_payments,
+                          history_parameters({investor, {"external", "If true, return only deposits and withdrawals"}}))
+          .paged(),
+      read_of<BookingRow>("bookings", "Allocations of facts and payments of fees, newest first", Visibility::by_investors, true,
+                          listed_bookings, history_parameters({investor, {"fact", "Filter by the number of a fact"}}))
+          .paged(),
+      read_of<AlertRow>("alerts", "Alerts, newest first", Visibility::by_nobody_else, true, listed_alerts,
+                        history_parameters({{"rule", "Filter by rule code"}}))
+          .paged(),
+  };
+}
+
+}  // namespace tally

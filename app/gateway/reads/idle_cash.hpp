@@ -1,0 +1,16 @@
+// The cash in an investor's subscriptions and groups that no position needs, and the commands that free it for a withdrawal.
+//
+// Those commands never sell. If a position has taken the cash in the meantime, the entity denies them.
+#pragma once
+
+#include "app/gateway/mirror/account_mirror.hpp"
+
+namespace tally {
+
+// The free cash and the idle cash, less whatever is held back or already requested.
+Money withdrawable_without_sales(AccountMirror& account, const InvestorStatement& investor);
+
+// Empty if the withdrawal needs no idle cash, is a retry, or would be denied anyway.
+std::vector<Message> releases_before(AccountMirror& account, const WithdrawFunds& withdrawal);
+
+}  // namespace tally

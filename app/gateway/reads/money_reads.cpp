@@ -1,0 +1,210 @@
+// What everybody has, and why they hold it.
+#include <algorithm>
+
+#include "actors/subscription/subscription.hpp"
+#include "app/gateway/reads/idle_cash.hpp"
+#include "app/gateway/reads/read.hpp"
+#include "app/gateway/reads/reader_text.hpp"
+
+namespace tally {
+namespace {
+
+std::string text(const auto& name) { return std::string(name.text()); }
+
+struct InvestorRow {
+  InvestorId investor;
+  Money deposits;
+  Money withdrawals;
+  Money unallotted;
+  Money buffer;
+  Money realized;
+  Money unrealized;
+  Money fees;
+  Money virtual_capital;
+  Money withdrawable;
+  Money result;
+  std::uint32_t subscriptions = 0;
+  std::string name{};  // the display name
+  Money income{};      // the sum of all income, other costs and the manager's fees
+  Money receivable{};
+  Money payable{};
+};
+BOOST_DESCRIBE_STRUCT(InvestorRow, (),
+                      (investor, deposits, withdrawals, unallotted, buffer, realized, unrealized, fees, virtual_capital,
+                       withdrawable, result, subscriptions, name, income, receivable, payable))
+
+struct StatementRow : InvestorStatement {
+  std::string currency;
+  Money withdrawable_without_sales;  // with the idle cash of the subscriptions and groups
+};
+BOOST_DESCRIBE_STRUCT(StatementRow, (InvestorStatement), (currency, withdrawable_without_sales))
+
+struct HeardRow {
+  IdempotencyKey key;
+  Direction direction;
+  std::optional<Ratio> stop_loss_ratio;
+  Price price;
+  Time at;
+  bool by_operator = false;
+};
+BOOST_DESCRIBE_STRUCT(HeardRow, (), (key, direction, stop_loss_ratio, price, at, by_operator))
+
+struct LotRow {
+  Quantity quantity;
+  Price price;
+  Time opened_at;
+  Money cost;  // the signed cost basis, in the product's currency
+};
+BOOST_DESCRIBE_STRUCT(LotRow, (), (quantity, price, opened_at, cost))
+
+// A subscription: its terms, what it holds, and the last word and wish that led there.
+struct HoldingRow {
+  SubscriptionId subscription;
+  InvestorId investor;
+  SignalSourceId source;
+  ProductId product;
+  Quantity position;
+  Ratio risk_fraction;
+  Ratio leverage_max;
+  std::optional<Money> loss_max;
+  std::optional<Money> notional_max;
+  bool stop_required = true;
+  bool active = true;
+  std::optional<HeardRow> heard;
+  std::optional<IntentRow> intent;
+  std::vector<LotRow> lots;
+  std::string actor_state;          // as in actors
+  std::optional<EntryTerms> entry;  // how openings enter; none: at the market
+  Money multiplier;                 // currency units per price point and unit of quantity
+  std::optional<GroupId> group;
+  bool auto_convert = false;
+};
+BOOST_DESCRIBE_STRUCT(HoldingRow, (),
+                      (subscription, investor, source, product, position, risk_fraction, leverage_max, loss_max, notional_max,
+                       stop_required, active, heard, intent, lots, actor_state, entry, multiplier, group, auto_convert))
+
+struct PositionRow : ProductPosition {};
+BOOST_DESCRIBE_STRUCT(PositionRow, (ProductPosition), ())
+
+struct PriceRow {
+  ProductId product;
+  Price price;
+  std::string source;
+  Time at;
+};
+BOOST_DESCRIBE_STRUCT(PriceRow, (), (product, price, source, at))
+
+Keyed<InvestorRow> investors(QueryContext& query) {
+  Keyed<InvestorRow> rows;
+  const auto only = query.investor();
+  for (const InvestorStatement& one : query.account.statement().investors) {
+    if (only && *only != one.investor.text()) continue;
+    Money income;
+    for (const KindAmount& line : one.income) income += line.amount;
+    rows.push_back({text(one.investor),
+                    {one.investor, one.deposits, one.withdrawals, one.unallotted, one.buffer, one.realized, one.unrealized,
+                     one.fees, one.virtual_capital, one.withdrawable, one.result,
+                     static_cast<std::uint32_t>(one.subscriptions.size()), one.name, income, one.receivable, one.payable}});
+  }
+  return rows;
+}
+
+Keyed<StatementRow> statement(QueryContext& query) {
+  const AccountStatement& all = query.account.statement();
+  const std::string investor = *query.investor();
+  const auto one = std::ranges::find(all.investors, investor, [](const InvestorStatement& row) { return row.investor.text(); });
+  if (one == all.investors.end())
+    throw NotFound("investor '" + investor + "' not found. An investor exists from their first deposit on");
+  StatementRow row{*one, all.currency, withdrawable_without_sales(query.account, *one)};
+  if (!row.withdrawal_hold.empty())
+    row.withdrawal_hold_reason = reason_for_reader(query.who, RuleId(row.withdrawal_hold), row.withdrawal_hold_reason);
+  return {{"", std::move(row)}};
+}
+
+HoldingRow holding_of(SubscriptionId id, const Subscription::State& state) {
+  HoldingRow row;
+  row.subscription = id;
+  row.investor = state.investor;
+  row.source = state.source;
+  row.product = state.product;
+  row.position = state.position;
+  row.risk_fraction = state.terms.risk_fraction;
+  row.leverage_max = state.terms.leverage_max;
+  row.loss_max = state.terms.loss_max;
+  row.notional_max = state.terms.notional_max;
+  row.stop_required = state.terms.stop_required;
+  row.active = state.terms.active;
+  row.entry = state.entry;
+  if (state.heard)
+    row.heard = {state.heard->key,   state.heard->direction, state.heard->stop_loss_ratio,
+                 state.heard->price, state.heard->at,        state.heard->by_operator};
+  row.multiplier = Money::parse(state.multiplier.text());
+  if (state.slot) row.group = state.slot->group;
+  row.auto_convert = state.auto_convert;
+  for (const Lot& lot : state.lots)
+    row.lots.push_back(
+        {lot.quantity, lot.price, lot.opened_at, notional(lot.price, lot.quantity, state.multiplier) + lot.cost_rest});
+  return row;
+}
+
+Keyed<HoldingRow> subscriptions(QueryContext& query) {
+  Keyed<HoldingRow> rows;
+  const auto only = query.investor();
+  const auto source = query.source();
+  query.account.states().for_each<Subscription>([&](Symbol key, const Subscription::State& state) {
+    if (state.investor.empty() || (only && *only != state.investor.text()) || (source && *source != state.source.text())) return;
+    rows.emplace_back(text(key), holding_of(SubscriptionId(key), state));
+  });
+  const auto& intents = query.account.happenings().last_intents();
+  for (auto& [key, row] : rows)
+    if (const auto last = intents.find(row.subscription); last != intents.end()) row.intent = for_reader(query.who, last->second);
+  const auto& stopped = query.account.states().core().stopped;
+  for (auto& [key, row] : rows)
+    row.actor_state = stopped.contains({EntityKind::subscription, row.subscription.symbol()}) ? "stopped" : "running";
+  return rows;
+}
+
+Keyed<PositionRow> positions(QueryContext& query) {
+  Keyed<PositionRow> rows;
+  for (const ProductPosition& row : query.account.statement().positions) rows.emplace_back(text(row.product), PositionRow{row});
+  return rows;
+}
+
+bool is_own(const Principal& who, const Subscription::State& state) {
+  return may_see(who, {Role::investor, state.investor.text()}) || may_see(who, {Role::provider, state.source.text()});
+}
+
+Keyed<PriceRow> prices(QueryContext& query) {
+  std::set<ProductId> own;  // whoever sees only his own sees the prices of what he trades
+  if (!query.sees_all())
+    query.account.states().for_each<Subscription>([&](Symbol, const Subscription::State& state) {
+      if (is_own(query.who, state)) own.insert(state.product);
+    });
+  Keyed<PriceRow> rows;
+  for (const auto& [product, mark] : query.account.books().marks)
+    if (query.sees_all() || own.contains(product)) rows.push_back({text(product), {product, mark.price, mark.source, mark.at}});
+  return rows;
+}
+
+}  // namespace
+
+std::vector<Read> money_reads() {
+  const Parameter investor{"investor", "Filter by investor"};
+  const Parameter source{"source", "Filter by signal source"};
+  return {
+      read_of<InvestorRow>("investors", "Equity, P&L and cash of each investor", Visibility::by_investors, true, investors)
+          .with_prices(),
+      read_of<StatementRow>("investors/{investor}/statement",
+                            "An investor's statement: equity, P&L and positions by subscription", Visibility::by_investors, false,
+                            statement)
+          .with_prices(),
+      read_of<HoldingRow>("subscriptions", "Subscriptions with their terms, position, last signal and last intent",
+                          Visibility::by_investors, true, subscriptions, {investor, source}),
+      read_of<PositionRow>("positions", "Positions by product: of the subscriptions, in the books and at the broker",
+                           Visibility::by_nobody_else, true, positions)
+          .with_prices(),
+      read_of<PriceRow>("prices", "Mark price of each product", Visibility::by_both, true, prices).with_prices(),
+  };
+}
+
+}  // namespace tally

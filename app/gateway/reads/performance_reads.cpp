@@ -1,0 +1,86 @@
+// Time-weighted returns of the account, of investors and of signal sources.
+#include "app/gateway/charts/charts.hpp"
+#include "app/gateway/reads/history_query.hpp"
+#include "node/views/statements/equity_history.hpp"
+
+namespace tally {
+namespace {
+
+constexpr int performance_poll_ms = 700;
+
+// None for a source that nobody follows.
+std::optional<EquityQuery> performance_subject(QueryContext& query) {
+  EquityQuery subject;
+  if (!query.now) subject.to = query.account.at();
+  const auto source = query.followed_source();
+  if (const auto investor = query.investor(); investor && !source) {
+    for (const InvestorStatement& one : query.account.statement().investors)
+      if (one.investor.text() == *investor) subject.investor = one.investor;
+    if (!subject.investor)
+      throw NotFound("investor '" + *investor + "' not found. An investor exists from their first deposit on");
+  } else if (source) {
+    for (const SourcePnl& one : query.account.statement().sources)
+      if (one.source.text() == *source) subject.source = one.source;
+    if (!subject.source) return std::nullopt;
+  }
+  return subject;
+}
+
+// Releases the mirror first, because the history may still be loading.
+template <class Visit>
+void visit_equity_history(QueryContext& query, Visit visit) {
+  std::optional<EquityQuery> subject = performance_subject(query);
+  const HistoryRequest request(query);
+  if (!subject) return;
+  subject->from = request.filter.from;
+  if (const auto& to = request.filter.to) subject->to = std::min(*to, subject->to.value_or(*to));
+  query.charts->read_history(request.account, query.may_wait, [&](const EquityHistory& history) { visit(history, *subject); });
+}
+
+Keyed<PerformanceReport> shown_performance(QueryContext& query) {
+  PerformanceReport report;
+  visit_equity_history(query,
+                       [&](const EquityHistory& history, const EquityQuery& subject) { report = history.performance(subject); });
+  return {{"", std::move(report)}};
+}
+
+Keyed<InvestorReturn> listed_investor_returns(QueryContext& query) {
+  Keyed<InvestorReturn> rows;
+  visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
+    for (const InvestorReturn& row : history.investor_returns(subject.to)) rows.emplace_back(row.investor.text(), row);
+  });
+  return rows;
+}
+
+Keyed<EquityChartPoint> listed_source_equity(QueryContext& query) {
+  Keyed<EquityChartPoint> rows;
+  visit_equity_history(query, [&](const EquityHistory& history, const EquityQuery& subject) {
+    for (const EquityChartPoint& point : history.points(subject)) rows.emplace_back(exact_iso_time(point.at), point);
+  });
+  return rows;
+}
+
+Read performance_read(std::string path, std::string what, Visibility seen) {
+  return read_of<PerformanceReport>(std::move(path), std::move(what), seen, false, shown_performance)
+      .polled_each(performance_poll_ms);
+}
+
+}  // namespace
+
+std::vector<Read> performance_reads() {
+  return {
+      performance_read("performance", "The account's return and P&L: in total, today and by month", Visibility::by_nobody_else),
+      performance_read("investors/{investor}/performance", "An investor's return and P&L: in total, today and by month",
+                       Visibility::by_investors),
+      performance_read("sources/{source}/performance", "The track record of a strategy or signal provider", Visibility::by_both),
+      read_of<InvestorReturn>("performance/investors", "Each investor's time-weighted return", Visibility::by_nobody_else, true,
+                              listed_investor_returns)
+          .polled_each(performance_poll_ms),
+      read_of<EquityChartPoint>("sources/{source}/equity", "Equity and return of the capital that follows a source, oldest first",
+                                Visibility::by_nobody_else, true, listed_source_equity,
+                                {{"from", "Start of the range, and the base of the returns"}, {"to", "End of the range"}})
+          .polled_each(performance_poll_ms),
+  };
+}
+
+}  // namespace tally

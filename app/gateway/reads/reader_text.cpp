@@ -1,0 +1,160 @@
+#include "app/gateway/reads/reader_text.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "actors/subscription/rules.hpp"
+#include "actors/subscription/subscription.hpp"
+#include "app/gateway/mirror/rule_causes.hpp"
+#include "messages/event_line.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+// Rules whose recorded reason describes only the reader's own command, cash or position.
+constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NOT_POSITIVE",
+                                                                      "AMOUNT_NOT_WHOLE_UNITS",
+                                                                      "AMOUNT_TOO_LARGE",
+                                                                      "CEILING_EXCEEDED",
+                                                                      "CONVERSION_IN_PROGRESS",
+                                                                      "CURRENCY_DIFFERS",
+                                                                      "DIRECTION_OUT_OF_RANGE",
+                                                                      "ENTRY_OUT_OF_RANGE",
+                                                                      "GROUP_MEMBER",
+                                                                      "GROUP_OUT_OF_RANGE",
+                                                                      "INSUFFICIENT_CASH",
+                                                                      "INSUFFICIENT_FREE_CASH",
+                                                                      "KEY_REUSED",
+                                                                      "LOSS_LIMIT_OUT_OF_RANGE",
+                                                                      "LOSS_LIMIT_REACHED",
+                                                                      "NAME_MISSING",
+                                                                      "NO_WITHDRAWAL",
+                                                                      "OPERATOR_REQUIRED",
+                                                                      "POSITION_OPEN",
+                                                                      "PRODUCT_SAME",
+                                                                      "SHORTFALL_OPEN",
+                                                                      "STOP_LOSS_CROSSED",
+                                                                      "STOP_LOSS_RATIO_OUT_OF_RANGE",
+                                                                      "SUBSCRIPTION_EXISTS",
+                                                                      "TERMS_OUT_OF_RANGE",
+                                                                      "TEXT_INVALID",
+                                                                      "UNKNOWN_GROUP",
+                                                                      "UNKNOWN_PRODUCT",
+                                                                      "UNKNOWN_SUBSCRIPTION",
+                                                                      "WITHDRAWAL_IN_PROGRESS"});
+
+bool names_command_line(std::string_view part) {
+  const std::string text = ' ' + std::string(part);
+  constexpr auto signs = std::to_array<std::string_view>({" tally ", " tallyd", "`tally", "(tally ", " --", "`--"});
+  return std::ranges::any_of(signs, [&](std::string_view sign) { return text.find(sign) != std::string::npos; });
+}
+
+template <class Field>
+void replace_free_text([[maybe_unused]] const Principal& who, [[maybe_unused]] RuleId rule, [[maybe_unused]] Field& field) {
+  if constexpr (std::same_as<Field, std::string>)
+    if (!field.empty()) field = reason_for_reader(who, rule, field);
+}
+
+}  // namespace
+
+bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef& entity) {
+  if (sees_everything(who)) return true;
+  if (entity.kind == EntityKind::investor) return may_see(who, {Role::investor, entity.key.text()});
+  return entity.kind == EntityKind::subscription &&
+         may_see(who, {Role::investor, states.state<Subscription>(entity.key).investor.text()});
+}
+
+bool may_see_transfer(const Principal& who, const Transfer& transfer) {
+  const bool moves_money = transfer.kind == TransferKind::deposit || transfer.kind == TransferKind::withdrawal;
+  return sees_everything(who) || (moves_money && may_see(who, {Role::investor, transfer.investor.text()}));
+}
+
+namespace {
+
+// The verdict on events that do not simply belong to the entity that emitted them.
+std::optional<bool> may_see_message(const Principal& who, const Event& event) {
+  if (sees_everything(who)) return true;
+  // A subscription also denies commands that name it on behalf of another investor. Those belong to the other investor.
+  if (const auto* denied = std::get_if<CommandDenied>(&event.body))
+    if (denied->rule == rules::subscription_taken || denied->rule == rules::other_investor) return false;
+  if (const auto* held = std::get_if<PayoutHeld>(&event.body)) return may_see(who, {Role::investor, held->investor.text()});
+  if (const auto* cleared = std::get_if<PayoutCleared>(&event.body))
+    return may_see(who, {Role::investor, cleared->investor.text()});
+  if (const auto* updated = std::get_if<TransferUpdated>(&event.body)) return may_see_transfer(who, updated->transfer);
+  return std::nullopt;
+}
+
+}  // namespace
+
+bool may_see_event(const Principal& who, ShardReading& states, const Event& event) {
+  const std::optional<bool> verdict = may_see_message(who, event);
+  return verdict ? *verdict : may_see_entity(who, states, event.stream);
+}
+
+bool may_see_own_event(const Principal& who, const Event& event) { return may_see_message(who, event).value_or(true); }
+
+EntityRef visible_actor(const Principal& who, AccountMirror& account, const std::string& name) {
+  for (const auto& [entity, life] : account.happenings().lives())
+    if (name.ends_with(entity.key.text()) && text_of(entity) == name && may_see_entity(who, account.states(), entity))
+      return entity;
+  throw NotFound("no actor (server component) is named '" + name + "'. Choose a name from the list of actors");
+}
+
+std::string without_command_advice(std::string text) {
+  if (!names_command_line(text)) return text;
+  for (std::size_t open = text.find(" ("); open != std::string::npos; open = text.find(" (", open + 1)) {
+    const std::size_t close = text.find(')', open);
+    if (close != std::string::npos && names_command_line(text.substr(open, close - open))) text.erase(open, close + 1 - open);
+  }
+  std::string kept;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find(". ", begin), text.size());
+    const std::string sentence = text.substr(begin, end - begin);
+    if (!names_command_line(sentence)) kept.append(kept.empty() ? "" : ". ").append(sentence);
+    begin = end + 2;
+  }
+  return kept.empty() ? "ask the account's manager for help" : kept;
+}
+
+std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
+  const bool own_data = std::ranges::find(rules_with_own_data, rule.text()) != rules_with_own_data.end();
+  if (sees_everything(who)) return recorded;
+  return own_data ? without_command_advice(recorded) : cause_of_rule(rule);
+}
+
+Message for_reader(const Principal& who, Message message) {
+  if (auto* closing = std::get_if<ClosePeriod>(&message)) closing->secret.clear();
+  if (sees_everything(who)) return message;
+  if (auto* updated = std::get_if<TransferUpdated>(&message)) updated->transfer = for_reader(who, std::move(updated->transfer));
+  visit_message(
+      [&](auto& body) {
+        [[maybe_unused]] RuleId rule;
+        if constexpr (requires { requires std::is_same_v<decltype(body.rule), RuleId>; }) rule = body.rule;
+        if constexpr (requires { body.reason; }) replace_free_text(who, rule, body.reason);
+        if constexpr (requires { body.text; }) replace_free_text(who, rule, body.text);
+        if constexpr (requires { body.cause; }) replace_free_text(who, rule, body.cause);
+      },
+      message);
+  return message;
+}
+
+// A note is an operator's, or the recorded reason of a denial.
+Transfer for_reader(const Principal& who, Transfer transfer) {
+  if (!sees_everything(who))
+    transfer.note = transfer.status == TransferStatus::failed ? "it was no longer possible when it was approved" : "";
+  return transfer;
+}
+
+IntentRow for_reader(const Principal& who, IntentRow intent) {
+  replace_free_text(who, intent.rule, intent.why);
+  intent.cause = cause_of_rule(intent.rule);
+  return intent;
+}
+
+RestartRow for_reader(const Principal& who, RestartRow restart) {
+  if (!sees_everything(who)) restart.cause = "internal error";
+  return restart;
+}
+
+}  // namespace tally

@@ -1,0 +1,43 @@
+// Free text as one user may read it.
+//
+// A recorded reason is written for operators, and may contain other investors' names and the account's totals. Investors and
+// signal providers receive it only if its rule is known to describe nothing but their own command or position. For every other
+// rule, including any that is added later, they receive the fixed explanation from rule_causes.hpp.
+#pragma once
+
+#include <string>
+
+#include "app/gateway/mirror/account_mirror.hpp"
+#include "app/gateway/users/principal.hpp"
+#include "messages/entry.hpp"
+#include "node/storage/shard_reading.hpp"
+
+namespace tally {
+
+// Whether `who` may see an entity. An investor sees their own investor entity and subscriptions, and a provider sees none.
+bool may_see_entity(const Principal& who, ShardReading& states, const EntityRef& entity);
+
+// The same for an event, which belongs to the entity that emitted it. The verdict on a payout belongs to its investor.
+bool may_see_event(const Principal& who, ShardReading& states, const Event& event);
+// The same for an event of an entity that `who` may see.
+bool may_see_own_event(const Principal& who, const Event& event);
+
+// The actor with a name such as "subscription/ann-btc". Throws NotFound if it does not exist or `who` may not see it.
+EntityRef visible_actor(const Principal& who, AccountMirror& account, const std::string& name);
+
+// An investor sees their own deposits and withdrawals, but no change that waits for approval.
+bool may_see_transfer(const Principal& who, const Transfer& transfer);
+
+// Drops each sentence or parenthesis that names a command or a flag, for users who have no command line.
+std::string without_command_advice(std::string text);
+
+// `recorded` is the reason that was recorded under `rule`.
+std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded);
+
+// Copies in which every free text is replaced as above. Nobody receives the secret of a ClosePeriod.
+Message for_reader(const Principal& who, Message message);
+Transfer for_reader(const Principal& who, Transfer transfer);
+IntentRow for_reader(const Principal& who, IntentRow intent);
+RestartRow for_reader(const Principal& who, RestartRow restart);
+
+}  // namespace tally

@@ -1,0 +1,92 @@
+// The strategies of an account: how they are, what they say, and which line of it decided last.
+#include <boost/json.hpp>
+
+#include "app/gateway/reads/read.hpp"
+
+namespace tally {
+namespace {
+
+struct FiredRow {
+  DecisionRow decision;
+  std::optional<std::uint32_t> line;  // none: the file says something else by now
+};
+BOOST_DESCRIBE_STRUCT(FiredRow, (), (decision, line))
+
+struct StrategySource {
+  std::string file;
+  std::string text;
+  std::uint64_t version = 0;    // that runs
+  bool taken = true;            // the text is what runs; else it has mistakes
+  std::vector<FiredRow> fired;  // the last decision of each role
+};
+BOOST_DESCRIBE_STRUCT(StrategySource, (), (file, text, version, taken, fired))
+
+// As the node tells it: the same rows as `tally strategy list --json`.
+Rows strategies(QueryContext& query) {
+  Rows rows;
+  const boost::json::object told = query.node.ask({{"op", "strategies"}}, std::string(query.account.account().text()));
+  for (const boost::json::value& row : told.at("strategies").as_array())
+    rows.push_back({std::string(row.at("strategy").as_string()), row});
+  return rows;
+}
+
+// As the node tells them: the same rows as `tally model list --json`.
+Rows models(QueryContext& query) {
+  Rows rows;
+  const boost::json::object told = query.node.ask({{"op", "models"}}, std::string(query.account.account().text()));
+  for (const boost::json::value& row : told.at("models").as_array())
+    rows.push_back({std::string(row.at("model").as_string()), row});
+  return rows;
+}
+
+Keyed<StrategySource> source(QueryContext& query) {
+  const std::string name = query.named.text("strategy");
+  const boost::json::object told =
+      query.node.ask({{"op", "strategy_source"}, {"strategy", name}}, std::string(query.account.account().text()));
+  StrategySource row{std::string(told.at("file").as_string()),
+                     std::string(told.at("text").as_string()),
+                     told.at("version").to_number<std::uint64_t>(),
+                     told.at("taken").as_bool(),
+                     {}};
+  const boost::json::object& lines = told.at("lines").as_object();
+  for (const auto& [key, decision] : query.account.happenings().decisions()) {
+    if (key.first.text() != name) continue;
+    FiredRow fired{decision, {}};
+    const boost::json::value* role = row.taken && decision.version == row.version ? lines.if_contains(decision.role) : nullptr;
+    const boost::json::value* line = role ? role->as_object().if_contains(decision.rule) : nullptr;
+    if (line) fired.line = line->to_number<std::uint32_t>();
+    row.fired.push_back(std::move(fired));
+  }
+  return {{"", std::move(row)}};
+}
+
+}  // namespace
+
+std::vector<Read> strategy_reads() {
+  return {
+      Read{"strategies",
+           "Strategies running on the node",
+           Visibility::by_nobody_else,
+           true,
+           api::type_of<boost::json::value>(),
+           {},
+           strategies}
+          .of_now()
+          .each(1'000),
+      Read{"models",
+           "Models that filter strategy entries: predictions, blocked entries and accuracy",
+           Visibility::by_nobody_else,
+           true,
+           api::type_of<boost::json::value>(),
+           {},
+           models}
+          .of_now()
+          .each(1'000),
+      read_of<StrategySource>("strategies/{strategy}", "A strategy's source file and the rules that fired last",
+                              Visibility::by_nobody_else, false, source)
+          .of_now()
+          .each(1'000),
+  };
+}
+
+}  // namespace tally

@@ -1,0 +1,144 @@
+#include "app/gateway/reads/target.hpp"
+
+#include <algorithm>
+
+#include "app/gateway/reads/account_access.hpp"
+#include "app/gateway/reads/paging.hpp"
+#include "messages/utf8.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::string_view below = "/v1/accounts/";
+constexpr std::size_t parameters_max = 16;
+
+int hex_digit(char c) {
+  if (c >= '0' && c <= '9') return c - '0';
+  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
+  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
+  return -1;
+}
+
+std::vector<std::string_view> parts_of(std::string_view path) {
+  std::vector<std::string_view> parts;
+  while (!path.empty()) {
+    const std::size_t slash = std::min(path.find('/'), path.size());
+    parts.push_back(path.substr(0, slash));
+    path.remove_prefix(std::min(slash + 1, path.size()));
+  }
+  return parts;
+}
+
+// Names that hold a slash come escaped, as %2F.
+bool matches(const Read& read, const std::vector<std::string_view>& given, Named& named) {
+  const std::vector<std::string_view> wanted = parts_of(read.path);
+  if (wanted.size() != given.size()) return false;
+  for (std::size_t i = 0; i < wanted.size(); ++i)
+    if (!wanted[i].starts_with('{') && wanted[i] != given[i]) return false;
+  for (std::size_t i = 0; i < wanted.size(); ++i)
+    if (wanted[i].starts_with('{')) named.set(std::string(wanted[i].substr(1, wanted[i].size() - 2)), unescaped(given[i]));
+  return true;
+}
+
+void take_query(std::string_view query, Target& target) {
+  const Named given = query_parameters(query);
+  for (const auto& entry : given.all()) {
+    const std::string& name = entry.first;
+    const bool known =
+        name == "at" || (target.read->list && (name == "limit" || name == "cursor")) ||
+        std::ranges::any_of(target.read->parameters, [&](const Parameter& parameter) { return parameter.name == name; });
+    if (!known) throw BadRequest("unknown query parameter '" + name.substr(0, 48) + "'. See /v1/openapi.json for the parameters");
+    if (name == "at")
+      target.moment = as_of(entry.second);
+    else
+      target.named.set(name, entry.second);
+  }
+  if (target.read->now_only && !target.moment.now())
+    throw BadRequest("this endpoint has no historical data. Remove the parameter 'at'");
+}
+
+}  // namespace
+
+std::string unescaped(std::string_view text) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '+') {
+      out += ' ';
+    } else if (text[i] != '%') {
+      out += text[i];
+    } else {
+      const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
+      const int low = high < 0 ? -1 : hex_digit(text[i + 2]);
+      if (low < 0) throw BadRequest("the URL contains an invalid percent-escape. Write a percent sign as %25");
+      out += static_cast<char>(high * 16 + low);
+      i += 2;
+    }
+  }
+  if (as_utf8(out) != out || out.find('\0') != std::string::npos)
+    throw BadRequest("the URL is not valid UTF-8 text. Encode names as UTF-8 before you percent-escape them");
+  return out;
+}
+
+Named query_parameters(std::string_view query) {
+  Named parameters;
+  for (std::size_t count = 1; !query.empty(); ++count) {
+    if (count > parameters_max)
+      throw BadRequest("too many query parameters (the maximum is " + std::to_string(parameters_max) + ")");
+    const std::string_view one = query.substr(0, query.find('&'));
+    query.remove_prefix(std::min(one.size() + 1, query.size()));
+    const std::size_t equals = std::min(one.find('='), one.size());
+    parameters.set(unescaped(one.substr(0, equals)), unescaped(one.substr(std::min(equals + 1, one.size()))));
+  }
+  return parameters;
+}
+
+std::string Target::text() const {
+  std::string text(account.text());
+  text += ' ' + read->path;
+  for (const auto& [name, value] : named.all()) text.append("\n").append(name).append("=").append(value);
+  if (moment.offset) text += "\nat " + std::to_string(*moment.offset);
+  if (moment.time) text += "\nat " + exact_iso_time(*moment.time);
+  if (rights_of(who.role).sees != Reach::all) text += '\n' + std::string(text_of(who.role)) + ' ' + who.of;
+  return text;
+}
+
+Target target_of(std::string_view path, std::string_view query, const Principal& who, const Mirrors& mirrors) {
+  const auto missing = [&] {
+    return NotFound("no such endpoint for your role: " + std::string(path.substr(0, 120)) +
+                    ". See /v1/openapi.json for the endpoints");
+  };
+  if (!path.starts_with(below)) throw missing();
+  std::vector<std::string_view> parts = parts_of(path.substr(below.size()));
+  if (parts.empty()) throw missing();
+  Target target;
+  target.who = who;
+  target.account = accessible_account(mirrors, who, unescaped(parts.front()));
+  parts.erase(parts.begin());
+  for (const Read& read : reads())
+    if (may_read(read, who.role) && matches(read, parts, target.named)) {
+      target.read = &read;
+      take_query(query, target);
+      return target;
+    }
+  throw missing();
+}
+
+QueryResult read_now(const Target& target, Mirrors& mirrors, bool may_wait) {
+  const NodeStatus node = mirrors.node().latest();
+  return mirrors.with_release(target.account, target.moment, [&](AccountMirror& account, const std::function<void()>& release) {
+    QueryContext context{account, mirrors.journal(), target.who, target.named, target.moment.now()};
+    context.charts = &mirrors.charts();
+    context.health = node.reachable ? node.health.get() : nullptr;
+    context.release = release;
+    context.may_wait = may_wait;
+    const Offset offset = account.offset();
+    const Time at = account.at();
+    const Read& read = *target.read;
+    Rows rows = read.rows(context);
+    release();
+    if (read.list && !read.pages_itself) context.next = keep_page(rows, target.named, read.default_limit);
+    return QueryResult{std::move(rows), offset, at, context.next};
+  });
+}
+
+}  // namespace tally

@@ -1,0 +1,182 @@
+#include "app/gateway/runs/run_outcome.hpp"
+
+#include <algorithm>
+#include <boost/json.hpp>
+#include <charconv>
+#include <cstdio>
+
+#include "messages/money_text.hpp"
+#include "messages/utf8.hpp"
+
+namespace tally {
+namespace {
+
+namespace json = boost::json;
+
+// How the program says that it ended well, found a difference, or was stopped and kept what it had.
+constexpr int well = 0, difference = 6, interrupted = 8, no_program = 127;
+
+constexpr const char* figures_of_list[] = {"total_return", "sharpe", "max_drawdown_daily_close", "trades"};
+
+std::optional<std::int32_t> percent_of(std::string_view line) {
+  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
+  std::int32_t percent = 0;
+  const auto [end, error] = std::from_chars(line.data(), line.data() + line.size(), percent);
+  if (error != std::errc() || !std::string_view(end, line.data() + line.size()).starts_with(" %  ")) return std::nullopt;
+  return std::clamp(percent, 0, 100);
+}
+
+template <class Take>
+void each_line(std::string_view text, Take take) {
+  while (!text.empty()) {
+    const std::size_t end = text.find('\n');
+    if (const std::string_view line = text.substr(0, end); !line.empty()) take(line);
+    if (end == std::string_view::npos) return;
+    text.remove_prefix(end + 1);
+  }
+}
+
+std::string why(const RunEnd& end) {
+  if (end.code == no_program)
+    return "The tally executable was not found in the console's program directory. Reinstall Tallystick";
+  if (end.code < 0)
+    return "The run was killed by signal " + std::to_string(-end.code) + ", possibly because memory ran out. Try a smaller run";
+  const auto lines = lines_in(end.said, 1);
+  if (lines.empty()) return "The run exited with code " + std::to_string(end.code) + " and printed no error. Start the run again";
+  constexpr std::string_view speaker = "tally: ";
+  return lines.front().starts_with(speaker) ? lines.front().substr(speaker.size()) : lines.front();
+}
+
+// Nothing where it is not there, or of another type: what another version writes is shown as far as it is understood.
+const json::value& in(const json::value& value, const char* name) {
+  static const json::value nothing;
+  const json::value* found = value.is_object() ? value.get_object().if_contains(name) : nullptr;
+  return found ? *found : nothing;
+}
+std::string text_in(const json::value& value, const char* name) {
+  const json::value& found = in(value, name);
+  return found.is_string() ? std::string(found.get_string()) : std::string();
+}
+std::int64_t count_in(const json::value& value, const char* name) {
+  const json::value& found = in(value, name);
+  return found.is_int64() ? found.get_int64() : 0;
+}
+const json::array& rows_in(const json::value& value) {
+  static const json::array none;
+  return value.is_array() ? value.get_array() : none;
+}
+
+std::string figure_text(const json::value& figure) {
+  if (figure.is_int64()) return std::to_string(figure.get_int64());
+  if (!figure.is_double()) return {};
+  char text[400];
+  const int size = std::snprintf(text, sizeof text, "%.6f", figure.get_double());
+  return {text, static_cast<std::size_t>(std::clamp<int>(size, 0, sizeof text - 1))};
+}
+
+// An amount from the result, rounded for display. Text that is not a decimal is returned unchanged.
+std::string rounded_amount_in(const json::value& result, const char* name) {
+  std::string text = text_in(result, name);
+  try {
+    return money_text(Money::parse(text));
+  } catch (const DecimalError&) {
+    return text;
+  }
+}
+
+void tell_backtest(const json::value& result, RunOutcome& outcome) {
+  const std::string currency = text_in(result, "currency");
+  outcome.sentence = text_in(result, "note");  // of a sweep
+  if (!currency.empty())
+    outcome.sentence = "Equity went from " + rounded_amount_in(result, "initial_equity") + " to " +
+                       rounded_amount_in(result, "final_equity") + ' ' + currency;
+  for (const char* name : figures_of_list)
+    if (const std::string text = figure_text(in(in(result, "statistics"), name)); !text.empty())
+      outcome.figures.push_back({name, text});
+}
+
+void tell_drill(const json::value& result, RunOutcome& outcome) {
+  if (const std::string skipped = text_in(result, "skipped"); !skipped.empty()) {
+    outcome = {RunState::failed, "The drill was skipped: " + skipped, {}};
+    return;
+  }
+  std::size_t held = 0;
+  std::string broken;
+  for (const json::value& verdict : rows_in(in(result, "verdicts"))) {
+    const std::string finding = text_in(verdict, "finding");
+    held += finding == "held";
+    if (finding == "broken") broken += (broken.empty() ? "Safety checks that failed: " : "; ") + text_in(verdict, "claim");
+  }
+  outcome.sentence =
+      broken.empty() ? std::to_string(held) + (held == 1 ? " safety check passed" : " safety checks passed") : broken;
+}
+
+void tell_replay(const json::value& result, RunOutcome& outcome) {
+  std::int64_t decisions = 0;
+  for (const json::value& shard : rows_in(result)) decisions += count_in(shard, "decisions");
+  outcome.sentence = std::to_string(decisions) +
+                     (decisions == 1 ? " replayed decision matches the journal" : " replayed decisions match the journal");
+}
+
+void tell_journal(const json::value& result, RunOutcome& outcome) {
+  std::int64_t entries = 0;
+  for (const json::value& shard : rows_in(in(result, "shards"))) entries += count_in(shard, "end");
+  outcome.sentence = std::to_string(entries) + (entries == 1 ? " journal entry is intact" : " journal entries are intact");
+}
+
+}  // namespace
+
+std::optional<std::int32_t> percent_in(std::string_view said) {
+  std::optional<std::int32_t> percent;
+  each_line(said, [&](std::string_view line) {
+    if (const auto told = percent_of(line)) percent = told;
+  });
+  return percent;
+}
+
+std::vector<std::string> lines_in(std::string_view said, std::size_t max) {
+  std::vector<std::string> lines;
+  each_line(said, [&](std::string_view line) {
+    if (!percent_of(line)) lines.push_back(as_utf8(line));
+  });
+  if (lines.size() > max) lines.erase(lines.begin(), lines.end() - static_cast<std::ptrdiff_t>(max));
+  return lines;
+}
+
+RunOutcome outcome_of(RunKind kind, const RunEnd& end) {
+  boost::system::error_code unreadable;
+  const json::value result = json::parse(end.answer, unreadable);
+  RunOutcome outcome;
+  if (end.code != well && end.code != difference && end.code != interrupted) {
+    if (end.wished) return {RunState::stopped, "The run was stopped", {}};
+    return {RunState::failed, why(end), {}};
+  }
+  if (end.code == difference) outcome.state = RunState::found;
+  if (unreadable) return {end.wished ? RunState::stopped : RunState::failed, why(end), {}};
+  switch (kind) {
+    case RunKind::backtest:
+      tell_backtest(result, outcome);
+      break;
+    case RunKind::drill:
+      tell_drill(result, outcome);
+      break;
+    case RunKind::replay:
+      tell_replay(result, outcome);
+      break;
+    case RunKind::play:
+      outcome.sentence = "Bars played: " + std::to_string(count_in(result, "bars"));
+      if (const std::string reason = text_in(result, "reason"); !reason.empty()) outcome.sentence += ". " + reason;
+      break;
+    case RunKind::journal:
+      tell_journal(result, outcome);
+      break;
+  }
+  if (end.code == difference && kind != RunKind::drill) outcome.sentence = why(end);
+  if (end.code == interrupted) {
+    outcome.state = RunState::stopped;
+    outcome.sentence = "The run was stopped early, so these results are partial";
+  }
+  return outcome;
+}
+
+}  // namespace tally

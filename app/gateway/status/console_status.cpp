@@ -1,0 +1,187 @@
+#include "app/gateway/status/console_status.hpp"
+
+#include <algorithm>
+
+#include "actors/risk_authority/scopes.hpp"
+#include "node/core/remedies.hpp"
+
+namespace tally {
+namespace {
+
+constexpr std::int64_t mirror_lag_ms_max = 5'000;  // beyond this, the console reports that it is catching up
+
+std::optional<Time> time_if_known(std::int64_t ns) { return ns == 0 ? std::nullopt : std::optional(Time{ns}); }
+
+std::int64_t milliseconds_since(std::chrono::steady_clock::time_point then) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - then).count();
+}
+
+// The older of the mirror's and the node's own copy.
+std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHealth* health, const MirrorStatus& mirror) {
+  if (!mirror.complete_at || !health || health->age_ms < 0) return std::nullopt;
+  std::int64_t age = milliseconds_since(*mirror.complete_at);
+  if (!node.health->cluster.empty()) age = std::max(age, health->age_ms + milliseconds_since(node.received));
+  return static_cast<std::uint32_t>(std::min<std::int64_t>(age, UINT32_MAX));
+}
+
+// Empty if only operators and auditors see the problem.
+std::string public_problem_text(const std::string& code) {
+  if (code == "BROKER_DISCONNECTED") return "The broker is disconnected, so no order is sent and recent fills may be missing.";
+  if (code == "PRICES_STALE") return "Some prices are not current, so equity may be out of date.";
+  if (code == "DRY_RUN") return "The account is in a dry run, so no order is sent.";
+  if (code == "STRATEGY_WARMING_UP" || code == "KEY_EXPIRING" || code == "ENTRY_MISSED") return {};
+  return "Some entries and exits of this account may be delayed.";
+}
+
+StatusProblem detailed_problem(const HealthProblem& problem) {
+  const Severity severity = problem.is_critical()        ? Severity::critical
+                            : problem.severity == "info" ? Severity::info
+                                                         : Severity::warning;
+  return {problem.code,
+          severity,
+          problem.text,
+          time_if_known(problem.since),
+          problem.remedy,
+          problem.subject,
+          problem.more,
+          problem.is_alert,
+          problem.subscriptions.empty() ? std::nullopt : std::optional(problem.subscriptions)};
+}
+
+// The leader's remedy names the halt's scope or the stopped actor.
+std::string hosted_remedy(const AccountHealth* health, const std::string& code) {
+  if (health)
+    for (const HealthProblem& problem : health->hosted.problems)
+      if (problem.code == code && !problem.remedy.empty()) return problem.remedy;
+  return remedy_for(code, "");
+}
+
+void add_remedy_options(std::vector<StatusProblem>& problems, const RemedyOptions& options) {
+  for (StatusProblem& problem : problems)
+    if (problem.remedy) problem.remedy = with_options(*problem.remedy, options);
+}
+
+void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
+  for (StatusProblem& problem : status.problems)
+    if (!problem.remedy) problem.remedy = hosted_remedy(node.health->find(status.account.text()), problem.code);
+  if (!node.reachable) return;
+  for (const HealthProblem& problem : problems_of(*node.health)) status.problems.push_back(detailed_problem(problem));
+}
+
+void add_hosted_problems(AccountStatus& status, const AccountHealth& health, bool detailed) {
+  status.broker = health.hosted.broker;
+  status.clock = health.hosted.clock;
+  for (const HealthProblem& problem : problems_of(health)) {
+    // add_trading_problems() takes these from the mirror, which also knows whom they concern.
+    if (problem.code == "TRADING_HALTED" || problem.code == "ACTOR_STOPPED" || problem.code == "NOT_RECONCILED") continue;
+    StatusProblem shown = detailed_problem(problem);
+    if (!detailed) shown = {shown.code, shown.severity, public_problem_text(problem.code), shown.since};
+    if (!shown.text.empty() && std::ranges::count(status.problems, shown.text, &StatusProblem::text) == 0)
+      status.problems.push_back(std::move(shown));
+  }
+  if (!detailed) return;
+  if (!health.hosted.catch_up.step.empty()) status.catch_up = health.hosted.catch_up;
+  status.strategies.emplace();
+  for (const StrategyHealth& row : health.hosted.strategies)
+    status.strategies->push_back({row.strategy, row.state, row.detail, row.warmup_bars, row.warmup_needed});
+  status.mismatches = health.hosted.mismatch_counts;
+}
+
+void add_operator_tasks(AccountStatus& status, const NodeHealth& node, const AccountHealth& health) {
+  status.tasks.emplace();
+  for (const HealthProblem& task : tasks_of(node, health)) status.tasks->push_back(detailed_problem(task));
+  status.ended_causes = ended_causes(node, health);
+  status.alerts_checked_through = time_if_known(health.hosted.alerts_checked_through);
+}
+
+std::string halt_text(const ActiveHalt& halt, const Principal& who) {
+  const bool whole = halt.scope.kind == ScopeKind::account;
+  if (!sees_everything(who))
+    return std::string(whole || who.role == Role::provider ? "New entries are halted."
+                                                           : "New entries are halted for some or all "
+                                                             "of your subscriptions.") +
+           " Positions are kept, and exits are still allowed.";
+  return halted_text(text_of(halt.scope), halt.by, halt.reason);
+}
+
+void add_trading_problems(AccountStatus& status, const TradingState& trading, const Principal& who) {
+  const auto concerns = [&](const ActiveHalt& halt) { return halt.concerns(who); };
+  if (const auto halt = std::ranges::find_if(trading.halts, concerns); halt != trading.halts.end()) {
+    status.halted = true;
+    std::string text = halt_text(*halt, who);
+    if (sees_everything(who) && trading.halts.size() > 1) text += " (and " + std::to_string(trading.halts.size() - 1) + " more)";
+    status.problems.push_back({"TRADING_HALTED", Severity::critical, std::move(text)});
+  }
+  if (trading.stopped_actors > 0 && sees_everything(who))
+    status.problems.push_back({"ACTOR_STOPPED", Severity::critical, stopped_actors_text(trading.stopped_actors)});
+  else if (trading.shared_actor_stopped || (who.role == Role::investor && trading.stopped_investors.contains(who.of)))
+    status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
+                               "A component of the server has stopped. Requests may be queued until an operator resumes it."});
+  if (!trading.reconciled) status.problems.push_back({"NOT_RECONCILED", Severity::warning, std::string(not_reconciled_text)});
+}
+
+AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Symbol account, const Principal& who) {
+  const MirrorStatus mirror = mirrors.status(account);
+  const AccountHealth* health = node.health->find(account.text());
+  AccountStatus status{AccountId(account)};
+  status.age_ms = data_age_ms(node, health, mirror);
+  if (health && !health->hosted.mode.empty()) status.mode = health->hosted.mode;
+  if (!node.reachable || !mirrors.connected()) {
+    status.problems.push_back({"NODE_UNREACHABLE", Severity::critical,
+                               "The console cannot reach its node. The figures are the last known ones, and commands fail."});
+  } else if (health && health->leader.empty()) {
+    status.problems.push_back({"NO_LEADER", Severity::critical,
+                               sees_everything(who) ? no_leader_text(*health)
+                                                    : "The account has no leader, so nothing is traded and no request is "
+                                                      "accepted. The figures are the last known ones.",
+                               time_if_known(health->leader_lost_at)});
+  } else {
+    status.current = health && health->current() && !mirror.behind && status.age_ms && *status.age_ms <= mirror_lag_ms_max;
+    if (!status.current)
+      status.problems.push_back(
+          {"CATCHING_UP", Severity::critical, "This console is catching up with the journal. Its figures are not current yet."});
+    if (health) status.leader = health->leader;
+    if (health) add_hosted_problems(status, *health, sees_everything(who));
+    if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health);
+  }
+  if (mirror.trading) status.prices_at = mirror.trading->prices_at;
+  if (mirror.trading) add_trading_problems(status, *mirror.trading, who);
+  if (sees_everything(who)) add_node_problems_and_remedies(status, node);
+  const RemedyOptions options{mirrors.node().data_directory().string(),
+                              std::string(node.health->accounts.size() > 1 ? account.text() : ""), who.name};
+  add_remedy_options(status.problems, options);
+  if (status.tasks) add_remedy_options(*status.tasks, options);
+  std::ranges::stable_sort(status.problems, std::greater(), &StatusProblem::severity);
+  return status;
+}
+
+}  // namespace
+
+ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
+  const NodeStatus node = mirrors.node().latest();
+  ConsoleStatus status{node.health->node, !node.health->cluster.empty(), node.health->nodes};
+  for (ClusterNodeRow& row : status.nodes) {
+    if (!row.self) continue;
+    row.reachable = node.reachable;
+    row.console = mirrors.node().console();
+  }
+  for (const Symbol account : mirrors.accounts())  // the router's own query has no user
+    if (who.name.empty() || may_access(who, account.text()))
+      status.accounts.push_back(account_status(mirrors, node, account, who));
+  return status;
+}
+
+std::string console_not_ready(const Mirrors& mirrors, std::string_view account) {
+  const NodeStatus node = mirrors.node().latest();
+  if (!node.reachable) return "NODE_UNREACHABLE";
+  if (std::string why = why_not_ready(*node.health, account); !why.empty()) return why;
+  const std::vector<Symbol> mirrored = mirrors.accounts();
+  for (const AccountHealth& one : node.health->accounts) {
+    if (!account.empty() && one.account != account) continue;
+    const auto name = std::ranges::find(mirrored, one.account, &Symbol::text);
+    if (name == mirrored.end() || !account_status(mirrors, node, *name, Principal{}).current) return "CATCHING_UP";
+  }
+  return "";
+}
+
+}  // namespace tally

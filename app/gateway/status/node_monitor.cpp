@@ -1,0 +1,60 @@
+#include "app/gateway/status/node_monitor.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <boost/json.hpp>
+
+namespace tally {
+namespace {
+
+constexpr std::chrono::milliseconds node_poll_interval{250}, resting_node_poll_interval{10'000};
+constexpr int node_health_timeout_seconds = 3;  // then a frozen node counts as unreachable
+
+}  // namespace
+
+NodeMonitor::NodeMonitor(std::filesystem::path control_socket)
+    : socket_(std::move(control_socket)), modes_(socket_.parent_path() / "console" / "modes") {
+  worker_.start({.name = "node-monitor",
+                 .step = [this] { poll(); },
+                 .interval = resting_node_poll_interval,
+                 .consequence = "the console's status is out of date"});
+}
+
+void NodeMonitor::resume(std::chrono::milliseconds timeout) {
+  rests_ = false;
+  if (latest().health->cluster.empty()) worker_.flush(timeout);
+}
+
+NodeStatus NodeMonitor::latest() const {
+  const std::lock_guard lock(mutex_);
+  return status_;
+}
+
+void NodeMonitor::announce_console(std::string url) {
+  const std::lock_guard lock(mutex_);
+  console_ = std::move(url);
+}
+
+std::string NodeMonitor::console() const {
+  const std::lock_guard lock(mutex_);
+  return console_;
+}
+
+void NodeMonitor::poll() {
+  std::shared_ptr<NodeHealth> health;
+  try {
+    if (!client_) client_ = ControlClient::connect(socket_, node_health_timeout_seconds);
+    if (client_) health = std::make_shared<NodeHealth>(health_in(client_->ask({{"op", "health"}, {"console", console()}})));
+  } catch (const std::exception& error) {
+    spdlog::debug("console: no health report from the node: {}", error.what());
+    client_.reset();
+  }
+  if (health) modes_.complete(*health);
+  const std::lock_guard lock(mutex_);
+  if (health) status_ = {true, std::move(health), std::chrono::steady_clock::now()};
+  if (!client_) status_.reachable = false;
+  // A cluster's report may take too long to fetch on demand.
+  if (!rests_ || !status_.reachable || !status_.health->cluster.empty()) worker_.wake_after(node_poll_interval);
+}
+
+}  // namespace tally

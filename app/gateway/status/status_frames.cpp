@@ -1,0 +1,32 @@
+#include "app/gateway/status/status_frames.hpp"
+
+#include <boost/json.hpp>
+#include <utility>
+
+#include "app/gateway/status/console_status.hpp"
+#include "app/gateway/wire/api_json.hpp"
+
+namespace tally {
+
+StatusFrame status_frame(const Mirrors& mirrors, const Principal& who) {
+  ConsoleStatus status = console_status(mirrors, who);
+  std::string text = boost::json::serialize(boost::json::object{{"status", api::json_of(status)}});
+  for (AccountStatus& account : status.accounts) {
+    account.age_ms.reset();
+    account.prices_at.reset();
+  }
+  return {std::move(text), boost::json::serialize(api::json_of(status))};
+}
+
+bool StatusOutbox::offer(const StatusFrame& frame) {
+  const auto now = std::chrono::steady_clock::now();
+  if (frame.condition == condition_ && now - queued_at_ < repeat_interval) return false;
+  queued_ = frame.text;
+  condition_ = frame.condition;
+  queued_at_ = now;
+  return true;
+}
+
+std::optional<std::string> StatusOutbox::take() { return std::exchange(queued_, std::nullopt); }
+
+}  // namespace tally

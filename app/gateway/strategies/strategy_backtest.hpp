@@ -1,0 +1,52 @@
+// The backtest of one strategy with an account's products and trading costs, prepared as an ordinary `tally backtest`.
+//
+// The account's risk limits and management fees are left out, because they depend on its other strategies and investors.
+#pragma once
+
+#include "app/gateway/runs/prepared_run.hpp"
+#include "app/gateway/strategies/strategy_draft.hpp"
+
+namespace tally {
+
+// A subscription, or a group if it has slots.
+struct BacktestStake {
+  std::vector<ProductId> products{};
+  Money capital{};
+  SubscriptionTerms terms{};
+  std::int64_t slots = 0;
+  bool same_open = true;
+  std::optional<EntryTerms> entry{};
+  bool auto_convert = false;
+};
+
+// The account's own market, as of one moment.
+struct RecordedMarket {
+  Time until{};
+  std::vector<AccountFact> facts{};  // dividends, splits and funding
+};
+RecordedMarket recorded_market(const AccountBooks& books);
+
+// By its limits and by its venue.
+bool account_allows_short(AccountMirror& mirror);
+std::vector<StopInstruction> account_stops(AccountMirror& mirror);
+
+struct BacktestScope {
+  std::string title{};
+  std::vector<BacktestStake> stakes{};
+  std::optional<Time> from{};
+  std::optional<Time> until{};
+  std::optional<RecordedMarket> recorded{};  // none: the products' price files
+  bool allows_short = true;
+  std::vector<StopInstruction> stops{};  // the account's
+};
+
+// A weekly or monthly strategy runs on daily bars, so that its orders fill on the next day.
+std::string backtest_timeframe(const strategy::Program& program);
+
+// Divides the capital of `whole` among the products that the strategy trades, or makes them one group.
+std::vector<BacktestStake> stakes_for(const CompiledDraft& draft, BacktestStake whole);
+
+// Throws BadRequest if the console cannot run this backtest.
+PreparedRun prepare_backtest(const ConfigSnapshot& config, const CompiledDraft& draft, const BacktestScope& scope);
+
+}  // namespace tally

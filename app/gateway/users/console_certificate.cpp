@@ -1,0 +1,236 @@
+#include "app/gateway/users/console_certificate.hpp"
+
+#include <arpa/inet.h>
+#include <ifaddrs.h>
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <system_error>
+
+#include "node/cluster/certificates/drafting.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/private_directory.hpp"
+
+namespace tally {
+namespace {
+
+namespace fs = std::filesystem;
+using drafting::Certificate;
+using drafting::Key;
+
+constexpr std::int64_t day_s = 86'400, clocks_apart_s = 3'600;
+constexpr std::int64_t valid_days = 365, renewed_days = 30, authority_days = 3'650;
+constexpr const char* organization = "Tallystick console";
+
+// Loopback, private and link-local networks (RFC 1918, 3927, 4193, 4291).
+constexpr const char* private_networks =
+    "permitted;IP:127.0.0.0/255.0.0.0,permitted;IP:10.0.0.0/255.0.0.0,permitted;IP:172.16.0.0/255.240.0.0,"
+    "permitted;IP:192.168.0.0/255.255.0.0,permitted;IP:169.254.0.0/255.255.0.0,"
+    "permitted;IP:::1/ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff,permitted;IP:fc00::/fe00::,permitted;IP:fe80::/ffc0::";
+
+enum class NameKind { dns, ip_4, ip_6 };
+
+NameKind kind_of_name(const std::string& name) {
+  std::array<unsigned char, 16> bytes{};
+  if (::inet_pton(AF_INET, name.c_str(), bytes.data()) == 1) return NameKind::ip_4;
+  return ::inet_pton(AF_INET6, name.c_str(), bytes.data()) == 1 ? NameKind::ip_6 : NameKind::dns;
+}
+
+// What stands in a certificate goes through OpenSSL's own little language: nothing else may get into it.
+void refuse_unless_host(const std::string& name) {
+  const bool fits = !name.empty() && name.size() <= 253 && std::all_of(name.begin(), name.end(), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '.' || c == '_';
+  });
+  if (!fits && kind_of_name(name) == NameKind::dns)
+    throw cluster::CertificateError("'" + name + "' is not a valid host name or IP address. Correct --name or console.names");
+}
+
+std::string permitted(const std::string& name) {
+  switch (kind_of_name(name)) {
+    case NameKind::ip_4:
+      return "permitted;IP:" + name + "/255.255.255.255";
+    case NameKind::ip_6:
+      return "permitted;IP:" + name + "/ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff";
+    case NameKind::dns:
+      break;
+  }
+  return "permitted;DNS:" + name;
+}
+
+struct ConsoleAuthority {
+  Certificate certificate;
+  Key key;
+};
+
+struct Place {
+  fs::path directory;
+  fs::path authority() const { return directory / "ca.pem"; }
+  fs::path authority_key() const { return directory / "ca.key"; }
+  fs::path console() const { return directory / "console.pem"; }
+};
+
+// Null where there is none that can be used.
+ConsoleAuthority read_console_authority(const Place& place) {
+  ConsoleAuthority read{drafting::certificate_in(read_if_there(place.authority()).value_or("")),
+                        drafting::key_in(read_if_there(place.authority_key()).value_or(""))};
+  const bool whole = read.certificate && read.key && X509_check_private_key(read.certificate.get(), read.key.get()) == 1;
+  ERR_clear_error();
+  return whole ? std::move(read) : ConsoleAuthority{};
+}
+
+std::int64_t end_of(const X509* certificate) {
+  std::tm parts{};
+  return ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &parts) == 1 ? timegm(&parts) : 0;
+}
+
+ConsoleAuthority make_console_authority(const Place& place, const std::vector<std::string>& names, std::int64_t now_s) {
+  ConsoleAuthority made{nullptr, drafting::new_key()};
+  made.certificate = drafting::drafted(made.key.get(), organization, "authority of " + names.front().substr(0, 50),
+                                       {now_s - clocks_apart_s, now_s + authority_days * day_s});
+  X509* self = made.certificate.get();
+  drafting::need(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1, "naming the issuer");
+  std::string limits = std::string("critical,") + private_networks;
+  for (const std::string& name : names) limits += ',' + permitted(name);
+  drafting::add_extension(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
+  drafting::add_extension(self, self, NID_key_usage, "critical,keyCertSign,cRLSign");
+  drafting::add_extension(self, self, NID_ext_key_usage, "serverAuth");
+  drafting::add_extension(self, self, NID_name_constraints, limits.c_str());
+  drafting::add_extension(self, self, NID_subject_key_identifier, "hash");
+  drafting::add_extension(self, self, NID_authority_key_identifier, "keyid:always");
+  drafting::sign(self, made.key.get());
+  write_private_file_atomically(place.authority_key(), drafting::pem_of(made.key.get()));
+  write_file_atomically(place.authority(), drafting::pem_of(self));
+  return made;
+}
+
+struct Issued {
+  Certificate certificate;
+  Key key;
+};
+
+Issued issue(const ConsoleAuthority& authority, const std::vector<std::string>& names, std::int64_t now_s) {
+  const std::int64_t until = std::min(now_s + valid_days * day_s, end_of(authority.certificate.get()));
+  Issued issued{nullptr, drafting::new_key()};
+  issued.certificate =
+      drafting::drafted(issued.key.get(), organization, names.front().substr(0, 64), {now_s - clocks_apart_s, until});
+  X509* certificate = issued.certificate.get();
+  X509* issuer = authority.certificate.get();
+  drafting::need(X509_set_issuer_name(certificate, X509_get_subject_name(issuer)) == 1, "naming the issuer");
+  std::string alternatives;
+  for (const std::string& name : names)
+    alternatives += (alternatives.empty() ? "" : ",") + std::string(kind_of_name(name) == NameKind::dns ? "DNS:" : "IP:") + name;
+  drafting::add_extension(certificate, issuer, NID_basic_constraints, "critical,CA:FALSE");
+  drafting::add_extension(certificate, issuer, NID_key_usage, "critical,digitalSignature");
+  drafting::add_extension(certificate, issuer, NID_ext_key_usage, "serverAuth");
+  drafting::add_extension(certificate, issuer, NID_subject_alt_name, alternatives.c_str());
+  drafting::add_extension(certificate, issuer, NID_subject_key_identifier, "hash");
+  drafting::add_extension(certificate, issuer, NID_authority_key_identifier, "keyid:always");
+  drafting::sign(certificate, authority.key.get());
+  return issued;
+}
+
+// Whether a browser that trusts this authority believes the certificate, for all these names, at that time.
+bool vouches(const ConsoleAuthority& authority, X509* certificate, const std::vector<std::string>& names, std::int64_t at_s) {
+  const std::unique_ptr<X509_STORE, cluster::Freed<X509_STORE_free>> store(X509_STORE_new());
+  const std::unique_ptr<X509_STORE_CTX, cluster::Freed<X509_STORE_CTX_free>> check(X509_STORE_CTX_new());
+  drafting::need(store && check && X509_STORE_add_cert(store.get(), authority.certificate.get()) == 1 &&
+                     X509_STORE_CTX_init(check.get(), store.get(), certificate, nullptr) == 1,
+                 "checking a certificate");
+  X509_STORE_CTX_set_time(check.get(), 0, at_s);
+  X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
+  const bool believed = X509_verify_cert(check.get()) == 1;
+  ERR_clear_error();
+  return believed && std::all_of(names.begin(), names.end(), [&](const std::string& name) {
+           return kind_of_name(name) == NameKind::dns ? X509_check_host(certificate, name.c_str(), name.size(), 0, nullptr) == 1
+                                                      : X509_check_ip_asc(certificate, name.c_str(), 0) == 1;
+         });
+}
+
+bool serves(const ConsoleAuthority& authority, const std::string& pem, const std::vector<std::string>& names, std::int64_t at_s) {
+  const Certificate certificate = drafting::certificate_in(pem);
+  const Key key = drafting::key_in(pem);
+  const bool whole = certificate && key && X509_check_private_key(certificate.get(), key.get()) == 1;
+  ERR_clear_error();
+  return whole && vouches(authority, certificate.get(), names, at_s);
+}
+
+std::string read_pem(const fs::path& file) {
+  try {
+    return read_file(file);
+  } catch (const std::system_error& error) {
+    throw cluster::CertificateError(error.what());
+  }
+}
+
+}  // namespace
+
+std::vector<std::string> machine_names() {
+  std::vector<std::string> names = {"localhost"};
+  const auto add = [&](const std::string& name) {
+    if (!name.empty() && std::find(names.begin(), names.end(), name) == names.end()) names.push_back(name);
+  };
+  std::array<char, 256> host{};
+  if (::gethostname(host.data(), host.size() - 1) == 0) add(host.data());
+  ifaddrs* interfaces = nullptr;
+  if (::getifaddrs(&interfaces) != 0) return names;
+  for (const ifaddrs* one = interfaces; one; one = one->ifa_next) {
+    std::array<char, INET6_ADDRSTRLEN> text{};
+    const void* address = nullptr;
+    if (one->ifa_addr && one->ifa_addr->sa_family == AF_INET)
+      address = &reinterpret_cast<const sockaddr_in*>(one->ifa_addr)->sin_addr;
+    else if (one->ifa_addr && one->ifa_addr->sa_family == AF_INET6)
+      address = &reinterpret_cast<const sockaddr_in6*>(one->ifa_addr)->sin6_addr;
+    if (address && ::inet_ntop(one->ifa_addr->sa_family, address, text.data(), text.size())) add(text.data());
+  }
+  ::freeifaddrs(interfaces);
+  return names;
+}
+
+TlsFiles console_certificate(const DataDirectory& data, const std::vector<std::string>& names, Time now) {
+  if (names.empty()) throw cluster::CertificateError("cannot create a certificate without a host name. Pass a name with --name");
+  for (const std::string& name : names) refuse_unless_host(name);
+  if (!fs::exists(data.path)) make_directory(data);
+  const AsOwnerOf owner(data.path);
+  const Place place{data.path / "console"};
+  make_private_directory(place.directory);
+  const std::int64_t now_s = now.ns / ns_per_s, soon_s = now_s + renewed_days * day_s;
+  TlsFiles files{place.console(), place.console()};
+  ConsoleAuthority authority = read_console_authority(place);
+  if (authority.certificate && serves(authority, read_if_there(place.console()).value_or(""), names, soon_s)) return files;
+  Issued issued;
+  if (authority.certificate) issued = issue(authority, names, now_s);
+  if (!issued.certificate || !vouches(authority, issued.certificate.get(), names, soon_s)) {
+    if (fs::exists(place.authority()))
+      spdlog::warn(
+          "console: created a new certificate authority because the old one expired or does not cover {}. "
+          "Import {} into your browsers again",
+          names.back(), place.authority().string());
+    authority = make_console_authority(place, names, now_s);
+    issued = issue(authority, names, now_s);
+  }
+  write_private_file_atomically(place.console(), drafting::pem_of(issued.certificate.get()) + drafting::pem_of(issued.key.get()));
+  return files;
+}
+
+TlsFiles own_certificate(const fs::path& certificate, const fs::path& key, Time now) {
+  const Certificate read = drafting::certificate_in(read_pem(certificate));
+  if (!read) throw cluster::CertificateError(certificate.string() + ": no PEM certificate found. Convert the file to PEM format");
+  const Key read_key = drafting::key_in(read_pem(key));
+  if (!read_key)
+    throw cluster::CertificateError(key.string() + ": no unencrypted PEM private key found. Use a key without a passphrase");
+  const bool fits = X509_check_private_key(read.get(), read_key.get()) == 1;
+  ERR_clear_error();
+  if (!fits)
+    throw cluster::CertificateError(key.string() + ": the private key does not match the certificate " + certificate.string() +
+                                    ". Pass the key that belongs to the certificate");
+  if (end_of(read.get()) <= now.ns / ns_per_s)
+    spdlog::warn("certificate {} has expired, so browsers will reject it. Renew it, or omit it to use a generated certificate",
+                 certificate.string());
+  return {certificate, key};
+}
+
+}  // namespace tally

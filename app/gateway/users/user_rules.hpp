@@ -1,0 +1,26 @@
+// The rules that several kinds of changes to users share. Pure. They throw BadRequest, Denied or NotFound.
+#pragma once
+
+#include "app/gateway/users/principal.hpp"
+#include "node/storage/users/user_directory.hpp"
+
+namespace tally {
+
+Role role_named(const std::string& text);
+const StoredUser& existing_user(const UserDirectory& users, std::string_view name);
+
+void refuse_unless_name(std::string_view name, const std::string& what);
+// Only investors and providers represent someone, and belong to an account.
+void refuse_unless_scope(Role role, const std::string& of, const std::string& account);
+void refuse_unless_new_user(const UserDirectory& users, const std::string& name);
+
+// An operator who held a second login with such a role could request a withdrawal and also approve it.
+constexpr bool can_move_money(Role role) { return role == Role::operator_ || role == Role::investor; }
+
+// Investors, providers and restricted tokens that still need an account.
+std::vector<Principal> logins_without_account(const UserDirectory& users, Time now);
+
+// "investor (for investor bea) in account main"
+std::string scope_in_words(Role role, const std::string& of, const std::string& account);
+
+}  // namespace tally

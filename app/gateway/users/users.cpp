@@ -1,0 +1,345 @@
+#include "app/gateway/users/users.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "files/wall_time.hpp"
+#include "app/gateway/users/peer_address.hpp"
+#include "node/storage/users/secret.hpp"
+#include "app/gateway/users/user_rules.hpp"
+
+namespace tally {
+namespace {
+
+constexpr auto users_maintenance_interval = std::chrono::seconds(2);
+
+UsersSettings with_clock(UsersSettings settings) {
+  if (!settings.now) settings.now = wall_time;
+  return settings;
+}
+
+void refuse_unless_password(std::string_view password) {
+  if (password.size() < Users::password_min) throw BadRequest("the password must have at least 8 characters");
+  if (password.size() > Users::password_max) throw BadRequest("the password must not exceed 1,024 bytes");
+}
+
+Principal principal_of(const StoredUser& user, const StoredToken& token) {
+  const Role role = stored_role(token.role);
+  return {user.name,
+          role,
+          token.of,
+          token.expires,
+          id_of_secret(token.hash),
+          true,
+          role != user.role || token.of != user.of,
+          account_of_token(user, token)};
+}
+
+Principal session_principal(const UserDirectory& users, const StoredUser& user, const std::string& hash, Time expires) {
+  Principal who{user.name, user.role, user.of, expires, id_of_secret(hash)};
+  who.account = user.account;
+  who.needs_second_factor = !user.second_factor && users.requires_second_factor(user);
+  return who;
+}
+
+// For work that is repeated later, so that a failure loses nothing of importance.
+void log_users_failure(const char* what, const std::function<void()>& work) {
+  try {
+    work();
+  } catch (const std::exception& error) {
+    spdlog::warn("console: cannot {}: {}", what, error.what());
+  }
+}
+
+}  // namespace
+
+// The turn to hash a password. The number of callers that wait for it is bounded.
+class Users::Turn {
+ public:
+  explicit Turn(Users& users) : waiting_(users.waiting_) {
+    if (++waiting_ > waiting_max) {
+      --waiting_;
+      throw TooManyLogins("too many logins are in progress. Try again in a moment", 2);
+    }
+    turn_ = std::unique_lock(users.turn_);
+  }
+  ~Turn() { --waiting_; }
+  Turn(const Turn&) = delete;
+  Turn& operator=(const Turn&) = delete;
+
+ private:
+  std::atomic<int>& waiting_;
+  std::unique_lock<std::mutex> turn_;
+};
+
+Users::Users(const DataDirectory& data, UsersSettings settings)
+    : settings_(with_clock(std::move(settings))),
+      nobody_(unknown_password(settings_.cost)),
+      node_(cluster_node_name(data)),
+      log_(data) {
+  if (settings_.record)
+    maintenance_.start({.name = "users",
+                        .step = [this] { maintain(); },
+                        .interval = users_maintenance_interval,
+                        .silence_limit = std::chrono::minutes(10),
+                        .consequence = "failed logins and refused signals raise no alert"});
+}
+
+Users::~Users() {
+  maintenance_.stop();
+  log_users_failure("record the use of sessions", [this] { record_session_use(1); });
+  record_failed_logins();
+  log_users_failure("raise an alert about users", [this] { raise_alerts(); });
+}
+
+Users::Directory Users::directory() { return directory_of(log_.read()); }
+
+Users::Directory Users::directory_of(const UserLog::Contents& log) {
+  const std::scoped_lock lock(folding_);
+  if (!directory_ || directory_->log() != log) directory_ = std::make_shared<const UserDirectory>(log);
+  return directory_;
+}
+
+// ---- Maintenance
+
+void Users::on_maintenance(std::function<void()> task) {
+  const std::scoped_lock lock(task_mutex_);
+  task_ = std::move(task);
+}
+
+void Users::maintain() {
+  if (const std::scoped_lock lock(task_mutex_); task_) task_();
+  try {
+    record_failed_logins();
+    record_session_use(settings_.idle_ns / 4);
+    raise_alerts();
+    const std::size_t unassigned = logins_without_account(*directory(), now()).size();
+    if (unassigned > left_unassigned_) assign_accounts();
+    left_unassigned_ = std::min(unassigned, logins_without_account(*directory(), now()).size());
+  } catch (const std::exception& error) {
+    spdlog::debug("console: user maintenance will be retried: {}", error.what());
+  }
+}
+
+void Users::record_failed_logins() {
+  std::unique_lock lock(mutex_);
+  const std::optional<AlertTriggered> due = failures_.due(now());
+  if (!due) return;
+  if (due->severity != Severity::info) alerts_.insert_or_assign(std::string(due->rule.text()), *due);
+  lock.unlock();
+  log_users_failure("record failed logins", [&] {
+    log_.append(settings_.now(), [&](const UserLog::Contents&) {
+      std::string sentence = due->text + '.';
+      sentence.front() = static_cast<char>(std::toupper(sentence.front()));
+      return std::vector{new_record(AuditEvent::login_failed, "", std::move(sentence))};
+    });
+  });
+}
+
+void Users::queue_alert(const char* rule, const std::string& subject, std::string text) {
+  const std::scoped_lock lock(mutex_);
+  alerts_.insert_or_assign(rule, AlertTriggered{RuleId(rule), Severity::warning, subject, std::move(text), now()});
+}
+
+void Users::raise_alerts() {
+  if (!settings_.record) return;
+  std::unique_lock lock(mutex_);
+  const std::map<std::string, AlertTriggered> due = alerts_;
+  for (const auto& [rule, alert] : due) {
+    lock.unlock();
+    settings_.record(alert);
+    lock.lock();
+    if (alerts_.at(rule).text == alert.text) alerts_.erase(rule);
+  }
+}
+
+// Records each use that is at least `unrecorded_ns` later than the one in the log, so that the session survives a restart or a
+// failover. Forgets the sessions that have ended.
+void Users::record_session_use(std::int64_t unrecorded_ns) {
+  std::unique_lock lock(mutex_);
+  std::map<std::string, Time, std::less<>> ended = used_;
+  lock.unlock();
+  if (ended.empty()) return;
+  const Directory users = directory();
+  std::vector<UserRecord> records;
+  for (const auto& [name, user] : users->users())
+    for (const StoredSession& session : user.sessions) {
+      const auto use = ended.extract(session.hash);
+      if (!use || use.mapped() < session.used + unrecorded_ns) continue;
+      UserRecord& record = records.emplace_back(new_record(AuditEvent::session_used, name, ""));
+      record.at = use.mapped();
+      record.target = id_of_secret(session.hash);
+    }
+  if (!records.empty()) log_.append(settings_.now(), [&](const UserLog::Contents&) { return records; });
+  lock.lock();
+  for (const auto& entry : ended) used_.erase(entry.first);
+}
+
+// ---- Sessions and tokens
+
+Time Users::end_of(const StoredSession& session) {
+  const std::scoped_lock lock(mutex_);
+  const auto used = used_.find(session.hash);
+  const Time last = used == used_.end() ? session.used : std::max(session.used, used->second);
+  return std::min(session.made + settings_.session_ns, last + settings_.idle_ns);
+}
+
+Users::LetIn Users::begin_session(const std::string& name, const PasswordHash& proven, const std::string& address,
+                                  const std::optional<std::string>& checked_factor) {
+  const std::string cookie = fresh_secret(), hash = hash_of_secret(cookie);
+  UserRecord login = new_record(AuditEvent::login, name, "User " + name + " logged in from " + address + ".");
+  login.address = address;
+  login.target = hash;
+  login.extension.checked_factor = checked_factor;
+  Principal who;
+  commit(std::move(login), name, [&](const UserDirectory& users, UserRecord& record) {
+    const StoredUser* user = users.find(name);
+    if (!user || user->password != proven) throw NotLetIn("the password was changed during login. Log in again");
+    if (!passes_second_factor(*user, record)) throw NotLetIn("the second factor was changed during login. Log in again");
+    record.version = user->version();
+    who = session_principal(users, *user, hash, record.at + settings_.session_ns);
+  });
+  return {with_account(std::move(who)), cookie};
+}
+
+std::optional<Principal> Users::by_session(std::string_view cookie) {
+  const Directory users = directory();
+  const std::string hash = hash_of_secret(cookie);
+  for (const auto& [name, user] : users->users())
+    for (const StoredSession& session : user.sessions) {
+      if (session.hash != hash) continue;
+      if (end_of(session) <= now()) return std::nullopt;
+      std::unique_lock lock(mutex_);
+      used_[hash] = now();
+      lock.unlock();
+      return with_account(session_principal(*users, user, hash, session.made + settings_.session_ns));
+    }
+  return std::nullopt;
+}
+
+std::optional<Principal> Users::by_token(std::string_view token) {
+  const Directory users = directory();
+  const std::string hash = hash_of_secret(token);
+  for (const auto& [name, user] : users->users())
+    for (const StoredToken& stored : user.tokens)
+      if (stored.hash == hash)
+        return stored.expires > now() ? std::optional(with_account(principal_of(user, stored))) : std::nullopt;
+  return std::nullopt;
+}
+
+bool Users::still_in(const Principal& who) {
+  const Directory users = directory();
+  if (!is_valid(*users, who)) return false;
+  const StoredUser& user = existing_user(*users, who.name);
+  const Principal current =
+      who.by_token ? principal_of(user, *user.token(who.session)) : session_principal(*users, user, who.session, who.expires);
+  return current.account == who.account && !current.needs_second_factor;
+}
+
+bool Users::is_valid(const UserDirectory& users, const Principal& who) {
+  const StoredUser* user = users.find(who.name);
+  if (!user) return false;
+  if (const StoredSession* session = user->session(who.session)) return end_of(*session) > now();  // a role change ends it
+  const StoredToken* token = user->token(who.session);
+  return token && token->expires > now();
+}
+
+void Users::log_out(const Principal& who, const std::string& address) {
+  if (who.by_token || !is_valid(*directory(), who)) return;
+  UserRecord logout = new_record(AuditEvent::logout, who.name, "User " + who.name + " logged out.");
+  logout.address = address;
+  logout.target = who.session;
+  commit(std::move(logout), who.name, [](const UserDirectory&, UserRecord&) {});
+}
+
+// ---- Passwords
+
+void Users::refuse_in_pause(const std::string& name, const std::string& address) {
+  const std::scoped_lock lock(mutex_);
+  const std::int64_t pause_s = pauses_.pause_s(name, address, now());
+  if (pause_s > 0)
+    throw TooManyLogins(
+        "too many failed logins. Try again in " + std::to_string(pause_s) + (pause_s == 1 ? " second" : " seconds"), pause_s);
+}
+
+PasswordHash Users::hashed(std::string_view password) {
+  refuse_unless_password(password);
+  const Turn turn(*this);
+  return hash_password(password, settings_.cost);
+}
+
+// Returns the hash that the password matched. An unknown name takes as long as a known one.
+PasswordHash Users::prove(const std::string& name, std::string_view password, const std::string& address) {
+  refuse_in_pause(name, address);  // before it takes a place in the queue
+  const Directory users = directory();
+  const StoredUser* person = users->find(name);
+  const PasswordHash& kept = person && person->password ? *person->password : nobody_;
+  {
+    const Turn turn(*this);
+    refuse_in_pause(name, address);  // the logins that were ahead in the queue may have failed
+    const bool right = is_password(password, kept);
+    const std::scoped_lock lock(mutex_);
+    if (right) {
+      pauses_.succeeded(name, address);
+      return kept;
+    }
+    pauses_.failed(name, address, now());
+    failures_.add(person ? std::optional(name) : std::nullopt, address, now());
+  }
+  record_failed_logins();
+  throw NotLetIn("incorrect username or password. If you forgot the password, ask an operator to reset it");
+}
+
+Users::LetIn Users::log_in(const std::string& name, std::string_view password, const std::string& address,
+                           std::string_view code) {
+  const std::string bounded = name.substr(0, Symbol::length_max + 1);  // a name that was longer is still unknown
+  const PasswordHash proven = prove(bounded, password, address);
+  return begin_session(bounded, proven, address, check_code(bounded, code, address));
+}
+
+void Users::change_password(const Principal& who, std::string_view old, std::string_view fresh, const std::string& address) {
+  refuse_unless_password(fresh);
+  const PasswordHash proven = prove(who.name, old, address), next = hashed(fresh);
+  UserRecord change = new_record(AuditEvent::password_changed, who.name, "User " + who.name + " changed their password.");
+  change.password = next;
+  change.target = who.session;
+  commit(std::move(change), {who, address}, [&](const UserDirectory& users, UserRecord&) {
+    if (users.find(who.name)->password != proven) throw NotLetIn("the password was changed by another request. Log in again");
+  });
+}
+
+// ---- The first start
+
+std::string Users::first_token() {
+  if (directory()->operators() > 0) return {};
+  std::string secret = fresh_secret();
+  const std::scoped_lock lock(mutex_);
+  first_ = hash_of_secret(secret);
+  return secret;
+}
+
+Users::LetIn Users::first(std::string_view token, const std::string& name, std::string_view password,
+                          const std::string& address) {
+  if (!is_this_machine(address))
+    throw Denied("the first operator cannot be created remotely. Open the setup link on the machine that runs the console");
+  {
+    const std::scoped_lock lock(mutex_);
+    if (first_.empty() || first_ != hash_of_secret(token))
+      throw NotLetIn("this setup link was already used or is out of date. Restart the console to get a new link");
+  }
+  const PasswordHash kept = hashed(password);
+  UserRecord added = new_record(AuditEvent::user_added, name, "User " + name + " was added as the first operator.");
+  added.address = address;
+  added.role = text_of(Role::operator_);
+  added.password = kept;
+  add_user(std::move(added), name, true);
+  {
+    const std::scoped_lock lock(mutex_);
+    first_.clear();
+  }
+  return begin_session(name, kept, address);
+}
+
+}  // namespace tally

@@ -1,0 +1,58 @@
+#include "app/gateway/wire/problem.hpp"
+
+#include <boost/json.hpp>
+
+#include "app/gateway/users/users.hpp"
+#include "files/time_text.hpp"
+#include "messages/json.hpp"
+#include "messages/utf8.hpp"
+#include "node/core/failure.hpp"
+
+namespace tally {
+namespace {
+
+template <class... Types>
+bool is(const std::exception& error) {
+  return (... || dynamic_cast<const Types*>(&error));
+}
+
+// "denied LEVERAGE: 6 is more than 5" names its rule.
+std::string rule_in(const std::string& detail) {
+  constexpr std::string_view denied = "denied ";
+  if (!detail.starts_with(denied)) return {};
+  const std::size_t colon = detail.find(':');
+  return colon == std::string::npos ? std::string() : detail.substr(denied.size(), colon - denied.size());
+}
+
+}  // namespace
+
+Problem problem_of(const std::exception& error) {
+  const std::string why = error.what();
+  if (const auto* pause = dynamic_cast<const TooManyLogins*>(&error))
+    return {429, "Too many login attempts", why, {}, "again", static_cast<int>(pause->pause_s)};
+  if (is<CodeRequired>(error)) return {401, "Code required", why, "CODE_REQUIRED"};
+  if (is<NotLetIn>(error)) return {401, "Unauthorized", why};
+  if (is<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
+  if (is<NotFound>(error)) return {404, "Not found", why};
+  if (is<Denied>(error)) return {422, "Denied", why, rule_in(why)};
+  if (is<OutcomeUnknown>(error)) return {504, "Outcome unknown", why, {}, "unknown"};
+  if (is<TryAgain>(error)) return {503, "Temporarily unavailable", why, {}, "again", 1};
+  if (is<Refused>(error)) return {503, "Request refused and not recorded", why};
+  if (is<Unreachable>(error)) return {503, "Node is unreachable", why, {}, "again", 1};
+  return {500, "Internal server error", why};
+}
+
+boost::json::object Problem::json() const {
+  boost::json::object out{{"type", "about:blank"}, {"title", title}, {"status", status}, {"detail", as_utf8(detail)}};
+  if (!rule.empty()) out["rule"] = rule;
+  if (!kind.empty()) out["kind"] = kind;
+  return out;
+}
+
+HttpAnswer Problem::answer() const {
+  HttpAnswer answer{status, "application/problem+json", boost::json::serialize(json())};
+  if (retry_after_s > 0) answer.headers.emplace_back("Retry-After", std::to_string(retry_after_s));
+  return answer;
+}
+
+}  // namespace tally

@@ -1,0 +1,44 @@
+#include "app/training/attempts.hpp"
+
+#include <bit>
+#include <fstream>
+#include <system_error>
+
+#include "messages/hex.hpp"
+#include "persistence/sha256.hpp"
+
+namespace tally::training {
+
+std::string bars_hash_of(std::span<const AnchorBar> bars) {
+  Sha256 hash;
+  for (const AnchorBar& bar : bars) {
+    const std::array<std::uint64_t, 6> numbers = {
+        static_cast<std::uint64_t>(bar.closed_at),   std::bit_cast<std::uint64_t>(bar.bar.open),
+        std::bit_cast<std::uint64_t>(bar.bar.high),  std::bit_cast<std::uint64_t>(bar.bar.low),
+        std::bit_cast<std::uint64_t>(bar.bar.close), std::bit_cast<std::uint64_t>(bar.bar.volume)};
+    hash.update(std::as_bytes(std::span(numbers)));
+  }
+  return to_hex(hash.finish());
+}
+
+std::string series_of(std::span<const AnchorBar> bars) {
+  return bars_hash_of(bars.first(std::min<std::size_t>(bars.size(), 1'000)));
+}
+
+std::uint64_t count_attempt(const std::filesystem::path& directory, const std::string& series, const std::string& what) {
+  std::filesystem::create_directories(directory);
+  const std::filesystem::path file = directory / "attempts";
+  const std::string own = series + ' ' + what;
+  std::uint64_t before = 0;
+  std::ifstream in(file);
+  for (std::string line; std::getline(in, line);) {
+    if (line == own) return before + 1;
+    before += line.starts_with(series + ' ') ? 1 : 0;
+  }
+  std::ofstream out(file, std::ios::app);
+  out << own + '\n' << std::flush;
+  if (!out) throw std::system_error(errno, std::generic_category(), file.string());
+  return before + 1;
+}
+
+}  // namespace tally::training

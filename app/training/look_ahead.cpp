@@ -1,0 +1,63 @@
+#include "app/training/look_ahead.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+namespace tally::training {
+namespace {
+
+// Where the tape is cut: at even distances, and not so late that looking takes long.
+std::size_t cut(std::size_t bars, std::size_t k) {
+  constexpr std::size_t last = 50'000;
+  return std::max<std::size_t>(1, std::min(bars, last) * (k + 1) / (cuts + 1));
+}
+
+// Programs add up in another order where there is more to add: the last digits do not count.
+bool same(double a, double b) {
+  if (std::isnan(a) || std::isnan(b)) return std::isnan(a) == std::isnan(b);
+  return a == b || std::fabs(a - b) <= 1e-9 * std::max(std::fabs(a), std::fabs(b));
+}
+
+}  // namespace
+
+std::optional<SeesAhead> difference(const std::string& name, const std::vector<Known>& whole, const std::vector<Known>& shorter,
+                                    std::int64_t cut_at) {
+  for (std::size_t i = 0;; ++i) {
+    const bool is_there = i < whole.size() && whole[i].known_at <= cut_at;
+    const bool was_there = i < shorter.size() && shorter[i].known_at <= cut_at;
+    if (!is_there && !was_there) return std::nullopt;
+    if (is_there && was_there && whole[i].known_at == shorter[i].known_at && same(whole[i].value, shorter[i].value)) continue;
+    return SeesAhead{name, is_there ? whole[i].known_at : shorter[i].known_at, cut_at};
+  }
+}
+
+std::optional<SeesAhead> column_sees_ahead(const std::string& name, const std::vector<Known>& whole, const ColumnMaker& make,
+                                           std::span<const AnchorBar> bars) {
+  for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
+    const std::span<const AnchorBar> shorter = bars.first(cut(bars.size(), k));
+    if (auto found = difference(name, whole, make(shorter), shorter.back().closed_at)) return found;
+  }
+  return std::nullopt;
+}
+
+std::optional<SeesAhead> features_see_ahead(const advice::FeatureSetPtr& set, std::span<const AnchorBar> bars,
+                                            const Columns& columns) {
+  std::vector<std::vector<double>> rows(bars.size());  // of all bars
+  advice::Features whole(set);
+  play(whole, bars, columns, [&](std::size_t i) { rows[i].assign(whole.row().begin(), whole.row().end()); });
+  for (std::size_t k = 0; k < cuts && !bars.empty(); ++k) {
+    const std::span<const AnchorBar> shorter = bars.first(cut(bars.size(), k));
+    advice::Features features(set);
+    std::optional<SeesAhead> found;
+    play(features, shorter, columns, [&](std::size_t i) {
+      if (found || std::equal(rows[i].begin(), rows[i].end(), features.row().begin(), features.row().end())) return;
+      std::size_t column = 0;
+      while (column + 1 < rows[i].size() && column < features.row().size() && rows[i][column] == features.row()[column]) ++column;
+      found = SeesAhead{set->names()[column], bars[i].closed_at, shorter.back().closed_at};
+    });
+    if (found) return found;
+  }
+  return std::nullopt;
+}
+
+}  // namespace tally::training

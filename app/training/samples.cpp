@@ -1,0 +1,116 @@
+#include "app/training/samples.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "app/training/drift_limits.hpp"
+
+namespace tally::training {
+
+using advice::Answer;
+using advice::BarrierWatch;
+using advice::Features;
+
+void play(Features& features, std::span<const AnchorBar> bars, const Columns& columns,
+          const std::function<void(std::size_t)>& each) {
+  std::vector<std::size_t> next(columns.size());
+  for (std::size_t i = 0; i < bars.size(); ++i) {
+    for (std::size_t c = 0; c < columns.size(); ++c)
+      for (; next[c] < columns[c].size() && columns[c][next[c]].known_at <= bars[i].closed_at; ++next[c])
+        features.learn(c, columns[c][next[c]].value);
+    if (features.take(bars[i].closed_at, bars[i].bar)) each(i);
+  }
+}
+
+namespace {
+
+Samples empty_samples(const advice::FeatureSetPtr& features, std::span<const AnchorBar> bars) {
+  Samples out;
+  out.rows.columns = out.drift_samples.columns = features->names().size();
+  if (!bars.empty()) out.from = bars.front().closed_at, out.until = bars.back().closed_at;
+  return out;
+}
+
+// play(), which also collects the drift samples.
+void play_and_sample(Features& features, std::span<const AnchorBar> bars, const Columns& columns, Matrix& drift_samples,
+                     const std::function<void(std::size_t)>& each) {
+  const std::size_t stride = drift_sample_stride(bars);
+  play(features, bars, columns, [&](std::size_t i) {
+    if (i % stride == 0 && !features.row().empty()) drift_samples.add(features.row());
+    each(i);
+  });
+}
+
+// What a strategy said, to be done at the next open.
+struct Wish {
+  std::int8_t direction;
+  std::int64_t at;
+  std::vector<double> row;  // what was known then; empty where not everything was
+};
+struct Position {
+  Wish opened;
+  double entry;
+};
+
+}  // namespace
+
+Samples barrier_samples(const advice::FeatureSetPtr& set, const advice::Label& label, std::span<const AnchorBar> bars,
+                        const Columns& columns, std::size_t every) {
+  Samples out = empty_samples(set, bars);
+  Features features(set);
+  BarrierWatch watch(label);
+  Matrix candidates{out.rows.columns, {}};
+  std::vector<std::int64_t> asked_at;
+  std::vector<Answer> answers;
+  std::size_t taken = 0;
+  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
+    watch.take(bars[i].closed_at, bars[i].bar, answers);
+    if (taken++ % every != 0 || features.row().empty() || !watch.ask()) return;
+    candidates.add(features.row());
+    asked_at.push_back(bars[i].closed_at);
+  });
+  std::erase_if(answers, [](const Answer& answer) { return answer.unchanged; });
+  // Those that the tape ended before are no rows.
+  std::sort(answers.begin(), answers.end(), [](const Answer& a, const Answer& b) { return a.asked_at < b.asked_at; });
+  for (std::size_t row = 0, answer = 0; row < asked_at.size() && answer < answers.size(); ++row) {
+    if (asked_at[row] != answers[answer].asked_at) continue;
+    const std::span<const float> values = candidates.row(row);
+    out.rows.values.insert(out.rows.values.end(), values.begin(), values.end());
+    out.answers.push_back(answers[answer++]);
+  }
+  return out;
+}
+
+Samples entry_samples(const advice::FeatureSetPtr& set, const strategy::Program& program, double cost,
+                      std::span<const AnchorBar> bars, const Columns& columns) {
+  Samples out = empty_samples(set, bars);
+  Strategy strategy(program.definition.strategy);
+  std::vector<StrategyBinding> bindings;
+  for (const std::string& role : program.definition.roles) bindings.push_back({role, ProductId("product")});
+  strategy.adopt(strategy.adoption_of(program, std::move(bindings)));
+  std::vector<StrategyIntent> intents;
+  strategy.foresee(bars, intents);
+  std::map<std::int64_t, std::int8_t> said;  // direction from the bar on that closed then
+  for (const StrategyIntent& intent : intents) said[intent.anchor_closed_at.ns] = intent.direction.value;
+
+  Features features(set);
+  std::optional<Wish> wish;
+  std::optional<Position> held;
+  play_and_sample(features, bars, columns, out.drift_samples, [&](std::size_t i) {
+    const double open = bars[i].bar.open;
+    if (wish) {
+      if (held) {
+        out.rows.add(held->opened.row);
+        out.answers.push_back({held->opened.at, bars[i].closed_at, held->opened.direction * (open / held->entry - 1) > cost});
+        held.reset();
+      }
+      if (wish->direction != 0 && !wish->row.empty() && open > 0) held = Position{std::move(*wish), open};
+      wish.reset();
+    }
+    if (const auto intent = said.find(bars[i].closed_at); intent != said.end())
+      wish = Wish{intent->second, intent->first, {features.row().begin(), features.row().end()}};
+  });
+  return out;
+}
+
+}  // namespace tally::training

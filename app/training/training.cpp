@@ -1,0 +1,288 @@
+#include "app/training/training.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <numeric>
+
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/folds.hpp"
+#include "app/training/calibration.hpp"
+#include "app/training/drift_limits.hpp"
+#include "app/training/xgboost_model.hpp"
+
+namespace tally::training {
+
+using advice::Answer;
+using advice::FoldRows;
+using advice::Forest;
+using advice::Judged;
+using advice::ModelFacts;
+using advice::Test;
+using advice::Verdict;
+
+namespace {
+
+constexpr std::size_t rows_least = 50;  // to train on
+
+// To so many parts of one.
+Ratio ratio(double value, std::int64_t parts = 10'000) {
+  return Ratio::from_units(std::llround(value * static_cast<double>(parts)) * (Ratio::whole(1).units() / parts));
+}
+
+// "0.512"
+std::string shown(double value) {
+  const auto thousandths = std::llround(value * 1'000);
+  const std::string digits = std::to_string(thousandths % 1'000);
+  return std::to_string(thousandths / 1'000) + '.' + std::string(3 - digits.size(), '0') + digits;
+}
+
+double share_of_yes(std::span<const Answer> answers) {
+  if (answers.empty()) return 0.5;
+  return static_cast<double>(std::count_if(answers.begin(), answers.end(), [](const Answer& a) { return a.yes; })) /
+         static_cast<double>(answers.size());
+}
+
+// One forward test and the trees that were judged in it.
+struct Tested {
+  FoldRows rows;
+  Forest forest;
+  Test test;
+};
+
+class Training {
+ public:
+  Training(const XgBoost* xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const Terms& terms)
+      : xgboost_(xgboost), features_(features), samples_(samples), terms_(terms), weights_(advice::weights_of(samples.answers)) {}
+
+  XgBoostModel trees_of(const std::vector<std::uint32_t>& rows) const {
+    Matrix matrix{samples_.rows.columns, {}};
+    std::vector<float> yes, weights;
+    matrix.values.reserve(rows.size() * matrix.columns);
+    for (const std::uint32_t row : rows) {
+      const std::span<const float> values = samples_.rows.row(row);
+      matrix.values.insert(matrix.values.end(), values.begin(), values.end());
+      yes.push_back(samples_.answers[row].yes ? 1.0f : 0.0f);
+      weights.push_back(weights_[row]);
+    }
+    return read_xgboost_model(xgboost_->train(matrix, yes, weights, terms_.trees), features_->names());
+  }
+  Forest forest_of(const XgBoostModel& model) const { return {model.begin, model.trees, samples_.rows.columns}; }
+
+  bool can_train(const std::vector<std::uint32_t>& rows) const {
+    const auto yes = std::count_if(rows.begin(), rows.end(), [&](std::uint32_t row) { return samples_.answers[row].yes; });
+    return rows.size() >= rows_least && yes > 0 && yes < static_cast<std::ptrdiff_t>(rows.size());
+  }
+
+  Test test_of(const Forest& forest, const std::vector<std::uint32_t>& rows) const {
+    Test test;
+    for (const std::uint32_t row : rows) {
+      test.said.push_back(forest.margin(samples_.rows.row(row)));
+      test.yes.push_back(samples_.answers[row].yes ? 1 : 0);
+    }
+    return test;
+  }
+
+  void add_test(FoldRows rows, Forest forest) {
+    std::vector<std::uint32_t> tested(rows.test_end - rows.test_begin);
+    std::iota(tested.begin(), tested.end(), rows.test_begin);
+    Test test = test_of(forest, tested);
+    tested_.push_back({std::move(rows), std::move(forest), std::move(test)});
+  }
+
+  // What the score would be if one tested as one must not: on rows beside those that were trained on.
+  double shuffled_auc() const {
+    std::vector<std::uint32_t> order(samples_.answers.size());
+    std::iota(order.begin(), order.end(), 0u);
+    advice::Draws(terms_.seed).shuffle(order);
+    double auc = 0;
+    for (std::size_t k = 0; k < terms_.folds; ++k) {
+      const auto begin = static_cast<std::ptrdiff_t>(order.size() * k / terms_.folds);
+      const auto end = static_cast<std::ptrdiff_t>(order.size() * (k + 1) / terms_.folds);
+      const std::vector<std::uint32_t> test(order.begin() + begin, order.begin() + end);
+      std::vector<std::uint32_t> rest(order.begin(), order.begin() + begin);
+      rest.insert(rest.end(), order.begin() + end, order.end());
+      std::sort(rest.begin(), rest.end());
+      const Test tested = test_of(forest_of(trees_of(rest)), test);
+      auc += advice::auc_of(tested.said, tested.yes) / static_cast<double>(terms_.folds);
+    }
+    return auc;
+  }
+
+  Calibration judge(ModelFacts& facts) const {
+    std::vector<Test> tests;
+    for (const Tested& tested : tested_) tests.push_back(tested.test);
+    const Judged judged = advice::shift_test(tests, terms_.seed);
+    facts.auc = ratio(judged.auc);
+    facts.chance = ratio(judged.chance, 1'000'000);
+    facts.verdict = advice::verdict_of(judged, terms_.attempts);
+    facts.why = sentence(facts.verdict, judged);
+    for (const Tested& tested : tested_) facts.folds.push_back(fold_of(tested));
+    facts.reliability = reliability(tests);
+    facts.worth = worth();
+    return calibrated(tests, tests.size());
+  }
+
+  ModelFacts facts(const std::string& trainer, const std::string& bars_hash) const {
+    ModelFacts facts;
+    facts.program = terms_.program;
+    facts.trainer = trainer;
+    facts.label = terms_.label.text();
+    facts.strategy = terms_.strategy;
+    facts.from = Time{samples_.from};
+    facts.until = Time{samples_.until};
+    facts.seen_until = Time{samples_.until + terms_.label.horizon_ns + terms_.embargo_ns};
+    facts.bars_hash = bars_hash;
+    facts.rows = samples_.answers.size();
+    facts.seed = terms_.seed;
+    facts.base_rate = ratio(share_of_yes(samples_.answers));
+    facts.attempts = terms_.attempts;
+    return facts;
+  }
+
+  Written written(ModelFacts facts, const XgBoostModel& model, const Calibration& calibration) const {
+    const Matrix no_samples{features_->names().size(), {}};  // a model that is imported without bars still lists every feature
+    const Matrix& drift_samples = samples_.drift_samples.rows() == 0 ? no_samples : samples_.drift_samples;
+    const auto deciles = deciles_of(drift_samples);
+    std::string bytes = advice::Model::write(facts, features_->definition(), model.begin, model.trees, calibration.steps(),
+                                             deciles, drift_limits_of(drift_samples, deciles));
+    return {std::move(facts), std::move(bytes)};
+  }
+
+ private:
+  // Of the first `count` tests.
+  Calibration calibrated(std::span<const Test> tests, std::size_t count) const {
+    std::vector<float> weights;
+    for (const Tested& tested : std::span(tested_).first(count))
+      weights.insert(weights.end(), weights_.begin() + tested.rows.test_begin, weights_.begin() + tested.rows.test_end);
+    return calibrate(tests.first(count), weights, share_of_yes(samples_.answers));
+  }
+
+  advice::Fold fold_of(const Tested& tested) const {
+    const std::span<const Answer> answers =
+        std::span(samples_.answers).subspan(tested.rows.test_begin, tested.rows.test_end - tested.rows.test_begin);
+    return {Time{answers.front().asked_at},
+            Time{answers.back().asked_at},
+            tested.rows.train.size(),
+            answers.size(),
+            ratio(advice::auc_of(tested.test.said, tested.test.yes)),
+            ratio(share_of_yes(answers))};
+  }
+
+  // Each test by what the tests before it taught: of the first one nothing can be said.
+  std::vector<advice::Reliability> reliability(std::span<const Test> tests) const {
+    struct Tenth {
+      std::uint64_t rows = 0;
+      double said = 0, yes = 0;
+    };
+    std::array<Tenth, 10> tenths;
+    for (std::size_t k = 1; k < tests.size(); ++k) {
+      const Calibration calibration = calibrated(tests, k);
+      for (std::size_t i = 0; i < tests[k].yes.size(); ++i) {
+        const double said = calibration.of(tests[k].said[i]);
+        Tenth& tenth = tenths[std::min<std::size_t>(9, static_cast<std::size_t>(said * 10))];
+        ++tenth.rows, tenth.said += said, tenth.yes += tests[k].yes[i];
+      }
+    }
+    std::vector<advice::Reliability> out;
+    for (const Tenth& tenth : tenths) {
+      const auto rows = static_cast<double>(std::max<std::uint64_t>(tenth.rows, 1));
+      out.push_back({tenth.rows, ratio(tenth.said / rows), ratio(tenth.yes / rows)});
+    }
+    return out;
+  }
+
+  std::vector<advice::FeatureImportance> worth() const {
+    std::vector<advice::FeatureImportance> out;
+    double all = 0;
+    for (const Tested& tested : tested_) all += static_cast<double>(tested.test.yes.size());
+    for (std::size_t column = 0; column < samples_.rows.columns; ++column) {
+      double lost = 0;
+      for (const Tested& tested : tested_) {
+        const double share = static_cast<double>(tested.test.yes.size()) / all;
+        const auto without = said_without(tested, column);
+        lost += share * (advice::auc_of(tested.test.said, tested.test.yes) - advice::auc_of(without, tested.test.yes));
+      }
+      out.push_back({features_->names()[column], ratio(lost)});
+    }
+    std::stable_sort(out.begin(), out.end(), [](const auto& a, const auto& b) { return a.auc_lost > b.auc_lost; });
+    return out;
+  }
+
+  // With that feature's values handed to other rows of the test.
+  std::vector<float> said_without(const Tested& tested, std::size_t column) const {
+    std::vector<std::uint32_t> others(tested.test.yes.size());
+    std::iota(others.begin(), others.end(), tested.rows.test_begin);
+    advice::Draws(terms_.seed + column).shuffle(others);
+    std::vector<float> said, row;
+    for (std::size_t i = 0; i < others.size(); ++i) {
+      const std::span<const float> own = samples_.rows.row(tested.rows.test_begin + i);
+      row.assign(own.begin(), own.end());
+      row[column] = samples_.rows.row(others[i])[column];
+      said.push_back(tested.forest.margin(row));
+    }
+    return said;
+  }
+
+  std::string sentence(Verdict verdict, const Judged& judged) const {
+    std::string score = " The AUC is " + shown(judged.auc) + " (0.5 is random).";
+    if (terms_.attempts > 1) score += " The test allows for " + std::to_string(terms_.attempts) + " attempts on these bars.";
+    if (verdict == Verdict::edge) return "Edge found: the model did significantly better than chance out of sample." + score;
+    if (verdict == Verdict::nothing_here)
+      return "No edge: the model did not do significantly better than chance out of sample." + score;
+    if (judged.spread == 0) return "Too few bars: there are not enough samples to train and test a model. Provide more bars.";
+    const double visible = advice::auc_visible(judged, terms_.attempts);
+    const double more = std::pow((visible - 0.5) / (advice::auc_worth_finding - 0.5), 2);
+    return "Too few bars: the test cannot detect an edge with an AUC below " + shown(visible) + "." + score + " Provide about " +
+           std::to_string(static_cast<int>(std::ceil(more))) + " times as many bars.";
+  }
+
+  const XgBoost* xgboost_;
+  const advice::FeatureSetPtr& features_;
+  const Samples& samples_;
+  const Terms& terms_;
+  std::vector<float> weights_;  // one per sample
+  std::vector<Tested> tested_;
+};
+
+}  // namespace
+
+Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,
+              const Terms& terms) {
+  Training training(&xgboost, features, samples, terms);
+  ModelFacts facts = training.facts("XGBoost " + xgboost.version(), bars_hash);
+  for (FoldRows& fold : advice::forward_folds(samples.answers, terms.folds, terms.embargo_ns)) {
+    if (!training.can_train(fold.train)) continue;
+    Forest forest = training.forest_of(training.trees_of(fold.train));
+    training.add_test(std::move(fold), std::move(forest));
+  }
+  const Calibration calibration = training.judge(facts);
+  std::vector<std::uint32_t> all(samples.answers.size());
+  std::iota(all.begin(), all.end(), 0u);
+  if (!training.can_train(all)) return training.written(std::move(facts), {}, calibration);
+  facts.auc_shuffled = ratio(training.shuffled_auc());
+  return training.written(std::move(facts), training.trees_of(all), calibration);
+}
+
+Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
+               const std::string& bars_hash, std::int64_t trained_until, const Terms& terms) {
+  const XgBoostModel model = read_xgboost_model(xgboost_model, features->names());
+  Training training(nullptr, features, samples, terms);
+  ModelFacts facts = training.facts("imported", bars_hash);
+  facts.seen_until = std::max(facts.seen_until, Time{trained_until + terms.label.horizon_ns + terms.embargo_ns});
+  const auto later = std::find_if(samples.answers.begin(), samples.answers.end(), [&](const Answer& answer) {
+    return answer.asked_at > trained_until + terms.label.horizon_ns + terms.embargo_ns;
+  });
+  const auto first = static_cast<std::size_t>(later - samples.answers.begin()), rows = samples.answers.size() - first;
+  for (std::size_t k = 0; k < terms.folds && rows >= rows_least; ++k)
+    training.add_test({{},
+                       static_cast<std::uint32_t>(first + rows * k / terms.folds),
+                       static_cast<std::uint32_t>(first + rows * (k + 1) / terms.folds)},
+                      training.forest_of(model));
+  const Calibration calibration = training.judge(facts);
+  if (!samples.answers.empty()) return training.written(std::move(facts), model, calibration);
+  facts.why = "Not evaluated: no out-of-sample bars were provided.";
+  return training.written(std::move(facts), model, {1, 0});
+}
+
+}  // namespace tally::training

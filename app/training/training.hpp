@@ -1,0 +1,38 @@
+// Model training: walk-forward tests, calibration, a verdict, and a final fit on all samples.
+//
+// Invariant: the same samples and terms give the same bytes.
+#pragma once
+
+#include <string>
+
+#include "strategy/advice/model.hpp"
+#include "app/training/samples.hpp"
+#include "app/training/xgboost.hpp"
+
+namespace tally::training {
+
+struct Terms {
+  std::string program;   // for the file: "tally 0.1.0"
+  std::string strategy;  // the strategy whose entries were labelled
+  advice::Label label;
+  std::int64_t embargo_ns = 0;
+  std::uint64_t seed = 1;
+  std::uint64_t attempts = 1;  // on these bars, this one included
+  std::size_t folds = 5;
+  TreeTerms trees;
+};
+
+struct Written {
+  advice::ModelFacts facts;
+  std::string bytes;  // of the model file
+};
+
+Written train(const XgBoost& xgboost, const advice::FeatureSetPtr& features, const Samples& samples, const std::string& bars_hash,
+              const Terms& terms);
+
+// A model that was trained elsewhere, on bars up to `trained_until`. It is evaluated and calibrated on the later samples.
+// If there are none, its confidences stay uncalibrated.
+Written import(const std::string& xgboost_model, const advice::FeatureSetPtr& features, const Samples& samples,
+               const std::string& bars_hash, std::int64_t trained_until, const Terms& terms);
+
+}  // namespace tally::training

@@ -1,0 +1,131 @@
+#include "app/training/xgboost.hpp"
+
+#include <dlfcn.h>
+
+#include <cstdlib>
+#include <limits>
+
+namespace tally::training {
+namespace {
+
+using Handle = void*;
+using Length = std::uint64_t;
+
+constexpr const char* names[] = {"libxgboost.so.0", "libxgboost.so"};
+constexpr int as_margin = 1;
+
+}  // namespace
+
+// Its C interface, as far as it is used here. These have kept their form since 1.0, the saving to a buffer since 1.6.
+struct XgBoost::Functions {
+  const char* (*last_error)();
+  void (*version)(int*, int*, int*);
+  int (*matrix)(const float*, Length, Length, float, Handle*);
+  int (*matrix_floats)(Handle, const char*, const float*, Length);
+  int (*free_matrix)(Handle);
+  int (*booster)(const Handle*, Length, Handle*);
+  int (*free_booster)(Handle);
+  int (*set)(Handle, const char*, const char*);
+  int (*add_tree)(Handle, int, Handle);
+  int (*save)(Handle, const char*, Length*, const char**);
+  int (*load)(Handle, const void*, Length);
+  int (*predict)(Handle, Handle, int, unsigned, int, Length*, const float**);
+
+  void check(int code) const {
+    if (code != 0) throw TrainerError(std::string("XGBoost: ") + last_error());
+  }
+
+  // Freed with the scope.
+  struct Held {
+    explicit Held(int (*with)(Handle)) : free(with) {}
+    ~Held() {
+      if (handle) free(handle);
+    }
+    Held(const Held&) = delete;
+    Held& operator=(const Held&) = delete;
+    int (*free)(Handle);
+    Handle handle = nullptr;
+  };
+
+  void fill(Held& to, const Matrix& rows) const {
+    check(matrix(rows.values.data(), rows.rows(), rows.columns, std::numeric_limits<float>::quiet_NaN(), &to.handle));
+  }
+};
+
+XgBoost::XgBoost() : call_(std::make_unique<Functions>()) {
+  ::setenv("OMP_WAIT_POLICY", "passive", 0);  // else its idle threads spin beside everything else
+  for (const char* name : names)
+    if (!library_) library_ = ::dlopen(name, RTLD_NOW | RTLD_LOCAL);
+  if (!library_)
+    throw TrainerError("training needs XGBoost, which is not installed. Install it with `apt-get install libxgboost-dev`");
+  const auto find = [this](const char* name, auto& function) {
+    void* found = ::dlsym(library_, name);
+    if (!found)
+      throw TrainerError(std::string("the installed XGBoost is too old. Upgrade it to a version that provides ") + name);
+    function = reinterpret_cast<std::remove_reference_t<decltype(function)>>(found);
+  };
+  find("XGBGetLastError", call_->last_error);
+  find("XGBoostVersion", call_->version);
+  find("XGDMatrixCreateFromMat", call_->matrix);
+  find("XGDMatrixSetFloatInfo", call_->matrix_floats);
+  find("XGDMatrixFree", call_->free_matrix);
+  find("XGBoosterCreate", call_->booster);
+  find("XGBoosterFree", call_->free_booster);
+  find("XGBoosterSetParam", call_->set);
+  find("XGBoosterUpdateOneIter", call_->add_tree);
+  find("XGBoosterSaveModelToBuffer", call_->save);
+  find("XGBoosterLoadModelFromBuffer", call_->load);
+  find("XGBoosterPredict", call_->predict);
+}
+
+// It stays open: its threads may outlive any who closed it.
+XgBoost::~XgBoost() = default;
+
+std::string XgBoost::version() const {
+  int major = 0, minor = 0, patch = 0;
+  call_->version(&major, &minor, &patch);
+  return std::to_string(major) + '.' + std::to_string(minor) + '.' + std::to_string(patch);
+}
+
+std::string XgBoost::train(const Matrix& rows, const std::vector<float>& yes, const std::vector<float>& weights,
+                           const TreeTerms& terms) const {
+  Functions::Held matrix(call_->free_matrix), booster(call_->free_booster);
+  call_->fill(matrix, rows);
+  call_->check(call_->matrix_floats(matrix.handle, "label", yes.data(), yes.size()));
+  call_->check(call_->matrix_floats(matrix.handle, "weight", weights.data(), weights.size()));
+  call_->check(call_->booster(&matrix.handle, 1, &booster.handle));
+  const std::pair<const char*, std::string> settings[] = {
+      {"objective", "binary:logistic"},
+      {"base_score", "0.5"},
+      {"tree_method", "hist"},
+      {"nthread", "1"},
+      {"verbosity", "0"},
+      {"seed", std::to_string(terms.seed % std::numeric_limits<std::int32_t>::max())},
+      {"max_depth", std::to_string(terms.depth)},
+      {"eta", std::to_string(terms.rate)},
+      {"min_child_weight",
+       std::to_string(terms.leaf_weight / 4)},  // it counts the curvature: a quarter where yes is as likely as no
+      {"subsample", "0.5"},
+      {"colsample_bytree", "0.7"},
+  };
+  for (const auto& [name, value] : settings) call_->check(call_->set(booster.handle, name, value.c_str()));
+  for (int tree = 0; tree < terms.trees; ++tree) call_->check(call_->add_tree(booster.handle, tree, matrix.handle));
+  Length length = 0;
+  const char* bytes = nullptr;
+  call_->check(call_->save(booster.handle, R"({"format": "json"})", &length, &bytes));
+  return {bytes, length};
+}
+
+std::vector<float> XgBoost::margins(const std::string& model, const Matrix& rows) const {
+  Functions::Held matrix(call_->free_matrix), booster(call_->free_booster);
+  call_->fill(matrix, rows);
+  call_->check(call_->booster(nullptr, 0, &booster.handle));
+  call_->check(call_->load(booster.handle, model.data(), model.size()));
+  call_->check(call_->set(booster.handle, "nthread", "1"));
+  Length length = 0;
+  const float* said = nullptr;
+  call_->check(call_->predict(booster.handle, matrix.handle, as_margin, 0, 0, &length, &said));
+  return {said, said + length};
+}
+
+}  // namespace tally::training
