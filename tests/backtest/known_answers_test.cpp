@@ -3,7 +3,7 @@
 //
 // Quantity 1 is nothing that a strategy may ask for; it is what the platform's own sizing gives: a stop one point away and 1.5
 // at risk are floor(1.5 / 1) = 1 lot, at every price.
-#include "bench/bars.hpp"
+#include "tools/bench/bars.hpp"
 #include "tests/backtest/stage.hpp"
 
 using namespace tally;
@@ -51,7 +51,7 @@ TEST_CASE("The benchmark's year comes out to the last unit through signals, sizi
   REQUIRE(expected.gross == 216'180);
   REQUIRE(expected.fee / 100 == 405'229'701);
 
-  const Config config = read_config(source_directory / "bench/backtest.yaml");
+  const Config config = read_config(source_directory / "tools/bench/backtest.yaml");
   Run::Listeners listeners;
   Money gross;
   listeners.record.segment = [&](const Trade&, const Segment& segment) {

@@ -2,7 +2,7 @@
 // otherwise where two averages are equal.
 #include "strategy/indicators/moving_average.hpp"
 #include "strategy/indicators/rsi.hpp"
-#include "bench/bars.hpp"
+#include "tools/bench/bars.hpp"
 #include "tests/catch.hpp"
 
 using namespace tally::indicators;

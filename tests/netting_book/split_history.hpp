@@ -1,4 +1,4 @@
-// One random history of a split, held to its laws at every stop. Shared by the tests and by bench/split.cpp.
+// One random history of a split, held to its laws at every stop. Shared by the tests and by tools/bench/split.cpp.
 #pragma once
 
 #include <algorithm>

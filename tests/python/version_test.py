@@ -9,7 +9,7 @@ from support import ROOT, TALLY, ProgramTest, free_port, main
 
 VERSION = re.search(r'^version = "(.*)"', (ROOT / "python/pyproject.toml").read_text(), re.M)[1]
 PROJECT = """cmake_minimum_required(VERSION 3.25)
-include(cmake/version.cmake)
+include(tools/cmake/version.cmake)
 project(sample VERSION ${tally_version} LANGUAGES CXX)
 set(CMAKE_CXX_STANDARD 20)
 include_directories(.)
@@ -70,7 +70,8 @@ class Programs(ProgramTest):
 class Build(ProgramTest):
     def setUp(self):
         super().setUp()
-        for name in (".gitattributes", "cmake/version.cmake", "cmake/write_commit.cmake", "actors/host/live/build_version.hpp"):
+        for name in (".gitattributes", "tools/cmake/version.cmake", "tools/cmake/write_commit.cmake",
+                     "actors/host/live/build_version.hpp"):
             (self.folder / "sources" / name).parent.mkdir(parents=True, exist_ok=True)
             text = (ROOT / name).read_text()
             self.write(f"sources/{name}", re.sub("[0-9a-f]{40}", "$Format:%H$", text))  # ROOT may be an archive itself

@@ -105,8 +105,8 @@ class Workers(ProgramTest):
         self.assertIn("PROCESS_DOWN", self.alerts("PROCESS"))
 
     def test_an_idle_service_does_not_poll(self):
-        measured = subprocess.run([sys.executable, ROOT / "bench/idle.py", "--build", TALLY.parent, "--seconds", "10", "--json"],
-                                  stdout=subprocess.PIPE, timeout=180)
+        measured = subprocess.run([sys.executable, ROOT / "tools/bench/idle.py", "--build", TALLY.parent,
+                                   "--seconds", "10", "--json"], stdout=subprocess.PIPE, timeout=180)
         self.assertLess(json.loads(measured.stdout)["wakeups"], 80)  # twice the target, because a busy machine adds waits
 
 

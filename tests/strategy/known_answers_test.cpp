@@ -1,6 +1,6 @@
 // The benchmark's rules as strategies over its 525,600 bars: the fills, and what they gain, are known to the last unit. Eight of
 // its crossings are ties of the two averages, which rounded sums would decide otherwise.
-#include "bench/bars.hpp"
+#include "tools/bench/bars.hpp"
 #include "tests/catch.hpp"
 #include "tests/strategy/stage.hpp"
 

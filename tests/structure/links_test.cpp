@@ -77,12 +77,12 @@ TEST_CASE("Every link in the documentation leads to an installed page or picture
 }
 
 TEST_CASE("Every page and source file that a page, comment or message names by its full path exists") {
-  std::string folders = "docs|tests|bench|examples|cmake";
+  std::string folders = "docs|tests|tools|examples";
   for (const std::string& layer : tally::test::layers) folders += '|' + layer + '|' + tally::test::include_path(layer);
   const std::regex path(R"((?:^|[ `("\[])((?:)" + folders + R"()/[a-z0-9_/-]+\.(?:md|hpp|cpp))(?:#([a-z0-9-]+))?)");
 
   std::vector<SourceFile> files = pages();
-  for (const auto& more : {files_in(tally::test::layers), files_in({"bench", "examples", "app/console/src", "cfg"},
+  for (const auto& more : {files_in(tally::test::layers), files_in({"tools/bench", "examples", "app/console/src", "cfg"},
                                                                    {".hpp", ".cpp", ".ts", ".tsx", ".yaml", ".yml", ".service"})})
     files.insert(files.end(), more.begin(), more.end());
   int paths = 0;

@@ -40,7 +40,7 @@ std::vector<std::string> types_in(const fs::path& file) {
 TEST_CASE("No two types have the same name") {
   const fs::path root = TALLY_SOURCE_DIR;
   std::map<std::string, std::set<std::string>> files_of;
-  for (const auto& folders : {tally::test::layers, {"tests", "bench"}})
+  for (const auto& folders : {tally::test::layers, {"tests", "tools/bench"}})
     for (const tally::test::SourceFile& file : tally::test::files_in(folders))
       for (const std::string& type : types_in(root / file.path)) files_of[type].insert(file.path);
   CHECK(files_of.size() > 1'000);
