@@ -1,5 +1,5 @@
 // The rows of a log on one disk, in two families, read by key and by range: a port. RocksDB's side of it is log_database.hpp;
-// tests/cluster_simulation has a disk of rows that fails in every way it may.
+// tests/system/cluster_simulation has a disk of rows that fails in every way it may.
 #pragma once
 
 #include <functional>

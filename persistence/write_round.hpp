@@ -1,5 +1,5 @@
 // One round of the log's writer, without its thread: which rows it writes, and how the second records of what is durable move
-// around it. Internal to persistence; the committer runs it on RocksDB, tests/cluster_simulation on a disk that fails.
+// around it. Internal to persistence; the committer runs it on RocksDB, tests/system/cluster_simulation on a disk that fails.
 //
 // The order is the argument for its correctness:
 //   1. lower_marks   of what the round drops, so that a crash in between finds more than it looks for, never less

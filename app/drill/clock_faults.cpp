@@ -54,11 +54,11 @@ void add_clock_faults(std::vector<Fault>& all) {
                  time_namespace_missing, shift_boot_clock});
   all.push_back(
       {"wall-clock-jumps", "the wall clock of a running node jumps by an hour", 1,
-       cannot("the wall clock cannot be changed for one process. tests/live_host and tests/simulation cover this fault."),
+       cannot("the wall clock cannot be changed for one process. tests/actors/live_host and tests/persistence/simulation cover this fault."),
        never});
   all.push_back({"machine-sleeps",
                  "the machine suspends and resumes, so the boot clock advances and the monotonic clock does not", 1,
-                 cannot("a drill cannot run on a suspended machine. tests/consensus and tests/simulation cover clock drift."),
+                 cannot("a drill cannot run on a suspended machine. tests/persistence/consensus and tests/persistence/simulation cover clock drift."),
                  never});
 }
 

@@ -1,5 +1,5 @@
 // Concludes from what a drill has seen whether each invariant held. Pure. One function an invariant; none asks the cluster what
-// it thinks of itself, and each can fail (tests/drill).
+// it thinks of itself, and each can fail (tests/system/drill).
 //
 // What stands in the journal is what a majority of the disks hold alike.
 //

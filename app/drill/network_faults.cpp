@@ -137,7 +137,7 @@ void add_network_faults(std::vector<Fault>& all) {
                  jittery_network});
   all.push_back({"half-open", "connections are closed at one end only", 2, can_always, half_open});
   all.push_back({"packets-reordered", "packets on one connection are reordered or duplicated", 2,
-                 cannot("TCP hides reordered and duplicate packets from a proxy. tests/session covers this fault."),
+                 cannot("TCP hides reordered and duplicate packets from a proxy. tests/actors/session covers this fault."),
                  never});
   all.push_back({"flaky-network", "loss: connections between nodes are cut repeatedly", 2, can_always, flaky_network});
 }

@@ -11,10 +11,10 @@
 
 #include "messages/json.hpp"
 #include "node/core/control/control_client.hpp"
-#include "tests/catch.hpp"
-#include "tests/ended.hpp"
-#include "tests/places.hpp"
-#include "tests/temporary_directory.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/ended.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 using namespace tally;
 using namespace std::chrono_literals;

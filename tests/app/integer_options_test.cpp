@@ -1,7 +1,7 @@
 #include <optional>
 
 #include "app/commands/command.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

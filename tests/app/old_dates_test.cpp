@@ -3,10 +3,10 @@
 #include <fstream>
 
 #include "files/time_text.hpp"
-#include "tests/catch.hpp"
-#include "tests/ended.hpp"
-#include "tests/places.hpp"
-#include "tests/temporary_directory.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/ended.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 using namespace tally;
 

@@ -12,9 +12,9 @@
 #include "files/yaml_document.hpp"
 #include "node/core/control/control_client.hpp"
 #include "node/core/control/line_socket.hpp"
-#include "tests/catch.hpp"
-#include "tests/eventually.hpp"
-#include "tests/first_hour/shell.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/eventually.hpp"
+#include "tests/system/first_hour/shell.hpp"
 
 using namespace tally;
 namespace fs = std::filesystem;

@@ -3,11 +3,11 @@
 
 #include "messages/decimal.hpp"
 #include "app/exit_code.hpp"
-#include "tests/catch.hpp"
-#include "tests/ended.hpp"
-#include "tests/files/report_files.hpp"
-#include "tests/places.hpp"
-#include "tests/skip.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/ended.hpp"
+#include "tests/lib/files/report_files.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/skip.hpp"
 
 using namespace tally;
 namespace json = boost::json;

@@ -4,10 +4,10 @@
 
 #include "app/exit_code.hpp"
 #include "persistence/atomic_file.hpp"
-#include "tests/catch.hpp"
-#include "tests/ended.hpp"
-#include "tests/places.hpp"
-#include "tests/temporary_directory.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/ended.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 using namespace tally;
 namespace fs = std::filesystem;

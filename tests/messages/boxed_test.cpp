@@ -2,7 +2,7 @@
 
 #include "messages/earlier_versions.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

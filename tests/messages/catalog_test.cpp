@@ -2,7 +2,7 @@
 
 #include <set>
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_message.hpp"
 
 using namespace tally;

@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_value.hpp"
 
 using namespace tally;

@@ -3,7 +3,7 @@
 
 #include "messages/json_codec.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

@@ -2,10 +2,10 @@
 
 #include "messages/earlier_versions.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/file.hpp"
 #include "tests/messages/random_message.hpp"
-#include "tests/places.hpp"
+#include "tests/support/places.hpp"
 
 using namespace tally;
 

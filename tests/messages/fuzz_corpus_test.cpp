@@ -1,6 +1,6 @@
 // The fuzzers' laws over mutated golden files, from fixed seeds: what runs everywhere, without clang.
-#include "tests/catch.hpp"
-#include "tests/fuzz/laws.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/system/fuzz/laws.hpp"
 #include "tests/messages/golden.hpp"
 #include "tests/messages/file.hpp"
 #include "tests/messages/random_value.hpp"

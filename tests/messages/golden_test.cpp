@@ -4,15 +4,15 @@
 #include <cstdlib>
 
 #include "messages/json.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/file.hpp"
 #include "tests/messages/random_message.hpp"
-#include "tests/places.hpp"
+#include "tests/support/places.hpp"
 
 namespace tally::test {
 
 std::string golden_path(std::string_view name, std::uint16_t version, std::string_view extension) {
-  return TALLY_SOURCE_DIR "/tests/golden/messages/" + std::string(name) + ".v" + std::to_string(version) + "." +
+  return TALLY_SOURCE_DIR "/tests/messages/golden/" + std::string(name) + ".v" + std::to_string(version) + "." +
          std::string(extension);
 }
 

@@ -1,6 +1,6 @@
 #include "messages/json_for_peers.hpp"
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

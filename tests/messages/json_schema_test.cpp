@@ -3,7 +3,7 @@
 #include <regex>
 
 #include "messages/json.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_message.hpp"
 
 using namespace tally;

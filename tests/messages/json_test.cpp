@@ -3,7 +3,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "messages/json_text.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_message.hpp"
 
 using namespace tally;

@@ -1,7 +1,7 @@
 // Message has its own constructors and its own visit. They must agree with the std::variant that it still is.
 #include "messages/message.hpp"
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_message.hpp"
 
 using namespace tally;

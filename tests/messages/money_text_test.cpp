@@ -1,6 +1,6 @@
 #include "messages/money_text.hpp"
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "messages/supervision.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

@@ -1,9 +1,9 @@
 #include "messages/reference.hpp"
 
 #include "messages/catalog.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/file.hpp"
-#include "tests/places.hpp"
+#include "tests/support/places.hpp"
 
 using namespace tally;
 

@@ -3,8 +3,8 @@
 
 #include "messages/fixed_divisor.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/catch.hpp"
-#include "tests/fuzz/laws.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/system/fuzz/laws.hpp"
 #include "tests/messages/random_message.hpp"
 #include "tests/messages/random_value.hpp"
 

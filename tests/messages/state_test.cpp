@@ -3,7 +3,7 @@
 
 #include "messages/json_codec.hpp"
 #include "messages/stored_codec.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_value.hpp"
 
 using namespace tally;

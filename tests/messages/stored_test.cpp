@@ -1,7 +1,7 @@
 #include "messages/stored.hpp"
 
 #include "messages/stored_writer.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/messages/random_message.hpp"
 
 using namespace tally;

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "messages/stored_reader.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

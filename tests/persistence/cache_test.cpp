@@ -6,7 +6,7 @@
 #include "persistence/checked_row.hpp"
 #include "persistence/rocksdb_cache.hpp"
 #include "persistence/snapshot_rows.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

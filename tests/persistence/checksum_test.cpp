@@ -7,7 +7,7 @@
 #include "persistence/crc32c.hpp"
 #include "persistence/sha256.hpp"
 #include "persistence/wire.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

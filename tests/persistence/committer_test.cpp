@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "persistence/watermark.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

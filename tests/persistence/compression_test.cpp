@@ -1,6 +1,6 @@
 // Entries are compressed as soon as they leave the write buffer.
 #include "persistence/rocksdb_journal.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

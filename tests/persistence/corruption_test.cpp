@@ -7,9 +7,9 @@
 #include "persistence/atomic_file.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
-#include "tests/seed_rotation.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using samples::entry_at;

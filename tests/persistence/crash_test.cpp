@@ -9,10 +9,10 @@
 
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/child.hpp"
 #include "tests/persistence/samples.hpp"
-#include "tests/seed_rotation.hpp"
+#include "tests/support/seed_rotation.hpp"
 
 using namespace tally;
 using samples::Child;

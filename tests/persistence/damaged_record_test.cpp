@@ -4,7 +4,7 @@
 #include "persistence/atomic_file.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

@@ -9,10 +9,10 @@
 #include "persistence/fatal.hpp"
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/child.hpp"
 #include "tests/persistence/samples.hpp"
-#include "tests/skip.hpp"
+#include "tests/support/skip.hpp"
 
 using namespace tally;
 using samples::Child;

@@ -14,7 +14,7 @@
 #include "persistence/snapshot_rows.hpp"
 #include "persistence/verify.hpp"
 #include "persistence/watermark.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

@@ -6,7 +6,7 @@
 #include "persistence/export.hpp"
 #include "persistence/line_file.hpp"
 #include "persistence/memory_journal.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

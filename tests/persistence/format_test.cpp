@@ -4,8 +4,8 @@
 #include "persistence/atomic_file.hpp"
 #include "persistence/hash_chain.hpp"
 #include "persistence/wire.hpp"
-#include "tests/catch.hpp"
-#include "tests/places.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/places.hpp"
 
 using namespace tally;
 using namespace tally::log_format;

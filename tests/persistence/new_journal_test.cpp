@@ -9,7 +9,7 @@
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/staged_directory.hpp"
 #include "persistence/verify.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/child.hpp"
 #include "tests/persistence/samples.hpp"
 

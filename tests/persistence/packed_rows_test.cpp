@@ -12,7 +12,7 @@
 #include "persistence/verify.hpp"
 #include "persistence/wire.hpp"
 #include "persistence/write_round.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

@@ -9,7 +9,7 @@
 
 #include "messages/stored.hpp"
 #include "persistence/journal.hpp"
-#include "tests/temporary_directory.hpp"
+#include "tests/support/temporary_directory.hpp"
 
 namespace tally::samples {
 

@@ -4,7 +4,7 @@
 
 #include "persistence/memory_journal.hpp"
 #include "persistence/stream_index.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

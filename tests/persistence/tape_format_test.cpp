@@ -7,7 +7,7 @@
 #include "persistence/sha256.hpp"
 #include "persistence/tape/tape_format.hpp"
 #include "tests/persistence/tape_samples.hpp"
-#include "tests/places.hpp"
+#include "tests/support/places.hpp"
 
 using namespace tally;
 using namespace tally::samples;

@@ -8,7 +8,7 @@
 #include "persistence/tape/tape_reader.hpp"
 #include "persistence/tape/tape_survey.hpp"
 #include "persistence/tape/tape_writer.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 namespace tally::samples {

@@ -7,7 +7,7 @@
 #include "persistence/rocksdb_journal.hpp"
 #include "persistence/verify.hpp"
 #include "persistence/wal_end.hpp"
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 #include "tests/persistence/samples.hpp"
 
 using namespace tally;

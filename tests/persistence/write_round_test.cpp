@@ -4,7 +4,7 @@
 
 #include <map>
 
-#include "tests/catch.hpp"
+#include "tests/support/catch.hpp"
 
 using namespace tally;
 

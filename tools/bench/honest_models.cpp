@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "tests/models/planted.hpp"
+#include "tests/lib/models/planted.hpp"
 #include "app/training/training.hpp"
 
 using namespace tally;

@@ -12,7 +12,7 @@
 #include "actors/host/deterministic/deterministic_host.hpp"
 #include "actors/host/shard/program_of.hpp"
 #include "messages/stored.hpp"
-#include "tests/shard/slice.hpp"
+#include "tests/actors/shard/slice.hpp"
 
 using namespace tally;
 

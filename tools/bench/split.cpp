@@ -15,7 +15,7 @@
 #include "messages/formats.hpp"
 #include "messages/stored.hpp"
 #include "persistence/rocksdb_journal.hpp"
-#include "tests/netting_book/split_history.hpp"
+#include "tests/actors/netting_book/split_history.hpp"
 
 using namespace tally;
 using namespace tally::bench;

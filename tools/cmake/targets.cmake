@@ -87,7 +87,7 @@ function(compile_quickly target)
   target_compile_options(${target} PRIVATE -fPIC)  # so that programs and libraries can share a precompiled header
   find_program(TALLY_TEST_CLANG clang++-19)
   if(TALLY_TEST_CLANG AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
-    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tests/compile_with_clang ${TALLY_TEST_CLANG})
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tests/support/compile_with_clang ${TALLY_TEST_CLANG})
     target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options})
   else()
     target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-Og>")

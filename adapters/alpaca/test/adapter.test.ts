@@ -1,4 +1,4 @@
-// The adapter and Alpaca's SDK against the mock. tests/python/alpaca_test.py runs this in a network namespace.
+// The adapter and Alpaca's SDK against the mock. tests/system/python/alpaca_test.py runs this in a network namespace.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { after, test } from "node:test";

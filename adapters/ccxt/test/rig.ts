@@ -1,4 +1,4 @@
-// The adapter and a mock exchange in one process. Run these tests through tests/python/ccxt_test.py, which isolates the network.
+// The adapter and a mock exchange in one process. Run these tests through tests/system/python/ccxt_test.py, which isolates the network.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
 import { AdapterError, type ErrorCode, isoTime, type NewOrder, type Setup } from "../../kit/protocol.js";

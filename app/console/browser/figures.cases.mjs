@@ -35,7 +35,7 @@ export function figure_tests(world) {
       },
     };
     const page = await world.page('ada');
-    // The command line has no list of trades, so tests/python/trades_test.py checks these reads.
+    // The command line has no list of trades, so tests/system/python/trades_test.py checks these reads.
     const read = async (path) => {
       const url = `${world.url}v1/accounts/demo/${path}`;
       await eventually(async () => ((await page.request.get(url)).ok() ? '' : 'it is not served'), path);

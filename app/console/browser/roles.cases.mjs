@@ -72,7 +72,7 @@ export function role_tests(world) {
     await shows(page.getByRole('table', { name: 'Signals' }), /Traded/);
   });
 
-  // tests/drill/drill_test.cpp records the phases of a real drill.
+  // tests/system/drill/drill_test.cpp records the phases of a real drill.
   test('The page follows the tree of a running drill, and shows an earlier phase on request', limit, async () => {
     const page = await world.page('ada');
     const run = { id: '77', kind: 'drill', title: 'leader-killed', state: 'running', by: 'ada', asked_at: '2024-01-02T00:00:00Z' };

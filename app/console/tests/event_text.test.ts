@@ -50,7 +50,7 @@ function names_in(file: string, pattern: RegExp): string[] {
 }
 
 test('Every version of every event of an investor or a subscription has a sentence', () => {
-  const golden = `${root}/tests/golden/messages`;
+  const golden = `${root}/tests/messages/golden`;
   const files = readdirSync(golden).filter((file) => file.endsWith('.json'));
   for (const entity of ['investor', 'subscription'])
     for (const event of names_in(`actors/${entity}/${entity}.hpp`, /using Events =\s+events<([^>]+)>/)) {

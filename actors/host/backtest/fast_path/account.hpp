@@ -7,7 +7,7 @@
 // Invariants
 //  - An input is evaluated before anything is emitted. If it could lead to anything else, it is refused and the account is
 //    unchanged. The entities then take over.
-//  - The result equals the entities' result to the last unit. tests/fast_path compares the two.
+//  - The result equals the entities' result to the last unit. tests/actors/fast_path compares the two.
 //  - Sizing, matching, fees and shares of limits call the entities' own functions. coverage.hpp lists the repeated risk rules.
 #pragma once
 

@@ -1,0 +1,325 @@
+// The rules of protective stops, one case each. stop_history_test.cpp combines them at random.
+#include "actors/stop_level.hpp"
+#include "tests/actors/account/protected_account.hpp"
+
+using namespace tally;
+using namespace tally::account;
+
+namespace {
+
+// The source a is long 100 shares from 100, with a stop at 95.
+struct LongWithStop : ProtectedAccount {
+  LongWithStop() {
+    join("a1", 70);
+    join("a2", 30);
+    protect("a");
+    signal("a", 1);
+    REQUIRE(resting() == "sell 100 at 95");
+  }
+
+  SendSignal entry_decided_at(Time at) {
+    SendSignal entry = signal_of("a", 1);
+    entry.window = EntryWindow{at, rig.now + ns_per_day};
+    return entry;
+  }
+  ProductId define(const char* name, std::int64_t mark) {
+    rig.market[ProductId(name)] = {Price::whole(mark), Price::parse("0.01")};
+    submit(ProductDefined{ProductId(name), Quantity::whole(1), Price::parse("0.01"), 1, one_cent});
+    return ProductId(name);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("A stop's level is the mark, moved by a multiple of the ratio and rounded away from the position") {
+  const auto level = [](std::int8_t direction, const char* mark, const char* ratio, const char* multiple) {
+    StopTerms terms{{direction}, Ratio::parse(ratio), Ratio::parse(multiple)};
+    set_stop_level(terms, Price::parse(mark), {});
+    return terms.level ? stop_level_in_ticks(*terms.level, terms.direction, Price::parse("0.01")).text() : "none";
+  };
+  CHECK(level(1, "100.01", "0.05", "1") == "95");
+  CHECK(level(-1, "100.01", "0.05", "2") == "110.02");
+  CHECK(level(1, "-10.01", "0.1", "1") == "-11.02");
+  CHECK(level(1, "100", "0.5", "2") == "none");
+  CHECK(level(-1, "100", "0.5", "2") == "200");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop's fill leaves its owners flat until the next entry signal") {
+  price("94", GENERATE(100, 30));
+  wait(60);
+  CHECK(position("a1") + position("a2") + resting() == "00");
+  CHECK(pool.of("a1").missed->rule == RuleId("PROTECTIVE_STOP"));
+  CHECK(rig.last<StopTriggered>().by == OperatorId("maria"));
+  CHECK(pool.alerts("STOP_TRIGGERED") == 1);
+  CHECK(pool.alerts("STOP_LOSS_CROSSED") == 0);
+  signal("a", 1);
+  CHECK(resting() == "sell 98 at 89.3");
+}
+
+TEST_CASE_METHOD(LongWithStop, "Only an entry that is later than the stop's fill reopens, whichever arrives first") {
+  const bool is_later = GENERATE(false, true), arrives_first = GENERATE(false, true);
+  rig.now = rig.now + 60 * ns_per_s;
+  move_market(Price::whole(90));
+  const Time decided = rig.now + (is_later ? 10 : -10) * ns_per_s;
+  rig.now = rig.now + 60 * ns_per_s;
+  if (!arrives_first) settle();
+  submit(entry_decided_at(decided));
+  wait(5);
+  CHECK(resting() == (is_later ? "sell 98 at 85.5" : ""));
+  CHECK(at_broker().text() == (is_later ? "98" : "0"));
+}
+
+TEST_CASE_METHOD(LongWithStop, "A late entrant shares the level, which neither a repeated signal nor a new multiple moves") {
+  price("125");
+  protect("a", "2");
+  join("a3", 50);
+  if (GENERATE(false, true))
+    signal("a", 1);
+  else
+    submit(EnterLate{pool.key(), OperatorId("ada"), SubscriptionId("a3")});
+  CHECK(resting() == "sell 140 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "An instruction protects an open position at once, and its removal cancels the stop") {
+  join("b1", 40);
+  signal("b", 1, "0.1");
+  price("110");
+  protect("b");
+  protect("a", "0");
+  CHECK(resting() == "sell 40 at 90");
+  price("93");
+  CHECK(position("a1") == "70");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A signal without a ratio has no stop") {
+  SendSignal entry = signal_of("a", -1);
+  entry.stop_loss_ratio.reset();
+  submit(entry);
+  CHECK(resting().empty());
+  CHECK(rows().at(0).note == "the entry signal had no stop ratio");
+}
+
+TEST_CASE_METHOD(LongWithStop, "No entry is sent while the price is beyond the level") {
+  price("94");
+  submit(EnterLate{pool.key(), OperatorId("ada"), SubscriptionId("a1")});
+  CHECK(released("STOP_LEVEL_CROSSED") == 1);
+  CHECK(position("a1") == "0");
+  price("96");
+  CHECK(resting() == "sell 68 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "Stops never exceed the net position, the nearest rests first, and the node watches the rest") {
+  join("b1", 50);
+  join("c1", 80);
+  protect("b");
+  signal("b", 1, "0.02");
+  signal("c", -1);
+  CHECK(resting() == "sell 20 at 95, sell 50 at 98");
+  CHECK(rows().at(0).resting.text() + ' ' + rows().at(0).watched.text() == "14 56");
+  price("95");
+  CHECK(at_broker().text() + resting() == "-80");
+  CHECK(rig.last<IntentCreated>().reason == IntentReason::protective_stop);
+  CHECK(rig.last<IntentCreated>().by == OperatorId("maria"));
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop that triggers during its cancel replaces the exit, and a reversal still enters") {
+  const int direction = GENERATE(0, -1);
+  input(signal_of("a", direction));
+  move_market(Price::whole(95), GENERATE(100, 40));
+  wait(5);
+  CHECK(at_broker().text() == (direction == 0 ? "0" : "-98"));
+  CHECK(resting() == (direction == 0 ? "" : "buy 98 at 105"));
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop stays through a halt and a closed market, and the exit follows at the open") {
+  submit(HaltTrading{pool.key(), OperatorId("ada"), "test"});
+  submit(MarketHoursReported{product, {rig.now, rig.now + 3'600 * ns_per_s}, rig.now});
+  signal("a", 0);
+  wait(3'599);
+  CHECK(rig.all<OrderCancelCommanded>().empty());
+  wait(1);
+  CHECK(at_broker().text() + resting() == "0");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop is restored if the exit is rejected") {
+  rejects_orders = "no";
+  signal("a", 0);
+  CHECK(rig.all<OrderRejected>().size() == 1);
+  CHECK(resting() == "sell 100 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop that yields to an entry is restored at once if the risk check denies that entry") {
+  blocks_opposite = GENERATE(false, true);  // otherwise, a short entry conflicts by reducing the net position
+  report_broker_terms();
+  report_instrument(0);
+  join("b1", 40);
+  RiskLimits limits;
+  limits.order_quantity_max = Quantity::whole(10);
+  if (GENERATE(false, true))
+    submit(HaltTrading{pool.key(), OperatorId("ada"), "test"});
+  else
+    submit(ChangeLimits{pool.key(), OperatorId("ada"), limits, {}, {"order_quantity_max"}});
+  input(signal_of("b", blocks_opposite ? 1 : -1));
+  REQUIRE(take_request());
+  REQUIRE(resting().empty());
+  SECTION("the price stays") {
+    settle();
+    CHECK(position("b1") + ' ' + resting() == "0 sell 100 at 95");
+  }
+  SECTION("the price crosses the level meanwhile") {
+    price("94");
+    CHECK(at_broker().text() + resting() == "0");
+  }
+}
+
+TEST_CASE_METHOD(LongWithStop, "While a cancel is in doubt, only the uncovered quantity is sold") {
+  join("c1", 5);
+  signal("c", 1);
+  report_broker_terms();
+  report_instrument(40);
+  REQUIRE(resting() == "sell 80 at 95");
+  ignores_cancels = true;
+  signal("a", 0);
+  signal("c", 0);
+  wait(20);
+  CHECK(at_broker().text() == "80");
+  CHECK(released("STOP_CANCEL_PENDING") == 2);
+  ignores_cancels = false;
+  wait(120);
+  CHECK(at_broker().text() + resting() == "0");
+}
+
+TEST_CASE_METHOD(LongWithStop, "If a stop blocks opposite orders, it yields to a market entry but not to a limit entry") {
+  blocks_opposite = true;
+  report_instrument(0);
+  join("b1", 10, EntryTerms{OrderType::limit, 0, 0, 60'000});
+  signal("b", 1);
+  CHECK(released("STOP_CONFLICT") == 1);
+  CHECK(rig.all<OrderCancelCommanded>().empty());
+  join("c1", 10);
+  signal("c", 1);
+  CHECK(position("c1") + ' ' + resting() == "10 sell 100 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop that does not rest causes no sale until its level is crossed") {
+  const bool is_supported = GENERATE(true, false);
+  rejects_stops = is_supported ? "outside the price band" : "STOPS_UNSUPPORTED: none here";
+  submit(rig.venue.expire(stops().at(0).order, rig.now));
+  wait(120);
+  CHECK(pool.alerts("STOP_REFUSED") == (is_supported ? 1 : 0));
+  CHECK(rows().at(0).unrested_since.has_value() == is_supported);
+  submit(MarketHoursReported{product, {rig.now, rig.now + ns_per_day}, rig.now});  // a daily bar ends after the close
+  price("95.01");
+  CHECK(rows().at(0).watched.text() == "70");
+  price("95");
+  CHECK(at_broker().text() == "0");
+}
+
+TEST_CASE_METHOD(LongWithStop, "The node exits if a crossed stop does not fill, unless the price is an unconfirmed jump") {
+  submit(ShardStarted{"node", "test", rig.now, 0, newest_rules, true});
+  price("10", 0);
+  wait(20);
+  CHECK_FALSE(rig.all<StopLevelCrossed>().empty());
+  CHECK(rig.all<StopTriggered>().empty());
+  price("100");
+  wait(60);
+  price("94", 0);
+  wait(14);
+  CHECK(at_broker().text() == "100");
+  wait(2);
+  CHECK(at_broker().text() + resting() == "0");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A price from before the entry triggers no stop") {
+  wait(60);
+  submit(MarkCaptured{product, Price::whole(90), "test", rig.now + -ns_per_day, {}});
+  wait(60);
+  CHECK(rig.all<StopLevelCrossed>().size() == 1);
+  CHECK(resting() == "sell 100 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A split that is not booked yet neither renews nor triggers a stop") {
+  submit(rig.venue.cancel(stops().at(0).order, rig.now));
+  rig.venue.trade_behind_our_back(product, Quantity::whole(25));
+  price("80");
+  submit(RequestReconciliation{pool.key(), "operator"});
+  wait(120);
+  CHECK(position("a1") + resting() == "70");
+}
+
+TEST_CASE_METHOD(LongWithStop, "An expired stop is renewed in a closed market") {
+  InstrumentReported closed;
+  closed.product = product;
+  closed.trades = false;
+  submit(closed);
+  submit(rig.venue.expire(stops().at(0).order, rig.now));
+  wait(15);
+  CHECK(resting() == "sell 100 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stop shrinks by a withdrawal, and by an unassigned trade") {
+  submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
+  CHECK(resting() == "sell 80 at 95");
+  submit(rig.venue.trade_of_stranger(AccountId(rig.shard()), product, Quantity::whole(-30), Price::whole(100), {}, rig.now));
+  CHECK(resting() == "sell 50 at 95");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A split, a spin-off and its reversal adjust the level") {
+  split(2, 1);
+  wait(1);
+  CHECK(resting() == "sell 200 at 47.5");
+  const AccountFact spin_off{.kind = FactKind::spin_off,
+                             .effective_at = rig.now,
+                             .product = product,
+                             .rate = Ratio::parse("0.1"),
+                             .price = Price::whole(10),
+                             .new_shares = 1,
+                             .old_shares = 2,
+                             .into = define("Q", 10)};
+  submit(BookFact{pool.key(), OperatorId("ada"), spin_off});
+  CHECK(resting() == "sell 200 at 42.5");
+  submit(ReverseFact{pool.key(), OperatorId("ada"), rig.last<PositionsConverted>().fact, "a mistake"});
+  CHECK(resting() == "sell 200 at 47.5");
+}
+
+TEST_CASE_METHOD(LongWithStop, "A roll keeps the distance to the level, and does not reopen a stopped position") {
+  const bool is_stopped = GENERATE(false, true);
+  price(is_stopped ? "90" : "125");
+  const auto roll = [&](int direction) {
+    SendSignal part = signal_of("a", direction);
+    part.roll = true;
+    submit(part);
+  };
+  roll(0);
+  product = define("Q", 250);
+  for (const char* name : {"a1", "a2"}) {
+    ChangeSubscription move = pool.change(name, {});
+    move.product = product;
+    submit(move);
+  }
+  roll(1);
+  CHECK(resting() == (is_stopped ? "" : "sell 48 at 190"));
+}
+
+TEST_CASE_METHOD(LongWithStop, "A stopped member frees its slot in the group") {
+  const ProductId other = define("Q", 100);
+  submit(DepositFunds{pool.key(), InvestorId("gina"), Money::whole(5'000)});
+  submit(AddGroup{pool.key(),
+                  GroupId("g"),
+                  InvestorId("gina"),
+                  SignalSourceId("g"),
+                  {product, other},
+                  Money::whole(5'000),
+                  1,
+                  pool.subscription("g", 0).terms});
+  protect("g");
+  signal("a", 0);
+  signal("g", 1);
+  wait(5);
+  CHECK(resting() == "sell 50 at 95");
+  price("90");
+  product = other;
+  signal("g", 1);
+  wait(5);
+  CHECK(resting() == "sell 44 at 95");
+}

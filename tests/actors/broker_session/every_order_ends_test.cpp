@@ -1,0 +1,270 @@
+// Cancels that do not arrive, orders that nothing is heard of: the session sees to them until they have ended.
+#include "messages/formats.hpp"
+#include "tests/actors/broker_session/session.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using namespace tally::session_test;
+
+namespace {
+
+// Lets time pass until the session's own deadline and gives it; what it said.
+Said wake(Session& session) {
+  const Time at = session.state().watch_at;
+  REQUIRE(at != Time{});
+  session.now = std::max(session.now, at);
+  return session.take(DeadlineReached{{EntityKind::broker_session, account}, "orders", at});
+}
+
+ClientOrderId working(Session& session, std::uint64_t number = 1) {
+  const ClientOrderId id = session.order(number, lots(5));
+  session.take(report(id, ExecutionType::accepted));
+  return id;
+}
+
+HaltTrading halt(std::string_view by = "ada") { return {IdempotencyKey("k"), OperatorId(by), "stop"}; }
+
+// An order that may open: only openings expire.
+ClientOrderId opening(Session& session, std::uint64_t number) {
+  RiskApproved approved;
+  approved.batch = batch(number);
+  approved.buy = lots(5);
+  approved.expires_at = session.now + 60 * ns_per_s;
+  session.take(approved);
+  return only<OrderCommanded>(session.take(NetOrderRequested{batch(number), Side::buy, lots(5), 1})).at(0).order;
+}
+
+void start(Session& session, std::uint16_t rules = newest_rules) { session.take(ShardStarted{"n", "b", session.now, 0, rules}); }
+
+// The venue's word that it ended the order, with so much filled.
+ExecutionReported ended(ClientOrderId id, std::int64_t filled, ExecutionType type = ExecutionType::canceled) {
+  ExecutionReported said = report(id, type, "c");
+  said.cumulative_quantity = lots(filled);
+  return said;
+}
+
+Said answer(Session& session, std::uint64_t request, const VenueStateReported& records) {
+  session.take(VenueStateRequested{request, "doubt", AccountId(account)});
+  return session.take(records);
+}
+
+}  // namespace
+
+TEST_CASE(
+    "A cancel that nothing answers is said again after pauses that double, up to about a minute, until the order has ended") {
+  Session session;
+  const ClientOrderId id = working(session);
+  session.take(CancelRequested{batch(1)});
+  std::vector<std::int64_t> pauses;
+  std::size_t alerts = 0;
+  for (int i = 0; i < 9; ++i) {
+    const Time before = session.now;
+    const Said said = wake(session);
+    REQUIRE(only<OrderCancelCommanded>(said).size() == 1);
+    alerts += only<AlertTriggered>(said).size();
+    for (const AlertTriggered& alert : only<AlertTriggered>(said)) CHECK(alert.rule.text() == "CANCEL_WITHOUT_EFFECT");
+    pauses.push_back((session.now - before) / ns_per_s);
+  }
+  CHECK(pauses == std::vector<std::int64_t>{1, 2, 4, 8, 16, 32, 64, 64, 64});
+  CHECK(alerts == 1);
+  session.take(report(id, ExecutionType::canceled));
+  CHECK_FALSE(has<OrderCancelCommanded>(wake(session)));
+  CHECK(session.state().looks.empty());
+}
+
+TEST_CASE("A venue that refuses a cancel for now is asked again; a fill does not hurry it") {
+  Session session;
+  const ClientOrderId id = working(session);
+  session.take(CancelRequested{batch(1)});
+  REQUIRE(has<OrderCancelRejected>(session.take(report(id, ExecutionType::cancel_rejected))));
+  CHECK_FALSE(has<OrderCancelCommanded>(session.take(trade(id, "e1", lots(1)))));
+  CHECK(has<OrderCancelCommanded>(wake(session)));
+}
+
+TEST_CASE("A cancel that was cut off is said again as soon as the venue says that the order is there") {
+  Session session;
+  const ClientOrderId id = working(session);
+  session.take(CancelRequested{batch(1)});
+  const auto said = [&](std::uint64_t request) {
+    return session.take(venue_state(request, {}, {report(id, ExecutionType::status)}));
+  };
+  SECTION("asked after the cancel, the answer shows that it did nothing") {
+    session.take(VenueStateRequested{1, "reconnect", AccountId(account)});
+    CHECK(only<OrderCancelCommanded>(said(1)).size() == 1);
+  }
+  SECTION("asked before it, the answer shows nothing") {
+    Session other;
+    const ClientOrderId before = working(other);
+    other.take(VenueStateRequested{1, "reconnect", AccountId(account)});
+    other.take(CancelRequested{batch(1)});
+    CHECK_FALSE(has<OrderCancelCommanded>(other.take(venue_state(1, {}, {report(before, ExecutionType::status)}))));
+  }
+}
+
+TEST_CASE("An order that the venue says nothing of is in doubt within seconds, and then an operator's matter, once") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  const Time sent = session.now;
+  session.sent(id);
+  CHECK(has<OrderInDoubt>(wake(session)));
+  CHECK(session.now - sent <= 10 * ns_per_s);
+  const Said told = wake(session);
+  CHECK(only<AlertTriggered>(told).at(0).rule == RuleId("ORDER_UNANSWERED"));
+  CHECK(session.state().looks.empty());
+  CHECK(session.state().watch_at == Time{});
+}
+
+TEST_CASE("An order that is answered at once costs no deadline") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(report(id, ExecutionType::accepted));
+  session.sent(id);
+  CHECK(session.state().watch_at == Time{});
+}
+
+TEST_CASE("Every order that left has one OrderSubmitted, before anything else that the venue says of it") {
+  const auto type = GENERATE(ExecutionType::accepted, ExecutionType::rejected, ExecutionType::canceled, ExecutionType::trade);
+  const bool word_first = GENERATE(false, true);
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  Said said;
+  const auto add = [&](Said more) { said.insert(said.end(), more.begin(), more.end()); };
+  if (word_first) add(session.sent(id));
+  add(session.take(type == ExecutionType::trade ? trade(id, "e1", lots(5)) : report(id, type)));
+  if (!word_first) add(session.sent(id));
+  REQUIRE(only<OrderSubmitted>(said).size() == 1);
+  CHECK(std::holds_alternative<OrderSubmitted>(said.front()));
+}
+
+TEST_CASE("An order that never left was never submitted") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  CHECK_FALSE(has<OrderSubmitted>(session.sent(id, SendOutcome::refused_locally)));
+}
+
+TEST_CASE("A halt of the account cancels what opens at once, and nothing that only closes") {
+  Session session;
+  const ClientOrderId opens = opening(session, 1);
+  const ClientOrderId closes = session.order(2, lots(5));
+  const auto cancels = only<OrderCancelCommanded>(session.take(halt()));
+  REQUIRE(cancels.size() == 1);
+  CHECK(cancels.front().order == opens);
+  CHECK_FALSE(session.at(closes).cancel_wanted);
+  CHECK(session.take(halt()).empty());  // the venue has it
+}
+
+TEST_CASE("A halt that names nobody, or not everybody, is not the session's") {
+  Session session;
+  opening(session, 1);
+  CHECK(session.take(halt("")).empty());
+  HaltTrading scoped = halt();
+  scoped.scope = {ScopeKind::investor, Symbol("ann")};
+  CHECK(session.take(scoped).empty());
+}
+
+TEST_CASE("An order in doubt when everything stops is cancelled as soon as the venue shows it") {
+  Session session;
+  const ClientOrderId id = opening(session, 1);
+  session.sent(id, SendOutcome::ambiguous);
+  CHECK(session.take(halt()).empty());
+  CHECK(has<OrderCancelCommanded>(session.take(report(id, ExecutionType::accepted))));
+}
+
+TEST_CASE("An order is not over while the venue has filled more than it told of: nobody may order the rest again") {
+  Session session;
+  const ClientOrderId id = working(session);
+  session.take(CancelRequested{batch(1)});
+  ExecutionReported ended = report(id, ExecutionType::canceled, "c");
+  ended.cumulative_quantity = lots(2);
+  REQUIRE(has<OrderInDoubt>(session.take(ended)));
+  CHECK(session.take(ended).empty());
+  const Said last = session.take(trade(id, "e1", lots(2), lots(2)));
+  REQUIRE(has<OrderFilled>(last));
+  CHECK(only<OrderCanceled>(last).at(0).unfilled == lots(3));
+  CHECK(session.take(ended).empty());
+}
+
+TEST_CASE("Whatever an order was when its end overtook its last fills, it is over with the last of them") {
+  const auto before = GENERATE(
+      values<std::string_view>({"commanded", "submitted", "in doubt", "accepted", "partly filled", "changing", "cancelling"}));
+  const auto type = GENERATE(ExecutionType::canceled, ExecutionType::expired);
+  CAPTURE(before);
+  Session session;
+  start(session);
+  const ClientOrderId id = session.order(1, lots(5));
+  if (before == "submitted") session.sent(id);
+  if (before == "in doubt") session.sent(id, SendOutcome::ambiguous);
+  if (before == "accepted" || before == "changing" || before == "cancelling") session.take(report(id, ExecutionType::accepted));
+  if (before == "partly filled") session.take(trade(id, "e0", lots(1)));
+  if (before == "changing") session.take(OrderChangeRequested{batch(1), OrderType::market, {}});
+  if (before == "cancelling") session.take(CancelRequested{batch(1)});
+  const std::int64_t told = before == "partly filled" ? 1 : 0;
+
+  const Said end = session.take(ended(id, told + 3, type));
+  CHECK(only<OrderInDoubt>(end).size() == 1);
+  CHECK_FALSE(has<OrderCanceled>(end));
+  CHECK(session.take(ended(id, told + 3, type)).empty());
+  CHECK(session.take(report(id, ExecutionType::accepted)).empty());
+  const Said next = session.take(trade(id, "e1", lots(1)));
+  CHECK(has<OrderInDoubt>(next));  // so that the venue is asked for the rest
+  CHECK_FALSE(has<OrderCanceled>(next));
+  CHECK(only<OrderCanceled>(session.take(trade(id, "e2", lots(2)))).at(0).unfilled == lots(2 - told));
+}
+
+TEST_CASE("An order whose last fill never comes is over when the venue was asked, and the fill is still booked after that") {
+  Session session;
+  start(session);
+  const ClientOrderId id = working(session);
+  session.take(ended(id, 2));
+  CHECK(next_follow_up(session.at(id)) == Time{});  // the venue is asked by who compares
+  CHECK(only<OrderCanceled>(answer(session, 1, venue_state(1))).at(0).unfilled == lots(5));
+  CHECK(has<OrderFilled>(session.take(trade(id, "e1", lots(2)))));
+}
+
+TEST_CASE("An end that the venue's records tell, without the last fill, is asked about once more") {
+  Session session;
+  start(session);
+  const ClientOrderId id = working(session);
+  const Said first = answer(session, 1, venue_state(1, {ended(id, 2)}));
+  CHECK(has<OrderInDoubt>(first));
+  CHECK_FALSE(has<OrderCanceled>(first));
+  const bool found = GENERATE(false, true);
+  const VenueStateReported records =
+      found ? venue_state(2, {trade(id, "e1", lots(2)), ended(id, 2)}) : venue_state(2, {ended(id, 2)});
+  CHECK(only<OrderCanceled>(answer(session, 2, records)).at(0).unfilled == lots(found ? 3 : 5));
+}
+
+TEST_CASE("A venue that ended an order and has it open when it is asked contradicts itself") {
+  Session session;
+  start(session);
+  const ClientOrderId id = working(session);
+  session.take(ended(id, 2));
+  const Said said = answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}));
+  CHECK(only<ReportMismatched>(said).at(0).rule == RuleId("ILLEGAL_TRANSITION"));
+  CHECK(has<OrderCanceled>(answer(session, 2, venue_state(2))));
+}
+
+TEST_CASE("By older rules an order that the venue had accepted ends at once, whatever it has filled") {
+  Session session;
+  start(session, 4);
+  const ClientOrderId id = working(session);
+  CHECK(only<OrderCanceled>(session.take(ended(id, 2))).at(0).unfilled == lots(5));
+}
+
+TEST_CASE("An opening that waited for the stopped session is not sent; a closing is") {
+  Session session;
+  const auto late = [&](bool opens) {
+    RiskApproved approved;
+    approved.batch = batch(opens ? 1 : 2);
+    approved.sell = lots(5);
+    if (opens) approved.expires_at = session.now + 600 * ns_per_s;
+    session.take(approved);
+    Entry entry;
+    entry.at = session.now;
+    session.now = session.now + 60 * ns_per_s;
+    entry.events.push_back({{}, 0, Message(NetOrderRequested{approved.batch, Side::sell, lots(5), 1})});
+    return session.take_entry(std::move(entry), session.now);
+  };
+  CHECK(only<OrderRejected>(late(true)).at(0).rule == RuleId("NOT_APPROVED"));
+  CHECK(has<OrderCommanded>(late(false)));
+}

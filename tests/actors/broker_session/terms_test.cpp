@@ -1,0 +1,143 @@
+// Orders that do not go to the market at once, other terms for them, and fees that are not taken in the account's currency.
+#include "tests/actors/broker_session/session.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using namespace tally::session_test;
+
+namespace {
+
+NetOrderRequested patient() {
+  NetOrderRequested ask{batch(1), Side::buy, lots(5), 1};
+  ask.type = OrderType::stop_limit;
+  ask.stop = dollars(101);
+  ask.limit = dollars(103);
+  ask.time_in_force = TimeInForce::day;
+  return ask;
+}
+
+const OrderChangeRequested to_market{batch(1), OrderType::market, {}};
+
+OrderChangeReported answer(const ClientOrderId& id, bool changed, std::uint32_t number = 1) {
+  return {id, number, changed, "the venue's words", Time{1'700'000'000 * ns_per_s}, AccountId(account)};
+}
+
+Said wake(Session& session) {
+  const Time at = session.state().watch_at;
+  REQUIRE(at != Time{});
+  session.now = std::max(session.now, at);
+  return session.take(DeadlineReached{{EntityKind::broker_session, account}, "orders", at});
+}
+
+TradeReported kept(ClientOrderId id, std::string_view execution, Quantity last, const char* part) {
+  ExecutionReported reported = trade(id, execution, last);
+  reported.fee = {};
+  return {reported.execution, reported, Quantity::parse(part), "", {}};
+}
+
+}  // namespace
+
+TEST_CASE("An order leaves with the terms that its book asked for") {
+  Session session;
+  session.approve(1, lots(5));
+  const auto order = only<OrderCommanded>(session.take(patient())).at(0);
+  CHECK(order.type == OrderType::stop_limit);
+  CHECK(order.stop == dollars(101));
+  CHECK(order.limit == dollars(103));
+  CHECK(order.time_in_force == TimeInForce::day);
+}
+
+TEST_CASE("Other terms are said once the venue knows the order, and again until it answers") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  CHECK_FALSE(has<OrderChangeCommanded>(session.take(to_market)));
+  const auto change = only<OrderChangeCommanded>(session.take(report(id, ExecutionType::accepted))).at(0);
+  CHECK(change.order == id);
+  CHECK(change.number == 1);
+  CHECK(change.quantity == lots(5));
+  CHECK(only<OrderChangeCommanded>(wake(session)).at(0).number == 1);
+  session.take(trade(id, "e1", lots(2)));  // by the old terms
+  CHECK(only<OrderChanged>(session.take(answer(id, true))).at(0).changed);
+  CHECK(session.take(answer(id, true)).empty());
+  CHECK(session.at(id).type == OrderType::market);
+  CHECK(session.status(id) == OrderStatus::partially_filled);
+  session.take(trade(id, "e2", lots(3)));
+  CHECK(session.status(id) == OrderStatus::filled);
+  CHECK(session.replayed().state().looks.empty());
+}
+
+TEST_CASE("An order whose terms the venue keeps, or says nothing of, works on as it was") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(report(id, ExecutionType::accepted));
+  session.take(to_market);
+  SECTION("refused") { CHECK_FALSE(only<OrderChanged>(session.take(answer(id, false))).at(0).changed); }
+  SECTION("never answered") {
+    Said last;
+    for (std::uint32_t i = 0; i < change_tries_max; ++i) last = wake(session);
+    CHECK_FALSE(only<OrderChanged>(last).at(0).changed);
+  }
+  CHECK(session.status(id) == OrderStatus::accepted);
+  CHECK_FALSE(session.at(id).change);
+}
+
+TEST_CASE("A host that takes over says again what may not have left, and a cancel has the last word") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(report(id, ExecutionType::accepted));
+  session.take(to_market);
+  session.take(ShardStarted{"node", "build", session.now});
+  CHECK(has<OrderChangeCommanded>(session.take(report(id, ExecutionType::status))));
+  session.take(CancelRequested{batch(1)});
+  session.take(answer(id, true));
+  CHECK(session.status(id) == OrderStatus::pending_cancel);
+}
+
+TEST_CASE("What the venue keeps of a trade as its fee is a fee of that worth, and the account has so much less") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  const auto fill = only<OrderFilled>(session.take(kept(id, "e1", lots(5), "0.005"))).at(0);
+  CHECK(fill.last_quantity == lots(5));
+  CHECK(fill.kept == Quantity::parse("0.005"));
+  CHECK(fill.change() == Quantity::parse("4.995"));
+  CHECK(fill.fee == Money::parse("0.5"));
+  CHECK(fill.leaves_quantity == Quantity{});
+  CHECK(session.take(kept(id, "e1", lots(5), "0.005")).empty());
+  CHECK(session.status(id) == OrderStatus::filled);
+}
+
+TEST_CASE("What is kept of a trade that nobody here ordered is not the account's") {
+  Session session;
+  session.take(ShardStarted{"node", "build", session.now, 0, 4});
+  TradeReported stranger = kept(ClientOrderId("by-hand"), "e1", lots(2), "0.002");
+  stranger.trade.at = session.now;
+  CHECK(only<ReportMismatched>(session.take(stranger)).at(0).quantity == Quantity::parse("1.998"));
+  CHECK(session.take(stranger).empty());
+}
+
+TEST_CASE("A fee in another product of the account travels with its fill, and is no drift") {
+  Session session;
+  session.take(ShardStarted{"node", "build", session.now, 0, 6});
+  TradeReported paid = kept(session.order(1, lots(5)), "e1", lots(5), "0");
+  paid.fee_asset = "BNB";
+  paid.fee_amount = Money::parse("0.01125");
+  paid.fee_product = ProductId("BNB-USDT");
+  const Said said = session.take(paid);
+  CHECK(only<OrderFilled>(said).at(0).fee_quantity == Quantity::parse("0.01125"));
+  CHECK_FALSE(has<ReportMismatched>(said));
+  CHECK(session.take(paid).empty());
+}
+
+TEST_CASE("A fee in another asset is told once, with its asset") {
+  Session session;
+  session.take(ShardStarted{"node", "build", session.now, 0, 4});
+  const ClientOrderId id = session.order(1, lots(5));
+  TradeReported paid = kept(id, "e1", lots(5), "0");
+  paid.fee_asset = "BNB";
+  paid.fee_amount = Money::parse("0.01");
+  const auto told = only<ReportMismatched>(session.take(paid)).at(0);
+  CHECK(told.currency == "BNB");
+  CHECK(told.fee == Money::parse("0.01"));
+  CHECK(told.quantity == Quantity{});
+  CHECK(session.take(paid).empty());
+}

@@ -1,0 +1,299 @@
+// What the venue did and no book can take: told with its size, so that it is the account's drift at once.
+#include "messages/formats.hpp"
+#include "tests/actors/broker_session/session.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using namespace tally::session_test;
+
+namespace {
+
+Quantity parts(const char* text) { return Quantity::parse(text); }
+
+// A session by today's rules whose product trades in whole ones, 50 units each.
+struct Today : Session {
+  Today() {
+    take(ShardStarted{"n", "b", now, 0, newest_rules});
+    ProductDefined product;
+    product.product = btc;
+    product.lot = lots(1);
+    product.multiplier = 50;
+    take(product);
+  }
+};
+
+ExecutionReported at(ExecutionReported trade, const char* price, const char* fee = "0") {
+  trade.last_price = Price::parse(price);
+  trade.fee = Money::parse(fee);
+  return trade;
+}
+
+// Sums of what was told of one order's trades.
+struct Sums {
+  Quantity filled;
+  Quantity unbooked;
+  Money paid;  // by fills
+
+  void add(const Said& said) {
+    for (const OrderFilled& fill : only<OrderFilled>(said)) {
+      const Quantity quantity = fill.side == Side::buy ? fill.last_quantity : -fill.last_quantity;
+      filled += quantity;
+      paid += notional(fill.last_price, quantity, 50) + fill.fee;
+    }
+    for (const ReportMismatched& left : only<ReportMismatched>(said)) unbooked += left.quantity;
+  }
+};
+
+}  // namespace
+
+TEST_CASE("Half a lot is told as unbooked at once, and booked with the trade that makes it whole, to the last unit of money") {
+  const Side side = GENERATE(Side::buy, Side::sell);
+  const int sign = side == Side::buy ? 1 : -1;
+  Today session;
+  const ClientOrderId id = session.order(1, lots(20), side);
+  Sums sums;
+  sums.add(session.take(at(trade(id, "e1", lots(10), {}, side), "100", "1")));
+  const Said half = session.take(at(trade(id, "e2", parts("0.5"), {}, side), "101", "0.3"));
+  CHECK_FALSE(has<OrderFilled>(half));
+  const ReportMismatched left = only<ReportMismatched>(half).at(0);
+  CHECK(left.rule == RuleId("NOT_WHOLE_LOTS"));
+  CHECK(left.product == btc);
+  CHECK(left.quantity == Quantity::from_units(parts("0.5").units() * sign));
+  CHECK(left.price == Price::whole(101));
+  CHECK(left.fee == Money::parse("0.3"));
+  CHECK(session.take(at(trade(id, "e2", parts("0.5"), {}, side), "101", "0.3")).empty());
+  sums.add(half);
+
+  const Said whole = session.take(at(trade(id, "e3", parts("9.5"), lots(20), side), "100.000000003", "0.7"));
+  CHECK(only<OrderFilled>(whole).at(0).last_quantity == lots(10));
+  CHECK(only<ReportMismatched>(whole).at(0).fee == Money::parse("-0.3"));
+  CHECK_FALSE(has<AlertTriggered>(whole));
+  sums.add(whole);
+  CHECK(session.status(id) == OrderStatus::filled);
+  CHECK(sums.unbooked == Quantity{});
+  CHECK(abs(sums.filled) == lots(20));
+  const Money cost = notional(Price::whole(100), lots(10), 50) + notional(Price::whole(101), parts("0.5"), 50) +
+                     notional(Price::parse("100.000000003"), parts("9.5"), 50);
+  CHECK(sums.paid == (sign > 0 ? cost : -cost) + Money::whole(2));
+}
+
+TEST_CASE("Whatever the parts, what is filled and what is told as unbooked are what the venue traded") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(7));
+  Sums sums;
+  Quantity traded;
+  int number = 0;
+  for (const char* part : {"0.3", "1.9", "0.9", "0.4", "2", "0.5", "1.7", "3.1", "0.2"}) {
+    sums.add(session.take(trade(id, "e" + std::to_string(++number), parts(part))));
+    traded += parts(part);
+    CHECK(sums.filled + sums.unbooked == traded);
+    CHECK(sums.filled.units() % lots(1).units() == 0);
+  }
+  CHECK(sums.filled == lots(7));
+}
+
+TEST_CASE("A trade of a stranger's order is told with its size, once, however the venue tells of it") {
+  Today session;
+  const ExecutionReported sold = at(trade(ClientOrderId("LIQUIDATION"), "x1", lots(3), {}, Side::sell), "80", "5");
+  const ReportMismatched told = only<ReportMismatched>(session.take(sold)).at(0);
+  CHECK(told.quantity == -lots(3));
+  CHECK(told.price == Price::whole(80));
+  CHECK(told.fee == Money::whole(5));
+  CHECK(session.take(sold).empty());
+  CHECK(session.take(venue_state(1, {sold})).size() == 1);  // the records' positions have it
+
+  const ExecutionReported by_hand = trade(ClientOrderId("MANUAL"), "x2", lots(1));
+  CHECK(only<ReportMismatched>(session.take(venue_state(2, {by_hand}))).at(0).quantity == Quantity{});
+  CHECK(session.take(by_hand).empty());
+}
+
+TEST_CASE("A trade on the other side, or of a rejected order, is real: it is told with its size") {
+  Today session;
+  const ClientOrderId works = session.order(1, lots(5));
+  CHECK(only<ReportMismatched>(session.take(trade(works, "e1", lots(2), {}, Side::sell))).at(0).quantity == -lots(2));
+  const ClientOrderId refused = session.order(2, lots(5));
+  session.take(report(refused, ExecutionType::rejected));
+  CHECK(only<ReportMismatched>(session.take(trade(refused, "e2", lots(1)))).at(0).quantity == lots(1));
+}
+
+TEST_CASE("By older rules a report that does not fit carries no size, and no book meets half a lot") {
+  Session session;
+  ProductDefined product;
+  product.product = btc;
+  product.lot = lots(1);
+  session.take(product);
+  const ClientOrderId id = session.order(1, lots(5));
+  const Said said = session.take(trade(id, "e1", parts("1.5")));
+  CHECK(only<OrderFilled>(said).at(0).last_quantity == lots(1));
+  CHECK(only<ReportMismatched>(said).at(0).product.empty());
+  CHECK(only<ReportMismatched>(said).at(0).quantity == Quantity{});
+}
+
+TEST_CASE("A trade that is told again otherwise moves nothing, and is told to an operator once") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(20));
+  const ExecutionReported first = at(trade(id, "e1", parts("10.5")), "100", "1");
+  session.take(first);
+  ExecutionReported again = first;
+  again.text = "a repetition may have other words, sums and times";
+  again.cumulative_quantity = lots(20);
+  again.at = session.now + 1;
+  CHECK(session.take(again).empty());
+
+  again = GENERATE_COPY(at(first, "150", "1"), at(first, "100", "2"), at(trade(id, "e1", lots(10)), "100", "1"),
+                        at(trade(id, "e1", parts("10.5"), {}, Side::sell), "100", "1"));
+  const bool by_records = GENERATE(false, true);
+  const Said said = by_records ? session.take(venue_state(1, {first, again})) : session.take(again);
+  const ReportMismatched told = only<ReportMismatched>(said).at(0);
+  CHECK(told.rule == RuleId("EXECUTION_CHANGED"));
+  CHECK(told.quantity == Quantity{});
+  CHECK(told.fee == Money{});
+  CHECK(only<AlertTriggered>(said).at(0).severity == Severity::critical);
+  CHECK_FALSE(has<OrderFilled>(said));
+  CHECK(session.take(again).empty());
+  CHECK(session.take(first).empty());
+  CHECK_FALSE(has<ReportMismatched>(session.take(venue_state(2, {again}))));
+}
+
+TEST_CASE("A trade that the venue's records tell twice, and differently, counts as it stands there first") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(20));
+  const ExecutionReported first = trade(id, "e1", lots(5));
+  const Said said = session.take(venue_state(1, {first, at(first, "150")}));
+  CHECK(only<OrderFilled>(said).at(0).last_price == dollars(100));
+  CHECK(only<ReportMismatched>(said).at(0).rule == RuleId("EXECUTION_CHANGED"));
+  CHECK(session.take(first).empty());
+}
+
+TEST_CASE("By older rules a trade that is told again otherwise is passed over") {
+  Session session;
+  session.take(ShardStarted{"n", "b", session.now, 0, 4});
+  const ClientOrderId id = session.order(1, lots(20));
+  session.take(trade(id, "e1", lots(5)));
+  CHECK(session.take(at(trade(id, "e1", lots(5)), "150")).empty());
+}
+
+TEST_CASE("A trade of which the books take a part, and the venue kept one, is booked") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(5));
+  const ExecutionReported half = at(trade(id, "e1", parts("1.5")), "100");
+  const Said said = session.take(TradeReported{half.execution, half, parts("0.001"), "", {}});
+  CHECK(only<OrderFilled>(said).at(0).last_quantity == lots(1));
+  Sums sums;
+  sums.add(said);
+  CHECK(sums.filled + sums.unbooked == parts("1.499"));
+  CHECK(session.take(half).empty());
+}
+
+TEST_CASE("After its correction a trade may be told at either price") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(trade(id, "e1", lots(5)));
+  FillCorrected corrected;
+  corrected.order = id;
+  corrected.execution = ExecutionId("e1");
+  corrected.quantity = lots(5);
+  corrected.was = dollars(100);
+  corrected.price = dollars(110);
+  CHECK(session.take(corrected).empty());
+  CHECK(session.take(trade(id, "e1", lots(5))).empty());
+  CHECK(session.take(at(trade(id, "e1", lots(5)), "110", "0.1")).empty());
+}
+
+TEST_CASE("A rebate is booked as one") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  CHECK(only<OrderFilled>(session.take(at(trade(id, "e1", lots(1)), "100", "-0.1"))).at(0).fee == Money::parse("-0.1"));
+}
+
+TEST_CASE("A fill that is told two days after its order ended is booked") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(report(id, ExecutionType::canceled));
+  session.order(2, lots(1));
+  session.now = session.now + 2 * ns_per_day;
+  session.order(3, lots(1));
+  CHECK(has<OrderFilled>(session.take(trade(id, "e1", lots(1)))));
+}
+
+TEST_CASE("A refused cancel is not sent again by the next report") {
+  Session session;
+  const ClientOrderId id = session.order(1, lots(5));
+  session.take(report(id, ExecutionType::accepted));
+  REQUIRE(has<OrderCancelCommanded>(session.take(CancelRequested{batch(1)})));
+  REQUIRE(has<OrderCancelRejected>(session.take(report(id, ExecutionType::cancel_rejected))));
+  CHECK_FALSE(has<OrderCancelCommanded>(session.take(trade(id, "e1", lots(1)))));
+}
+
+TEST_CASE("The odd part of a trade is corrected with it: it is booked later at the right price, or not at all") {
+  Today session;
+  const ClientOrderId id = session.order(1, lots(20));
+  session.take(at(trade(id, "e1", parts("10.5")), "100"));
+  FillCorrected corrected;
+  corrected.order = id;
+  corrected.execution = ExecutionId("e1");
+  corrected.quantity = lots(10);
+  for (const std::int64_t price : {101, 102}) {
+    corrected.price = dollars(price);
+    session.take(corrected);
+  }
+  SECTION("corrected twice") {
+    const OrderFilled fill = only<OrderFilled>(session.take(at(trade(id, "e2", parts("9.5")), "102"))).at(0);
+    CHECK(fill.last_quantity == lots(10));
+    CHECK(fill.last_price == dollars(102));
+    CHECK(fill.fee == Money{});
+  }
+  SECTION("and then taken back") {
+    corrected.price.reset();
+    session.take(corrected);
+    Sums sums;
+    sums.add(session.take(at(trade(id, "e2", parts("9.5")), "103")));
+    CHECK(sums.filled == lots(9));
+    CHECK(sums.unbooked == parts("0.5"));
+    CHECK(sums.paid == notional(dollars(103), lots(9), 50));
+  }
+  CHECK(session.replayed().state().find(id)->odd.cost == session.at(id).odd.cost);
+}
+
+TEST_CASE("Trades without an id are known again by their moment, and by older rules the second was taken for the first") {
+  Today session;
+  const bool ours = GENERATE(false, true);
+  const ClientOrderId order = ours ? session.order(1, lots(5)) : ClientOrderId("LIQUIDATION");
+  ExecutionReported sold = trade(order, "", lots(3), {}, Side::sell);
+  CHECK(only<ReportMismatched>(session.take(sold)).at(0).quantity == Quantity{});
+  CHECK(session.take(sold).empty());
+  sold.at = sold.at + 1;
+  CHECK(has<ReportMismatched>(session.take(sold)));
+  session.take(ShardStarted{"n", "b", session.now, 0, 4});
+  sold.order = ClientOrderId("OTHER");
+  CHECK(has<ReportMismatched>(session.take(sold)));
+  sold.at = sold.at + 1;
+  CHECK(session.take(sold).empty());
+}
+
+TEST_CASE("What a forgotten order traded is nobody's drift again, however it was forgotten") {
+  Today session;
+  TradeReported paid;
+  paid.trade = trade(session.order(1, lots(5)), "e1", lots(5));
+  paid.execution = paid.trade.execution;
+  paid.fee_asset = "BNB";
+  paid.fee_amount = Money::parse("0.01");
+  CHECK(has<OrderFilled>(session.take(paid.trade)));  // as the venue's records list it
+  session.now = session.now + ns_per_s;
+  session.order(2, lots(1));
+  SECTION("for its age") {
+    session.now = session.now + BrokerSession::dedupe_window_ns + 1;
+    session.order(3, lots(1));
+  }
+  SECTION("for the number of those after it") {
+    for (std::uint64_t n = 3; n <= BrokerSession::closed_orders_max + 3; ++n)
+      session.take(NetOrderRequested{batch(n), Side::buy, lots(1), 1});
+  }
+  REQUIRE(session.state().find(paid.trade.order) == nullptr);
+  const auto all = only<ReportMismatched>(session.take(paid));
+  REQUIRE(all.size() == 1);  // nothing of its fee in another asset
+  const ReportMismatched& told = all[0];
+  CHECK(told.rule == RuleId("UNKNOWN_ORDER"));
+  CHECK(told.quantity == Quantity{});
+  CHECK(told.fee == Money{});
+}

@@ -1,0 +1,118 @@
+// The backtest fast path repeats the entities' rules. These tests compare the two.
+#include <cstdlib>
+
+#include "actors/broker_session/client_order_id.hpp"
+#include "tests/actors/fast_path/world.hpp"
+#include "tests/support/seed_rotation.hpp"
+
+using namespace tally;
+using namespace tally::backtest;
+using fast_path::Mutation;
+
+namespace {
+
+// TALLY_SEEDS=2000 searches longer.
+const std::uint64_t seeds = std::getenv("TALLY_SEEDS") ? std::strtoull(std::getenv("TALLY_SEEDS"), nullptr, 10) : 160;
+
+struct Stage {
+  Place place;
+  Stage() { write_worlds(place); }
+};
+
+// The first seed whose two runs differ.
+std::optional<std::uint64_t> first_difference(const Place& place) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    const World world(place, seed);
+    try {
+      if (!difference(world.run(By::entities), world.run(By::fast_path)).empty()) return seed;
+    } catch (const std::logic_error&) {  // it noticed by itself, when the entities took over
+      return seed;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+TEST_CASE("Whichever way inputs go, figures, trades, states and every byte of the journal are the same") {
+  const Stage stage;
+  std::uint64_t fills = 0, usual = 0, with_fractions = 0;
+  const auto compare = [&](std::uint64_t seed) {
+    CAPTURE(seed);
+    World world(stage.place, seed);
+    const Left by_entities = world.run(By::entities), left = world.run(By::fast_path);
+    CHECK(difference(by_entities, left) == "");
+    CHECK(difference(by_entities, world.run(By::fast_path_with_journal)) == "");
+    CHECK(by_entities.fast_inputs == 0);
+    fills += left.fills;
+    usual += left.fast_inputs;
+    if (world.config().profile.equity_limits != EquityLimits{}) with_fractions += left.fast_inputs;
+  };
+  const auto enough = [&] { return fills > 5'000 && usual > 5'000 && with_fractions > 500; };
+  seed_rotation::run_until(1, seeds, compare, enough);
+  CAPTURE(fills, usual, with_fractions);
+  CHECK(enough());
+}
+
+TEST_CASE("Whoever waits for prices hears of the first that he waits for, however far ahead bars are known") {
+  const Stage stage;
+  std::vector<std::uint64_t> some{350, 1'346};  // where a deadline leaves other bounds, and a price soon is beyond them
+  for (std::uint64_t seed = 1; seed <= seeds / 4; ++seed)
+    if (seed_rotation::includes(seed / 2)) some.push_back(seed);
+  for (const std::uint64_t seed : some) {
+    CAPTURE(seed);
+    const World world(stage.place, seed);
+    CHECK(difference(world.run(By::entities), world.run(By::entities, true)) == "");
+  }
+}
+
+TEST_CASE("Each deliberate defect of the fast path is detected") {
+  const Stage stage;
+  for (const Mutation mutation : fast_path::all_mutations) {
+    CAPTURE(static_cast<int>(mutation));
+    fast_path::active_mutation = mutation;
+    const auto noticed = first_difference(stage.place);
+    fast_path::active_mutation = Mutation::none;
+    CHECK(noticed.has_value());
+  }
+}
+
+TEST_CASE("Orders have the names that their session gives them") {
+  fast_path::OrderNames names(AccountId("an-account"), ProductId("BTC-USD"));
+  for (const std::uint64_t batch : {1ull, 9ull, 10ull, 12'345ull, 1'234'567'890'123ull})
+    CHECK(names.of(batch) == client_order_id(Symbol("an-account"), {ProductId("BTC-USD"), BatchKind::shared, batch}, 1, 0));
+}
+
+TEST_CASE("Entries of less than one lot and exits without a position stay on the fast path, with the same journal") {
+  const Stage stage;
+  std::uint64_t fast_without_fills = 0, fast_with_exits = 0;
+  for (std::uint64_t seed = 1; seed <= 12; ++seed)
+    for (const std::int64_t ticks : {1, 5'000}) {  // a lot never fits, or only below the first price
+      CAPTURE(seed, ticks);
+      World world(stage.place, seed);
+      for (AddSubscription& add : world.config().subscriptions) {
+        const ProductDefined& product = *world.config().product(add.product);
+        add.terms.notional_max = notional(Price::from_units(product.tick.units() * ticks), product.lot, product.multiplier);
+      }
+      const Left fast = world.run(By::fast_path_with_journal);
+      CHECK(difference(world.run(By::entities), fast) == "");
+      if (fast.fills == 0) fast_without_fills += fast.fast_inputs;
+      if (fast.fills == 0 && seed % 2 != 0) fast_with_exits += fast.fast_inputs;
+    }
+  CHECK(fast_without_fills > 100);
+  CHECK(fast_with_exits > 300);
+}
+
+TEST_CASE("Quiet days are passed in one step, with the same samples and states") {
+  const Stage stage;
+  std::uint64_t saved_steps = 0;
+  for (std::uint64_t seed = 1; seed <= seeds / 2; ++seed) {
+    CAPTURE(seed);
+    World world(stage.place, seed);
+    world.make_daily();
+    const Left by_entities = world.run(By::entities), fast = world.run(By::fast_path);
+    CHECK(difference(by_entities, fast) == "");
+    if (by_entities.steps > fast.steps) saved_steps += by_entities.steps - fast.steps;
+  }
+  CHECK(saved_steps > 5'000);
+}

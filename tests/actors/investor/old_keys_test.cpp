@@ -1,0 +1,31 @@
+// Keys of long ago, against a map.
+#include "actors/key_fingerprints.hpp"
+
+#include <map>
+#include <random>
+
+#include "messages/stored_codec.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+TEST_CASE("Each of a hundred thousand old keys is found with what was said, and no other key is") {
+  std::mt19937_64 random(7);
+  std::map<std::uint64_t, std::uint32_t> known;
+  KeyFingerprints keys;
+  for (int i = 0; i < 100'000; ++i) {
+    const std::uint64_t key = random();
+    const auto content = static_cast<std::uint32_t>(random());
+    if (known.emplace(key, content).second) keys.add(key, content);
+  }
+  CHECK(keys.size() == known.size());
+  std::size_t wrong = 0;
+  for (const auto& [key, content] : known) wrong += keys.find(key) != content;
+  for (int i = 0; i < 100'000; ++i) wrong += keys.find(random()).has_value();
+  CHECK(wrong == 0);
+  const auto bytes = store_state(keys);
+  CHECK(bytes.size() < 16 * known.size());
+  CHECK(store_state(read_state<KeyFingerprints>(bytes)) == bytes);
+  CHECK(keys.counted().size() == keys.size());
+  CHECK_FALSE(keys.counted().find(known.begin()->first));
+}

@@ -1,0 +1,142 @@
+// Stop means stop: what a scope opens is taken back at once, whoever shares its order keeps what they want.
+#include "tests/support/catch.hpp"
+#include "tests/actors/netting_book/book.hpp"
+
+using namespace tally;
+using Lines = Book::Lines;
+
+namespace {
+
+OpeningsCancelRequested stop(const Book& book, ScopeKind kind = ScopeKind::account, const char* name = "") {
+  return {IdempotencyKey("k"), book.product(), {kind, *name ? Symbol(name) : Symbol()}};
+}
+
+}  // namespace
+
+TEST_CASE("An order that opens for somebody who is stopped is cancelled at once, and what is left is given back") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4"), book.wish("b", "0", "2")});
+  book.give({book.approved(1)});
+  book.give({book.fill(1, Side::buy, "3")});
+  CHECK(book.give({stop(book)}) == Lines{"cancel BTC-USD#1"});
+  CHECK(book.give({stop(book)}) == Lines{});  // the session goes on with it
+  CHECK(book.give({book.order_canceled(1, "3")}) == Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=2 b#1=1"});
+  CHECK(book.state().open.empty());
+}
+
+TEST_CASE("Of an order that others share, they are asked to say again what they want") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4"), book.wish("b", "0", "2"), book.wish("c", "2", "0")});
+  book.give({book.approved(1)});
+  const auto [kind, name] = GENERATE(table<ScopeKind, const char*>(
+      {{ScopeKind::subscription, "a"}, {ScopeKind::investor, "inv-a"}, {ScopeKind::source, "src-a"}}));
+  CHECK(book.give({stop(book, kind, name)}) == Lines{"cancel BTC-USD#1"});
+  CHECK(book.give({book.order_canceled(1, "8")}) ==
+        (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN b#1=2 c#1=2"}));
+}
+
+TEST_CASE("What only closes is not stopped") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "-4", "0"), book.wish("b", "-2", "0")});
+  book.give({book.approved(1)});
+  CHECK(book.give({stop(book)}) == Lines{});
+  CHECK(book.give({book.fill(1, Side::sell, "6")}) == Lines{"split BTC-USD#1 -6 a=-4 b=-2"});
+}
+
+TEST_CASE("A stop of somebody who has nothing in the order leaves it alone") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4")});
+  book.give({book.approved(1)});
+  CHECK(book.give({stop(book, ScopeKind::investor, "inv-b")}) == Lines{});
+}
+
+TEST_CASE("A reversal whose closing is filled has only openings left, and is cancelled; the closing alone is not") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "-3", "-3")});
+  book.give({book.approved(1)});
+  CHECK(book.give({stop(book)}) == Lines{"cancel BTC-USD#1"});  // any fill may go beyond what closes
+  book.give({book.fill(1, Side::sell, "1")});
+  CHECK(book.give({book.order_canceled(1, "5")}) == Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=-5"});
+}
+
+TEST_CASE("What waits for its batch is given back as far as it opens") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4")});
+  book.give({book.approved(1)});
+  book.give({book.wish("b", "0", "2"), book.wish("c", "-1", "-2")});
+  CHECK(book.give({stop(book)}) == (Lines{"returned BTC-USD#0 OPENINGS_STOPPED b#1=2 c#1=-2", "cancel BTC-USD#1"}));
+  CHECK(book.give({book.order_canceled(1, "4")}) ==
+        (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "formed BTC-USD#2 c#1:-1/0"}));
+}
+
+TEST_CASE("Whose intents work or wait hears of a stop at once, and works on") {
+  Book book = Book::ready();
+  book.rules = newest_rules;
+  book.give({book.wish("a", "-4", "0"), book.wish("b", "-1", "0")});
+  book.give({book.approved(1)});
+  book.give({book.wish("c", "0", "2")});
+  CHECK(book.give({stop(book, ScopeKind::subscription, "a")}) == Lines{"returned BTC-USD#0 SIGNALS_STOPPED a#1=0"});
+  CHECK(book.give({stop(book)}) ==
+        (Lines{"returned BTC-USD#0 SIGNALS_STOPPED a#1=0 b#1=0 c#1=0", "returned BTC-USD#0 OPENINGS_STOPPED c#1=2"}));
+  CHECK(book.state().shared.waiting.empty());
+  CHECK(book.give({book.fill(1, Side::sell, "5")}) == Lines{"split BTC-USD#1 -5 a=-4 b=-1"});
+}
+
+TEST_CASE("Whose closing waits for its window hears of a stop, too, where no batch is at work; by rules before 5 nobody did") {
+  Book book;
+  book.rules = GENERATE(std::uint16_t{4}, newest_rules);
+  Book::Settings gathers;
+  gathers.window_ms = 200;
+  book.define(gathers);
+  book.give({book.wish("a", "-4", "0")});
+  CHECK(book.give({stop(book)}) == (book.rules == 4 ? Lines{} : Lines{"returned BTC-USD#0 SIGNALS_STOPPED a#1=0"}));
+}
+
+TEST_CASE("A batch that waits for a mid is given back whole: without some of it the rest is another order than was judged") {
+  Book book = Book::ready();
+  book.wait_ms(60'000);
+  book.give({book.wish("a", "0", "4"), book.wish("b", "0", "-2"), book.wish("c", "-1", "0")});
+  book.give({book.approved(1)});
+  CHECK(book.give({stop(book, ScopeKind::subscription, "a")}) ==
+        (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN b#1=-2 c#1=-1"}));
+  CHECK(book.state().open.empty());
+}
+
+TEST_CASE("A batch that is stopped while risk still judges it is never ordered") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
+  CHECK(book.give({stop(book, ScopeKind::subscription, "a")}) == Lines{});
+  CHECK(book.give({book.approved(1)}) ==
+        (Lines{"returned BTC-USD#1 OPENINGS_STOPPED a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
+}
+
+TEST_CASE("What waited for a stopped book opens nothing any more, and closes") {
+  Book book = Book::ready();
+  SECTION("before it formed a batch") {
+    CHECK(book.give_late({book.wish("a", "-1", "-2"), book.wish("b", "0", "2")}, 60'000) ==
+          (Lines{"returned BTC-USD#0 STALE a#1=-2 b#1=2", "formed BTC-USD#1 a#1:-1/0"}));
+  }
+  SECTION("after risk had judged it") {
+    book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
+    CHECK(book.give_late({book.approved(1)}, 60'000) ==
+          (Lines{"returned BTC-USD#1 STALE a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
+  }
+}
+
+TEST_CASE("What risk judged when it was resumed opens nothing, however soon that was") {
+  Book book = Book::ready();
+  book.rules = newest_rules;
+  book.give({book.wish("a", "0", "4"), book.wish("c", "1", "0")});
+  book.wait_ms(5'000);
+  book.resumed = book.now;
+  CHECK(book.give({book.approved(1)}) == (Lines{"returned BTC-USD#1 STALE a#1=4", "returned BTC-USD#1 ASK_AGAIN c#1=1"}));
+}
+
+TEST_CASE("What would open behind a batch that risk never judged is given back with it; what closes goes on") {
+  Book book = Book::ready();
+  book.give({book.wish("a", "0", "4")});
+  CHECK(book.give({book.wish("b", "0", "2"), book.wish("c", "-3", "0")}) == Lines{});
+  book.wait_ms(10'001);
+  CHECK(book.give({book.mid("100")}) == (Lines{"returned BTC-USD#1 NOT_JUDGED a#1=4", "returned BTC-USD#0 STALE b#1=2"}));
+  CHECK(book.give({book.mid("100")}) == Lines{"formed BTC-USD#2 c#1:-3/0"});
+}

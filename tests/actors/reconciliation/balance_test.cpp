@@ -1,0 +1,148 @@
+// A venue that tells the account's balance: what no ledger here has of it is nobody's, with its size.
+#include "messages/formats.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/actors/reconciliation/venue.hpp"
+
+using namespace tally;
+using namespace tally::test;
+
+namespace {
+
+struct Spot : Comparison {
+  Spot() {
+    AccountConfigured account;
+    account.account = AccountId("acct");
+    account.currency = "USDT";
+    account.minimum_unit = one_cent;
+    give(account);
+    give(ShardStarted{"node", "build", now, 0, newest_rules});
+    move("d1", LedgerReason::deposit, "1000");
+  }
+  void move(const char* key, LedgerReason reason, const char* amount) {
+    give(InvestorLedgerUpdated{IdempotencyKey(key), InvestorId("ann"), {}, reason, Money::parse(amount), now});
+  }
+  std::vector<Message> balance(const char* cash, std::vector<Held> positions = {}) {
+    if (!state().request) ask();
+    VenueStateFolded folded = report(std::move(positions));
+    folded.cash = Money::parse(cash);
+    return give(folded);
+  }
+};
+
+}  // namespace
+
+TEST_CASE("Money at the venue that nobody here paid in waits for its owner, and ends when it has one") {
+  Spot ours;
+  CHECK_FALSE(has<DriftDetected>(ours.balance("1000")));
+  const DriftDetected found = only<DriftDetected>(ours.balance("1500"));
+  CHECK(found.kind == DriftKind::cash);
+  CHECK(found.amount == Money::whole(500));
+  CHECK(found.currency.empty());
+  CHECK_FALSE(has<DriftDetected>(ours.balance("1500")));
+  ours.move("d2", LedgerReason::deposit, "500");
+  CHECK(only<DriftResolved>(ours.balance("1500")).resolution == DriftResolution::explained_by_fills);
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("Trades and their fees move the balance that is expected") {
+  Spot ours;
+  ours.command("o1", "BTC", 3);
+  OrderFilled fill = ours.filled("o1", "BTC", 3);
+  fill.kept = Quantity::parse("0.003");
+  fill.fee = Money::parse("0.3");  // what is kept, at its price
+  ours.give(fill);
+  CHECK(ours.state().cash == Money::whole(700));
+  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::parse("2.997"));
+}
+
+TEST_CASE("What a trade of nobody's fetched is no drift of its own: its owner gets both") {
+  Spot ours;
+  ours.subscribe("sub-1", "BTC");
+  ours.fill("o1", "BTC", 5);
+  CHECK(only<ReconciliationCompleted>(ours.balance("500", {{"BTC", 5}})).clean);
+  const DriftDetected sold = only<DriftDetected>(ours.balance("680", {{"BTC", 3}}));  // 2 at 90
+  CHECK(sold.kind == DriftKind::position);
+  SECTION("at the price it was done at nothing is left") {
+    ours.assign(sold.drift, "sub-1", 90);
+    CHECK_FALSE(has<DriftDetected>(ours.balance("680", {{"BTC", 3}})));
+  }
+  SECTION("at another one the rest is found") {
+    ours.assign(sold.drift, "sub-1", 80);
+    CHECK(only<DriftDetected>(ours.balance("680", {{"BTC", 3}})).amount == Money::whole(20));
+  }
+}
+
+TEST_CASE("What was found in the balance before is nobody's to give while a position drift is open, and is found again") {
+  Spot ours;
+  ours.subscribe("sub-1", "BTC");
+  const std::uint64_t found = only<DriftDetected>(ours.balance("1500")).drift;
+  const auto decided = ours.balance("1410", {{"BTC", 1}});  // 1 at 90
+  CHECK(only<DriftResolved>(decided).drift == found);
+  const DriftDetected bought = only<DriftDetected>(decided);
+  CHECK(bought.kind == DriftKind::position);
+  ours.assign(bought.drift, "sub-1", 90);
+  CHECK(only<DriftDetected>(ours.balance("1410", {{"BTC", 1}})).amount == Money::whole(500));
+}
+
+TEST_CASE("A venue that tells no balance is not asked for one") {
+  Spot ours;
+  CHECK_FALSE(has<DriftDetected>(ours.compare({})));
+}
+
+TEST_CASE("The balance is compared as soon as the last position drift ends, however it does") {
+  Spot ours;
+  CHECK(only<DriftDetected>(ours.balance("1400", {{"BTC", 1}})).kind == DriftKind::position);  // 1 at 100; 500 came in
+  SECTION("by a report") {
+    ours.fill("o1", "BTC", 1);
+    ReportMismatched booked{ClientOrderId("o1"), ExecutionId("e1"), RuleId("NOT_WHOLE_LOTS"), "whole now"};
+    booked.product = ProductId("BTC");
+    booked.quantity = Quantity::whole(-1);
+    CHECK(has<VenueStateRequested>(ours.give(booked)));
+  }
+  SECTION("by a comparison during which something else was traded") {
+    ours.ask();
+    ours.fill("o1", "ETH", 1);
+    const auto decided = ours.balance("1400", {{"ETH", 1}});
+    CHECK(only<ReconciliationCompleted>(decided).clean);
+    CHECK(has<VenueStateRequested>(decided));
+  }
+  const auto decided =
+      ours.balance("1400", {{ours.state().positions.at(ProductId("BTC")).ours == Quantity{} ? "ETH" : "BTC", 1}});
+  CHECK(only<DriftDetected>(decided).amount == Money::whole(500));
+  CHECK_FALSE(has<VenueStateRequested>(decided));
+}
+
+TEST_CASE("A balance agrees within the broker's rounding, and that tolerance does not add up") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, Money::whole(1), ours.now});
+  ours.balance("1000");
+  OrderFilled fill = ours.filled("o1", "BTC", 1);
+  fill.fee = Money::parse("0.4");
+  ours.give(fill);
+  for (const char* shown : {"899", "900", "899"}) CHECK_FALSE(has<DriftDetected>(ours.balance(shown, {{"BTC", 1}})));
+  CHECK(only<ReconciliationCompleted>(ours.balance("898", {{"BTC", 1}})).cash->missing == Money::parse("1.6"));
+  CHECK(only<ReconciliationCompleted>(ours.balance("899", {{"BTC", 1}})).clean);
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("A coin balance may lack the decimals that the broker does not show") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, Money::parse("0.00000001"), ours.now});
+  ours.compare({});
+  OrderFilled fill = ours.filled("o1", "BTC", 1);
+  fill.kept = Quantity::parse("0.000000005");
+  ours.give(fill);
+  CHECK(only<ReconciliationCompleted>(ours.compare({{"BTC", 1}})).clean);
+  ours.give(fill);
+  CHECK_FALSE(only<ReconciliationCompleted>(ours.compare({{"BTC", 2}})).clean);
+}
+
+TEST_CASE("A slow broker process gets twice the time for its next attempt") {
+  Spot ours;
+  ours.give(BrokerTermsReported{"sender", 5'000, {}, ours.now});
+  const DeadlineSet retry = only<DeadlineSet>(ours.answer({}, false));
+  const DeadlineSet timeout = only<DeadlineSet>(ours.reach(retry));
+  CHECK(timeout.at == ours.now + 60 * ns_per_s);
+  ours.answer({});
+  CHECK(ours.state().clean_to == ours.now);
+}

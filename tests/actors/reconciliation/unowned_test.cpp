@@ -1,0 +1,302 @@
+// What the provider did and nobody here owns: a drift at once, with its size and what brought it.
+#include "messages/formats.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/actors/reconciliation/venue.hpp"
+
+using namespace tally;
+using namespace tally::test;
+
+namespace {
+
+struct Today : Comparison {
+  explicit Today(std::uint16_t rules = newest_rules) {
+    AccountConfigured account;
+    account.account = AccountId("acct");
+    account.currency = "USD";
+    account.minimum_unit = one_cent;
+    give(account);
+    give(ShardStarted{"node", "build", now, 0, rules});
+    give(InvestorLedgerUpdated{IdempotencyKey("d"), InvestorId("ann"), {}, LedgerReason::deposit, Money::whole(10), now});
+    subscribe("sub-1", "BTC");
+    answer({});
+  }
+
+  std::vector<Message> mismatch(const char* execution, std::int64_t quantity, const char* fee = "0",
+                                const char* rule = "OVERFILL") {
+    ReportMismatched report{ClientOrderId("o"), ExecutionId(execution), RuleId(rule), "why"};
+    report.product = ProductId("BTC");
+    report.quantity = Quantity::whole(quantity);
+    report.price = Price::whole(80);
+    report.fee = Money::parse(fee);
+    return give(report);
+  }
+  // The report says neither how much nor of what, or one of the two.
+  std::vector<Message> in_part(const char* rule, const char* product = "", std::int64_t quantity = 0) {
+    ReportMismatched report{ClientOrderId("o"), {}, RuleId(rule), "why"};
+    report.product = ProductId(product);
+    report.quantity = Quantity::whole(quantity);
+    return give(report);
+  }
+  std::vector<Message> fact(const char* id, const char* amount, const char* currency = "", std::int64_t quantity = 0) {
+    return give(VenueFactReported{ExecutionId(id), AccountId("acct"), ProductId("BTC"), Quantity::whole(quantity),
+                                  Price::whole(80), Money::parse(amount), currency, "funding", now});
+  }
+  std::vector<Message> resolve(std::uint64_t drift, std::optional<SubscriptionId> subscription,
+                               std::optional<InvestorId> investor, std::optional<Price> price = {}) {
+    return give(ResolveDrift{IdempotencyKey("k" + std::to_string(++keys_)), OperatorId("ada"), drift, "seen", subscription, price,
+                             investor});
+  }
+
+ private:
+  int keys_ = 0;
+};
+
+std::string refused(const std::vector<Message>& decided) { return only<CommandDenied>(decided).reason; }
+
+}  // namespace
+
+TEST_CASE("A trade that no book has is a drift at once, and grows and ends with what comes after") {
+  Today ours;
+  const DriftDetected drift = only<DriftDetected>(ours.mismatch("e1", 3));
+  CHECK(drift.difference == Quantity::whole(3));
+  CHECK(drift.reported == Quantity::whole(3));
+  CHECK(drift.cause == "why");
+  CHECK(drift.playbook == "docs/operations.md#position-drift");
+  const auto more = ours.mismatch("e2", -1);
+  CHECK(only<DriftResolved>(more).resolution == DriftResolution::superseded);
+  CHECK(only<DriftDetected>(more).difference == Quantity::whole(2));
+  const auto none = ours.mismatch("e3", -2);
+  CHECK(only<DriftResolved>(none).resolution == DriftResolution::explained_by_fills);
+  CHECK_FALSE(has<DriftDetected>(none));
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("A comparison confirms such a drift, and one that was under way when it came is made again") {
+  Today ours;
+  ours.mismatch("e1", 3);
+  const auto confirmed = ours.compare({{"BTC", 3}});
+  CHECK(confirmed.size() == 1);
+  CHECK_FALSE(only<ReconciliationCompleted>(confirmed).clean);
+  ours.ask();
+  ours.mismatch("e2", 1);  // before or after the venue took its picture: nobody knows
+  const auto unsettled = ours.answer({{"BTC", 3}});
+  CHECK_FALSE(has<ReconciliationCompleted>(unsettled));
+  ours.reach(only<DeadlineSet>(unsettled));
+  CHECK(ours.answer({{"BTC", 4}}).size() == 1);
+}
+
+TEST_CASE("The venue is asked at once about the trade of an order that nobody knows, for it may have been ours") {
+  Today ours;
+  CHECK(has<VenueStateRequested>(ours.mismatch("e1", -3, "0", "UNKNOWN_ORDER")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.mismatch("e2", -3, "0", "UNKNOWN_ORDER")));  // it is asked already
+  const auto decided = ours.answer({});
+  CHECK_FALSE(has<ReconciliationCompleted>(decided));  // e2 came meanwhile
+  ours.reach(only<DeadlineSet>(decided));
+  CHECK(only<DriftResolved>(ours.answer({})).resolution == DriftResolution::explained_by_fills);
+}
+
+TEST_CASE("What is reported in part cannot be a drift at once: the venue is asked at once what it holds") {
+  Today ours;
+  ours.fill("o1", "BTC", 20);
+  SECTION("a trade of nobody's order that is old, or has no id or product") {
+    CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+  }
+  SECTION("one whose quantity alone is known") { CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER", "", -20))); }
+  SECTION("a trade of an order of ours that cannot be told from its repetition") {
+    CHECK(has<VenueStateRequested>(ours.in_part("CONTRADICTS_ORDER")));
+  }
+  SECTION("a trade of an order that was refused, in a product that is not named") {
+    CHECK(has<VenueStateRequested>(ours.in_part("ILLEGAL_TRANSITION", "", -20)));
+  }
+  const auto decided = ours.answer({});
+  CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-20));
+  CHECK_FALSE(has<VenueStateRequested>(decided));
+}
+
+TEST_CASE("What moved no position, or is a drift already, asks nobody") {
+  Today ours;
+  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("QUANTITY_MISMATCH")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("FEE_IN_OTHER_ASSET")));
+  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("CONTRADICTS_ORDER", "BTC", 3)));
+}
+
+TEST_CASE("A venue that was asked before something was told in part is asked once more, for it may not have counted it") {
+  Today ours;
+  ours.fill("o1", "BTC", 20);
+  ours.ask();
+  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+  const auto before = ours.answer({{"BTC", 20}});
+  CHECK(has<ReconciliationCompleted>(before));
+  CHECK(has<VenueStateRequested>(before));
+  ours.in_part("UNKNOWN_ORDER");  // it is told again before each answer
+  const auto after = ours.answer({});
+  CHECK(only<DriftDetected>(after).difference == Quantity::whole(-20));
+  CHECK_FALSE(has<VenueStateRequested>(after));
+}
+
+TEST_CASE("Who waits for the next attempt asks at once where something is told in part") {
+  Today ours;
+  ours.ask();
+  ours.answer({}, false);
+  CHECK(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+}
+
+TEST_CASE("A fact that is told again before each answer does not keep its product from being compared") {
+  Today ours;
+  ours.fact("t1", "0", "", 1);
+  ours.answer({{"BTC", 1}});
+  ours.ask();
+  ours.fact("t1", "0", "", 1);
+  CHECK(only<DriftDetected>(ours.answer({{"BTC", 6}})).difference == Quantity::whole(6));
+}
+
+TEST_CASE("A fee of nobody's trade is a cash drift, which a subscription or an investor takes") {
+  Today ours;
+  const auto decided = ours.mismatch("e1", 0, "5");
+  const DriftDetected drift = only<DriftDetected>(decided);
+  CHECK(drift.kind == DriftKind::cash);
+  CHECK(drift.amount == Money::whole(-5));
+  CHECK(drift.currency.empty());
+  CHECK(drift.playbook == "docs/operations.md#cash-drift");
+
+  CHECK(refused(ours.resolve(drift.drift, {}, {})).find("Specify the subscription or investor") != std::string::npos);
+  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("sub-1"), InvestorId("ann"))).find("not both") != std::string::npos);
+  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("nobody"))) == "There is no investor of that name.");
+  CHECK(refused(ours.resolve(drift.drift, SubscriptionId("nobody"), {})) == "There is no subscription of that name.");
+  CHECK(refused(ours.resolve(drift.drift, {}, InvestorId("ann"), Price::whole(1))).find("Omit the price") != std::string::npos);
+  const DriftResolved taken = only<DriftResolved>(ours.resolve(drift.drift, {}, InvestorId("ann")));
+  CHECK(taken.resolution == DriftResolution::assigned);
+  CHECK(taken.amount == Money::whole(-5));
+  CHECK(taken.investor == InvestorId("ann"));
+  CHECK(taken.quantity == Quantity{});
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("Facts of the provider count once; those in one currency are one drift, taken at its price") {
+  Today ours;
+  CHECK(only<DriftDetected>(ours.fact("f1", "-0.25", "BNB")).amount == Money::parse("-0.25"));
+  CHECK(ours.fact("f1", "-0.25", "BNB").empty());
+  CHECK(only<DriftDetected>(ours.fact("f2", "-0.5", "BNB")).amount == Money::parse("-0.75"));
+  CHECK(only<DriftDetected>(ours.fact("f3", "2", "USD")).currency.empty());  // the account's own
+  REQUIRE(ours.state().drifts.size() == 2);
+  const std::uint64_t bnb = ours.state().drifts.begin()->first;
+  CHECK(refused(ours.resolve(bnb, SubscriptionId("sub-1"), {})).find("price of one BNB") != std::string::npos);
+  CHECK(refused(ours.resolve(bnb, {}, InvestorId("ann"), Price::parse("600.01"))).find("minimum unit") != std::string::npos);
+  CHECK(only<DriftResolved>(ours.resolve(bnb, SubscriptionId("sub-1"), {}, Price::parse("600.01"))).amount ==
+        Money::parse("-450.0075"));
+}
+
+TEST_CASE("A liquidation that the provider tells as a fact moves the drift, and is compared at once") {
+  Today ours;
+  ours.fill("o1", "BTC", 5);
+  const auto decided = ours.fact("liq-1", "0", "", -5);
+  CHECK(only<DriftDetected>(decided).difference == Quantity::whole(-5));
+  CHECK(only<DriftDetected>(decided).expected == Quantity::whole(5));
+  CHECK(only<AlertTriggered>(decided).severity == Severity::critical);
+  CHECK(has<VenueStateRequested>(decided));
+  CHECK_FALSE(only<ReconciliationCompleted>(ours.answer({})).clean);
+}
+
+TEST_CASE("A fill that nobody could be given a part of becomes drift, fee included") {
+  Today ours;
+  ours.fill("o1", "BTC", 2);
+  FillCorrected nobodys;
+  nobodys.product = ProductId("BTC");
+  nobodys.quantity = Quantity::whole(2);
+  nobodys.fee = Money::whole(-3);
+  const auto decided = ours.give(nobodys);
+  const auto drifts = all_of<DriftDetected>(decided);
+  REQUIRE(drifts.size() == 2);
+  CHECK(drifts[0].difference == Quantity::whole(2));
+  CHECK(drifts[1].amount == Money::whole(-3));
+  CHECK(drifts[0].drift + 1 == drifts[1].drift);
+  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity{});
+}
+
+TEST_CASE("By the rules before these nobody is asked about what is told in part") {
+  Today ours(4);
+  CHECK_FALSE(has<VenueStateRequested>(ours.in_part("UNKNOWN_ORDER")));
+}
+
+TEST_CASE("No drift is given at a price at which it, or what is held, would be worth more than all money") {
+  Today ours;
+  ours.fill("o1", "BTC", 900'000'000'000'000);
+  const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+  const Price wrong = Price::whole(1'704'067'200);
+  CHECK(refused(ours.resolve(drift, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
+  const std::uint64_t coins = only<DriftDetected>(ours.fact("f1", "900000000000000", "PEPE")).drift;
+  CHECK(refused(ours.resolve(coins, SubscriptionId("sub-1"), {}, wrong)).find("largest supported") != std::string::npos);
+}
+
+TEST_CASE("A position drift may have been done at exactly zero") {
+  for (const std::uint16_t rules : {std::uint16_t{4}, newest_rules}) {
+    Today ours(rules);
+    const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+    CHECK_THAT(refused(ours.resolve(drift, SubscriptionId("sub-1"), {})),
+               ContainsSubstring(rules == 4 ? "name both" : "Specify both a subscription and a price"));
+    const auto decided = ours.resolve(drift, SubscriptionId("sub-1"), {}, Price{});
+    CHECK(has<DriftResolved>(decided) == (rules == newest_rules));
+  }
+}
+
+TEST_CASE("By older rules there is no cash drift, and a position drift names no cause") {
+  Comparison ours;
+  FillCorrected nobodys;
+  nobodys.product = ProductId("BTC");
+  nobodys.quantity = Quantity::whole(2);
+  nobodys.fee = Money::whole(-3);
+  nobodys.reason = "why";
+  CHECK(only<DriftDetected>(ours.give(nobodys)).cause.empty());
+}
+
+TEST_CASE("After a correction the venue is asked: what of the trade was no whole lot is no fill") {
+  const std::uint16_t rules = GENERATE(std::uint16_t{4}, newest_rules);
+  Today ours(rules);
+  ours.fill("o1", "BTC", 10);
+  ours.mismatch("e1", 1, "0", "NOT_WHOLE_LOTS");
+  FillCorrected busted;
+  busted.product = ProductId("BTC");
+  busted.quantity = Quantity::whole(10);
+  busted.rows.resize(1);
+  CHECK(has<VenueStateRequested>(ours.give(busted)) == (rules == newest_rules));
+  CHECK(only<DriftResolved>(ours.compare({})).resolution == DriftResolution::explained_by_fills);
+  CHECK(ours.state().drifts.empty());
+}
+
+TEST_CASE("Shares are the whole drift, each of somebody who trades the product, or nothing is given") {
+  Today ours;
+  ours.subscribe("sub-2", "BTC");
+  ours.subscribe("other", "SPY");
+  const std::uint64_t drift = only<DriftDetected>(ours.mismatch("e1", -5)).drift;
+  const auto share = [](const char* name, int size) { return DriftShare{SubscriptionId(name), Quantity::whole(size), {}}; };
+  ResolveDrift command{IdempotencyKey("k"), OperatorId("ada"), drift, "liquidated", {}, Price::whole(80)};
+  const auto give = [&](std::vector<DriftShare> shares) {
+    command.shares = std::move(shares);
+    return ours.give(command);
+  };
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -1)})), ContainsSubstring("add up to -4"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-2", -3)})), ContainsSubstring("add up to -6"));
+  CHECK_THAT(refused(give({share("sub-1", 0), share("sub-2", -5)})), ContainsSubstring("is zero"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("sub-1", -2)})), ContainsSubstring("twice"));
+  CHECK_THAT(refused(give({share("sub-1", -3), share("other", -2)})),
+             ContainsSubstring("other: That subscription trades another"));
+  CHECK_THAT(refused(give({{SubscriptionId("sub-1"), {}, Money::whole(-5)}})), ContainsSubstring("not an amount"));
+  command.subscription = SubscriptionId("sub-1");
+  CHECK_THAT(refused(give({share("sub-2", -5)})), ContainsSubstring("not both"));
+  command.subscription.reset();
+  command.pro_rata = true;
+  CHECK_THAT(refused(give({})), ContainsSubstring("No subscription held"));
+  REQUIRE(ours.state().drifts.size() == 1);
+
+  const Money before = ours.state().cash;
+  std::vector<std::string> steps;  // each share begins where the one before it ended
+  for (const Message& said : give({share("sub-1", -3), share("sub-2", -2)}))
+    if (const auto* part = std::get_if<DriftDetected>(&said))
+      steps.push_back(part->expected.text() + " to " + part->reported.text());
+  CHECK(steps == std::vector<std::string>{"0 to -3", "-3 to -5"});
+  CHECK(ours.state().drifts.empty());
+  CHECK(ours.state().drift_count == drift + 2);
+  CHECK(ours.state().positions.at(ProductId("BTC")).ours == Quantity::whole(-5));
+  CHECK(ours.state().cash - before == Money::whole(400));
+  CHECK(give({}).empty());  // a retry, for which no shares are found any more
+}

@@ -1,0 +1,160 @@
+// Halts of less than the account, and what a stop takes back.
+#include "tests/support/catch.hpp"
+#include "tests/actors/risk_authority/account.hpp"
+
+using namespace tally;
+using namespace tally::test;
+
+namespace {
+
+const TradingScope of_ann{ScopeKind::investor, Symbol("ann")};
+const TradingScope of_alpha{ScopeKind::source, Symbol("alpha")};
+const TradingScope of_sub_1{ScopeKind::subscription, Symbol("sub-1")};
+
+void subscribe(Account& account, const char* subscription, const char* investor, const char* source, const char* product = "BTC",
+               std::uint64_t version = 1, bool active = true) {
+  SubscriptionUpdated updated;
+  updated.subscription = SubscriptionId(subscription);
+  updated.investor = InvestorId(investor);
+  updated.source = SignalSourceId(source);
+  updated.product = ProductId(product);
+  updated.version = version;
+  updated.terms.active = active;
+  account.give(updated);
+}
+
+// sub-1 of ann on alpha, sub-2 of ann on beta; under the rules of `rules`.
+Account started(std::uint16_t rules = 2) {
+  Account account = Account::ready();
+  account.give(ShardStarted{"node", "build", account.now, 0, rules});
+  account.give(ReconciliationCompleted{2, true, 0});
+  account.give(
+      CapitalAllotted{account.next_key(), InvestorId("ann"), SubscriptionId("sub-1"), Money::whole(1'000'000), account.now});
+  subscribe(account, "sub-1", "ann", "alpha");
+  subscribe(account, "sub-2", "ann", "beta");
+  return account;
+}
+
+std::vector<Message> halt(Account& account, const TradingScope& scope, const char* by = "ada") {
+  return account.give(HaltTrading{account.next_key(), OperatorId(by), "look into it", scope});
+}
+
+std::vector<std::string> cancelled(const std::vector<Message>& decided) {
+  std::vector<std::string> products;
+  for (const auto& cancel : all_of<OpeningsCancelRequested>(decided)) products.emplace_back(cancel.product.text());
+  return products;
+}
+
+}  // namespace
+
+TEST_CASE("A halt of less than the account denies its own openings, by name, and nobody else's; closings go on") {
+  const auto [scope, rule, other] = GENERATE(table<TradingScope, std::string, Wish>({
+      {of_alpha, "SOURCE_HALTED", Wish{0, 2, "sub-2", "beta"}},
+      {of_sub_1, "SUBSCRIPTION_HALTED", Wish{0, 2, "sub-2", "beta"}},
+  }));
+  Account account = started();
+  CHECK(only<TradingHalted>(halt(account, scope)).scope == scope);
+  const auto decided = account.judge("BTC", {{0, 3, "sub-1", "alpha"}, other});
+  CHECK(denied_by(decided) == rule);
+  CHECK(only<RiskRejected>(decided).intents == std::vector{IntentId{SubscriptionId("sub-1"), 1}});
+  CHECK(only<RiskApproved>(decided).buy == Quantity::whole(2));
+  CHECK(denied_by(account.judge("BTC", {{-1, 0, "sub-1", "alpha"}})) == "");
+}
+
+TEST_CASE("An investor's halt stops all that is theirs") {
+  Account account = started();
+  halt(account, of_ann);
+  const auto decided = account.judge("BTC", {{0, 3, "sub-1", "alpha"}, {0, 1, "sub-2", "beta"}});
+  CHECK(denied_by(decided) == "INVESTOR_HALTED");
+  CHECK_FALSE(has<RiskApproved>(decided));
+}
+
+TEST_CASE("Of a batch whose openings were all stopped the closings are approved as such") {
+  Account account = started();
+  halt(account, of_sub_1);
+  const RiskApproved approved = only<RiskApproved>(account.judge("BTC", {{-2, -3, "sub-1", "alpha"}}));
+  CHECK(approved.scope == ApprovalScope::closing);
+  CHECK(approved.sell == Quantity::whole(2));
+}
+
+TEST_CASE("A halt of less than the account survives a restart and ends by re-arming just that") {
+  Account account = started();
+  halt(account, of_sub_1);
+  halt(account, of_alpha);
+  account.give(ShardStarted{"node", "build", account.now, 0, 2});
+  account.give(ReconciliationCompleted{3, true, 0});
+  CHECK(account.state().scoped_halts.size() == 2);
+  CHECK(only<CommandDenied>(account.give(RequestRearm{account.next_key(), OperatorId("ada"), "seen", of_ann})).rule ==
+        RuleId("NOT_HALTED"));
+  const auto request = only<RearmRequested>(account.give(RequestRearm{account.next_key(), OperatorId("ada"), "seen", of_sub_1}));
+  CHECK(only<TradingRearmed>(account.confirm_rearm(request.request)).scope == of_sub_1);
+  CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "SOURCE_HALTED");
+}
+
+TEST_CASE("A halt of a name that nobody has is refused: it would stop nothing") {
+  Account account = started();
+  CHECK(only<CommandDenied>(halt(account, {ScopeKind::investor, Symbol("anm")})).rule == RuleId("SCOPE_UNKNOWN"));
+  CHECK(account.state().scoped_halts.empty());
+}
+
+TEST_CASE("Every halt takes back what may still open, where it trades, and once more when it is said again") {
+  Account account = started();
+  subscribe(account, "sub-3", "bob", "beta", "ETH");
+  account.mark("ETH", 100);
+  account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
+  account.judge("ETH", {{0, 3, "sub-3", "beta"}});
+  account.hold("SOL", 1, 100);
+  CHECK(cancelled(halt(account, of_sub_1)) == std::vector<std::string>{"BTC"});
+  CHECK(cancelled(halt(account, {})) == std::vector<std::string>{"BTC", "ETH"});
+  const auto again = halt(account, {});
+  CHECK(only<CommandDenied>(again).rule == RuleId("ALREADY_HALTED"));
+  CHECK(cancelled(again) == std::vector<std::string>{"BTC", "ETH"});
+}
+
+TEST_CASE("Where older programs take part nothing new is said, and openings are halted all the same") {
+  Account account = started(1);
+  account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
+  const auto decided = halt(account, {});
+  CHECK(has<TradingHalted>(decided));
+  CHECK(cancelled(decided).empty());
+}
+
+TEST_CASE("A strategy that is switched off opens nothing more until it is on again") {
+  Account account = started();
+  account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
+  const auto turn = [&](bool on) {
+    return account.give(StrategySwitched{account.next_key(), OperatorId("ada"), SignalSourceId("alpha"), on, account.now});
+  };
+  CHECK(cancelled(turn(false)) == std::vector<std::string>{"BTC"});
+  CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "STRATEGY_OFF");
+  CHECK(turn(true).empty());
+  CHECK(denied_by(account.judge("BTC", {{0, 1, "sub-1", "alpha"}})) == "");
+}
+
+TEST_CASE("A subscription that is made inactive takes back what it asked for") {
+  Account account = started();
+  SubscriptionUpdated updated;
+  updated.subscription = SubscriptionId("sub-1");
+  updated.investor = InvestorId("ann");
+  updated.source = SignalSourceId("alpha");
+  updated.product = ProductId("BTC");
+  updated.version = 2;
+  updated.terms.active = false;
+  CHECK(only<OpeningsCancelRequested>(account.give(updated)).scope == of_sub_1);
+}
+
+TEST_CASE("A loss beyond its limit takes back what still opens, too") {
+  Account account = started();
+  RiskLimits limits = generous();
+  limits.daily_loss_max = Money::whole(10);
+  account.set(limits);
+  account.hold("BTC", 1, 100);
+  account.judge("BTC", {{0, 3, "sub-1", "alpha"}});
+  CHECK(cancelled(account.mark("BTC", 50)) == std::vector<std::string>{"BTC"});
+}
+
+TEST_CASE("An approval says by which rules its batch is executed once the book asks for them") {
+  const auto rules = static_cast<std::uint16_t>(GENERATE(2, 3, 4));
+  Account account = started(rules);
+  CHECK(only<RiskApproved>(account.judge("BTC", {{0, 1}})).rules == (rules >= 4 ? rules : 1));
+}

@@ -1,0 +1,68 @@
+// The daily loss on the live clock, where a day's last bar arrives after midnight.
+#include "actors/risk_authority/deadlines.hpp"
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/risk_authority/limit_watch.hpp"
+#include "actors/risk_authority/risk_authority.hpp"
+#include "messages/formats.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+// It holds 10 shares that closed at 100 at the start of day 1, and may lose 100 a day.
+struct OvernightAccount {
+  const ProductId product{"SPY"};
+  RiskState state;
+
+  OvernightAccount() {
+    state.rules = newest_rules;
+    state.limits.daily_loss_max = Money::whole(100);
+    RiskAuthority::evolve(state, ClosingMarksRecorded{});
+    change_product(state, product, [](ProductRisk& held) { held.position = Quantity::whole(10); });
+    mark(100, midnight(1));
+    begin_day(1);
+  }
+
+  static Time midnight(int day) { return Time{day * ns_per_day}; }
+  void begin_day(int day) { RiskAuthority::evolve(state, DeadlineReached{{}, deadlines::day_begin, midnight(day)}); }
+  void mark(int price, Time at) { RiskAuthority::evolve(state, MarkCaptured{product, Price::whole(price), "test", at, {}}); }
+  void close(int price, int next_day) {
+    RiskAuthority::evolve(state, ClosingMarksRecorded{midnight(next_day), {{product, Price::whole(price), midnight(next_day)}}});
+  }
+  bool halts() const { return !violations_of(state).empty(); }
+};
+
+}  // namespace
+
+TEST_CASE("A late bar neither adds to the next day's loss nor hides it") {
+  const int close = GENERATE(93, 120);
+  OvernightAccount account;
+  account.begin_day(2);
+  if (GENERATE(false, true)) account.mark(close, OvernightAccount::midnight(2));
+  account.mark(close - 7, OvernightAccount::midnight(2) + ns_per_s);
+  account.close(close, 2);
+  CHECK(daily_loss(account.state) == Money::whole(70));
+  CHECK_FALSE(account.halts());
+}
+
+TEST_CASE("A late bar that takes its own day beyond the limit halts entries once") {
+  OvernightAccount account;
+  account.mark(94, OvernightAccount::midnight(2) + -3'600 * ns_per_s);
+  account.begin_day(2);
+  account.close(89, 2);
+  CHECK(violations_of(account.state).size() == 1);
+  RiskAuthority::evolve(account.state, TradingHalted{{}, {}, RuleId("DAILY_LOSS_EXCEEDED"), {}});
+  account.state.halts.clear();
+  CHECK_FALSE(account.halts());
+}
+
+TEST_CASE("The days of an outage are measured one by one") {
+  OvernightAccount account;
+  account.begin_day(4);
+  account.close(93, 2);
+  account.close(86, 3);
+  CHECK_FALSE(account.halts());
+  account.close(75, 4);
+  CHECK(account.halts());
+}

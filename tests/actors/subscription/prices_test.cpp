@@ -1,0 +1,95 @@
+// What a subscription remembers of prices, stops and tries: each rule here once broke without a test that noticed.
+#include "tests/support/catch.hpp"
+#include "tests/actors/subscription/world.hpp"
+
+using namespace tally;
+using namespace tally::world;
+
+namespace {
+
+const Price hundred = Price::whole(100);
+
+struct Alone : World {
+  Alone() {
+    deposit("ada", Money::whole(10'000), "d1");
+    add("ada-1", "ada", Money::whole(1'000));
+  }
+  const Subscription::State& state() { return subscription("ada-1"); }
+};
+
+}  // namespace
+
+TEST_CASE("While an opening works its margin cannot leave") {
+  Alone world;
+  world.signal(1, "s1", hundred, Ratio::parse("0.1"));
+  const auto said = world.release("ada-1", "ada", Money::whole(1'000), "r1");
+  CHECK(all<CapitalReleased>(said).empty());
+  CHECK(all<CommandDenied>(said).size() == 1);
+  world.fill_all(hundred);
+  CHECK(virtual_capital(world.state(), hundred) > Money{});
+}
+
+TEST_CASE("What is free is measured at the price of the last fill") {
+  Alone world;
+  world.signal(1, "s1", hundred, Ratio::parse("0.1"));
+  world.fill_all(Price::whole(50));
+  CHECK(world.state().price == Price::whole(50));
+  CHECK(free_cash(world.state()) < Money::whole(980));
+}
+
+TEST_CASE("A position that turns in one fill has the stop ratio of what turned it") {
+  Alone world;
+  world.signal(1, "s1", hundred);
+  world.fill_all(hundred);
+  world.signal(-1, "s2", hundred, Ratio::parse("0.25"));
+  world.fill_all(hundred);
+  CHECK(sign(world.state().position) == -1);
+  CHECK(world.state().stop_loss_ratio == Ratio::parse("0.25"));
+}
+
+TEST_CASE("A short position warns where its price rose beyond the stop distance, not where it fell") {
+  Alone world;
+  world.signal(-1, "s1", hundred, Ratio::parse("0.1"));
+  world.fill_all(hundred);
+  CHECK(all<AlertTriggered>(world.signal(-1, "s2", Price::whole(90))).empty());
+  CHECK(all<AlertTriggered>(world.signal(-1, "s3", Price::whole(110))).size() == 1);
+}
+
+TEST_CASE("After a fill the tries of a refused flat are counted anew") {
+  Alone world;
+  world.signal(1, "s1", hundred, Ratio::parse("0.1"));
+  world.fill_all(hundred);
+  world.signal(0, "s2", hundred);
+  const auto refuse = [&] { return world.give_back(world.orders.begin()->first); };
+  const auto again = [&](const std::vector<Message>& refused) {
+    const auto deadline = one<DeadlineSet>(refused);
+    const std::int64_t wait = deadline.at - world.now;
+    world.now = deadline.at;
+    world.submit({DeadlineReached{deadline.target, deadline.name, deadline.at}});
+    return wait / ns_per_s;
+  };
+  CHECK(again(refuse()) == 1);
+  CHECK(again(refuse()) == 2);
+  // A part is filled, the rest comes back and is closed at once; refused whole, it begins anew, with an alert of its own.
+  world.fill(world.orders.begin()->first, Quantity::parse("-0.1"), hundred);
+  refuse();
+  REQUIRE(world.orders.size() == 1);
+  const auto refused = refuse();
+  CHECK(all<AlertTriggered>(refused).size() == 1);
+  CHECK(again(refused) == 1);
+}
+
+TEST_CASE("A cash drift that an operator gives to a subscription is a cost of its trading") {
+  Alone world;
+  const Money before = world.state().cash;
+  DriftResolved drift;
+  drift.kind = DriftKind::cash;
+  drift.resolution = DriftResolution::assigned;
+  drift.product = product;
+  drift.subscription = SubscriptionId("ada-1");
+  drift.amount = Money::parse("-1.234");
+  world.submit({drift});
+  CHECK(world.state().cash == before - Money::parse("1.234"));
+  CHECK(world.state().fees == Money::parse("1.234"));
+  CHECK(world.state().position == Quantity{});
+}

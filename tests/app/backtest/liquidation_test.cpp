@@ -1,0 +1,141 @@
+// What can no longer be paid for is closed by the venue: no run ends far below what was paid in, and the report says when and
+// why.
+#include <boost/json.hpp>
+
+#include "actors/host/deterministic/verify.hpp"
+#include "actors/programs.hpp"
+#include "files/time_text.hpp"
+#include "tests/app/backtest/stage.hpp"
+
+using namespace tally;
+using namespace tally::backtest;
+
+namespace {
+
+constexpr const char* always_long = R"(strategy: bull
+universe: [main]
+timeframes: {anchor: 1m}
+rules:
+  main: {long: close > 0, stop_loss_ratio: "0.01"}
+)";
+
+constexpr const char* two_who_follow = R"(backtest: bull
+profile: account.yaml
+timeframe: 1m
+strategies:
+  - {file: bull.yaml, bind: {main: BTC-USD}}
+  - {file: bull.yaml, name: other, bind: {main: SPY}}
+bars:
+  - {product: BTC-USD, file: btc.csv}
+  - {product: SPY, file: spy.csv}
+investors:
+  - {investor: ann, deposit: 10000}
+  - {investor: bob, deposit: 5000}
+subscriptions:
+  - {subscription: a, investor: ann, source: bull, product: BTC-USD, capital: 10000, riskFraction: 0.03, leverageMax: 3, lossMax: none, notionalMax: none, stopRequired: true, active: true}
+  - {subscription: b, investor: bob, source: bull, product: BTC-USD, capital: 2500, riskFraction: 0.03, leverageMax: 3, lossMax: none, notionalMax: none, stopRequired: true, active: true}
+  - {subscription: c, investor: bob, source: other, product: SPY, capital: 2500, riskFraction: 0.03, leverageMax: 3, lossMax: none, notionalMax: none, stopRequired: true, active: true}
+equityEvery: 1m
+)";
+
+// Minutes that begin at 100 and fall by 1 % each from the tenth on, to `least`.
+std::string falling(double least) {
+  std::string text = "ts_utc,open,high,low,close,volume\n";
+  double price = 100;
+  for (int i = 0; i < 300; ++i) {
+    const std::string open = std::to_string(price).substr(0, 5);
+    if (i >= 10 && price > least) price *= 0.99;
+    const std::string close = std::to_string(price).substr(0, 5);
+    text += iso_time(job::default_start + i * job::ns_per_minute);
+    for (const std::string& field : {open, open, close, close}) text += ',' + field;
+    text += ",1000000\n";
+  }
+  return text;
+}
+
+struct Crash : Place {
+  explicit Crash(const std::string& more = "") {
+    write("cfg/backtests/bull.yaml", always_long);
+    write("cfg/backtests/bull-run.yaml", two_who_follow + more);
+    write("cfg/backtests/btc.csv", falling(10));
+    write("cfg/backtests/spy.csv", falling(99));
+  }
+  Config read() const { return config("cfg/backtests/bull-run.yaml"); }
+};
+
+Money final_equity(const Run& run) {
+  return run.record().equity([&](ProductId product) { return run.mark(product); });
+}
+
+}  // namespace
+
+TEST_CASE("An account whose positions eat it up is liquidated at the first close that it cannot pay for, and loses little more") {
+  const Crash place;
+  const Config config = place.read();
+  Kept kept(config);
+  kept.over(config);
+  const Money left = final_equity(kept.run);
+  CHECK(left <= Money::whole(600));  // 1 % of what three times 15,000 can hold, and what closing costs
+  CHECK(left >= -Money::whole(600));
+  for (const auto& [at, equity] : kept.samples) CHECK(equity >= -Money::whole(600));
+
+  const std::vector<TradingStop> stops = kept.run.record().stops();
+  const auto said = std::ranges::find(stops, RuleId("LIQUIDATED"), &TradingStop::rule);
+  REQUIRE(said != stops.end());
+  CHECK(said->reason.find("BTC-USD at ") != std::string::npos);
+  CHECK(said->reason.find("SPY at ") != std::string::npos);
+  CHECK(kept.run.record().happened().liquidations == 2);
+
+  // It is a provider's fact: known to the account as nobody's, and to the venue as done.
+  const auto facts = kept.all<VenueFactReported>(Symbol("demo"));
+  REQUIRE(facts.size() == 2);
+  CHECK(facts[0].at == said->at);
+  CHECK(kept.all<DriftDetected>(Symbol("demo")).size() >= 2);
+  const auto asked = kept.all<VenueStateReported>(Symbol("venue/paper"));
+  CHECK(asked.back().positions.empty());
+  for (const OrderCommanded& order : kept.all<OrderCommanded>(Symbol("demo"))) CHECK(order.commanded_at <= said->at);
+
+  // Each investor lost what was theirs, and together they lost it all.
+  Money together;
+  for (const auto& [name, investor] : kept.run.record().investors()) {
+    together += kept.run.record().worth(investor, [](ProductId) { return Price::whole(1'000'000); });  // they hold nothing
+    CHECK(investor.cash < investor.deposit);
+  }
+  CHECK(together == left);
+  CHECK(kept.run.record().open_lots().empty());
+
+  for (const Symbol shard : {Symbol("demo"), Symbol("venue/paper")}) {
+    const Program& program = shard == Symbol("demo") ? account_program() : venue_program();
+    const ReplayReport again = verify_replay(program, kept.journal, shard, kept.journal.end(shard));
+    CHECK(again.equal());
+    CHECK(again.folded == 0);
+  }
+}
+
+TEST_CASE("It may keep a share of what it holds, or be left to its fate") {
+  const Crash early("liquidation: 0.2\n"), never("liquidation: none\n");
+  const Config careful = early.read(), careless = never.read();
+  Kept kept(careful), lost(careless);
+  kept.over(careful);
+  lost.over(careless);
+  CHECK(final_equity(kept.run) > Money::whole(3'000));
+  CHECK(final_equity(lost.run) < -Money::whole(10'000));
+  CHECK(lost.run.record().happened().liquidations == 0);
+  const Crash wrong("liquidation: 1\n");
+  CHECK(refusal(wrong, "cfg/backtests/bull-run.yaml").find("liquidation: must be at least 0 and below 1, or none") !=
+        std::string::npos);
+}
+
+TEST_CASE("A run that can always pay has the same entries whether it would be liquidated or not") {
+  const Place place;
+  place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}      # thirty days", "generate: {count: 8000}");
+  place.change("cfg/backtests/crossing.yaml", "generate: {count: 43200}", "generate: {count: 8000}");
+  const Config with = place.config();
+  Config without = with;
+  without.liquidation.reset();
+  Kept one(with), other(without);
+  one.over(with);
+  other.over(without);
+  REQUIRE(one.run.record().happened().fills > 20);
+  for (const char* shard : {"demo", "venue/paper", "strategies"}) CHECK(one.bytes(Symbol(shard)) == other.bytes(Symbol(shard)));
+}

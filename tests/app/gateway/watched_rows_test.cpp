@@ -1,0 +1,80 @@
+// Who follows the changes of a read has the same rows in the end, however seldom he looks and wherever he was cut off.
+#include <boost/json.hpp>
+
+#include "app/gateway/stream/watched_rows.hpp"
+#include "tests/actors/account/history.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using account::Random;
+
+namespace {
+
+using Plain = std::map<std::string, std::string>;
+
+struct Viewer {
+  WatchedRows::Place place;
+  Plain rows;
+
+  void take_some(const WatchedRows& watched, std::int64_t most) {
+    if (!watched.knows(place)) {
+      rows.clear();
+      place = {watched.place().epoch, 0};
+    }
+    while (most-- > 0) {
+      const auto change = watched.after(place.version);
+      if (!change) return;
+      if (change->row)
+        rows[*change->key] = *change->row;
+      else
+        rows.erase(*change->key);
+      place.version = change->version;
+    }
+  }
+};
+
+Plain plain(const Rows& rows) {
+  Plain out;
+  for (const KeyedRow& row : rows) out[row.key] = boost::json::serialize(row.row);
+  return out;
+}
+
+}  // namespace
+
+TEST_CASE("Whoever takes the changes one by one ends with the rows as they are") {
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    CAPTURE(seed);
+    Random random(seed);
+    WatchedRows watched(seed);
+    std::vector<Viewer> viewers(3);
+    Rows rows;
+    for (int step = 0; step < 200; ++step) {
+      if (!rows.empty() && random.chance(40)) rows.erase(rows.begin() + random.below(static_cast<std::int64_t>(rows.size())));
+      if (random.chance(60)) {
+        const std::string key = std::to_string(random.below(30));
+        std::erase_if(rows, [&](const KeyedRow& row) { return row.key == key; });
+        rows.insert(rows.begin(), {key, random.below(5)});
+      }
+      const Plain before = plain(rows);
+      watched.take(rows);
+      CHECK_FALSE(watched.take(rows));  // nothing changed
+      for (std::size_t i = 0; i < viewers.size(); ++i)
+        viewers[i].take_some(watched, random.below(static_cast<std::int64_t>(i) * 4 + 2));
+    }
+    for (Viewer& viewer : viewers) {
+      viewer.take_some(watched, 1'000'000);
+      REQUIRE(viewer.rows == plain(rows));
+    }
+  }
+}
+
+TEST_CASE("Who was away for longer than rows that went are remembered begins anew") {
+  WatchedRows watched(7);
+  watched.take({{"a", 1}});
+  const WatchedRows::Place early = watched.place();
+  CHECK(watched.knows(early));
+  for (std::size_t i = 0; i < WatchedRows::gone_max + 2; ++i) watched.take({{std::to_string(i), 1}});
+  CHECK_FALSE(watched.knows(early));
+  CHECK(watched.knows(watched.place()));
+  CHECK_FALSE(watched.knows({8, watched.place().version}));
+}

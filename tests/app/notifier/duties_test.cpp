@@ -1,0 +1,102 @@
+#include "app/notify/duties.hpp"
+
+#include <boost/json.hpp>
+
+#include "app/notify/delivery_watch.hpp"
+#include "app/notify/settings.hpp"
+#include "files/wall_time.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+// Node b leads.
+NodeHealth status_at(const std::string& node) {
+  AccountHealth account{"demo", "b"};
+  account.age_ms = 0;
+  account.hosted.broker = "connected";
+  account.hosted.mode = "real";
+  account.hosted.checked_at = wall_time().ns;
+  return {node, "cluster", {}, {account}};
+}
+
+boost::json::object notifier_report(const std::string& destination, const std::string& failure, bool tells_operator = true) {
+  boost::json::object failures;
+  failures[destination] = failure;
+  return {
+      {"account", "demo"}, {"cursor", ""}, {"failures", failures}, {"tells_operator", tells_operator}, {"has_announced", false}};
+}
+
+}  // namespace
+
+TEST_CASE("The dead man's switch is requested only by a leader whose exits would work") {
+  const std::pair<HealthProblem, bool> rows[] = {
+      {{"TRADING_HALTED", "critical", "", "b"}, true}, {{"DISK_LOW", "critical", "", "b"}, true},
+      {{"ENTRY_MISSED", "warning", "", "b"}, true},    {{"DRY_RUN", "warning", "", "b"}, false},
+      {{"EXIT_OVERDUE", "critical", "", "b"}, false},  {{"ACCOUNT_CATCHING_UP", "warning", "", "b"}, false},
+      {{"ANY_NEW_CAUSE", "critical", "", "b"}, false},
+  };
+  for (const auto& row : rows) {
+    INFO(row.first.code);
+    NodeHealth of_account = status_at("b"), of_node = of_account;
+    of_account.accounts[0].hosted.problems = of_node.problems = {row.first};
+    CHECK(exit_obstacle(of_account, "demo").empty() == row.second);
+    CHECK(exit_obstacle(of_node, "demo").empty() == row.second);
+    of_node.problems[0].subject = "c";
+    CHECK(exit_obstacle(of_node, "demo").empty());
+  }
+  CHECK(exit_obstacle(status_at("a"), "demo") == "NOT_LEADER");
+  CHECK(exit_obstacle({}, "demo") == "NO_ACCOUNT");
+}
+
+TEST_CASE("A disconnected broker stops the switch unless every market is closed") {
+  NodeHealth health = status_at("b");
+  HostedHealth& hosted = health.accounts[0].hosted;
+  hosted.broker = "disconnected";
+  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+  hosted.prices = {{"SPY", "100", 0, "closed"}};
+  CHECK(exit_obstacle(health, "demo").empty());
+  hosted.prices.push_back({"BTC", "100", 0, "current"});
+  CHECK(exit_obstacle(health, "demo") == "BROKER_DISCONNECTED");
+}
+
+TEST_CASE("The first standby that can deliver stands in for a leader that cannot") {
+  const auto standing_in = [](const std::vector<DeliveryHealth>& rows) {
+    std::string names;
+    for (const char* node : {"a", "c"}) {
+      NodeHealth health = status_at(node);
+      health.deliveries = rows;
+      if (must_stand_in(health, "demo", "phone")) names += node;
+    }
+    return names;
+  };
+  const DeliveryHealth a_works{"a", "demo", "phone", ""}, b_fails{"b", "demo", "phone", "down"};
+  CHECK(standing_in({a_works}).empty());  // a leader of an earlier release reports nothing
+  CHECK(standing_in({a_works, {"b", "demo", "chat", "down"}}).empty());
+  CHECK(standing_in({a_works, b_fails}) == "a");
+  CHECK(standing_in({a_works, {"b", "demo", "", "silent"}}) == "a");
+  CHECK(standing_in({{"a", "demo", "phone", "down"}, b_fails}) == "ac");
+}
+
+TEST_CASE("A silent notifier and a failing switch are problems, and real money without a notifier is a task") {
+  const Symbol account("demo");
+  DeliveryWatch watch, impatient(std::chrono::milliseconds(0));
+  const auto task = [&] {
+    NodeHealth health = status_at("b");
+    watch.report_to(health);
+    return health.accounts[0].hosted.tasks.empty() ? "" : health.accounts[0].hosted.tasks[0].code;
+  };
+  CHECK(task() == "NO_NOTIFIER");
+  watch.expect(account, true);
+  watch.take_report(notifier_report("ann", "", false));
+  CHECK(task() == "NO_NOTIFIER");
+  CHECK(watch.problems(account).empty());
+  watch.take_report(notifier_report(DeadMansSwitch::name, "down"));
+  CHECK(task().empty());
+  CHECK(watch.problems(account).at(0).code == "SWITCH_FAILING");
+  impatient.expect(account, true);
+  CHECK(impatient.problems(account).at(0).code == "ALERTS_UNDELIVERED");
+  impatient.expect(account, false);
+  CHECK(impatient.problems(account).empty());
+}

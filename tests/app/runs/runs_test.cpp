@@ -1,0 +1,263 @@
+// Backtests, drills and checks as the console runs them: with the real program, in real processes.
+#include <signal.h>
+#include <sys/stat.h>
+
+#include <chrono>
+#include <fstream>
+#include <functional>
+#include <sstream>
+#include <thread>
+
+#include "app/gateway/runs/runs.hpp"
+#include "node/core/failure.hpp"
+#include "persistence/atomic_file.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+using namespace tally;
+namespace fs = std::filesystem;
+
+namespace {
+
+const char* const quick = R"(backtest: quick
+timeframe: 1m
+strategies:
+  - file: strategies/crossing.yaml
+    bind: {main: BTC-USD}
+bars:
+  - product: BTC-USD
+    BARS
+investors:
+  - {investor: ann, deposit: 100000}
+subscriptions:
+  - {subscription: ann-btc, investor: ann, source: crossing, product: BTC-USD, capital: 60000, riskFraction: 0.002, leverageMax: 1,
+     lossMax: none, notionalMax: none, stopRequired: true, active: true}
+)";
+
+RunAsked backtest(const std::string& bars = "generate: {count: 3000}") {
+  std::string config = quick;
+  config.replace(config.find("BARS"), 4, bars);
+  return {"backtest", config, {}, {}, {}, {}};
+}
+// Longer than any test, and quick to stop: it writes trades alone.
+RunAsked endless() { return backtest("generate: {count: 5000000}\nmode: matches-only"); }
+
+class Console {
+ public:
+  Console() : runs_(std::make_unique<Runs>(data(), settings())) {}
+
+  DataDirectory data() const { return {directory_.path() / "data"}; }
+  fs::path files() const { return directory_.path() / "prices"; }
+  fs::path folder(const std::string& id) const { return data().path / "console/runs" / id; }
+  Runs* operator->() { return runs_.get(); }
+  void ends() { runs_.reset(); }
+  void begins() { runs_ = std::make_unique<Runs>(data(), settings()); }
+
+  Run start(const RunAsked& asked) { return runs_->start(asked, "ada", ""); }
+  RunDetail until(const std::string& id, const std::function<bool(const Run&)>& there) {
+    for (const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(90); std::chrono::steady_clock::now() < end;) {
+      RunDetail detail = runs_->detail(id);
+      if (there(detail.run)) return detail;
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
+    }
+    FAIL("run " << id << " does not come so far: " << runs_->detail(id).run.outcome);
+    return {};
+  }
+  RunDetail until_over(const std::string& id) {
+    return until(id, [](const Run& run) { return run.state != RunState::waiting && run.state != RunState::running; });
+  }
+  RunDetail until_runs(const std::string& id) {
+    return until(id, [](const Run& run) { return run.state == RunState::running; });
+  }
+
+ private:
+  RunSettings settings() const {
+    fs::create_directories(files());
+    return {TALLY_BINARY_DIR "/tally", {files()}};
+  }
+
+  TemporaryDirectory directory_;
+  std::unique_ptr<Runs> runs_;
+};
+
+// Processes that were told of `folder`.
+std::size_t processes_of(const fs::path& folder) {
+  std::size_t count = 0;
+  for (const auto& entry : fs::directory_iterator("/proc")) {
+    std::ifstream in(entry.path() / "cmdline", std::ios::binary);
+    std::ostringstream words;
+    words << in.rdbuf();  // does not throw if the process ends between opening and reading
+    count += words.str().find(folder.string()) != std::string::npos;
+  }
+  return count;
+}
+
+}  // namespace
+
+TEST_CASE("A backtest is run aside and ends with its figures, its report and a folder that is nobody else's") {
+  Console console;
+  const RunDetail ended = console.until_over(console.start(backtest()).id);
+  CAPTURE(ended.run.outcome);
+  CHECK(ended.run.state == RunState::done);
+  CHECK(ended.run.title == "quick");
+  REQUIRE(ended.run.figures.size() == 4);
+  CHECK(ended.run.figures.front().name == "total_return");
+  REQUIRE(ended.result);
+  CHECK(ended.result->at("happened").at("bars").as_int64() == 3000);
+  CHECK(console->content(ended.run.id, "report.html").starts_with("<!doctype html>"));
+  struct stat rights {};
+  REQUIRE(::stat(console.folder(ended.run.id).c_str(), &rights) == 0);
+  CHECK((rights.st_mode & 0777) == 0700);
+  console->remove(ended.run.id);
+  CHECK_FALSE(fs::exists(console.folder(ended.run.id)));
+  CHECK_THROWS_AS(console->detail(ended.run.id), NotFound);
+}
+
+TEST_CASE("What cannot be run is refused before anything begins, and says what to say instead") {
+  Console console;
+  const auto refusal = [&](const RunAsked& asked) {
+    try {
+      console.start(asked);
+      return std::string("it was taken");
+    } catch (const Failure& why) {
+      return std::string(why.what());
+    }
+  };
+  CHECK(refusal({"shell", {}, {}, {}, {}, {}}) == "$.kind: must be backtest, drill, replay or journal");
+  CHECK(refusal({"backtest", {}, {}, {}, {}, {}}).starts_with("$.config: a backtest requires its configuration"));
+  CHECK(refusal({"backtest", "a: [", {}, {}, {}, {}}).starts_with("$.config: line:1:"));
+  CHECK(refusal({"backtest", "timeframe: 1m", {}, {}, {}, {}}).find("backtest") != std::string::npos);
+  CHECK(refusal({"backtest", std::string(config_bytes_max + 1, '#'), {}, {}, {}, {}}) == "$.config: must not exceed 256 KiB");
+  CHECK(refusal({"drill", {}, "--help", {}, {}, {}}) == "drill '--help' not found. Run tally drill list to see the drills");
+  CHECK(refusal({"drill", {}, "leader-cut-off", 1, {}, {}}) == "$.nodes: leader-cut-off needs 3 to 9 nodes");
+  CHECK(refusal({"drill", {}, "machine-sleeps", {}, {}, {}}).starts_with("drill machine-sleeps cannot run on this machine"));
+  CHECK(refusal({"journal", {}, "leader-killed", {}, {}, {}}) == "$.drill: does not apply to a run of kind journal");
+  CHECK(console->all().empty());
+}
+
+TEST_CASE("A configuration reads the files that were allowed, and no others by any way") {
+  Console console;
+  const fs::path secret = console.data().path / "secret.csv";
+  std::string prices = "time,open,high,low,close,volume\n";
+  for (int minute = 0; minute < 60; ++minute) {
+    const std::string at = std::to_string(minute);
+    prices += "2024-01-02T10:" + std::string(at.size() < 2 ? "0" : "") + at + ":00Z,100,101,99,100,5\n";
+  }
+  std::ofstream(secret) << prices;
+  std::ofstream(console.files() / "btc.csv") << prices;
+  fs::create_symlink(secret, console.files() / "link.csv");
+  fs::create_symlink(console.data().path, console.files() / "folder");
+  const auto outcome = [&](const std::string& file) {
+    return console.until_over(console.start(backtest("file: " + file)).id).run;
+  };
+  const Run allowed = outcome("btc.csv");
+  CAPTURE(allowed.outcome);
+  CHECK(allowed.state == RunState::done);
+  for (const std::string& file : {secret.string(), std::string("../data/secret.csv"), std::string("link.csv"),
+                                  std::string("folder/secret.csv"), std::string("/etc/passwd"), std::string(".")}) {
+    CAPTURE(file);
+    const Run refused = outcome(file);
+    CHECK(refused.state == RunState::failed);
+    CHECK(refused.outcome.find("cannot find file '" + file + "' in ") != std::string::npos);
+  }
+  const auto choices = console->choices();
+  REQUIRE(choices.data_files.size() == 1);
+  CHECK(choices.data_files.front().name == "btc.csv");
+}
+
+TEST_CASE("Every example that is offered runs as it is offered") {
+  Console console;
+  const RunChoices choices = console->choices();
+  REQUIRE(choices.configs.size() >= 2);
+  CHECK(choices.configs.front().name == "crossing");
+  CHECK(choices.drills.size() > 30);
+  for (const ConfigOffered& config : choices.configs) {
+    const Run run = console.until_over(console.start({"backtest", config.text, {}, {}, {}, {}}).id).run;
+    CAPTURE(config.name, run.outcome);
+    CHECK(run.state == RunState::done);
+  }
+}
+
+TEST_CASE("One runs at a time, so many wait, and one more is told to come again") {
+  Console console;
+  const std::string first = console.start(endless()).id;
+  console.until_runs(first);
+  std::vector<std::string> waiting;
+  for (std::size_t n = 0; n < Runs::waiting_max; ++n) waiting.push_back(console.start(backtest()).id);
+  CHECK_THROWS_AS(console.start(backtest()), TryAgain);
+  for (const std::string& id : waiting) CHECK(console->detail(id).run.state == RunState::waiting);
+  console->stop(waiting.back());
+  CHECK(console->detail(waiting.back()).run.state == RunState::stopped);
+  CHECK_NOTHROW(console.start(backtest()));
+  for (std::size_t n = 1; n < waiting.size(); ++n) console->remove(waiting[n]);
+  console->stop(first);
+  CHECK(console.until_over(first).run.state == RunState::stopped);
+  CHECK(console.until_over(waiting.front()).run.state == RunState::done);
+}
+
+TEST_CASE("A drill that is stopped leaves none of its processes") {
+  Console console;
+  const std::string id = console.start({"drill", {}, "leader-killed", 1, {}, {}}).id;
+  const fs::path folder = console.folder(id);
+  console.until(id, [&](const Run&) { return processes_of(folder) >= 3; });  // the drill, a venue, a node
+  console->stop(id);
+  CHECK(console.until_over(id).run.state == RunState::stopped);
+  for (int round = 0; processes_of(folder) > 0 && round < 6'000; ++round)
+    std::this_thread::sleep_for(std::chrono::milliseconds(5));
+  CHECK(processes_of(folder) == 0);
+}
+
+TEST_CASE("What ran when the console ended has no result, what waited is run by the next, and nothing runs on meanwhile") {
+  Console console;
+  const std::string runs = console.start(endless()).id, waits = console.start(backtest()).id;
+  console.until_runs(runs);
+  const std::string as_it_ran = read_file(console.folder(runs) / "run.json");
+  console.ends();
+  CHECK(processes_of(console.folder(runs)) == 0);
+  std::ofstream(console.folder(runs) / "run.json") << as_it_ran;  // as a console leaves it that was killed
+  console.begins();
+  CHECK(console->detail(runs).run.state == RunState::lost);
+  CHECK(console.until_over(waits).run.state == RunState::done);
+}
+
+TEST_CASE("A wish that is sent again under its key is the same run") {
+  Console console;
+  const Run once = console->start(backtest(), "ada", "key-1");
+  CHECK(console->start(backtest(), "ada", "key-1").id == once.id);
+  CHECK(console->start(backtest(), "eve", "key-1").id != once.id);
+  CHECK_THROWS_AS(console->start(endless(), "ada", "key-1"), Denied);
+}
+
+TEST_CASE("A second console of the same node leaves the runs to the first") {
+  Console console;
+  Runs second(console.data(), {TALLY_BINARY_DIR "/tally", {}});
+  CHECK_THROWS_AS(second.all(), Refused);
+  CHECK(console->all().empty());
+}
+
+TEST_CASE("How far a run is stands in its last line that tells it, and is none of what it says") {
+  const std::string said = "reading\n  3 %  30 of 1000 bars\n 41 %  410 of 1000 bars\n100 % sure of nothing\n";
+  CHECK(percent_in(said) == 41);
+  CHECK(lines_in(said, 9) == std::vector<std::string>{"reading", "100 % sure of nothing"});
+  CHECK(lines_in(said, 1) == std::vector<std::string>{"100 % sure of nothing"});
+  CHECK_FALSE(percent_in("no number"));
+}
+
+TEST_CASE("An exit code and a result are told in words") {
+  const auto told = [](RunKind kind, const RunEnd& end) { return outcome_of(kind, end); };
+  CHECK(told(RunKind::replay, {0, false, R"([{"decisions":5},{"decisions":7}])", ""}).sentence ==
+        "12 replayed decisions match the journal");
+  const RunOutcome differs = told(RunKind::replay, {6, false, R"([{"decisions":5}])", "tally: demo differs at offset 3\n"});
+  CHECK(differs.state == RunState::found);
+  CHECK(differs.sentence == "demo differs at offset 3");
+  const RunOutcome broke = told(
+      RunKind::drill, {6, false, R"({"verdicts":[{"finding":"broken","claim":"no command is lost"},{"finding":"held"}]})", ""});
+  CHECK(broke.state == RunState::found);
+  CHECK(broke.sentence == "Safety checks that failed: no command is lost");
+  CHECK(told(RunKind::drill, {0, false, R"({"skipped":"the fault did not strike","verdicts":[]})", ""}).state ==
+        RunState::failed);
+  CHECK(told(RunKind::backtest, {-9, false, "", ""}).sentence.find("signal 9") != std::string::npos);
+  CHECK(told(RunKind::backtest, {-9, true, "", ""}).state == RunState::stopped);
+  CHECK(told(RunKind::backtest, {2, false, "", "tally: line 3: no such product\n"}).sentence == "line 3: no such product");
+}

@@ -1,0 +1,507 @@
+// Each row of what Binance really does, as a case: in virtual time without a socket, and over TLS on loopback. After each the
+// account's books are the venue's to the last unit, no order was placed twice, and none is forgotten.
+#include "tests/lib/binance_spot/rig.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using test::Misbehaviour;
+using test::Rig;
+
+namespace {
+
+void on_both(const std::function<void(Rig&)>& tried, const BinanceSettings& settings = test::quick_settings()) {
+  for (const bool with_sockets : {false, true}) {
+    CAPTURE(with_sockets);
+    const auto rig = with_sockets ? test::loopback_rig(settings) : test::virtual_rig(settings);
+    REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+    tried(*rig);
+    rig->agree();
+  }
+}
+
+std::string text_of(const ClientOrderId& id) { return std::string(id.text()); }
+
+}  // namespace
+
+TEST_CASE("Orders trade, and the part that the venue keeps of what was bought is missing in the books, too") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.market_parts = 3; });
+    const auto bought = rig.buy("0.01");
+    rig.ends(bought, "filled");
+    rig.ends(rig.sell("0.005"), "filled");
+    CHECK(rig.desk().bought() == Quantity::parse("0.00499"));  // 0.01 - 0.00001 - 0.005
+    const auto resting = rig.buy("0.02", "49000");
+    CHECK(rig.until([&] { return rig.desk().accepted(resting); }));
+  });
+}
+
+TEST_CASE("A fill that comes before the answer to its order counts, once") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.events_first = true;
+      bad.events_twice = true;
+      bad.market_parts = 2;
+    });
+    rig.ends(rig.buy("0.01"), "filled");
+  });
+}
+
+TEST_CASE("A fill whose event never comes is found") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.lose_events = 3;
+      bad.market_parts = 4;
+    });
+    rig.ends(rig.buy("0.01"), "filled");
+    const auto resting = rig.buy("0.01", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(resting); }));
+    rig.pass(100);
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_events = 1; });
+    rig.venue.fill(text_of(resting), "0.01");
+    rig.ends(resting, "filled");
+  });
+}
+
+TEST_CASE("An order that was placed though the answer says 500 is asked about, and never sent again") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.fail_but_place = 1;
+      bad.lose_events = 2;
+    });
+    const auto order = rig.buy("0.01");
+    rig.ends(order, "filled");
+    CHECK(rig.venue.placed(text_of(order)) == 1);
+  });
+}
+
+TEST_CASE("An order whose answer is lost or cut in the middle is asked about, and never sent again") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_answers = 1; });
+    const auto lost = rig.buy("0.01", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(lost); }));
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.cut_answers = 1;
+      bad.lose_events = 2;
+    });
+    const auto cut = rig.buy("0.02");
+    rig.ends(cut, "filled");
+    CHECK(rig.venue.connections() >= 2);
+    CHECK(rig.venue.placed(text_of(lost)) + rig.venue.placed(text_of(cut)) == 2);
+    REQUIRE(rig.until([&] { return rig.desk().is_connected(); }));
+  });
+}
+
+TEST_CASE("That the venue does not know an order proves nothing while it may still arrive") {
+  BinanceSettings settings = test::quick_settings();
+  settings.rules.answer_within_ms = 150;
+  const auto arrive_late = [](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.late_orders = 1; });
+    const auto late = rig.buy("0.01");
+    rig.ends(late, "filled");
+    CHECK(rig.venue.asked("an order that is not there") >= 1);
+    CHECK(rig.venue.placed(text_of(late)) == 1);
+  };
+  on_both(arrive_late, settings);
+}
+
+TEST_CASE("An order that never arrived is given back once it cannot arrive any more, and is not sent again") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_orders = 1; });
+    const Time sent = rig.desk().now();
+    const auto lost = rig.buy("0.01");
+    rig.ends(lost, "rejected");
+    CHECK(rig.desk().now() - sent >= 900 * ns_per_ms);
+    CHECK(rig.venue.orders() == 0);
+  });
+}
+
+TEST_CASE("An order that the lists lack ends only after the grace time, and only if the balance shows no fill") {
+  BinanceSettings settings = test::quick_settings();
+  settings.rules.believe_after_ms = BinanceRules{}.believe_after_ms;
+  const auto rig = test::virtual_rig(settings);
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  for (const bool cancelled : {false, true}) {
+    rig->venue.misbehave([](Misbehaviour& bad) { bad.lose_orders = 1; });
+    const auto lost = rig->sell("0.01");
+    rig->pass(59'000);
+    CHECK(rig->desk().end_of(lost).empty());
+    if (cancelled) rig->cancel(lost);
+    rig->ends(lost, cancelled ? "canceled" : "rejected");
+  }
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 0);
+
+  rig->venue.misbehave([](Misbehaviour& bad) {
+    bad.lose_answers = 1;
+    bad.lose_events = 2;
+    bad.lists_lag = true;
+  });
+  const auto hidden = rig->sell("0.01");
+  rig->pass(20'000);
+  CHECK(rig->ask().positions.at(0).quantity == Quantity::whole(2));  // the order in doubt explains the difference
+  rig->pass(110'000);
+  CHECK(rig->desk().end_of(hidden).empty());
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 1);
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.lists_lag = false; });
+  rig->agree();
+  rig->ends(hidden, "filled");
+}
+
+TEST_CASE("A balance that cannot be read makes the account's state incomplete, and is never zero") {
+  const auto rig = test::virtual_rig();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.garbles_balances = true; });
+  CHECK_FALSE(rig->ask().complete);
+  CHECK(rig->desk().noted("VENUE_UNREADABLE") == 1);
+}
+
+TEST_CASE("After a gap in the events, an exit waits until the account knows the trades, but not for ever") {
+  const auto rig = test::virtual_rig();
+  rig->desk().fixes_placements = true;
+  const auto exit = [&](const char* id, Time decided_at) {
+    OrderCommanded order = test::order_of(id, Side::sell, "0.01");
+    order.commanded_at = decided_at;
+    return rig->place(order);
+  };
+  rig->agree();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = true; });
+  rig->venue.end_connections(false);
+  REQUIRE(rig->until([&] { return !rig->desk().is_connected(); }));
+  rig->venue.trade_by_hand(Side::sell, "0.01");
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = false; });
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const Time reconnected = rig->desk().now();
+  CHECK(rig->desk().end_text_of(exit("TEARLY", reconnected)).starts_with("BROKER_UNAVAILABLE"));
+  const bool reconciles = GENERATE(true, false);
+  if (reconciles) rig->agree();
+  rig->ends(exit("TOUTDATED", reconnected), "rejected");
+  rig->pass(reconciles ? 1'000 : 30'000);
+  rig->ends(exit("TLATE", rig->desk().now()), "filled");
+  CHECK(rig->desk().noted("EXIT_UNCHECKED") == (reconciles ? 0 : 1));
+}
+
+TEST_CASE("An inexact reading of the venue's clock does not extend an order's deadline") {
+  const auto rig = test::virtual_rig();
+  const std::int64_t late_by_ms = GENERATE(-50, 50);
+  rig->venue.misbehave([&](Misbehaviour& bad) {
+    bad.time_request_ms = 200;  // so the clock seems to be 100 ms ahead
+    bad.late_orders = 1;
+    bad.late_by_ms = late_by_ms;
+    bad.checks_late_orders = true;
+  });
+  rig->restart();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  rig->ends(rig->sell("0.01"), late_by_ms < 0 ? "filled" : "rejected");
+}
+
+TEST_CASE("A maximum notional is reported only if it applies to market orders") {
+  const auto rig = test::virtual_rig();
+  const bool applies = GENERATE(false, true);
+  rig->venue.misbehave([&](Misbehaviour& bad) { bad.caps_market_notional = applies; });
+  rig->restart();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  CHECK(rig->desk().instrument()->notional_max == Money::whole(applies ? 9'000'000 : 0));
+}
+
+TEST_CASE("The coins of a delisted symbol are still held after a restart") {
+  const auto rig = test::virtual_rig();
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.delisted = true; });
+  rig->restart();
+  rig->agree();
+  CHECK_FALSE(rig->desk().instrument()->trades);
+}
+
+TEST_CASE("The adapter reports the account's fee rate, including taxes") {
+  const auto rig = test::loopback_rig();
+  REQUIRE(rig->until([&] { return rig->hours().status != QueryStatus::try_again; }));
+  CHECK(rig->hours().terms->at(0).fee_rate == Ratio::parse("0.001"));
+}
+
+TEST_CASE("A venue that says 429 or 418 is asked nothing until it allows it") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.too_many_requests = 1; });
+    rig.agree();
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.bans = 1;
+      bad.wait_ms = 1'500;
+    });
+    rig.agree();
+    CHECK(rig.desk().noted("VENUE_PAUSE") >= 2);
+    CHECK(rig.venue.asked("while forbidden") <= 8);  // those that were under way
+    rig.ends(rig.buy("0.01"), "filled");
+  });
+}
+
+TEST_CASE("The rate limit on new orders does not hold back a cancel") {
+  const auto rig = test::virtual_rig();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const auto resting = rig->buy("0.01", "100");
+  REQUIRE(rig->until([&] { return rig->venue.open() == 1; }));
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.too_many_orders = 1; });
+  rig->ends(rig->buy("0.01"), "rejected");
+  rig->cancel(resting);
+  rig->pass(200);
+  CHECK(rig->venue.open() == 0);
+  rig->ends(rig->buy("0.01"), "rejected");
+  CHECK(rig->venue.asked("order.place") == 2);
+  rig->pass(11'000);
+  rig->ends(rig->buy("0.01"), "filled");
+  rig->agree();
+}
+
+TEST_CASE("After a restart, the fills of an order are found although a cancel has replaced its client id") {
+  const bool replaced = GENERATE(false, true);
+  const auto rig = test::virtual_rig();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  const auto order = rig->buy("0.02", "100");
+  REQUIRE(rig->until([&] { return rig->venue.open() == 1; }));
+  if (replaced) rig->change(order, 1, "101");
+  rig->pass(500);
+  rig->venue.cancel_unreported(text_of(order) + (replaced ? "_2" : ""), "0.01");
+  rig->restart();
+  rig->ends(order, "canceled");
+  CHECK(rig->desk().find(text_of(order))->filled == Quantity::parse("0.01"));
+  CHECK(rig->venue.asked("an order that is not there") == 0);
+  rig->agree();
+}
+
+TEST_CASE("A clock that is an hour off does not keep orders from the venue, nor does one that moves") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.clock_ahead_ms = 3'600'000; });
+    const auto refused = rig.buy("0.01");
+    rig.ends(refused, "rejected");  // the venue says that it never took it
+    rig.pass(300);
+    rig.ends(rig.buy("0.01"), "filled");
+  });
+}
+
+TEST_CASE("An order against filters that changed at noon is refused, and the new ones are told") {
+  on_both([](Rig& rig) {
+    CHECK(rig.desk().instrument()->lot == Quantity::parse("0.00001"));
+    CHECK(rig.desk().instrument()->quantity_max == Quantity::parse("120.5"));
+    CHECK(rig.desk().instrument()->notional_min == Money::whole(5));
+    rig.venue.set_lot("0.001");
+    const auto order = rig.buy("0.01234");
+    rig.ends(order, "rejected");
+    CHECK(rig.desk().end_text_of(order) == "Filter failure: LOT_SIZE");
+    CHECK(rig.until([&] { return rig.desk().instrument()->lot == Quantity::parse("0.001"); }));
+  });
+}
+
+TEST_CASE("Before a connection ends by its age the next one has taken over, and no order notices") {
+  BinanceSettings settings = test::quick_settings();
+  settings.rules.connection_age_ms_max = 700;
+  const auto order_after_order = [](Rig& rig) {
+    for (int i = 0; i < 12; ++i) {
+      rig.ends(rig.buy("0.001"), "filled");
+      rig.pass(250);
+    }
+    CHECK(rig.venue.connections() >= 3);
+  };
+  on_both(order_after_order, settings);
+}
+
+TEST_CASE("A venue that says it will shut a connection down is left for another one first") {
+  on_both([](Rig& rig) {
+    const auto resting = rig.buy("0.01", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(resting); }));
+    rig.venue.end_connections(true);
+    REQUIRE(rig.until([&] { return rig.venue.connections() >= 2; }));
+    CHECK(rig.desk().is_connected());
+    rig.venue.set_price("48000");
+    rig.ends(resting, "filled");
+  });
+}
+
+TEST_CASE("What traded while no connection stood is found after it") {
+  on_both([](Rig& rig) {
+    const auto resting = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(resting); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_events = 1; });
+    rig.venue.end_connections(false);
+    rig.venue.fill(text_of(resting), "0.015");
+    CHECK(rig.until([&] { return rig.desk().filled(resting) == Quantity::parse("0.015"); }));
+    CHECK(rig.until([&] { return rig.desk().is_connected(); }));
+  });
+}
+
+TEST_CASE("A fill that is told after the cancel is a part of the order before its end") {
+  on_both([](Rig& rig) {
+    const auto order = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.fill_during_cancel = 1; });
+    rig.cancel(order);
+    rig.ends(order, "canceled");
+    CHECK(rig.desk().filled(order) == Quantity::parse("0.01"));
+  });
+}
+
+TEST_CASE("A cancel that comes too late changes nothing, and one that is repeated is answered") {
+  on_both([](Rig& rig) {
+    const auto filled = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(filled); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_events = 1; });
+    rig.venue.fill(text_of(filled), "0.02");
+    rig.cancel(filled);
+    rig.ends(filled, "filled");
+    const auto canceled = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(canceled); }));
+    rig.cancel(canceled);
+    rig.cancel(canceled);
+    rig.ends(canceled, "canceled");
+    rig.cancel(canceled);
+  });
+}
+
+TEST_CASE("Other terms: the rest goes on under another name, and all fills are the one order's") {
+  on_both([](Rig& rig) {
+    const auto order = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.fill_during_cancel = 1; });
+    rig.change(order, 1, "49500");
+    REQUIRE(rig.until([&] { return rig.desk().changes().size() == 1; }));
+    CHECK(rig.desk().changes()[0].changed);
+    CHECK(rig.desk().filled(order) == Quantity::parse("0.01"));
+    CHECK(rig.desk().find(text_of(order) + "_2")->command.order == order);
+    rig.change(order, 1, "49500");  // said again: answered again
+    REQUIRE(rig.until([&] { return rig.desk().changes().size() == 2; }));
+    CHECK(rig.venue.orders() == 2);
+    rig.change(order, 2, "");
+    rig.ends(order, "filled");
+    CHECK(rig.desk().filled(order) == Quantity::parse("0.02"));
+    CHECK(rig.venue.orders() == 3);
+  });
+}
+
+TEST_CASE("A change whose rest is lost on the way ends the order, and nothing of it is placed again") {
+  on_both([](Rig& rig) {
+    const auto order = rig.buy("0.02", "49000");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(order); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.lose_orders = 1; });
+    rig.change(order, 1, "49500");
+    rig.ends(order, "canceled");
+    CHECK_FALSE(rig.desk().changes().at(0).changed);
+    CHECK(rig.venue.orders() == 1);
+  });
+}
+
+TEST_CASE("Orders of a person are seen, told and left alone") {
+  on_both([](Rig& rig) {
+    rig.venue.trade_by_hand(Side::buy, "0.5");
+    rig.venue.trade_by_hand(Side::sell, "0.1", "60000");
+    CHECK(rig.until([&] { return rig.desk().strangers() >= 3; }));
+    rig.ends(rig.buy("0.01"), "filled");
+    rig.pass(1'500);
+    CHECK(rig.venue.open() == 1);
+    CHECK(rig.venue.asked("order.cancel") == 0);
+  });
+}
+
+TEST_CASE("Fees in BNB are told in BNB, and money that is moved is told, too") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.fees_in_bnb = true; });
+    rig.ends(rig.buy("0.01"), "filled");
+    rig.ends(rig.sell("0.01"), "filled");
+    CHECK(rig.desk().bought() == Quantity{});
+    CHECK(rig.desk().fees_in("BNB") == Money::parse("0.0002469"));
+    CHECK(rig.venue.balance("BNB") == Money::whole(10) - rig.desk().fees_in("BNB"));
+    rig.venue.move_money("USDT", "-250.50");
+    CHECK(rig.until([&] { return rig.desk().cash() == Money::parse("-250.5"); }));
+  });
+}
+
+TEST_CASE("Another process goes on with the orders of one that ended, in the middle of a change, too") {
+  on_both([](Rig& rig) {
+    const auto resting = rig.buy("0.02", "49000");
+    const auto other = rig.buy("0.01", "48500");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(resting) && rig.desk().accepted(other); }));
+    rig.change(resting, 1, "49500");
+    REQUIRE(rig.until([&] { return rig.desk().find(text_of(resting) + "_2").has_value(); }));
+    rig.restart();
+    rig.venue.fill(text_of(other), "0.004");
+    REQUIRE(rig.until([&] { return rig.desk().is_connected() && rig.desk().filled(other) == Quantity::parse("0.004"); }));
+    rig.pass(1'500);
+    CHECK(rig.venue.open() == 2);
+    rig.venue.set_price("48000");
+    rig.ends(resting, "filled");
+    rig.ends(other, "filled");
+  });
+}
+
+TEST_CASE("What the venue refuses is refused, with its words") {
+  on_both([](Rig& rig) {
+    const auto poor = rig.buy("1000");
+    rig.ends(poor, "rejected");
+    CHECK(rig.desk().end_text_of(poor) == "INSUFFICIENT_FUNDS: Account has insufficient balance for requested action.");
+    OrderCommanded order = test::order_of("TIOC", Side::buy, "0.01", "49000");
+    order.time_in_force = TimeInForce::immediate;
+    rig.ends(rig.place(order), "expired");
+    order = test::order_of("TSTOP", Side::sell, "0.01", "48000");
+    order.type = OrderType::stop_limit;
+    order.stop = Price::whole(48'500);
+    const auto stop = rig.place(order);
+    REQUIRE(rig.until([&] { return rig.desk().accepted(stop); }));
+    rig.venue.set_price("48400");
+    rig.ends(stop, "filled");
+  });
+}
+
+TEST_CASE("While the WebSocket API is away the venue is asked over REST, cancels go there, and orders are refused here") {
+  on_both([](Rig& rig) {
+    const auto filled = rig.buy("0.02", "49000");
+    const auto canceled = rig.buy("0.01", "48500");
+    REQUIRE(rig.until([&] { return rig.desk().accepted(filled) && rig.desk().accepted(canceled); }));
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = true; });
+    rig.venue.end_connections(false);
+    REQUIRE(rig.until([&] { return !rig.desk().is_connected(); }));
+    rig.venue.fill(text_of(filled), "0.02");
+    rig.ends(filled, "filled");
+    rig.cancel(canceled);
+    rig.ends(canceled, "canceled");
+    CHECK(rig.venue.asked("REST order.cancel") >= 1);
+    const auto refused = rig.buy("0.01");
+    rig.ends(refused, "rejected");
+    CHECK(rig.desk().end_text_of(refused) == "NOT_CONNECTED");
+    rig.agree();
+    rig.venue.misbehave([](Misbehaviour& bad) { bad.refuse_streams = false; });
+    REQUIRE(rig.until([&] { return rig.desk().is_connected(); }));
+    rig.ends(rig.buy("0.01"), "filled");
+  });
+}
+
+TEST_CASE("An order that arrives though it had been given up is cancelled at once, and an operator hears of it") {
+  on_both([](Rig& rig) {
+    rig.venue.misbehave([](Misbehaviour& bad) {
+      bad.late_orders = 1;
+      bad.late_by_ms = 2'000;
+    });
+    const auto late = rig.buy("0.01", "49000");
+    rig.ends(late, "rejected");
+    REQUIRE(rig.until([&] { return rig.venue.orders() == 1; }));
+    CHECK(rig.until([&] { return rig.venue.open() == 0; }));
+    CHECK(rig.desk().noted("ORDER_UNANSWERED") == 1);
+  });
+}
+
+TEST_CASE("An operator hears of an order that nobody can be asked about, and of a key that the venue refuses") {
+  const auto rig = test::virtual_rig();
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  rig->venue.misbehave([](Misbehaviour& bad) {
+    bad.lose_orders = 1;
+    bad.bans = 1;
+    bad.wait_ms = 45'000;
+  });
+  const auto lost = rig->buy("0.01");
+  rig->pass(25'000);
+  CHECK(rig->desk().end_of(lost).empty());
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 0);
+  rig->pass(10'000);
+  CHECK(rig->desk().noted("ORDER_UNANSWERED") == 1);
+  rig->ends(lost, "rejected");
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_key = true; });
+  rig->venue.end_connections(false);
+  rig->pass(5'000);
+  CHECK(rig->desk().noted("KEY_REFUSED") == 1);
+  CHECK_FALSE(rig->desk().is_connected());
+  rig->venue.misbehave([](Misbehaviour& bad) { bad.refuse_key = false; });
+  REQUIRE(rig->until([&] { return rig->desk().is_connected(); }));
+  rig->agree();
+}

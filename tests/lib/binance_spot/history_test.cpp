@@ -1,0 +1,98 @@
+// Random lives of an account at a venue that misbehaves at random: whatever happened, the books agree in the end.
+#include <random>
+
+#include "tests/lib/binance_spot/rig.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using test::Misbehaviour;
+
+namespace {
+
+class Life {
+ public:
+  explicit Life(unsigned seed) : dice_(seed), rig_(test::virtual_rig()) {}
+
+  void live(int steps) {
+    REQUIRE(rig_->until([&] { return rig_->desk().is_connected(); }));
+    for (int i = 0; i < steps; ++i) {
+      if (one_in(3)) misbehave();
+      act();
+      rig_->pass(static_cast<int>(dice_() % 400));
+    }
+    rig_->venue.misbehave([](Misbehaviour& bad) { bad = {}; });
+    REQUIRE(rig_->until([&] { return rig_->desk().is_connected(); }));
+    rig_->pass(5'000);
+    rig_->agree();
+    CHECK(rig_->desk().open_orders().size() == rig_->venue.open());
+  }
+
+ private:
+  bool one_in(unsigned n) { return dice_() % n == 0; }
+  std::string quantity() { return "0.00" + std::to_string(1 + dice_() % 9); }
+
+  void misbehave() {
+    const unsigned what = static_cast<unsigned>(dice_() % 10);
+    rig_->venue.misbehave([&](Misbehaviour& bad) {
+      switch (what) {
+        case 0:
+          bad.fail_but_place = 1;
+          break;
+        case 1:
+          bad.lose_answers = 1;
+          break;
+        case 2:
+          bad.cut_answers = 1;
+          break;
+        case 3:
+          bad.lose_orders = 1;
+          break;
+        case 4:
+          bad.late_orders = 1;
+          break;
+        case 5:
+          bad.lose_events = 3;
+          break;
+        case 6:
+          bad.events_twice = !bad.events_twice;
+          break;
+        case 7:
+          bad.events_first = !bad.events_first;
+          break;
+        case 8:
+          bad.fill_during_cancel = 1;
+          break;
+        default:
+          bad.market_parts = 1 + static_cast<int>(dice_() % 4);
+      }
+    });
+  }
+
+  void act() {
+    const unsigned what = static_cast<unsigned>(dice_() % 12);
+    if (what < 3) return keep(one_in(2) ? rig_->buy(quantity()) : rig_->sell(quantity()));
+    if (what < 6) return keep(rig_->buy(quantity(), std::to_string(48'000 + dice_() % 1'900)));
+    if (what == 6) return rig_->venue.set_price(std::to_string(48'500 + dice_() % 2'000));
+    if (what == 7) return rig_->venue.end_connections(one_in(2));
+    if (what == 8 && one_in(3)) return rig_->restart();
+    if (orders_.empty()) return;
+    const ClientOrderId order = orders_[dice_() % orders_.size()];
+    if (what < 11) return rig_->cancel(order);
+    rig_->change(order, ++changes_, one_in(2) ? "" : std::to_string(48'000 + dice_() % 1'900));
+  }
+  void keep(const ClientOrderId& order) { orders_.push_back(order); }
+
+  std::mt19937_64 dice_;
+  std::unique_ptr<test::Rig> rig_;
+  std::vector<ClientOrderId> orders_;
+  std::uint32_t changes_ = 0;
+};
+
+}  // namespace
+
+TEST_CASE("After any history no order was placed twice, none is forgotten, and the books are the venue's") {
+  for (unsigned seed = 1; seed <= 300; ++seed) {
+    CAPTURE(seed);
+    Life(seed).live(40);
+  }
+}

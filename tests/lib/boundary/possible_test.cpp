@@ -1,0 +1,261 @@
+// What can be and what cannot, as rows: each says what is wrong with a fact that is right but for it.
+#include "market/boundary/possible.hpp"
+
+#include <functional>
+
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using boundary::Context;
+
+namespace {
+
+constexpr Time machine{1'760'000'000 * ns_per_s};
+
+ProductDefined product(const char* name, bool negative_prices) {
+  ProductDefined defined;
+  defined.product = ProductId(name);
+  defined.negative_prices = negative_prices;
+  return defined;
+}
+const std::vector<ProductDefined> products{product("SPY", false), product("OIL", true)};
+const Context ground{products, machine};
+
+Price price(const char* text) { return Price::parse(text); }
+
+BarObserved bar(const char* of = "SPY") {
+  return {ProductId(of), price("100"), price("102"), price("99"), price("101"), Quantity::whole(5'000), machine + -60 * ns_per_s,
+          machine};
+}
+
+ExecutionReported trade(const char* of = "SPY") {
+  ExecutionReported report;
+  report.order = ClientOrderId("T1");
+  report.execution = ExecutionId("x-1");
+  report.type = ExecutionType::trade;
+  report.product = ProductId(of);
+  report.last_quantity = report.cumulative_quantity = Quantity::whole(250);
+  report.last_price = price("100");
+  report.fee = Money::whole(1);
+  report.at = machine;
+  return report;
+}
+
+template <class Fact>
+struct Row {
+  const char* rule;  // empty: it can be
+  std::function<void(Fact&)> change;
+};
+
+std::string rule_of(const std::optional<boundary::Refusal>& refusal) { return refusal ? std::string(refusal->rule.text()) : ""; }
+
+}  // namespace
+
+TEST_CASE("A bar that no market can have made is refused with its cause") {
+  const Row<BarObserved> rows[] = {
+      {"", [](auto&) {}},
+      {"", [](auto& b) { b.volume = {}; }},
+      {"", [](auto& b) { b.open = b.high = b.low = b.close = price("0.000000001"); }},
+      {"", [](auto& b) { b.volume = Quantity::whole(900'000'000'000'000); }},  // a coin with a tiny price
+      {"", [](auto& b) { b.closed_at = machine + boundary::skew_ns; }},
+      {"IMPOSSIBLE_TIME", [](auto& b) { b.closed_at = machine + boundary::skew_ns + 1; }},
+      {"IMPOSSIBLE_TIME", [](auto& b) { b.closed_at = machine + 73 * 365 * ns_per_day; }},
+      {"IMPOSSIBLE_TIME", [](auto& b) { b.opened_at = b.closed_at; }},
+      {"IMPOSSIBLE_PRICE", [](auto& b) { b.low = {}; }},
+      {"IMPOSSIBLE_PRICE", [](auto& b) { b.open = b.high = b.low = b.close = price("-100"); }},
+      {"IMPOSSIBLE_BAR", [](auto& b) { b.high = price("100.5"); }},
+      {"IMPOSSIBLE_BAR", [](auto& b) { b.high = price("98"); }},
+      {"IMPOSSIBLE_BAR", [](auto& b) { b.low = price("100.5"); }},
+      {"IMPOSSIBLE_QUANTITY", [](auto& b) { b.volume = Quantity::whole(-1); }},
+      {"IMPOSSIBLE_QUANTITY", [](auto& b) { b.volume = boundary::quantity_max + Quantity::whole(1); }},
+  };
+  for (const auto& row : rows) {
+    BarObserved changed = bar();
+    row.change(changed);
+    INFO(row.rule << " " << changed.low.text() << " " << changed.high.text());
+    CHECK(rule_of(boundary::refusal(changed, ground)) == row.rule);
+  }
+}
+
+TEST_CASE("Oil may cost nothing and less; of a product that is not known here only the shape is judged") {
+  for (const char* const of : {"OIL", "SOMETHING"}) {
+    BarObserved below = bar(of);
+    below.open = price("-5.1");
+    below.high = price("0");
+    below.low = price("-37.63");
+    below.close = price("-13.1");
+    CHECK_FALSE(boundary::refusal(below, ground));
+    below.high = price("-20");
+    CHECK(rule_of(boundary::refusal(below, ground)) == "IMPOSSIBLE_BAR");
+  }
+  CHECK_FALSE(boundary::refusal(
+      [] {
+        ExecutionReported sold = trade("OIL");
+        sold.last_price = price("-13.1");
+        return sold;
+      }(),
+      ground));
+}
+
+TEST_CASE("A trade that cannot have been is refused; one that is real and fits nothing is not") {
+  const Row<ExecutionReported> rows[] = {
+      {"", [](auto&) {}},
+      {"", [](auto& t) { t.last_quantity = Quantity::parse("0.5"); }},  // half a lot
+      {"", [](auto& t) { t.leaves_quantity = Quantity::whole(-50); }},  // more than was ordered
+      {"", [](auto& t) { t.order = ClientOrderId("unknown"); }},
+      {"", [](auto& t) { t.product = ProductId("LIQUIDATED"); }},
+      {"", [](auto& t) { t.fee = Money::whole(-3); }},  // a rebate
+      {"", [](auto& t) { t.execution = {}; }},
+      {"",
+       [](auto& t) {
+         t.type = ExecutionType::canceled;
+         t.last_price = {};
+         t.last_quantity = {};
+       }},
+      {"IMPOSSIBLE_PRICE", [](auto& t) { t.last_price = price("-100"); }},
+      {"IMPOSSIBLE_PRICE", [](auto& t) { t.last_price = {}; }},
+      {"IMPOSSIBLE_QUANTITY", [](auto& t) { t.last_quantity = {}; }},
+      {"IMPOSSIBLE_QUANTITY", [](auto& t) { t.last_quantity = Quantity::whole(-1); }},
+      {"IMPOSSIBLE_QUANTITY", [](auto& t) { t.cumulative_quantity = boundary::quantity_max + Quantity::whole(1); }},
+      {"IMPOSSIBLE_AMOUNT", [](auto& t) { t.fee = boundary::amount_max + Money::whole(1); }},
+      {"IMPOSSIBLE_AMOUNT", [](auto& t) { t.last_quantity = boundary::quantity_max; }},
+  };
+  for (const auto& row : rows) {
+    ExecutionReported changed = trade();
+    row.change(changed);
+    INFO(row.rule << " " << changed.last_quantity.text() << " at " << changed.last_price.text());
+    CHECK(rule_of(boundary::refusal(changed, ground)) == row.rule);
+  }
+  ExecutionReported unnamed = trade();
+  unnamed.product = {};
+  unnamed.last_price = price("-1");
+  CHECK_FALSE(boundary::refusal(unnamed, ground));  // it may be of the oil
+  CHECK(boundary::refusal(unnamed, Context{{products.data(), 1}, machine}));
+}
+
+TEST_CASE("A trade of a time that has not come counts from now") {
+  ExecutionReported late = trade();
+  late.at = machine + 73 * 365 * ns_per_day;
+  Message said = late;
+  const Time now{1'700'000'000 * ns_per_s};
+  const auto judged = boundary::validate(said, ground, now);
+  CHECK(judged.goes_on);
+  REQUIRE(judged.refused.size() == 1);
+  CHECK(judged.refused[0].rule == RuleId("IMPOSSIBLE_TIME"));
+  CHECK(judged.refused[0].subject == "x-1");
+  CHECK(std::get<ExecutionReported>(said).at == now);
+}
+
+TEST_CASE("A venue moves no money and speaks of no other account") {
+  const Context ours{products, machine, AccountId("demo")};
+  Message deposit = DepositFunds{IdempotencyKey("k"), InvestorId("ann"), Money::whole(5)};
+  CHECK_FALSE(boundary::validate(deposit, ours, machine).goes_on);
+  ExecutionReported report = trade();
+  report.account = AccountId("other");
+  Message other = report;
+  CHECK_FALSE(boundary::validate(other, ours, machine).goes_on);
+  CHECK(boundary::validate(other, ours, machine).refused.at(0).rule == RuleId("IMPOSSIBLE_REPORT"));
+  report.account = AccountId("demo");
+  Message own = report;
+  CHECK(boundary::validate(own, ours, machine).goes_on);
+}
+
+TEST_CASE("Of a venue's records only what cannot be is taken out") {
+  VenueStateReported state;
+  state.complete = true;
+  state.executions = {trade(), trade(), trade()};
+  state.executions[1].last_price = price("-100");
+  state.executions[1].execution = ExecutionId("x-2");
+  state.positions = {{ProductId("SPY"), Quantity::whole(750)}};
+  Message said = state;
+  const auto judged = boundary::validate(said, ground, machine);
+  CHECK(judged.goes_on);
+  REQUIRE(judged.refused.size() == 1);
+  CHECK(judged.refused[0].subject == "x-2");
+  const auto& left = std::get<VenueStateReported>(said);
+  CHECK(left.complete);
+  REQUIRE(left.executions.size() == 2);
+  CHECK(left.executions[1].execution == ExecutionId("x-1"));
+  CHECK(left.positions.size() == 1);
+
+  state.positions[0].quantity = boundary::quantity_max + Quantity::whole(1);
+  said = state;
+  CHECK(boundary::validate(said, ground, machine).refused.size() == 2);
+  CHECK_FALSE(std::get<VenueStateReported>(said).complete);  // nobody knows what it holds
+}
+
+TEST_CASE("A price that a person gives is judged as any other") {
+  CorrectFill correction;
+  correction.fill.batch.product = ProductId("SPY");
+  CHECK_FALSE(boundary::refusal(Message(correction), ground));  // a bust
+  correction.price = price("-1");
+  CHECK(rule_of(boundary::refusal(Message(correction), ground)) == "IMPOSSIBLE_PRICE");
+  ResolveDrift drift;
+  drift.price = price("-1");
+  CHECK_FALSE(boundary::refusal(Message(drift), ground));  // it may be of the oil
+  CHECK(boundary::refusal(Message(drift), Context{{products.data(), 1}, machine}));
+  Context known = ground;
+  known.drifted = [](std::uint64_t number) { return ProductId(number == 1 ? "SPY" : "OIL"); };
+  drift.drift = 1;
+  CHECK(rule_of(boundary::refusal(Message(drift), known)) == "IMPOSSIBLE_PRICE");
+  drift.drift = 2;
+  CHECK_FALSE(boundary::refusal(Message(drift), known));
+  correction.fill.batch.product = ProductId("OIL");
+  CHECK_FALSE(boundary::refusal(Message(correction), ground));
+}
+
+TEST_CASE("A tick is judged as a bar is: its time, its price, and what would be held at it") {
+  Context books = ground;
+  books.held = [](ProductId) { return Quantity::whole(714'285'714'285'714); };
+  books.last = [](ProductId) { return std::optional(price("0.000000007")); };
+  const Row<MarkCaptured> rows[] = {
+      {"", [](auto&) {}},
+      {"", [](auto& m) { m.at = machine + boundary::skew_ns; }},
+      {"IMPOSSIBLE_TIME", [](auto& m) { m.at = machine + boundary::skew_ns + 1; }},
+      {"IMPOSSIBLE_PRICE", [](auto& m) { m.price = {}; }},
+      {"IMPOSSIBLE_AMOUNT", [](auto& m) { m.price = price("1704067200"); }},
+  };
+  for (const auto& row : rows) {
+    MarkCaptured mark{ProductId("SPY"), price("0.000000008"), "tape", machine, {}};
+    row.change(mark);
+    CAPTURE(row.rule, mark.price.text());
+    CHECK(rule_of(boundary::refusal(mark, books)) == row.rule);
+    MidPriceCaptured top;
+    top.product = mark.product;
+    top.state = BookState::two_sided;
+    top.mid = mark.price;
+    top.at = mark.at;
+    CHECK(rule_of(boundary::refusal(top, books)) == row.rule);
+    top.state = BookState::missing;  // nobody trades at its middle
+    CHECK(rule_of(boundary::refusal(top, books)) == (std::string_view(row.rule) == "IMPOSSIBLE_TIME" ? row.rule : ""));
+  }
+}
+
+TEST_CASE("A price at which a fill, or what is held, would be worth more than all money is refused") {
+  CorrectFill correction;
+  correction.fill.batch.product = ProductId("SPY");
+  correction.fill.quantity = Quantity::whole(-714'285'714'285'714);
+  correction.price = price("0.000000008");
+  CHECK_FALSE(boundary::refusal(Message(correction), ground));
+  correction.price = price("1704067200");
+  CHECK(rule_of(boundary::refusal(Message(correction), ground)) == "IMPOSSIBLE_AMOUNT");
+
+  BarObserved wrong = bar();
+  wrong.open = wrong.high = wrong.low = wrong.close = price("1704067200");
+  CHECK_FALSE(boundary::refusal(wrong, ground));  // nobody can say what is held
+  Quantity held = Quantity::whole(714'285'714'285'714);
+  int asked = 0;
+  Context books = ground;
+  books.held = [&](ProductId) { return ++asked, held; };
+  books.last = [](ProductId) { return std::optional(price("0.000000007")); };
+  CHECK(rule_of(boundary::refusal(wrong, books)) == "IMPOSSIBLE_AMOUNT");
+  ExecutionReported one = trade();  // what it says of the price counts for all that is held
+  one.last_quantity = Quantity::whole(1);
+  one.last_price = wrong.close;
+  CHECK(rule_of(boundary::refusal(one, books)) == "IMPOSSIBLE_AMOUNT");
+  held = Quantity::whole(100);
+  CHECK_FALSE(boundary::refusal(wrong, books));  // however far from the last one
+  wrong.open = wrong.high = wrong.low = wrong.close = price("0.000000008");
+  CHECK_FALSE(boundary::refusal(wrong, books));
+  CHECK(asked == 4);  // not where the price is near the last one
+}

@@ -1,0 +1,191 @@
+// An account that trades at a broker: its books are the broker's, to the last unit.
+#include "examples/own_broker/line_adapter.hpp"
+#include "examples/own_broker/line_exchange.hpp"
+#include "node/broker/broker_process.hpp"
+#include "tests/lib/broker/account_of_broker.hpp"
+#include "tests/lib/broker/desk_with_door.hpp"
+
+using namespace tally;
+
+namespace {
+
+const ProductId btc("BTC-USD");
+const ProductId spy("SPY");
+
+// The small broker of examples/, in a directory.
+struct LineBroker {
+  LineBroker() {
+    auto adapter =
+        std::make_unique<LineAdapter>(exchange.address(), std::vector<LineAdapter::Product>{{btc, "BTC"}, {spy, "SPY"}});
+    const char* text =
+        "broker: lines\nvenue: paper\naccount: demo\nlisten: 127.0.0.1:0\nlines: {}\nproducts:\n"
+        "  - {product: BTC-USD, symbol: BTC, lot: 0.001, tick: 0.01, multiplier: 1}\n"
+        "  - {product: SPY, symbol: SPY, lot: 1, tick: 0.01, multiplier: 1}\n";
+    process = std::make_unique<BrokerProcess>(DataDirectory{directory.path() / "broker"}, read_broker_config_text(text, "test"),
+                                              std::move(adapter), BrokerProcess::Options{"", true, "ada", "a test", {}});
+  }
+  TemporaryDirectory directory;
+  LineExchange exchange{Price::whole(42'000)};
+  std::unique_ptr<BrokerProcess> process;
+};
+
+}  // namespace
+
+TEST_CASE("An account buys, sells and has a trade taken back at a broker that keeps its fee: both hold the same throughout") {
+  LineBroker broker;
+  AccountOfBroker account(broker.process->address());
+  REQUIRE(eventually([&] { return account.compared() > 0; }));
+  AccountOfBroker::show_price(broker.process->address(), btc, "42000");
+  REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
+  account.fund(btc);
+  const auto same = [&] { return account.held(btc) == broker.exchange.position("BTC"); };
+  account.wish(btc, 1);
+  REQUIRE(eventually([&] { return broker.exchange.position("BTC") > Quantity{} && same(); }));
+  CHECK(account.held(btc).units() % Quantity::parse("0.001").units() != 0);  // a part was kept
+  CHECK(account.compares_clean());
+  const Quantity bought = account.held(btc);
+  account.wish(btc, 0);
+  REQUIRE(eventually([&] { return broker.exchange.position("BTC") < bought && same(); }));
+  CHECK(account.compares_clean());
+  broker.exchange.bust_last();
+  REQUIRE(eventually([&] { return !account.all<FillCorrected>().empty() && same(); }));
+  CHECK(account.all<FillCorrected>().size() == 1);
+  CHECK(account.all<FillCorrected>().front().by.text() == "venue");
+  CHECK(account.compares_clean());
+  CHECK_FALSE(account.node().venue_is_simulated());
+}
+
+TEST_CASE("What the broker did while the account's node was away is booked when it comes back, the kept part included") {
+  DeskWithDoor broker;
+  const auto journal = std::make_shared<MemoryJournal>();
+  ClientOrderId order;
+  {
+    AccountOfBroker account(broker.server.address(), journal);
+    REQUIRE(eventually([&] { return account.compared() > 0; }));
+    AccountOfBroker::show_price(broker.server.address(), btc, "42000");
+    REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
+    account.fund(btc);
+    account.wish(btc, 1);
+    REQUIRE(eventually([&] { return !broker.desk->node.open_orders().empty(); }));
+    order = broker.desk->node.open_orders().front().command.order;
+  }
+  const Quantity quantity = broker.desk->node.open_orders().front().command.quantity;
+  TradeReported trade{
+      {}, trade_of(std::string(order.text()).c_str(), "t-1", quantity.text().c_str()), Quantity::parse("0.0001"), {}, {}};
+  trade.trade.last_price = Price::whole(42'000);
+  broker.desk->node.say({trade});
+  AccountOfBroker account(broker.server.address(), journal);
+  REQUIRE(eventually([&] { return account.held(btc) == quantity - Quantity::parse("0.0001"); }));
+  CHECK(account.compares_clean());
+  CHECK(account.all<DriftDetected>().empty());
+}
+
+TEST_CASE("When the broker is there again the account compares, on the session that it has") {
+  DeskWithDoor broker(std::make_unique<DeskAtHome>());
+  broker.desk->node.go_live("ada", "a test");
+  AccountOfBroker account(broker.server.address());
+  REQUIRE(eventually([&] { return !account.all<VenueStateReported>().empty(); }));  // nobody could answer
+  CHECK_FALSE(account.all<VenueStateReported>().front().complete);
+  CHECK(account.compared() == 0);
+  broker.desk->node.connected(true, "");
+  REQUIRE(eventually([&] { return account.compared() > 0; }));
+  const std::size_t before = account.compared();
+  broker.desk->node.connected(false, "a test");
+  broker.desk->node.connected(true, "");
+  REQUIRE(eventually([&] { return account.compared() > before; }));
+  std::size_t logins = 0;
+  for (const VenueHistoryLine& line : read_venue_history(broker.directory.path() / "history.jsonl"))
+    logins += line.what == VenueSight::login;
+  CHECK(logins == 1);
+}
+
+TEST_CASE("An order of a broker that is away, or of a dry run, is rejected at the account with the reason") {
+  DeskWithDoor broker;
+  AccountOfBroker account(broker.server.address());
+  REQUIRE(eventually([&] { return account.compared() > 0; }));
+  AccountOfBroker::show_price(broker.server.address(), spy, "475");
+  REQUIRE(eventually([&] { return account.node().market().mark(spy).has_value(); }));
+  account.fund(spy);
+  broker.desk->node.connected(false, "the line is cut");
+  account.wish(spy, 1);
+  REQUIRE(eventually([&] { return !account.all<OrderRejected>().empty(); }));
+  CHECK(account.all<OrderRejected>().front().reason.find("NOT_CONNECTED: the line is cut") != std::string::npos);
+  CHECK(broker.desk->adapter.placed.empty());
+}
+
+TEST_CASE("What the broker says of its instruments reaches an account that logs in later") {
+  DeskWithDoor broker;
+  InstrumentReported bounds;
+  bounds.product = spy;
+  bounds.lot = Quantity::whole(1);
+  bounds.tick = Price::parse("0.01");
+  broker.desk->node.say({bounds});
+  broker.desk->node.say({bounds});  // as every day
+  CHECK(broker.desk->all<InstrumentReported>().size() == 1);
+  AccountOfBroker account(broker.server.address());
+  REQUIRE(eventually([&] { return account.all<InstrumentReported>().size() == 1; }));
+}
+
+TEST_CASE("A revision of a trade that is no fill of the account becomes an alert") {
+  DeskWithDoor broker;
+  AccountOfBroker account(broker.server.address());
+  REQUIRE(eventually([&] { return account.compared() > 0; }));
+  TradeRevisionReported bust;
+  bust.order = ClientOrderId("somebody's");
+  bust.execution = ExecutionId("t-9");
+  bust.revision = ExecutionId("b-9");
+  broker.desk->node.say({bust});
+  REQUIRE(eventually([&] {
+    const auto alerts = account.all<AlertTriggered>();
+    return std::ranges::any_of(alerts, [](const AlertTriggered& alert) { return alert.rule.text() == "FILL_UNKNOWN"; });
+  }));
+  CHECK(account.all<FillCorrected>().empty());
+}
+
+TEST_CASE("What of a trade is no whole lot is told when the trade is corrected, and gone when it is taken back") {
+  DeskWithDoor broker;
+  AccountOfBroker account(broker.server.address());
+  REQUIRE(eventually([&] { return account.compared() > 0; }));
+  AccountOfBroker::show_price(broker.server.address(), btc, "42000");
+  REQUIRE(eventually([&] { return account.node().market().mark(btc).has_value(); }));
+  account.fund(btc);
+  account.wish(btc, 1);
+  REQUIRE(eventually([&] { return !broker.desk->node.open_orders().empty(); }));
+  ExecutionReported trade =
+      trade_of(std::string(broker.desk->node.open_orders().front().command.order.text()).c_str(), "t-1", "0.0105");
+  trade.last_price = Price::whole(42'000);
+  broker.desk->node.say({trade});
+  REQUIRE(eventually([&] { return !account.all<DriftDetected>().empty() && account.held(btc) == Quantity::parse("0.01"); }));
+
+  TradeRevisionReported revision;
+  revision.order = trade.order;
+  revision.execution = trade.execution;
+  revision.revision = ExecutionId("r-1");
+  revision.price = Price::whole(42'001);
+  broker.desk->node.say({revision});
+  REQUIRE(eventually([&] { return !account.all<FillCorrected>().empty(); }));
+  const auto told = [&] {
+    return std::ranges::count(account.all<AlertTriggered>(), RuleId("CORRECTED_IN_PART"), &AlertTriggered::rule);
+  };
+  CHECK(told() == 1);
+  CHECK_FALSE(account.compares_clean());  // the desk repeats what it said
+  CHECK(told() == 1);
+
+  revision.revision = ExecutionId("r-2");
+  revision.price.reset();
+  broker.desk->node.say({revision});
+  REQUIRE(eventually([&] { return !account.all<DriftResolved>().empty(); }));
+  CHECK(account.all<DriftResolved>().back().resolution == DriftResolution::explained_by_fills);
+  CHECK(eventually([&] { return account.held(btc) == Quantity{}; }));
+}
+
+TEST_CASE("A broker serves its own account alone") {
+  DeskWithDoor broker;
+  RawClient other(broker.server.address());
+  venue_protocol::Login login = login_of("x");
+  login.account = AccountId("third");
+  other.say(login);
+  const auto failed = other.next<venue_protocol::Failed>();
+  REQUIRE(failed);
+  CHECK(failed->error == "this broker serves only account 'demo'");
+}

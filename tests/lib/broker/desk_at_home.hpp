@@ -1,0 +1,129 @@
+// A broker's desk in this process, over a journal in memory, with an adapter whose broker the test plays.
+#pragma once
+
+#include <atomic>
+#include <future>
+
+#include "node/broker/broker_node.hpp"
+#include "node/venue/venue_server.hpp"
+#include "persistence/memory_journal.hpp"
+#include "tests/lib/venue_process/venue_at_home.hpp"
+
+namespace tally {
+
+// Keeps what the desk asked of it, and does what the test says.
+class PlayedAdapter final : public BrokerAdapter {
+ public:
+  void start(BrokerDesk&) override {}
+  void stop() override {}
+  std::string preview(const OrderCommanded& order) const override { return "NEW " + std::string(order.order.text()); }
+  std::optional<std::string> place(const OrderCommanded& order) override {
+    const auto act = [&] {
+      std::lock_guard lock(mutex);
+      placed.push_back(order);
+      return on_place;
+    }();
+    return act ? act(order) : std::nullopt;
+  }
+  void cancel(const OrderCancelCommanded&, const DeskOrder& order) override {
+    std::lock_guard lock(mutex);
+    cancelled.push_back(order);
+  }
+  void change(const OrderChangeCommanded& change, const DeskOrder& order) override {
+    std::lock_guard lock(mutex);
+    changed.emplace_back(change, order);
+  }
+  void ask(const VenueStateRequested& question) override {
+    const auto act = [&] {
+      std::lock_guard lock(mutex);
+      asked.push_back(question);
+      return on_ask;
+    }();
+    if (act) act(question);
+  }
+  std::vector<BrokerCheck> check() override { return {}; }
+
+  std::mutex mutex;
+  std::vector<OrderCommanded> placed;
+  std::vector<DeskOrder> cancelled;
+  std::vector<std::pair<OrderChangeCommanded, DeskOrder>> changed;
+  std::vector<VenueStateRequested> asked;
+  std::function<std::optional<std::string>(const OrderCommanded&)> on_place;
+  std::function<void(const VenueStateRequested&)> on_ask;
+};
+
+inline std::vector<ProductDefined> desk_products() {
+  std::vector<ProductDefined> products(2);
+  products[0].product = ProductId("SPY");
+  products[0].lot = Quantity::whole(1);
+  products[0].tick = Price::parse("0.01");
+  products[1].product = ProductId("BTC-USD");
+  products[1].lot = Quantity::parse("0.001");
+  products[1].tick = Price::parse("0.01");
+  return products;
+}
+
+class DeskAtHome {
+ public:
+  explicit DeskAtHome(std::shared_ptr<Journal> its_journal = std::make_shared<MemoryJournal>(),
+                      std::vector<OrderCommanded> arrived = {}, VenueTraits traits = {})
+      : journal(std::move(its_journal)),
+        node({VenueId("paper"),
+              AccountId("demo"),
+              desk_products(),
+              std::move(arrived),
+              [this] { return !disk_is_full; },
+              {},
+              traits},
+             journal, adapter) {}
+  // Live and connected.
+  static std::unique_ptr<DeskAtHome> open(std::shared_ptr<Journal> journal = std::make_shared<MemoryJournal>()) {
+    auto desk = std::make_unique<DeskAtHome>(std::move(journal));
+    desk->node.go_live("ada", "a test");
+    desk->node.connected(true, "");
+    return desk;
+  }
+
+  Outcome ask(Message message) {
+    std::promise<Outcome> answer;
+    node.take(std::move(message), "account:demo", [&](const Outcome& outcome) { answer.set_value(outcome); });
+    return answer.get_future().get();
+  }
+  // Everything of one type that stands in the record.
+  template <class M>
+  std::vector<M> all() const {
+    std::vector<M> found;
+    for_each_entry(*journal, node.shard(), 1, journal->end(node.shard()), [&](const Entry& entry) {
+      for (const Event& event : entry.events)
+        if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+    });
+    return found;
+  }
+
+  std::atomic<bool> disk_is_full = false;
+  std::shared_ptr<Journal> journal;
+  PlayedAdapter adapter;
+  BrokerNode node;
+};
+
+// What a broker says of an order.
+inline ExecutionReported said_of(const char* order, ExecutionType type, const char* text = "") {
+  ExecutionReported report;
+  report.order = ClientOrderId(order);
+  report.type = type;
+  report.text = text;
+  return report;
+}
+inline ExecutionReported trade_of(const char* order, const char* execution, const char* quantity, Side side = Side::buy) {
+  ExecutionReported report = said_of(order, ExecutionType::trade);
+  report.execution = ExecutionId(execution);
+  report.side = side;
+  report.last_quantity = Quantity::parse(quantity);
+  report.last_price = Price::parse("475.31");
+  return report;
+}
+inline OrderCancelCommanded cancel_of(const char* order) {
+  return {ClientOrderId(order), ProductId("SPY"), AccountId("demo"), {}};
+}
+
+}  // namespace tally

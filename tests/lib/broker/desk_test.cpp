@@ -1,0 +1,371 @@
+// What a broker's desk keeps to, whatever its adapter and its account do.
+#include "files/yaml_section.hpp"
+#include "node/core/failure.hpp"
+#include "tests/lib/broker/desk_at_home.hpp"
+
+using namespace tally;
+
+TEST_CASE("An order is placed once: the same one again is told what became of it") {
+  const auto desk = DeskAtHome::open();
+  desk->adapter.on_place = [&](const OrderCommanded& order) {
+    const std::string id(order.order.text());
+    desk->node.say({trade_of(id.c_str(), "t-1", "1")});  // the fill overtakes the answer
+    desk->node.say({said_of(id.c_str(), ExecutionType::accepted)});
+    return std::nullopt;
+  };
+  REQUIRE(desk->ask(order_of("o-1", "3")).accepted);
+  const std::size_t said = desk->all<ExecutionReported>().size();
+  REQUIRE(desk->ask(order_of("o-1", "3")).accepted);
+  CHECK(desk->adapter.placed.size() == 1);
+  const auto reports = desk->all<ExecutionReported>();
+  REQUIRE(reports.size() == said + 2);
+  CHECK(reports[said].type == ExecutionType::accepted);
+  CHECK(reports[said + 1].execution.text() == "t-1");
+  CHECK(desk->node.find("o-1")->filled.text() == "1");  // counted once
+}
+
+TEST_CASE("A trade counts once, however often it comes, and quantities that the adapter leaves out are filled in") {
+  const auto desk = DeskAtHome::open();
+  desk->ask(order_of("o-1", "3"));
+  for (int times = 0; times < 3; ++times) desk->node.say({trade_of("o-1", "t-1", "1")});
+  desk->node.say({trade_of("o-1", "t-2", "2"), trade_of("o-1", "t-2", "2")});
+  const auto trades = desk->all<ExecutionReported>();
+  REQUIRE(trades.size() == 2);
+  CHECK(trades[0].cumulative_quantity.text() == "1");
+  CHECK(trades[0].leaves_quantity.text() == "2");
+  CHECK(trades[0].product.text() == "SPY");
+  CHECK(trades[0].account.text() == "demo");
+  CHECK(trades[0].at != Time{});
+  CHECK(trades[1].cumulative_quantity.text() == "3");
+  CHECK(desk->node.positions().front().quantity.text() == "3");
+  CHECK(desk->node.find("o-1")->closed);
+}
+
+TEST_CASE("A fill that comes after the cancel is booked, and a cancel of what has ended is answered without the broker") {
+  const auto desk = DeskAtHome::open();
+  desk->ask(order_of("o-1", "3"));
+  desk->ask(cancel_of("o-1"));
+  REQUIRE(desk->adapter.cancelled.size() == 1);
+  desk->node.say({said_of("o-1", ExecutionType::canceled)});
+  desk->node.say({trade_of("o-1", "t-1", "1")});
+  CHECK(desk->node.find("o-1")->filled.text() == "1");
+  CHECK(desk->node.open_orders().empty());
+  desk->ask(cancel_of("o-1"));
+  CHECK(desk->adapter.cancelled.size() == 1);
+  CHECK(desk->all<ExecutionReported>().back().type == ExecutionType::canceled);
+  desk->ask(cancel_of("unheard-of"));
+  CHECK(desk->all<ExecutionReported>().back().type == ExecutionType::cancel_rejected);
+}
+
+TEST_CASE("An order of which the adapter is certain that it never left is rejected in the adapter's words") {
+  const auto desk = DeskAtHome::open();
+  desk->adapter.on_place = [](const OrderCommanded&) { return std::optional<std::string>("the price has too many digits"); };
+  REQUIRE(desk->ask(order_of("o-1")).accepted);
+  CHECK(desk->all<ExecutionReported>().back().type == ExecutionType::rejected);
+  CHECK(desk->all<ExecutionReported>().back().text == "the price has too many digits");
+  CHECK(desk->node.open_orders().empty());
+}
+
+TEST_CASE("An order is refused after its deadline, or if it was created for another broker process") {
+  const std::pair<Placement, const char*> cases[] = {{Placement{"o-1", Time{1}, ""}, "DEADLINE_PASSED"},
+                                                     {Placement{"o-1", Time{INT64_MAX}, "other"}, "OTHER_SENDER"}};
+  for (const auto& [placement, code] : cases) {
+    const auto desk = DeskAtHome::open();
+    REQUIRE(desk->ask(PlacementDecided{ClientOrderId("o-1"), 1, placement, AccountId("demo")}).accepted);
+    const Outcome refused = desk->ask(order_of("o-1"));
+    CHECK_FALSE(refused.accepted);
+    CHECK_THAT(refused.refusal, ContainsSubstring(code));
+    CHECK(desk->adapter.placed.empty());
+  }
+}
+
+TEST_CASE("An adapter that throws harms one order, on record, and no other") {
+  const auto desk = DeskAtHome::open();
+  desk->adapter.on_place = [](const OrderCommanded& order) -> std::optional<std::string> {
+    if (order.order.text() == "o-1") throw std::runtime_error("a defect");
+    return std::nullopt;
+  };
+  CHECK(desk->ask(order_of("o-1")).accepted);  // it may have left
+  CHECK(desk->ask(order_of("o-2")).accepted);
+  CHECK(desk->node.open_orders().size() == 2);
+  CHECK(desk->all<AlertTriggered>().back().rule.text() == "ADAPTER_FAILED");
+}
+
+TEST_CASE("While the broker is away orders are refused with proof that they never left") {
+  const auto desk = DeskAtHome::open();
+  desk->ask(order_of("o-1"));
+  desk->node.connected(false, "the line is cut");
+  const Outcome refused = desk->ask(order_of("o-2"));
+  CHECK_FALSE(refused.accepted);
+  CHECK(refused.refusal == "NOT_CONNECTED: the line is cut");
+  CHECK(desk->adapter.placed.size() == 1);
+  CHECK(desk->ask(cancel_of("o-1")).accepted);  // there may be another way to cancel, and to ask
+  CHECK(desk->ask(VenueStateRequested{1, "start", AccountId("demo"), {}}).accepted);
+  CHECK(desk->adapter.cancelled.size() == 1);
+  CHECK(desk->adapter.asked.size() == 1);
+  desk->node.connected(true, "");
+  CHECK(desk->ask(order_of("o-3")).accepted);
+}
+
+TEST_CASE("A dry run refuses every order, says what it would have sent, and still cancels what left before") {
+  const auto journal = std::make_shared<MemoryJournal>();
+  DeskAtHome::open(journal)->ask(order_of("o-1"));
+  DeskAtHome desk(journal);
+  desk.node.connected(true, "");
+  const Outcome refused = desk.ask(order_of("o-2"));
+  CHECK_FALSE(refused.accepted);
+  CHECK(refused.refusal.starts_with("DRY_RUN"));
+  CHECK(desk.adapter.placed.empty());
+  const AlertTriggered note = desk.all<AlertTriggered>().back();
+  CHECK(note.rule.text() == "DRY_RUN");
+  CHECK(note.text == "NEW o-2");
+  CHECK(desk.ask(cancel_of("o-1")).accepted);
+  CHECK(desk.adapter.cancelled.size() == 1);
+}
+
+TEST_CASE("Orders leave only on the word of somebody who is named, which is on record and holds for later starts") {
+  const auto journal = std::make_shared<MemoryJournal>();
+  {
+    DeskAtHome desk(journal);
+    CHECK_THROWS_AS(desk.node.go_live("", ""), Denied);
+    CHECK_THROWS_AS(desk.node.go_live("ada", ""), BadRequest);
+    desk.node.connected(true, "");
+    CHECK_FALSE(desk.ask(order_of("o-1")).accepted);
+    desk.node.go_live("ada", "all was checked");
+    CHECK(desk.ask(order_of("o-2")).accepted);
+  }
+  DeskAtHome again(journal);
+  again.node.go_live("", "");
+  again.node.connected(true, "");
+  CHECK(again.ask(order_of("o-3")).accepted);
+}
+
+TEST_CASE("After a restart the desk knows its orders, their names, trades and positions, and places nothing again") {
+  const auto journal = std::make_shared<MemoryJournal>();
+  {
+    const auto desk = DeskAtHome::open(journal);
+    desk->ask(order_of("o-1", "3"));
+    desk->node.name(ClientOrderId("o-1"), "o-1/replaced once");
+    desk->node.say({TradeReported{{}, trade_of("o-1", "t-1", "1"), Quantity::parse("0.001"), {}, {}}});
+  }
+  const auto desk = DeskAtHome::open(journal);
+  const auto order = desk->node.find("o-1/replaced once");
+  REQUIRE(order);
+  CHECK(order->command.order.text() == "o-1");
+  CHECK(order->filled.text() == "1");
+  CHECK(order->names == std::vector<std::string>{"o-1/replaced once"});
+  CHECK(desk->node.positions().front().quantity.text() == "0.999");
+  CHECK(desk->node.executions({}).size() == 1);
+  desk->node.say({trade_of("o-1", "t-1", "1")});
+  CHECK(desk->node.executions({}).size() == 1);
+  desk->ask(order_of("o-1", "3"));
+  CHECK(desk->adapter.placed.empty());
+}
+
+TEST_CASE("An order that a kill took from the record is taken over from the door's history, and not placed again") {
+  const auto journal = std::make_shared<MemoryJournal>();
+  DeskAtHome::open(journal)->ask(order_of("o-1"));
+  OrderCommanded lost = order_of("o-2"), old = order_of("o-0"), known = order_of("o-1");
+  lost.commanded_at = known.commanded_at = wall_clock();
+  old.commanded_at = wall_clock() + -3'600 * ns_per_s;  // it was refused, long before the end
+  DeskAtHome desk(journal, {old, known, lost});
+  REQUIRE(desk.node.open_orders().size() == 2);
+  CHECK(desk.node.find("o-2"));
+  CHECK(desk.adapter.placed.empty());
+}
+
+TEST_CASE("A change that was answered is answered again; one of an order that has ended changes nothing") {
+  const auto desk = DeskAtHome::open();
+  OrderCommanded order = order_of("o-1", "3");
+  order.type = OrderType::limit;
+  order.limit = Price::whole(470);
+  desk->ask(order);
+  OrderChangeCommanded change;
+  change.order = order.order;
+  change.account = order.account;
+  change.type = OrderType::market;
+  desk->ask(change);
+  REQUIRE(desk->adapter.changed.size() == 1);
+  CHECK(desk->adapter.changed[0].second.command.type == OrderType::limit);  // as it still is
+  CHECK(desk->adapter.changed[0].second.changes == 1);
+  OrderChangeReported done;
+  done.order = order.order;
+  done.changed = true;
+  desk->node.say({done});
+  CHECK(desk->node.find("o-1")->command.type == OrderType::market);
+  desk->ask(change);
+  CHECK(desk->adapter.changed.size() == 1);
+  CHECK(desk->all<OrderChangeReported>().back().changed);
+  desk->node.say({said_of("o-1", ExecutionType::expired)});
+  change.number = 2;
+  desk->ask(change);
+  CHECK(desk->adapter.changed.size() == 1);
+  CHECK_FALSE(desk->all<OrderChangeReported>().back().changed);
+}
+
+TEST_CASE("A trade that is taken back leaves the position as it was, once, and is no news when it comes again") {
+  const auto desk = DeskAtHome::open();
+  desk->ask(order_of("o-1", "3"));
+  desk->node.say({trade_of("o-1", "t-1", "1"), trade_of("o-1", "t-2", "2")});
+  TradeRevisionReported bust;
+  bust.order = ClientOrderId("o-1");
+  bust.execution = ExecutionId("t-2");
+  bust.revision = ExecutionId("b-1");
+  desk->node.say({bust});
+  desk->node.say({bust});
+  desk->node.say({trade_of("o-1", "t-2", "2")});
+  CHECK(desk->node.positions().front().quantity.text() == "1");
+  CHECK(desk->all<TradeRevisionReported>().size() == 1);
+  CHECK(desk->node.executions({}).size() == 1);
+}
+
+TEST_CASE("An open order that the broker's whole records lack is closed, unless it may still be on its way") {
+  const auto desk = DeskAtHome::open();
+  OrderCommanded old = order_of("old"), fresh = order_of("fresh"), there = order_of("there");
+  old.commanded_at = there.commanded_at = wall_clock() + -60 * ns_per_s;
+  fresh.commanded_at = wall_clock();
+  for (const OrderCommanded& order : {old, fresh, there}) desk->ask(order);
+  VenueStateReported state;
+  state.open_orders = {said_of("there", ExecutionType::status)};
+  desk->node.say({state});
+  CHECK(desk->node.open_orders().size() == 3);  // it was not complete
+  state.complete = true;
+  desk->node.say({state});
+  CHECK(desk->node.open_orders().size() == 2);
+  CHECK(desk->node.find("old")->closed);
+}
+
+TEST_CASE("A record is of one account and one venue") {
+  const auto journal = std::make_shared<MemoryJournal>();
+  { const DeskAtHome first{journal}; }
+  PlayedAdapter adapter;
+  CHECK_THROWS_AS(BrokerNode({VenueId("paper"), AccountId("other"), {}, {}, {}, {}}, journal, adapter), ProfileError);
+  CHECK_THROWS_AS(BrokerNode({VenueId("other"), AccountId("demo"), {}, {}, {}, {}}, journal, adapter), ProfileError);
+}
+
+TEST_CASE("An adapter cannot hand in what no broker says") {
+  const auto desk = DeskAtHome::open();
+  DepositFunds gift;
+  gift.amount = Money::whole(1);
+  desk->node.say({gift});
+  CHECK(desk->all<DepositFunds>().empty());
+  CHECK(desk->all<AlertTriggered>().back().rule.text() == "ADAPTER_FAILED");
+}
+
+TEST_CASE("On a full disk what closes a position leaves, and so do cancels; what opens one does not") {
+  const auto desk = DeskAtHome::open();
+  const auto ask = [&](const char* id, const char* quantity, Side side) {
+    OrderCommanded order = order_of(id, quantity);
+    order.side = side;
+    return desk->ask(order);
+  };
+  ask("o-1", "3", Side::buy);
+  ask("o-2", "1", Side::buy);
+  desk->node.say({trade_of("o-1", "t-1", "3")});
+  desk->disk_is_full = true;
+  CHECK(ask("o-3", "1", Side::buy).refusal.starts_with("DISK_RESERVE"));
+  CHECK(ask("o-4", "4", Side::sell).refusal.starts_with("DISK_RESERVE"));  // it would open a short
+  CHECK(ask("o-5", "2", Side::sell).accepted);
+  CHECK(ask("o-6", "2", Side::sell).refusal.starts_with("DISK_RESERVE"));  // one is left
+  CHECK(ask("o-7", "1", Side::sell).accepted);
+  CHECK(desk->ask(cancel_of("o-2")).accepted);
+  CHECK(desk->adapter.cancelled.size() == 1);
+
+  VenueStateReported state;  // what it holds from before the record
+  state.complete = true;
+  state.positions = {{ProductId("SPY"), Quantity::whole(-5)}};
+  desk->node.say({state});
+  CHECK(ask("o-8", "4", Side::buy).accepted);
+}
+
+TEST_CASE("A trade that is told again with another quantity or price reaches the account, once, and moves nothing") {
+  const auto desk = DeskAtHome::open();
+  desk->ask(order_of("o-1", "3"));
+  const ExecutionReported first = trade_of("o-1", "t-1", "1");
+  ExecutionReported again = first;
+  SECTION("another price") { again.last_price = Price::whole(500); }
+  SECTION("another quantity") { again.last_quantity = Quantity::whole(2); }
+  desk->node.say({first});
+  for (int times = 0; times < 3; ++times) desk->node.say({again, first});
+  CHECK(desk->all<ExecutionReported>().size() == 2);
+  CHECK(desk->node.positions().front().quantity.text() == "1");
+  CHECK(desk->node.executions({}).size() == 1);
+  const DeskAtHome later(desk->journal);
+  CHECK(later.node.find("o-1")->filled.text() == "1");
+}
+
+TEST_CASE("What has no id is known again by its moment") {
+  const auto desk = DeskAtHome::open();
+  ExecutionReported trade = trade_of("by-hand", "", "1");
+  trade.product = ProductId("SPY");
+  VenueFactReported fact;
+  fact.product = ProductId("SPY");
+  fact.quantity = Quantity::whole(1);
+  const Time start = wall_clock() + -60 * ns_per_s;
+  for (const std::int64_t seconds : {1, 1, 2}) {
+    trade.at = fact.at = start + seconds * ns_per_s;
+    desk->node.say({trade, fact});
+  }
+  CHECK(desk->all<ExecutionReported>().size() == 2);
+  CHECK(desk->all<VenueFactReported>().size() == 2);
+  CHECK(desk->node.positions().front().quantity.text() == "4");
+}
+
+TEST_CASE("A desk repeats only what accounts are sure to know, and knows a trade as long as its order") {
+  BrokerRecord record;
+  const Time start{1'704'153'600 * ns_per_s};
+  VenueFactReported fact;
+  fact.execution = ExecutionId("f-1");
+  record.take(Message(fact), start);
+  CHECK(record.told_beside_executions({}, start + 6 * ns_per_day).size() == 1);
+  CHECK(record.told_beside_executions({}, start + 6 * ns_per_day + 1).empty());
+
+  record.take(Message(order_of("o-1", "3")), start);
+  ExecutionReported told = trade_of("o-1", "t-1", "1"), untold = trade_of("o-1", "t-2", "1");
+  told.at = untold.at = start;
+  record.take(Message(told), start);
+  const Time later = start + 30 * ns_per_day;
+  record.take(Message(said_of("o-1", ExecutionType::status)), later);
+  CHECK_FALSE(record.is_news(Message(told)));
+  CHECK(record.is_news(Message(untold)));
+  record.take(Message(said_of("o-1", ExecutionType::canceled)), later);
+  record.take(Message(said_of("o-2", ExecutionType::status)), later + 9 * ns_per_day);
+  CHECK(record.find("o-1") == nullptr);
+  CHECK_FALSE(record.is_news(Message(told)));
+  CHECK_FALSE(record.is_news(Message(untold)));
+}
+
+TEST_CASE("A protective stop does not reach an adapter without the capability") {
+  const auto desk = DeskAtHome::open();
+  OrderCommanded stop = order_of("stop", "3");
+  stop.batch.kind = BatchKind::stop;
+  CHECK(desk->ask(stop).refusal.starts_with("STOPS_UNSUPPORTED"));
+  CHECK(desk->all<AlertTriggered>().back().rule == desk_note::order_refused);
+  CHECK(desk->adapter.placed.empty());
+}
+
+TEST_CASE("A dry run leaves a resting stop at the broker") {
+  constexpr const char* id = "T9AAAAAAAAAAAAAAAAAAAAAAA";
+  DeskAtHome desk;
+  desk.ask(JournalExtracted{.orders = {{.order = ClientOrderId(id), .quantity = Quantity::whole(1)}}});
+  desk.ask(cancel_of(id));
+  CHECK(desk.all<ExecutionReported>().at(0).text.starts_with("DRY_RUN"));
+  CHECK(desk.adapter.cancelled.empty());
+}
+
+TEST_CASE("A broker process records its connection, and the account of its first order") {
+  const auto desk = DeskAtHome::open();
+  CHECK(desk->all<AlertTriggered>().back().rule.text() == "BROKER_CONNECTED");
+  desk->node.log_in(AccountId("demo"), Time{ns_per_day});
+  desk->ask(order_of("o-1", "3"));
+  CHECK(desk->all<AlertTriggered>().back().rule == desk_note::account_bound);
+}
+
+TEST_CASE("A broker process refuses a report as a request, and an extract without an end") {
+  const auto desk = DeskAtHome::open();
+  CHECK(desk->ask(said_of("o-1", ExecutionType::accepted)).refusal == "NOT_A_COMMAND");
+  JournalExtracted page{.orders = std::vector<ExtractedOrder>(10'000), .last = false};
+  for (std::size_t i = 0; i < page.orders.size(); ++i) page.orders[i].order = ClientOrderId(std::to_string(i));
+  for (int pages = 0; pages <= 100; ++pages) REQUIRE(desk->ask(page).accepted);
+  CHECK(desk->ask(page).refusal == "EXTRACT_TOO_LARGE");
+}

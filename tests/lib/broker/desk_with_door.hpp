@@ -1,0 +1,30 @@
+// A broker's desk that accounts can log in to, with a broker that the test plays.
+#pragma once
+
+#include "tests/lib/broker/desk_at_home.hpp"
+
+namespace tally {
+
+struct DeskWithDoor {
+  explicit DeskWithDoor(std::unique_ptr<DeskAtHome> its_desk = DeskAtHome::open())
+      : desk(std::move(its_desk)),
+        history(directory.path() / "history.jsonl"),
+        server(desk->node, history, LineSocket::listen_tcp("127.0.0.1:0"), [] { return std::string("{}"); }, {}) {
+    desk->adapter.on_ask = [this](const VenueStateRequested& question) {
+      VenueStateReported state;
+      state.request = question.request;
+      state.complete = desk->node.standing_now().connected;
+      state.executions = desk->node.executions(question.executions_from);
+      for (const DeskOrder& order : desk->node.open_orders())
+        state.open_orders.push_back(said_of(std::string(order.command.order.text()).c_str(), ExecutionType::status));
+      state.positions = desk->node.positions();
+      desk->node.say({state});
+    };
+  }
+  TemporaryDirectory directory;
+  std::unique_ptr<DeskAtHome> desk;
+  VenueHistory history;
+  VenueServer server;
+};
+
+}  // namespace tally

@@ -1,0 +1,121 @@
+// The pure parts of external adapters: order flags, the protocol's numbers, and the translation of fills and facts.
+#include <boost/json.hpp>
+
+#include "node/broker/external/report_translation.hpp"
+#include "tests/lib/broker/desk_at_home.hpp"
+
+using namespace tally;
+using namespace tally::adapter_wire;
+
+namespace {
+
+template <class Read>
+auto from_json(Read read, const std::string& text) {
+  const boost::json::object object = boost::json::parse(text).as_object();
+  return read(WireObject(object));
+}
+
+SymbolTable spot_symbols() {
+  std::vector<BrokerProduct> products{{{}, "BTC/USDT"}, {{}, "BNB/USDT"}};
+  products[0].defined.product = ProductId("BTC");
+  products[1].defined.product = ProductId("BNB");
+  SymbolTable symbols(products, "USDT");
+  for (const char* base : {"BTC", "BNB"}) {
+    WireInstrument instrument;
+    instrument.base = base;
+    instrument.symbol = instrument.base + "/USDT";
+    symbols.update(instrument);
+  }
+  return symbols;
+}
+
+WireFill fill_with_fee(const char* amount, const char* currency) {
+  return {"7", "1", "", "BTC/USDT", Side::buy, Quantity::whole(2), Price::whole(100), {1}, {{currency, Money::parse(amount)}}};
+}
+
+}  // namespace
+
+TEST_CASE("An order is reduce-only if it closes no more than the other open orders leave") {
+  const auto desk = DeskAtHome::open();
+  REQUIRE(desk->ask(order_of("buy", "10")).accepted);
+  desk->node.say({trade_of("buy", "t-1", "10")});
+  const auto sale = [](const char* id, const char* quantity) {
+    OrderCommanded order = order_of(id, quantity);
+    order.side = Side::sell;
+    return order;
+  };
+  const auto flags = [&](const OrderCommanded& order) {
+    const OrderFlags found = desk->node.flags(order);
+    return std::string(found.reduce_only ? "reduce " : "") + (found.short_sale ? "short " : "") + found.closing.text();
+  };
+  CHECK(flags(order_of("more", "1")) == "0");
+  CHECK(flags(sale("all", "10")) == "reduce 10");
+  CHECK(flags(sale("cut", "10.000000007")) == "reduce 10.000000007");
+  CHECK(flags(sale("reversal", "11")) == "short 10");
+  REQUIRE(desk->ask(sale("part", "6")).accepted);
+  CHECK(flags(sale("part", "6")) == "reduce 6");
+  CHECK(flags(sale("rest", "5")) == "short 4");
+  desk->node.say({trade_of("part", "t-2", "2", Side::sell)});
+  CHECK(flags(sale("part", "6")) == "reduce 4");
+}
+
+TEST_CASE("An adapter's decimals are strings, and are rounded to the nearest unit") {
+  const auto price = [](const std::string& value) {
+    return from_json([](WireObject object) { return object.decimal<Price>("p").text(); }, "{\"p\":" + value + "}");
+  };
+  CHECK(price(R"("0.30000000000000004")") == "0.3");
+  CHECK(price(R"("-1.9999999995")") == "-2");
+  for (const char* invalid : {"1.5", "null", R"("")", R"("1e-7")", R"("0.0000000001e9")", R"("NaN")", R"("99999999999")"})
+    CHECK_THROWS_AS(price(invalid), AdapterError);
+}
+
+TEST_CASE("A fill's fee is booked in the asset that paid it") {
+  const auto reports = [](const char* amount, const char* currency) {
+    return fill_reports(fill_with_fee(amount, currency), ClientOrderId("o"), spot_symbols());
+  };
+  CHECK(std::get<ExecutionReported>(reports("0.2", "USDT").at(0)).fee == Money::parse("0.2"));
+  CHECK(std::get<TradeReported>(reports("0.002", "BTC").at(0)).kept == Quantity::parse("0.002"));
+  CHECK(std::get<TradeReported>(reports("0.01", "BNB").at(0)).fee_product == ProductId("BNB"));
+  CHECK(std::get<VenueFactReported>(reports("-0.001", "BTC").at(1)).quantity == Quantity::parse("0.001"));
+}
+
+TEST_CASE("The ids of fills are stable, and differ between symbols") {
+  WireFill fill = fill_with_fee("0", "USDT");
+  CHECK(execution_id(fill).text() == "BTC/USDT-7");
+  fill.id = std::string(60, '7');
+  const ExecutionId hashed = execution_id(fill);
+  fill.symbol = "BNB/USDT";
+  CHECK(execution_id(fill) != hashed);
+  CHECK(venue_order_id("two words").text() == "#9af7dbb1e9a872e97dcde7f48590a634");
+}
+
+TEST_CASE("A fact about a symbol that is not configured becomes a cash break") {
+  const auto report = [](const std::string& symbol) {
+    const std::string json =
+        R"({"id":"1","kind":"funding","time":"2026-01-05T08:00:00Z","amount":"-3","symbol":")" + symbol + "\"}";
+    return fact_report(from_json(read_fact, json), {}, spot_symbols()).value();
+  };
+  CHECK(std::get<FactReported>(report("BTC/USDT")).fact->product == ProductId("BTC"));
+  CHECK(std::get<VenueFactReported>(report("ETH/USDT")).amount == Money::whole(-3));
+}
+
+TEST_CASE("An adapter can report the period of interest, a borrow fee or a charge") {
+  const std::string fields = GENERATE(R"("kind":"interest")", R"("kind":"fee")", R"("kind":"borrow_fee","symbol":"BTC/USDT")");
+  const auto fact = [&](const std::string& start) -> AccountFact {
+    const std::string json =
+        R"({"id":"1","time":"2026-02-01T00:00:00Z","amount":"-3","period_start":)" + start + ',' + fields + '}';
+    return *std::get<FactReported>(fact_report(from_json(read_fact, json), {}, spot_symbols()).value()).fact;
+  };
+  const AccountFact january = fact(R"("2026-01-01T00:00:00Z")");
+  CHECK(january.period_from == january.effective_at + -31 * ns_per_day);
+  CHECK_FALSE(fact("null").period_from);
+  CHECK_THROWS(fact(R"("January")"));
+}
+
+TEST_CASE("Margin is short if a mark is within two per cent of its liquidation price") {
+  WireAccount account;
+  account.positions.push_back({"BTC/USDT", Quantity::whole(-1), {}, Price::whole(100), Price::parse("102.01")});
+  CHECK(margin_shortfall(account).empty());
+  account.positions[0].liquidation_price = Price::whole(102);
+  CHECK_FALSE(margin_shortfall(account).empty());
+}

@@ -1,0 +1,82 @@
+// Questions between nodes, over a transport that is a function call.
+#include "node/cluster/node_calls.hpp"
+
+#include <boost/json.hpp>
+
+#include "node/cluster/fitness.hpp"
+#include "node/cluster/peer_clocks.hpp"
+#include "node/core/failure.hpp"
+#include "persistence/rocksdb_journal.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+using namespace tally;
+namespace json = boost::json;
+
+namespace {
+
+// Two nodes, 1 and 2: what one sends the other has received when it returns.
+class Wire final : public replication::Transport {
+ public:
+  Wire(replication::NodeId self, std::function<void(replication::NodeId, const replication::Frame&)> other)
+      : self_(self), other_(std::move(other)) {}
+
+  void on_receive(Receive) override {}
+  void on_reachable(Reachable) override {}
+  void start() override {}
+  void stop() override {}
+  void send(replication::NodeId, replication::Lane, replication::Frame frame) override { other_(self_, frame); }
+
+ private:
+  const replication::NodeId self_;
+  const std::function<void(replication::NodeId, const replication::Frame&)> other_;
+};
+
+struct Two {
+  Two()
+      : one(wire_of_one, [](auto, const json::object&) { return json::object{}; }),
+        two(wire_of_two, [](auto, const json::object& request) {
+          return json::object{{"text", std::string(request.at("size").to_number<std::size_t>(), 'x')}};
+        }) {}
+  ~Two() {
+    one.stop();
+    two.stop();
+  }
+  std::size_t ask(std::size_t size) {
+    return one.ask(2, {{"op", "text"}, {"size", size}}, std::chrono::seconds(20)).at("text").as_string().size();
+  }
+
+  Wire wire_of_one{1, [this](auto from, const auto& frame) { two.received(from, frame); }};
+  Wire wire_of_two{2, [this](auto from, const auto& frame) { one.received(from, frame); }};
+  NodeCalls one, two;
+};
+
+}  // namespace
+
+TEST_CASE("An answer of megabytes arrives, and one that no link carries is told as such") {
+  Two nodes;
+  CHECK(nodes.ask(10) == 10);
+  CHECK(nodes.ask(std::size_t{5} << 20) == std::size_t{5} << 20);
+  CHECK_THROWS_WITH(nodes.ask(std::size_t{25} << 20), ContainsSubstring("too large to send between nodes"));
+  CHECK(nodes.ask(10) == 10);
+  CHECK_THROWS_AS(nodes.one.ask(2, {{"text", std::string(std::size_t{25} << 20, 'x')}}), Failure);
+}
+
+TEST_CASE("Who went away is not reached, and what it was asked ends as unknown") {
+  Two nodes;
+  nodes.one.came(2);
+  CHECK(nodes.one.reaches(2));
+  CHECK(nodes.one.reachable() == std::set<replication::NodeId>{2});
+  nodes.one.went_away(2);
+  CHECK_FALSE(nodes.one.reaches(2));
+}
+
+TEST_CASE("A node that does not respond declines the leadership") {
+  const TemporaryDirectory directory;
+  const RocksDbJournal journal(directory.path() / "journal");
+  Two nodes;
+  const PeerClocks clocks(
+      "one", [] { return Time{}; }, nodes.one);
+  nodes.two.stop();
+  CHECK(Fitness(journal, clocks, nodes.one).declines(consensus::NodeId{2}) == "NO_ANSWER: that node does not respond");
+}

@@ -1,0 +1,92 @@
+#include "tests/lib/fix/counterparty/counterparty.hpp"
+
+#include <quickfix/FileStore.h>
+#include <quickfix/Session.h>
+#include <quickfix/SocketAcceptor.h>
+
+#include <fstream>
+
+#include "venues/fix/engine/dictionary.hpp"
+#include "venues/fix/engine/fix_text.hpp"
+
+namespace tally {
+
+struct Counterparty::Engine : FIX::Application {
+  Engine(Counterparty& whose, int port, const std::string& directory, const std::string& name, Heard what)
+      : owner(whose), heard(std::move(what)), id("FIX.4.4", name, "CLIENT"), stores(directory) {
+    std::ofstream(directory + "/dictionary.xml") << fix_data_dictionary();
+    FIX::Dictionary all;
+    all.setString(FIX::CONNECTION_TYPE, "acceptor");
+    all.setInt(FIX::SOCKET_ACCEPT_PORT, port);
+    all.setBool(FIX::SOCKET_REUSE_ADDRESS, true);
+    all.setString(FIX::START_DAY, "sunday");
+    all.setString(FIX::END_DAY, "saturday");
+    all.setString(FIX::START_TIME, "00:00:00");
+    all.setString(FIX::END_TIME, "23:59:59");
+    all.setString(FIX::DATA_DICTIONARY, directory + "/dictionary.xml");
+    all.setBool(FIX::ALLOW_UNKNOWN_MSG_FIELDS, true);
+    FIX::SessionSettings settings;
+    settings.set(id, all);
+    acceptor.reset(new FIX::SocketAcceptor(*this, stores, settings));
+    session = acceptor->getSession(id);
+  }
+
+  void onCreate(const FIX::SessionID&) override {}
+  void onLogon(const FIX::SessionID&) override {}
+  void onLogout(const FIX::SessionID&) override {}
+  void toAdmin(FIX::Message&, const FIX::SessionID&) override {}
+  void toApp(FIX::Message& message, const FIX::SessionID&) throw(FIX::DoNotSend) override {
+    if (message.getHeader().isSetField(43) && !owner.resends) throw FIX::DoNotSend();
+  }
+  void fromAdmin(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
+                                                                           FIX::IncorrectTagValue, FIX::RejectLogon) override {
+    heard(read_fix_text(message.toString()));
+  }
+  void fromApp(const FIX::Message& message, const FIX::SessionID&) throw(FIX::FieldNotFound, FIX::IncorrectDataFormat,
+                                                                         FIX::IncorrectTagValue,
+                                                                         FIX::UnsupportedMessageType) override {
+    heard(read_fix_text(message.toString()));
+  }
+
+  Counterparty& owner;
+  Heard heard;
+  FIX::SessionID id;
+  FIX::FileStoreFactory stores;
+  std::unique_ptr<FIX::SocketAcceptor> acceptor;
+  FIX::Session* session = nullptr;
+};
+
+Counterparty::Counterparty(int port, const std::string& directory, const std::string& name, Heard heard)
+    : engine_(new Engine(*this, port, directory, name, std::move(heard))) {}
+Counterparty::~Counterparty() { stop(); }
+
+void Counterparty::start() { engine_->acceptor->start(); }
+void Counterparty::stop() { engine_->acceptor->stop(true); }
+bool Counterparty::logged_on() const { return engine_->session->isLoggedOn(); }
+
+void Counterparty::send(const FixMessage& message, int count, const std::vector<FixField>& entry) {
+  FIX::Message out;
+  out.getHeader().setField(35, message.type);
+  for (const FixField& field : message.fields) {
+    if (FIX::Message::isHeaderField(field.tag))
+      out.getHeader().setField(field.tag, field.value);
+    else
+      out.setField(FIX::FieldBase(field.tag, field.value), false);  // what comes twice stands there twice
+  }
+  if (!entry.empty()) {
+    FIX::Group group(count, entry.front().tag);
+    for (const FixField& field : entry) group.setField(field.tag, field.value);
+    out.addGroup(group);
+  }
+  FIX::Session::sendToTarget(out, engine_->id);
+}
+
+FixNumbers Counterparty::numbers() const {
+  return {engine_->session->getExpectedTargetNum(), engine_->session->getExpectedSenderNum()};
+}
+void Counterparty::set_numbers(FixNumbers numbers) {
+  engine_->session->setNextTargetMsgSeqNum(numbers.in);
+  engine_->session->setNextSenderMsgSeqNum(numbers.out);
+}
+
+}  // namespace tally

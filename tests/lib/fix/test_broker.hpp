@@ -1,0 +1,122 @@
+// A broker with a book of its own, which does what a test says and counts what came. Its record is what positions are compared
+// with.
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <mutex>
+
+#include "messages/decimal.hpp"
+#include "tests/lib/fix/counterparty/counterparty.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+namespace tally {
+
+class TestBroker {
+ public:
+  struct Order {
+    std::string name;  // newest 11
+    std::string venue_order;
+    std::string side;
+    std::string symbol;
+    Quantity quantity;
+    Quantity filled;
+    char status = '0';
+  };
+
+  explicit TestBroker(int port, const std::string& name = "BROKER")
+      : name_(name), line(port, directory_.path().string(), name, [this](const FixMessage& one) { hear(one); }) {}
+
+  // ---- what it does ----
+  // A trade of its record, told unless `told` is false.
+  FixMessage fill(const std::string& id, std::int64_t quantity, const char* price, bool told = true) {
+    const std::lock_guard lock(mutex_);
+    Order& order = orders_.at(id);
+    order.filled += Quantity::whole(quantity);
+    if (order.status != '4') order.status = order.filled >= order.quantity ? '2' : '1';
+    FixMessage report = report_of(order, 'F');
+    report.fields.push_back({32, std::to_string(quantity)});
+    report.fields.push_back({31, price});
+    fills_.push_back(report);
+    if (told) line.send(report);
+    return report;
+  }
+  void say(const std::string& id, char type, char status, std::vector<FixField> more = {}) {
+    const std::lock_guard lock(mutex_);
+    Order& order = orders_.at(id);
+    order.status = status;
+    FixMessage report = report_of(order, type);
+    for (FixField& field : more) report.fields.push_back(std::move(field));
+    line.send(report);
+  }
+  void forget(const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    orders_.erase(id);
+  }
+  void trade_of_somebody_else(const char* side, std::int64_t quantity, bool reported = true) {
+    const std::lock_guard lock(mutex_);
+    Order order{"BYHAND1", "V-HAND", side, "SPY US", Quantity::whole(quantity), Quantity::whole(quantity), '2'};
+    orders_["BYHAND1"] = order;
+    FixMessage report = report_of(order, 'F');
+    report.fields.push_back({32, std::to_string(quantity)});
+    report.fields.push_back({31, "10"});
+    if (reported) line.send(report);
+  }
+
+  // ---- what it knows ----
+  int came(const std::string& type, const std::string& id = "") const {
+    const std::lock_guard lock(mutex_);
+    int count = 0;
+    for (const FixMessage& one : heard_) count += one.type == type && (id.empty() || one.text(11) == id) ? 1 : 0;
+    return count;
+  }
+  FixMessage newest(const std::string& type) const {
+    const std::lock_guard lock(mutex_);
+    FixMessage found;
+    for (const FixMessage& one : heard_)
+      if (one.type == type) found = one;
+    return found;
+  }
+  Quantity position() const {
+    const std::lock_guard lock(mutex_);
+    Quantity sum;
+    for (const auto& [id, order] : orders_) sum += order.side == "1" ? order.filled : -order.filled;
+    return sum;
+  }
+  bool has(const std::string& id) const {
+    const std::lock_guard lock(mutex_);
+    return orders_.contains(id);
+  }
+  std::string next_execution() { return "E" + std::to_string(++executions_); }
+
+  std::atomic<bool> answers_orders{true};  // with New
+  std::atomic<bool> answers_cancels{true};
+  std::atomic<bool> answers_statuses{true};
+  std::atomic<bool> reports_positions{true};
+  std::atomic<bool> tells_trades{false};  // on request (AD)
+  std::atomic<bool> takes_orders{true};   // false: it gets them and books nothing
+
+ private:
+  void hear(const FixMessage& message);
+  void cancel(const FixMessage& message);
+  void change(const FixMessage& message);
+  void tell_all(const FixMessage& message);
+  void tell_one(const FixMessage& message);
+  void report_positions(const FixMessage& message);
+  void tell_trades(const FixMessage& message);
+  FixMessage report_of(const Order& order, char type);
+  std::map<std::string, Order>::iterator find(const std::string& name);
+
+  TemporaryDirectory directory_;
+  std::string name_;
+  mutable std::recursive_mutex mutex_;
+  std::map<std::string, Order> orders_;  // by their first id
+  std::vector<FixMessage> heard_;
+  std::vector<FixMessage> fills_;
+  std::atomic<int> executions_{0};
+
+ public:
+  Counterparty line;  // the last: it calls the others
+};
+
+}  // namespace tally

@@ -1,0 +1,17 @@
+// An option expires at its last trading time, not at midnight.
+#include "tests/lib/instrument_resolver/chains.hpp"
+
+using namespace tally;
+using namespace tally::instruments;
+using namespace tally::instruments::test;
+
+TEST_CASE("From the last trading time of its last day, an option is no longer selected") {
+  OptionChain now = chain();
+  OptionRule asked = rule("atm");
+  asked.last_trading_time = now.at;
+  CHECK(answer(now, asked) == "ABC-2014-06-21-C-100");  // an earlier day
+  now.today = june - 1;                                 // the Friday before a Saturday expiry
+  CHECK(resolve(now, asked).evidence.expiry == july);
+  asked.last_trading_time = now.at + 1;
+  CHECK(resolve(now, asked).evidence.expiry == june);
+}

@@ -1,0 +1,96 @@
+// The judge: its score by counting, and how often it calls luck an edge where everything resembles its neighbours.
+#include <cmath>
+
+#include "strategy/advice/draws.hpp"
+#include "strategy/advice/judge.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using advice::Draws;
+using advice::Judged;
+using advice::Test;
+using advice::Verdict;
+
+namespace {
+
+double even(Draws& draws) { return static_cast<double>(draws() >> 11) * 0x1p-53; }
+
+// Predictions and answers that both change slowly, as those of overlapping labels do; `known` of the answers stand in the
+// predictions.
+std::vector<Test> slow_tests(std::uint64_t seed, double known) {
+  Draws draws(seed);
+  std::vector<Test> tests(5);
+  for (Test& test : tests) {
+    double said = 0, came = 0;
+    for (int i = 0; i < 400; ++i) {
+      said = 0.9 * said + even(draws) - 0.5;
+      came = 0.9 * came + even(draws) - 0.5;
+      test.said.push_back(static_cast<float>(said + known * came));
+      test.yes.push_back(came > 0 ? 1 : 0);
+    }
+  }
+  return tests;
+}
+
+}  // namespace
+
+TEST_CASE("The score is the share of pairs in the right order") {
+  CHECK(advice::auc_of(std::vector<float>{1, 2, 3, 4}, std::vector<std::uint8_t>{0, 0, 1, 1}) == 1);
+  CHECK(advice::auc_of(std::vector<float>{1, 2, 3, 4}, std::vector<std::uint8_t>{1, 0, 1, 0}) == 0.25);
+  CHECK(advice::auc_of(std::vector<float>{5, 5, 5}, std::vector<std::uint8_t>{1, 0, 1}) == 0.5);
+  CHECK(advice::auc_of(std::vector<float>{1, 2}, std::vector<std::uint8_t>{1, 1}) == 0.5);
+  Draws draws(1);
+  std::vector<float> said;
+  std::vector<std::uint8_t> yes;
+  for (int i = 0; i < 200; ++i) said.push_back(static_cast<float>(draws.below(50))), yes.push_back(draws.below(3) == 0 ? 1 : 0);
+  double right = 0, pairs = 0;
+  for (std::size_t a = 0; a < said.size(); ++a)
+    for (std::size_t b = 0; b < said.size(); ++b)
+      if (yes[a] && !yes[b]) ++pairs, right += said[a] > said[b] ? 1 : said[a] == said[b] ? 0.5 : 0;
+  CHECK(advice::auc_of(said, yes) == Approx(right / pairs));
+}
+
+TEST_CASE("Luck is called luck, though answers and predictions change slowly, and what is known is found") {
+  int edges = 0, found = 0;
+  double naive = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    const Judged luck = advice::shift_test(slow_tests(seed, 0), seed);
+    edges += advice::verdict_of(luck, 1) == Verdict::edge ? 1 : 0;
+    naive += luck.auc - 0.5 > 2.33 * 0.0129 ? 1 : 0;  // as if 2,000 rows were each news
+    if (seed <= 20) found += advice::verdict_of(advice::shift_test(slow_tests(seed, 1), seed), 1) == Verdict::edge ? 1 : 0;
+  }
+  CHECK(edges <= 4);
+  CHECK(naive >= 10);
+  CHECK(found == 20);
+}
+
+TEST_CASE("Whoever tries a hundred times on the same noise finds nothing, though the best looks like something") {
+  int edges = 0, uncounted = 0;
+  for (std::uint64_t series = 1; series <= 3; ++series) {
+    const std::vector<Test> answers = slow_tests(series, 0);
+    for (std::uint64_t attempt = 1; attempt <= 100; ++attempt) {
+      std::vector<Test> tests = slow_tests(1'000 * series + attempt, 0);
+      for (std::size_t i = 0; i < tests.size(); ++i) tests[i].yes = answers[i].yes;
+      const Judged judged = advice::shift_test(tests, attempt);
+      edges += advice::verdict_of(judged, 100) == Verdict::edge ? 1 : 0;
+      uncounted += advice::verdict_of(judged, 1) == Verdict::edge ? 1 : 0;
+    }
+  }
+  CHECK(edges == 0);
+  CHECK(uncounted >= 1);
+}
+
+TEST_CASE("The more attempts, the less is an edge, and the more bars it takes to see one") {
+  const Judged lucky{0.53, 0.01, 0.002};
+  CHECK(advice::verdict_of(lucky, 1) == Verdict::edge);
+  CHECK(advice::verdict_of(lucky, 5) == Verdict::edge);
+  CHECK(advice::verdict_of(lucky, 6) != Verdict::edge);
+  CHECK(advice::auc_visible(lucky, 1) == Approx(0.5233).margin(0.0001));
+  CHECK(advice::auc_visible(lucky, 100) > advice::auc_visible(lucky, 1));
+}
+
+TEST_CASE("Without an edge it is told whether there were enough bars to see one") {
+  CHECK(advice::verdict_of({0.51, 0.01, 0.2}, 1) == Verdict::nothing_here);
+  CHECK(advice::verdict_of({0.51, 0.02, 0.2}, 1) == Verdict::too_few_bars);
+  CHECK(advice::verdict_of(advice::shift_test({}, 1), 1) == Verdict::too_few_bars);
+}

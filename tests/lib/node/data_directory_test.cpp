@@ -1,0 +1,127 @@
+// Who may read a data directory, whose turn it is there, and what lies in accounts/.
+#include "node/config/data_directory.hpp"
+
+#include <sys/stat.h>
+
+#include <fstream>
+#include <thread>
+
+#include "node/account/access/node_access.hpp"
+#include "node/account/account_node.hpp"
+#include "node/core/failure.hpp"
+#include "node/storage/directory_lock.hpp"
+#include "persistence/atomic_file.hpp"
+#include "persistence/private_directory.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/skip.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+using namespace tally;
+namespace fs = std::filesystem;
+
+namespace {
+
+unsigned mode_of(const fs::path& path) {
+  struct stat facts {};
+  REQUIRE(::stat(path.c_str(), &facts) == 0);
+  return facts.st_mode & 0777;
+}
+
+void make_open(const fs::path& directory) {
+  fs::create_directories(directory);
+  fs::permissions(directory, fs::perms(0755), fs::perm_options::replace);
+}
+
+}  // namespace
+
+TEST_CASE("A data directory is its owner's alone, whoever made it, and one that holds something else is left as it was") {
+  TemporaryDirectory directory;
+  make_directory({directory.path() / "new"});
+  CHECK(mode_of(directory.path() / "new") == 0700);
+  make_open(directory.path() / "mounted" / "lost+found");
+  make_open(directory.path() / "mounted");
+  make_directory({directory.path() / "mounted"});
+  CHECK(mode_of(directory.path() / "mounted") == 0700);
+  make_open(directory.path() / "old" / "journal");
+  make_open(directory.path() / "old");
+  make_directory({directory.path() / "old"});
+  CHECK(mode_of(directory.path() / "old") == 0700);
+  make_open(directory.path() / "home" / "pictures");
+  make_open(directory.path() / "home");
+  make_directory({directory.path() / "home"});
+  CHECK(mode_of(directory.path() / "home") == 0755);
+}
+
+TEST_CASE("What root does in somebody's directory changes nobody's rights") {
+  if (::geteuid() != 0) {
+    skip_test("needs root");
+    return;
+  }
+  TemporaryDirectory directory;
+  const fs::path theirs = directory.path() / "theirs";
+  make_open(theirs);
+  REQUIRE(::chown(theirs.c_str(), 12'345, 12'345) == 0);
+  make_private_directory(theirs);
+  CHECK(mode_of(theirs) == 0755);
+  fs::permissions(directory.path(), fs::perms(0711), fs::perm_options::replace);
+  struct stat facts {};
+  {
+    const AsOwnerOf owner(theirs);
+    std::thread([&] { std::ofstream(theirs / "file") << "text"; }).join();
+  }
+  REQUIRE(::stat((theirs / "file").c_str(), &facts) == 0);
+  CHECK(facts.st_uid == 12'345);
+  std::ofstream(directory.path() / "mine") << "text";
+  REQUIRE(::stat((directory.path() / "mine").c_str(), &facts) == 0);
+  CHECK(facts.st_uid == 0);
+}
+
+TEST_CASE("A node that starts has the turn until it gives it back") {
+  TemporaryDirectory directory;
+  const DataDirectory data{directory.path()};
+  CHECK_FALSE(DirectoryLock::is_taken(data));
+  {
+    const DirectoryLock turn(data);
+    CHECK(DirectoryLock::is_taken(data));
+    CHECK(DirectoryLock::is_taken(data));  // asking takes nothing
+  }
+  CHECK_FALSE(DirectoryLock::is_taken(data));
+}
+
+TEST_CASE("Without --data and --profile, a node starts from the profile copy in the default data directory") {
+  TemporaryDirectory directory;
+  struct WorkingDirectory {
+    fs::path before = fs::current_path();
+    ~WorkingDirectory() { fs::current_path(before); }
+  } restored;
+  fs::current_path(directory.path());
+  std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
+  fs::create_directory("cfg");
+  write_file_atomically(directory.path() / "cfg/default.yaml", profile);
+  const auto replace = [&](const std::string& from, const std::string& to) {
+    profile.replace(profile.find(from), from.size(), to);
+  };
+  replace("leverageMax: 5", "leverageMax: 3");
+  replace("dataDirectory: data", "dataDirectory: elsewhere");  // the copy must not redirect the node
+  write_file_atomically(directory.path() / "strict.yaml", profile);
+  start_node({"data", "strict.yaml"}, "test");
+
+  CHECK(start_node({}, "test")->profile().limits.leverage_max.value().text() == "3");
+  CHECK(read_file("data/profile.yaml") == profile);
+  CHECK_FALSE(fs::exists("elsewhere"));
+}
+
+TEST_CASE("Copies of a profile, and what editors leave beside it, are no accounts") {
+  TemporaryDirectory directory;
+  const DataDirectory data{directory.path()};
+  const std::string profile = read_file(TALLY_SOURCE_DIR "/cfg/default.yaml");
+  keep_account_profile(data, profile);
+  for (const char* copy : {"demo.old.yaml", "demo (copy).yaml", ".#demo.yaml", ".demo.yaml"})
+    write_file_atomically(data.accounts() / copy, profile);
+  write_file_atomically(data.accounts() / "broken.yaml", "account: [");  // an account's, which somebody has to mend
+  std::size_t left_out = 0;
+  const auto kept = accounts_kept(data, [&](const fs::path&) { ++left_out; });
+  CHECK(kept == std::vector{Symbol("broken"), Symbol("demo")});
+  CHECK(left_out == 4);
+}

@@ -1,0 +1,59 @@
+// The tables value with the price that a statement, risk and the metrics have.
+#include "actors/tables/account_tables.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+const ProductId spy("SPY");
+constexpr Time at(std::int64_t s) { return {(1'704'205'800 + s) * ns_per_s}; }
+
+// The last row of the open position after the message.
+tables::UnrealizedPnlLatest valued(tables::AccountTables& tables, Message message) {
+  Entry entry;
+  entry.events.push_back({{}, 0, std::move(message)});
+  tables::UnrealizedPnlLatest last;
+  for (const tables::Change& change : tables.fold(entry))
+    if (const auto* row = std::get_if<tables::UnrealizedPnlLatest>(&change.row)) last = *row;
+  return last;
+}
+
+FillSplit bought(const char* execution, const char* price, std::int64_t s) {
+  FillSplit split;
+  split.batch.product = spy;
+  split.execution = ExecutionId(execution);
+  split.price = Price::parse(price);
+  split.quantity = Quantity::whole(1);
+  split.at = at(s);
+  split.rows.push_back({{SubscriptionId("ada-spy"), 1}, {}, Quantity::whole(1), {}, {}, {}});
+  return split;
+}
+
+}  // namespace
+
+TEST_CASE("What was paid is what a position cost, not what it is worth: the last price stays, as everywhere else") {
+  tables::AccountTables tables;
+  SubscriptionUpdated ada;
+  ada.subscription = SubscriptionId("ada-spy");
+  ada.source = SignalSourceId("trend");
+  ada.product = spy;
+  valued(tables, ada);
+  CHECK(valued(tables, bought("x-1", "90", 0)).currentPrice == Price::whole(90));  // no other is known
+  CHECK(valued(tables, MarkCaptured{spy, Price::whole(100), "bar", at(60), {}}).unrealizedPnl == Money::whole(10));
+
+  const auto after_fill = valued(tables, bought("x-2", "60", 61));
+  CHECK(after_fill.currentPrice == Price::whole(100));
+  CHECK(after_fill.unrealizedPnl == Money::whole(50));
+  CHECK(after_fill.ts == at(60));
+
+  DriftResolved given;
+  given.kind = DriftKind::position;
+  given.resolution = DriftResolution::assigned;
+  given.product = spy;
+  given.quantity = Quantity::whole(1);
+  given.subscription = SubscriptionId("ada-spy");
+  given.price = Price::whole(200);
+  given.at = at(62);
+  CHECK(valued(tables, given).unrealizedPnl == Money::whole(-50));
+}

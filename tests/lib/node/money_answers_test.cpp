@@ -1,0 +1,104 @@
+// What an answer says of money: what is paid, what is missing, and what became of a command that was answered before.
+#include "node/operations/answers/command_result.hpp"
+#include "node/core/failure.hpp"
+#include "node/core/command_intake.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/lib/node/of_story.hpp"
+
+using namespace tally;
+
+namespace {
+
+const InvestorId ada("ada");
+
+// ada has 10,000, all of it in one subscription, which holds something.
+struct Invested {
+  AccountStory story{std::make_shared<MemoryJournal>(), at_once()};
+  OfStory node{story};
+
+  Invested() {
+    story.minute("42000.01", "475.31");
+    story.deposit("ada", "10000");
+    story.subscribe("ada-trend", "ada", "trend", "BTC-USD", "10000");
+    story.signal("trend", "BTC-USD", 1);
+    minutes();
+  }
+  static Profile at_once() {
+    Profile profile = AccountStory::default_profile();
+    for (ProductDefined& product : profile.products) product.netting_window_ms = 0;
+    return profile;
+  }
+  void minutes() {
+    for (int i = 0; i < 5; ++i) story.minute("42000.01", "475.31");
+  }
+  CommandResult withdraw(const char* amount) {
+    return submit_once(node, WithdrawFunds{IdempotencyKey("w"), ada, Money::parse(amount), true, one_cent}, "test");
+  }
+};
+
+std::string only_remark(const CommandResult& result) {
+  const std::vector<std::string> remarks = remarks_on(result.answer);
+  REQUIRE(remarks.size() == 1);
+  return remarks[0];
+}
+
+}  // namespace
+
+TEST_CASE("A withdrawal that sells says that nothing is paid yet, and what was paid when it is asked again") {
+  Invested invested;
+  CHECK(only_remark(invested.withdraw("9000")).starts_with("payment is pending while cash is released "));
+  const CommandResult waiting = invested.withdraw("9000");
+  CHECK(waiting.repeated);
+  CHECK(only_remark(waiting).starts_with("payment is pending while cash is released "));
+  invested.minutes();
+  const CommandResult paid = invested.withdraw("9000");
+  CHECK(paid.repeated);
+  CHECK(only_remark(paid) == "paid 9,000.00");
+}
+
+TEST_CASE("A withdrawal of more than there is says what was paid and what is missing") {
+  Invested invested;
+  invested.withdraw("50000");
+  invested.minutes();
+  const std::string said = only_remark(invested.withdraw("50000"));
+  CAPTURE(said);
+  CHECK(said.starts_with("paid 9,9"));
+  CHECK(said.find(" of 50,000.00 requested. The remaining 40,0") != std::string::npos);
+  CHECK(said.ends_with(" could not be released"));
+}
+
+TEST_CASE("A cash denial states the available amount, or that the investor is unknown") {
+  AccountStory story;
+  story.say(DepositFunds{IdempotencyKey("d"), ada, Money::whole(1'500), one_cent});
+  const auto reason = [&](const char* investor) {
+    const WithdrawFunds withdrawal{.key = IdempotencyKey("w"), .investor = InvestorId(investor), .amount = Money::whole(2'000)};
+    return denial_in(story.say(withdrawal).cascade, withdrawal.key).value().reason;
+  };
+  CHECK(reason("ada") == "2,000.00 was requested, but ada can withdraw only 1,500.00");
+  CHECK(reason("adda").starts_with("the account holds no money for investor 'adda'. Check the name"));
+}
+
+TEST_CASE("A deposit that waited for a stopped investor is said to be booked once it is") {
+  Invested invested;
+  const EntityRef investor{EntityKind::investor, ada.symbol()};
+  const DepositFunds deposit{IdempotencyKey("d"), ada, Money::whole(5), one_cent};
+  const auto hand_in = [&] { return submit_once(invested.node, deposit, "test"); };
+  invested.node.fail(investor, 3, "drill");
+  for (int i = 0; i < 2; ++i) CHECK_THROWS_AS(require_booked(hand_in().answer, deposit), Failure);
+  invested.story.say(EntityResumed{IdempotencyKey("r"), OperatorId("grace"), investor});
+  const CommandResult booked = hand_in();
+  CHECK(booked.repeated);
+  CHECK(remarks_on(booked.answer).empty());
+  CHECK_NOTHROW(require_booked(booked.answer, deposit));
+}
+
+TEST_CASE("A name that is nearly an investor's is remarked on, until there are too many for that to mean anything") {
+  AccountStory story;
+  const auto notes = [&](const std::string& name) {
+    return story.say(DepositFunds{IdempotencyKey("d"), InvestorId(name), Money::whole(5), one_cent}).notes;
+  };
+  CHECK(notes("ada").empty());
+  CHECK(notes("adda") == std::vector<std::string>{"This account has no earlier deposit from 'adda'. Did you mean 'ada'?"});
+  for (std::size_t i = 0; i < KnownInvestors::names_max; ++i) notes("client-" + std::to_string(i));
+  CHECK(notes("adaa").empty());
+}

@@ -1,0 +1,92 @@
+// What a person set of limits and budgets, over starts with a changed profile.
+#include "node/storage/operator_overrides.hpp"
+
+#include "actors/risk_authority/risk_authority.hpp"
+#include "node/core/fresh_key.hpp"
+#include "node/storage/shard_reading.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/lib/node/account_story.hpp"
+
+using namespace tally;
+
+namespace {
+
+const SignalSourceId trend("trend"), turn("turn");
+
+class Starts {
+ public:
+  Profile profile = AccountStory::default_profile();
+
+  // A start, what a person says meanwhile, and the end. What is in force then.
+  RiskState live(const std::function<void(AccountStory&)>& meanwhile = {}) {
+    AccountStory story(journal_, profile);
+    if (meanwhile) meanwhile(story);
+    return ShardReading(*journal_, story.account()).state<RiskAuthority>(story.account());
+  }
+
+ private:
+  std::shared_ptr<Journal> journal_ = std::make_shared<MemoryJournal>();
+};
+
+}  // namespace
+
+TEST_CASE("A limit that was set by hand stays through changes of others in the profile, and goes with a change of its own") {
+  Starts starts;
+  const RiskLimits first = starts.live().limits;
+  const RiskState tight = starts.live([&](AccountStory& story) {
+    ChangeLimits by_hand{fresh_key(), OperatorId("ada"), first, PickerKey::account_and_source};
+    by_hand.limits.order_notional_max = Money::whole(100);
+    by_hand.limits.daily_loss_max.reset();
+    by_hand.equity_limits.daily_loss_fraction_max = Ratio::parse("0.03");
+    story.say(by_hand);
+  });
+  CHECK(tight.limits.order_notional_max == Money::whole(100));
+
+  starts.profile.limits.leverage_max = Ratio::whole(3);
+  starts.profile.equity_limits.daily_loss_halt_ends = true;
+  for (int i = 0; i < 3; ++i) {  // and through what follows
+    const RiskState now = starts.live();
+    CHECK(now.limits.leverage_max == Ratio::whole(3));
+    CHECK(now.limits.order_notional_max == Money::whole(100));
+    CHECK_FALSE(now.limits.daily_loss_max);
+    CHECK(now.equity_limits == EquityLimits{{}, {}, Ratio::parse("0.03"), true});
+    CHECK(now.picker_key == PickerKey::account_and_source);
+  }
+  starts.profile.limits.order_notional_max = Money::whole(200);
+  const RiskState last = starts.live();
+  CHECK(last.limits.order_notional_max == Money::whole(200));
+  CHECK_FALSE(last.limits.daily_loss_max);
+}
+
+TEST_CASE("So does a budget that was set by hand") {
+  Starts starts;
+  starts.profile.budgets.emplace();
+  starts.profile.budgets->sources = {{trend, Ratio::parse("0.5")}, {turn, Ratio::parse("0.5")}};
+  starts.live([&](AccountStory& story) {
+    ChangeBudgets by_hand{fresh_key(), OperatorId("ada"), true};
+    by_hand.budgets = {{trend, Ratio::parse("0.1")}, {SignalSourceId("third"), Ratio::parse("0.2")}};
+    story.say(by_hand);
+  });
+  starts.profile.budgets->sources[1].weight = Ratio::parse("0.4");
+  for (int i = 0; i < 2; ++i) {
+    const RiskState now = starts.live();
+    CHECK(now.budgets_on);
+    CHECK(now.budgets.at(trend) == Ratio::parse("0.1"));
+    CHECK(now.budgets.at(turn) == Ratio::parse("0.4"));
+    CHECK(now.budgets.at(SignalSourceId("third")) == Ratio::parse("0.2"));
+  }
+  starts.profile.budgets->sources[0].weight.reset();
+  CHECK_FALSE(starts.live().budgets.contains(trend));
+}
+
+TEST_CASE("What changes of the limits is told, also where one is taken away") {
+  RiskState state;
+  state.limits.leverage_max = Ratio::whole(5);
+  state.limits.drawdown_max = Ratio::parse("0.5");
+  ChangeLimits now;
+  now.limits = state.limits;
+  CHECK(changed_limits(state, now).empty());
+  now.limits.leverage_max = Ratio::whole(7);
+  now.limits.drawdown_max.reset();
+  CHECK(changed_limits(state, now) == "leverageMax 5 -> 7, drawdownMax 0.5 -> none");
+}

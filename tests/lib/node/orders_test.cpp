@@ -1,0 +1,60 @@
+// An order as people see it, by what the session recorded of it.
+#include "node/views/orders.hpp"
+
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+namespace {
+
+class Seen {
+ public:
+  Seen() {
+    OrderCommanded command;
+    command.order = id_;
+    command.quantity = Quantity::whole(10);
+    take(command);
+  }
+
+  OrderView take(Message message) {
+    Entry entry;
+    entry.events.push_back({{}, 0, std::move(message)});
+    fold_.fold(entry);
+    OrderView now;
+    fold_.for_each([&](const OrderView& order) { now = order; });
+    return now;
+  }
+  OrderView fill(int cumulative) {
+    OrderFilled fill;
+    fill.order = id_;
+    fill.last_quantity = Quantity::whole(1);
+    fill.cumulative_quantity = Quantity::whole(cumulative);
+    fill.leaves_quantity = Quantity::whole(10 - cumulative);
+    return take(fill);
+  }
+  OrderView end(bool expired) {
+    OrderCanceled canceled;
+    canceled.order = id_;
+    canceled.expired = expired;
+    return take(canceled);
+  }
+
+ private:
+  const ClientOrderId id_{"order"};
+  OrderFold fold_;
+};
+
+}  // namespace
+
+TEST_CASE("A fill that is told after its order has ended counts, and the order stays as it ended") {
+  for (const bool expired : {false, true}) {
+    Seen seen;
+    CHECK(is_open(seen.fill(3)));
+    CHECK_FALSE(is_open(seen.end(expired)));
+    const OrderView late = seen.fill(5);
+    CHECK_FALSE(is_open(late));
+    CHECK(late.status == (expired ? "expired" : "canceled"));
+    CHECK(late.cumulative == Quantity::whole(5));
+    CHECK(seen.fill(10).status == "filled");
+  }
+}

@@ -1,0 +1,147 @@
+// The comparison of wanted and actual positions.
+#include "node/operations/position_gaps.hpp"
+
+#include "node/core/remedies.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/actors/groups/entry_account.hpp"
+
+using namespace tally;
+
+namespace {
+
+struct LongFollower {
+  Subscription::State state;
+  PositionMismatch row;
+  TradeAttempt attempt;
+  bool holds = true;
+
+  LongFollower() {
+    state.terms.active = true;
+    state.lot = Quantity::whole(1);
+    state.entry_size = Quantity::whole(100);
+    state.heard = Subscription::Heard{};
+    row.source_direction = state.heard->direction = Direction{1};
+  }
+};
+
+}  // namespace
+
+TEST_CASE("A difference is a gap unless somebody chose it, and an exit always is") {
+  using enum GapKind;
+  struct Case {
+    const char* rule;
+    int position;
+    std::optional<GapKind> gap;
+    void (*change)(LongFollower&) = nullptr;
+  };
+  const Case cases[] = {
+      {"A_NEW_CAUSE", 0, missed_entry},
+      {"DRAWDOWN_EXCEEDED", 0, missed_entry},
+      {"ORDER_CANCELED", 89, missed_entry},
+      {"ORDER_CANCELED", 90, {}},
+      {"ORDER_OPEN", 50, waiting_entry, [](LongFollower& f) { f.row.status = MismatchStatus::working; }},
+      {"OPENINGS_STOPPED", 0, missed_entry, [](LongFollower& f) { f.attempt.halted_by_limit = true; }},
+      {"OPENINGS_STOPPED", 0, {}},
+      {"ORDER_REJECTED", 0, {}, [](LongFollower& f) { f.attempt.dry_run = true; }},
+      {"BELOW_MIN_LOT", 0, {}},
+      {"BELOW_MIN_LOT", 50, missed_entry},
+      {"DRIFT_ASSIGNED", 0, {}},
+      {"DRIFT_ASSIGNED", 50, missed_entry},
+      {"JOINED_LATE", 0, {}},
+      {"NO_FREE_SLOT", 0, {}},
+      {"ENTRY_GIVEN_UP", 30, {}},
+      {"ACCEPTED", 30, {}},
+      {"ACCEPTED", -30, GapKind::exit},
+      {"FLATTENED", 100, GapKind::exit, [](LongFollower& f) { f.state.heard->direction = {}; }},
+      {"TRADING_HALTED", -1, {}, [](LongFollower& f) { f.holds = false; }},
+  };
+  for (const Case& c : cases) {
+    CAPTURE(c.rule, c.position);
+    LongFollower f;
+    f.row.rule = RuleId(c.rule);
+    f.state.position = Quantity::whole(c.position);
+    if (c.change) c.change(f);
+    const auto gap = position_gap(f.state, f.row, f.attempt, f.holds);
+    CHECK((gap ? std::optional(gap->kind) : std::nullopt) == c.gap);
+  }
+}
+
+TEST_CASE("A retry keeps the time of the first attempt, and a new trade does not") {
+  TradeAttempts attempts;
+  const auto attempt_at = [&](std::int64_t ns, int close, int open) {
+    IntentCreated intent;
+    intent.close = Quantity::whole(close);
+    intent.target = intent.open = Quantity::whole(open);
+    attempts.fold(intent, Time{ns});
+    attempts.fold(IntentReleased{}, Time{ns});
+    return attempts.of({});
+  };
+  const auto defer = [&](std::string_view obstacle) {
+    EntryDeferred deferred;
+    deferred.signal = IdempotencyKey("signal");
+    deferred.obstacle = RuleId(obstacle);
+    attempts.fold(deferred, {});
+  };
+  attempt_at(1, 0, 0);
+  defer("MARKET_CLOSED");
+  CHECK(attempt_at(2, 0, 10).entry_since.ns == 1);
+  defer(daily_loss_pause_code);
+  CHECK(attempt_at(3, 0, 10).entry_since.ns == 3);
+  CHECK(attempt_at(4, -10, -10).exit_since.ns == 4);
+  attempts.fold(IntentCancelRequested{}, Time{5});
+  CHECK(attempt_at(5, -10, 0).exit_since.ns == 4);
+  CHECK(attempt_at(6, 0, 10).entry_since.ns == 6);
+  CHECK(attempt_at(7, -10, 0).exit_since.ns == 7);
+}
+
+TEST_CASE("The retried exit of a reversal does not hide that a limit's halt has ended its entry") {
+  for (const bool by_limit : {true, false}) {
+    TradeAttempts attempts;
+    TradingHalted halt;
+    if (!by_limit) halt.by = OperatorId("ada");
+    IntentCreated retry;
+    retry.close = Quantity::whole(-10);
+    attempts.fold(halt, {});
+    attempts.fold(TradingRearmed{}, {});
+    attempts.fold(PendingEntryCancelled{}, {});
+    attempts.fold(retry, {});
+    CHECK(attempts.of({}).halted_by_limit == by_limit);
+  }
+}
+
+TEST_CASE("A command for another machine has that machine's data directory, and never the reader's") {
+  const std::string remedy = "Run `tally broker check` on that machine, then `tally reconcile`.";
+  CHECK(with_options(remedy, {"/here"}) == "Run `tally broker check` on that machine, then `tally reconcile --data /here`.");
+  CHECK(with_options(with_own_directory(remedy, "/there"), {"/here"}) ==
+        "Run `tally broker check --data /there` on that machine, then `tally reconcile --data /here`.");
+}
+
+TEST_CASE("The entry of a reversal that a resume has cancelled is missed before the exit fills") {
+  tally::account::EntryAccount account;
+  TradeAttempts attempts;
+  attempts.subscriptions[SubscriptionId("A")].halted_by_limit = true;
+  const auto missed = [&] {
+    ShardReading reading(account.rig.journal(), account.rig.shard());
+    std::string rules;
+    for (const PositionGap& gap : position_gaps(reading, account.rig.shard(), position_mismatches(reading), attempts))
+      if (gap.kind == GapKind::missed_entry) rules += gap.row.rule.text();
+    return rules;
+  };
+  account.signal("A", -1);
+  account.set_open("A", false);
+  account.rig.market[ProductId("A")].quote = BrokerQuote{QuoteStatus::closed, {}, {}, account.rig.now + 600 * ns_per_s};
+  account.submit(HaltTrading{account.key(), account.ada, "test", {}});
+  account.submit(account.timed("A", 1));
+  CHECK(missed().empty());
+  account.submit(RequestRearm{account.key(), account.ada, "test", {}});
+  account.submit(ConfirmRearm{account.key(), account.ada, account.rig.last<RearmRequested>().request});
+  CHECK(missed() == "OPENINGS_STOPPED");
+  const bool enters = GENERATE(true, false);
+  CHECK(account.submit(EnterLate{account.key(), account.ada, SubscriptionId("A"), late_entry_wait_ms_default, !enters}).empty());
+  CHECK(missed().empty());
+  account.rig.market[ProductId("A")].quote = BrokerQuote{QuoteStatus::current, Price::whole(100)};
+  account.set_open("A", true);
+  account.wait_seconds(3'600);
+  CHECK(account.position("A") == (enters ? "98" : "0"));  // the cap leaves room for both fees
+  CHECK(missed().empty());
+}

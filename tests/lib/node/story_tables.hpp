@@ -1,0 +1,37 @@
+// The events and table rows of an AccountStory's journal.
+#pragma once
+
+#include "actors/tables/account_tables.hpp"
+#include "tests/lib/node/account_story.hpp"
+
+namespace tally {
+
+template <class M>
+std::vector<M> story_events(const AccountStory& story) {
+  std::vector<M> found;
+  for_each_entry(story.journal(), story.account(), 1, story.journal().end(story.account()), [&](const Entry& entry) {
+    for (const Event& event : entry.events)
+      if (const auto* body = std::get_if<M>(&event.body)) found.push_back(*body);
+  });
+  return found;
+}
+
+inline std::vector<tables::Change> story_table_changes(const AccountStory& story) {
+  tables::AccountTables folded_tables;
+  std::vector<tables::Change> changes;
+  for_each_entry(story.journal(), story.account(), 1, story.journal().end(story.account()), [&](const Entry& entry) {
+    for (const tables::Change& change : folded_tables.fold(entry)) changes.push_back(change);
+  });
+  return changes;
+}
+
+// Every row of type R that was appended, upserted or removed, in order.
+template <class R>
+std::vector<R> story_rows(const AccountStory& story) {
+  std::vector<R> rows;
+  for (const tables::Change& change : story_table_changes(story))
+    if (const auto* row = std::get_if<R>(&change.row)) rows.push_back(*row);
+  return rows;
+}
+
+}  // namespace tally

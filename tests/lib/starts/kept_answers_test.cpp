@@ -1,0 +1,289 @@
+// What readers leave for each other beside a journal at rest: it makes answers quick, and never different.
+#include <boost/json.hpp>
+#include <fstream>
+
+#include "actors/tables/account_tables.hpp"
+#include "actors/tables/row_text.hpp"
+#include "files/time_text.hpp"
+#include "messages/json_codec.hpp"
+#include "node/operations/entity_history.hpp"
+#include "node/storage/own_journal.hpp"
+#include "node/views/intent_place.hpp"
+#include "node/views/orders.hpp"
+#include "node/views/resting_tree.hpp"
+#include "node/views/statement.hpp"
+#include "node/views/table_source.hpp"
+#include "persistence/atomic_file.hpp"
+#include "tests/actors/account/history.hpp"
+#include "persistence/memory_journal.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/persistence/samples.hpp"
+#include "tests/lib/starts/counted_reads.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+using namespace tally;
+using account::History;
+namespace fs = std::filesystem;
+namespace json = boost::json;
+
+namespace {
+
+// Entries (from, to] of the history's account, as a node would have written them.
+void write(const DataDirectory& data, const Journal& from, Symbol shard, Offset to) {
+  fs::create_directories(data.path);
+  const auto journal = open_own_journal(data, 0);
+  for_each_entry(from, shard, journal->end(shard) + 1, to, [&](const Entry& entry) { journal->append(shard, entry); });
+  journal->wait_committed(shard, to);
+}
+
+std::string rows_of(const OpenedJournal& opened, const Where& where, std::size_t index) {
+  std::map<std::string, std::string> rows;
+  const std::size_t keys = tables::all_tables()[index].about.keys;
+  table_source(index, where)->catch_up(opened, [&](const tables::Change& change) {
+    if (change.row.index() != index) return;
+    const auto cells = tables::cells_of(change.row, exact_iso_time);
+    std::string key;
+    for (std::size_t i = 0; i < keys; ++i) key += cells[i] + ',';
+    if (change.what == tables::Change::What::removed)
+      rows.erase(key);
+    else
+      rows[key] = json::serialize(tables::json_of(change.row));
+  });
+  std::string all;
+  for (const auto& [key, row] : rows) all += row + '\n';
+  return all;
+}
+
+// Tables without keys whose rows come from the account's entries alone.
+const std::vector<std::string_view> histories{"strategy_signal_history", "accepted_trade_signal_history", "exec_report_history",
+                                              "trade_match_history", "risk_alerts_history"};
+
+std::size_t index_of(std::string_view table) {
+  std::size_t index = 0;
+  while (tables::all_tables()[index].about.name != table) ++index;
+  return index;
+}
+
+void add_row(std::string& all, const tables::Change& change, std::size_t index) {
+  if (change.row.index() == index) all += json::serialize(tables::json_of(change.row)) + '\n';
+}
+
+std::string history_of(const OpenedJournal& opened, const Where& where, std::size_t index) {
+  std::string all;
+  table_source(index, where)->catch_up(opened, [&](const tables::Change& change) { add_row(all, change, index); });
+  return all;
+}
+
+std::string text_of_orders(const std::vector<OrderView>& orders) {
+  std::string all;
+  for (const OrderView& order : orders) all += json::serialize(state_json(order)) + '\n';
+  return all;
+}
+
+struct Answers {
+  std::string statement, tree, open_orders, tables, orders, histories;
+  bool operator==(const Answers&) const = default;
+};
+
+// As the commands ask, each of a journal of its own: what one leaves the next one finds.
+Answers answers_of(const DataDirectory& data, Symbol shard) {
+  const Where where{data.path, {}};
+  const auto open = [&] { return OpenedJournal{open_resting_journal(data), shard, {}, false}; };
+  Answers answers;
+  answers.statement = json::serialize(state_json(account_statement(*open().journal, shard, {})));
+  for (const TreeRow& row : resting_tree(*open().journal, shard))
+    answers.tree += row.path + ' ' + row.state + ' ' + std::to_string(row.restarts) + ' ' + std::to_string(row.stream_version) +
+                    ' ' + std::to_string(row.mailbox) + ' ' + std::to_string(row.last_input) + '\n';
+  for (const OrderView& order : open_orders(*open().journal, shard))
+    answers.open_orders += json::serialize(state_json(order)) + '\n';
+  answers.orders = text_of_orders(orders(*open().journal, shard, data.journal()));
+  for (const std::string_view name : histories) answers.histories += history_of(open(), where, index_of(name));
+  for (std::size_t index = 0; index < tables::all_tables().size(); ++index) {
+    const std::string_view name = tables::all_tables()[index].about.name;
+    if (tables::all_tables()[index].about.keys == 0 || name.starts_with("indicator") || name.starts_with("strategy_perf") ||
+        name.starts_with("strategy_weights") || name == "unrealized_pnl_latest")
+      continue;  // of bars, and of prices of now
+    answers.tables += std::string(name) + '\n' + rows_of(open(), where, index);
+  }
+  return answers;
+}
+
+// The same two from the first entry on, by nothing but the fold.
+std::string orders_folded(const Journal& journal, Symbol shard) { return text_of_orders(orders(journal, shard)); }
+std::string histories_folded(const Journal& journal, Symbol shard) {
+  std::string all;
+  for (const std::string_view name : histories) {
+    tables::AccountTables tables;
+    for_each_entry(journal, shard, 1, journal.end(shard), [&](const Entry& entry) {
+      for (const tables::Change& change : tables.fold(entry)) add_row(all, change, index_of(name));
+    });
+  }
+  return all;
+}
+
+void forget(const DataDirectory& data) { fs::remove_all(data.journal() / "cache"); }
+
+std::unique_ptr<History> lived(std::uint64_t seed, Offset entries) {
+  auto history = std::make_unique<History>(seed, account::HistoryOptions{.entity_failures = true, .odd_facts = true});
+  while (history->rig.journal().end(history->rig.shard()) < entries) history->step();
+  return history;
+}
+
+}  // namespace
+
+TEST_CASE("Answers over random lives are the same from the first entry, from what was kept, and from there on") {
+  for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+    CAPTURE(seed);
+    TemporaryDirectory directory;
+    const DataDirectory data{directory.path() / "account"};
+    History history(seed, {.entity_failures = true, .odd_facts = true});
+    const Symbol shard = history.rig.shard();
+    for (const Offset entries : {6'000, 6'300, 12'000}) {
+      while (history.rig.journal().end(shard) < entries) history.step();
+      const Journal& journal = history.rig.journal();
+      write(data, journal, shard, journal.end(shard));
+      const Answers kept = answers_of(data, shard);  // from what earlier rounds left, and leaving more
+      const Answers again = answers_of(data, shard);
+      forget(data);
+      const Answers anew = answers_of(data, shard);
+      REQUIRE(kept.statement == anew.statement);
+      REQUIRE(kept.tree == anew.tree);
+      REQUIRE(kept.open_orders == anew.open_orders);
+      REQUIRE(kept.tables == anew.tables);
+      REQUIRE(kept.orders == orders_folded(journal, shard));
+      REQUIRE(kept.histories == histories_folded(journal, shard));
+      REQUIRE(again == anew);
+      REQUIRE(anew.tables.size() > 1'000);
+    }
+  }
+}
+
+TEST_CASE("Open orders are those of all orders that still work") {
+  History history(4);
+  for (int step = 0; step < 3'000; ++step) {
+    history.step();
+    if (step % 100 != 0) continue;
+    std::string open, all;
+    for (const OrderView& order : open_orders(history.rig.journal(), history.rig.shard()))
+      open += json::serialize(state_json(order));
+    for (const OrderView& order : orders(history.rig.journal(), history.rig.shard()))
+      if (is_open(order)) all += json::serialize(state_json(order));
+    REQUIRE(open == all);
+  }
+}
+
+TEST_CASE("Orders that change again and again stand as they are now, and their file does not grow for ever") {
+  const TemporaryDirectory directory;
+  const Symbol shard("acme");
+  MemoryJournal journal;
+  const auto append = [&](Message body) {
+    Entry entry = samples::entry_at(shard, journal.end(shard) + 1);
+    entry.events.front().body = std::move(body);
+    journal.append(shard, entry);
+  };
+  const auto order = [](int number) { return ClientOrderId("o-" + std::to_string(number)); };
+  for (int number = 0; number < 10; ++number) {
+    OrderCommanded command;
+    command.order = order(number);
+    command.quantity = Quantity::whole(1'000'000);
+    append(command);
+  }
+  std::uintmax_t most = 0;
+  for (int round = 1; round <= 20; ++round) {
+    for (int i = 0; i < 1'100; ++i) {
+      OrderFilled fill;
+      fill.order = order((round * i) % 10);
+      fill.last_quantity = Quantity::whole(1);
+      fill.last_price = Price::whole(100 + i);
+      fill.cumulative_quantity = Quantity::whole(round * 1'100 + i);
+      fill.leaves_quantity = Quantity::whole(1'000'000 - round * 1'100 - i);
+      append(fill);
+    }
+    REQUIRE(text_of_orders(orders(journal, shard, directory.path())) == orders_folded(journal, shard));
+    REQUIRE(text_of_orders(orders(journal, shard, directory.path())) == orders_folded(journal, shard));
+    most = std::max(most, fs::file_size(directory.path() / "cache" / "rows" / "orders-acme"));
+  }
+  CHECK(most < 8'000);
+}
+
+TEST_CASE("One intent found by its subscription's entries is the one that all entries tell of") {
+  History history(6);
+  for (int step = 0; step < 1'500; ++step) history.step();
+  const Journal& journal = history.rig.journal();
+  const Symbol shard = history.rig.shard();
+  const std::vector<IntentTrace> all = traces(journal, shard, std::nullopt);
+  REQUIRE(all.size() > 100);
+  EntityHistory past(journal);
+  for (const IntentTrace& wanted : all) {
+    CAPTURE(text_of(wanted.intent));
+    const auto offsets = past.newest(shard, {EntityKind::subscription, wanted.intent.subscription.symbol()}, SIZE_MAX);
+    const auto found = trace_of(journal, shard, wanted.intent, offsets);
+    REQUIRE(found.size() == 1);
+    REQUIRE(json::serialize(state_json(found.front())) ==
+            json::serialize(state_json(traces(journal, shard, wanted.intent).front())));
+  }
+  IntentId nobody = all.front().intent;
+  nobody.number = 1'000'000;
+  CHECK(trace_of(journal, shard, nobody, past.newest(shard, {EntityKind::subscription, nobody.subscription.symbol()}, SIZE_MAX))
+            .empty());
+}
+
+TEST_CASE("An answer reads a number of entries that does not grow with the past") {
+  std::vector<std::uint64_t> read;
+  for (const Offset entries : {6'000, 18'000}) {
+    TemporaryDirectory directory;
+    const DataDirectory data{directory.path() / "account"};
+    const auto history = lived(7, entries);
+    const Symbol shard = history->rig.shard();
+    write(data, history->rig.journal(), shard, entries);
+    answers_of(data, shard);
+    const auto at_rest = std::const_pointer_cast<Journal>(open_resting_journal(data));
+    CountedReads journal(at_rest);
+    account_statement(journal, shard, {});
+    resting_tree(journal, shard);
+    open_orders(journal, shard);
+    orders(journal, shard, data.journal());
+    const OpenedJournal opened{std::shared_ptr<const Journal>(std::shared_ptr<void>(), &journal), shard, {}, false};
+    for (const std::string_view name : histories) history_of(opened, Where{data.path, {}}, index_of(name));
+    read.push_back(journal.entries());
+  }
+  CAPTURE(read);
+  CHECK(read[0] < 64);
+  CHECK(read[1] < 64);
+}
+
+TEST_CASE("What lies in the cache of another log, of another program or of a damaged disk changes no answer") {
+  TemporaryDirectory directory;
+  const DataDirectory one{directory.path() / "one"}, other{directory.path() / "other"}, mixed{directory.path() / "mixed"};
+  std::vector<std::pair<DataDirectory, Answers>> accounts;
+  for (const auto& [data, seed] : {std::pair(one, 11), std::pair(other, 12)}) {
+    const auto history = lived(static_cast<std::uint64_t>(seed), 7'000);
+    const Symbol shard = history->rig.shard();
+    write(data, history->rig.journal(), shard, seed == 11 ? 6'500 : 7'000);
+    accounts.emplace_back(data, answers_of(data, shard));
+  }
+  const Symbol shard("acme");
+  REQUIRE(accounts[0].second.statement != accounts[1].second.statement);
+  for (const auto& [log, cache] : {std::pair(one, other), std::pair(other, one)}) {
+    fs::remove_all(mixed.path);
+    fs::copy(log.path, mixed.path, fs::copy_options::recursive);
+    fs::remove_all(mixed.journal() / "cache");
+    fs::copy(cache.journal() / "cache", mixed.journal() / "cache", fs::copy_options::recursive);
+    const Answers& right = accounts[log.path == one.path ? 0 : 1].second;
+    REQUIRE(answers_of(mixed, shard) == right);
+    open_own_journal(mixed, 0);  // as a node's start finds it
+    REQUIRE(answers_of(mixed, shard) == right);
+  }
+  for (int at = 1; at <= 12; ++at) {  // a flipped bit anywhere in the tables of the cache, or in the rows beside them
+    fs::remove_all(mixed.path);
+    fs::copy(one.path, mixed.path, fs::copy_options::recursive);
+    for (const auto& file : fs::recursive_directory_iterator(mixed.journal() / "cache")) {
+      const bool in_cache_itself = file.path().parent_path().filename() == "cache";  // it would be begun anew, without any rows
+      if (!file.is_regular_file() || file.file_size() < 100 || in_cache_itself != (at % 2 == 0)) continue;
+      std::string bytes = read_file(file.path());
+      bytes[bytes.size() * static_cast<std::size_t>(at) / 13] ^= 4;
+      std::ofstream(file.path(), std::ios::binary) << bytes;
+    }
+    REQUIRE(answers_of(mixed, shard) == accounts[0].second);
+  }
+}

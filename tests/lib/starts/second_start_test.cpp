@@ -1,0 +1,93 @@
+// A shard starts where the last start got to, however long its past is, and in the very state that all of its entries give.
+#include <boost/json.hpp>
+
+#include "actors/host/live/node.hpp"
+#include "actors/host/shard/standby.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/actors/shard/histories.hpp"
+#include "tests/lib/starts/counted_reads.hpp"
+
+using namespace tally;
+using namespace tally::slice;
+
+namespace {
+
+const Symbol shard("account-1");
+
+// What many inputs leave, with no snapshot of it.
+std::shared_ptr<MemoryJournal> past_of(std::uint64_t seed, Offset entries) {
+  auto journal = std::make_shared<MemoryJournal>();
+  DeterministicHost host(
+      program(), shard, [&](const Entry& entry) { journal->append(shard, entry); }, journal.get());
+  std::mt19937_64 random(seed);
+  for (int step = 1; journal->end(shard) < entries; ++step) host.submit(random_input(random, step), {step * 400});
+  return journal;
+}
+
+// Starts a node on it and stops it; answers what was read.
+std::uint64_t entries_of_a_start(const std::shared_ptr<CountedReads>& journal, int inputs = 0) {
+  journal->entries();
+  auto time = std::make_shared<TimeAuthority>(TimeAuthority::Mode::backtest);
+  Node node("n1", journal, time);
+  ShardOptions options;
+  options.shard = shard;
+  options.program = &program();
+  node.start_shard(options);
+  node.settle();
+  const std::uint64_t read = journal->entries();
+  std::mt19937_64 random(99);
+  for (int step = 1; step <= inputs; ++step) node.submit(shard, {random_input(random, 1'000'000 + step)}, "test", nullptr);
+  node.settle();
+  return read;
+}
+
+// Of every entity, folded from the first entry on or from what was kept.
+std::map<EntityRef, std::vector<std::byte>> states_of(const Journal& journal, bool from_snapshots) {
+  MemoryJournal bare;
+  for_each_entry(journal, shard, 1, journal.end(shard), [&](const Entry& entry) { bare.append(shard, entry); });
+  Standby standby(program(), shard, from_snapshots ? journal : bare);
+  standby.follow(journal.end(shard));
+  std::map<EntityRef, std::vector<std::byte>> states;
+  for (const auto& [entity, cell] : standby.take_cells()) states[entity] = cell->state_bytes();
+  return states;
+}
+
+}  // namespace
+
+TEST_CASE("The second start of a quiet shard reads a handful of entries, whether its past is short or long") {
+  std::vector<std::uint64_t> second;
+  for (const Offset entries : {6'000, 24'000}) {
+    const auto journal = std::make_shared<CountedReads>(past_of(1, entries));
+    CHECK(entries_of_a_start(journal) >= entries);
+    second.push_back(entries_of_a_start(journal));
+    CHECK(entries_of_a_start(journal) < 64);
+  }
+  CAPTURE(second);
+  CHECK(second[0] < 64);
+  CHECK(second[1] == second[0]);
+}
+
+TEST_CASE("What a start and a clean stop keep is the state that all entries give") {
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    CAPTURE(seed);
+    const auto journal = std::make_shared<CountedReads>(past_of(seed, 5'000 + seed * 97));
+    entries_of_a_start(journal, 400);
+    CHECK(entries_of_a_start(journal) < 64);  // the stop kept what came after the start
+    REQUIRE(states_of(*journal, true) == states_of(*journal, false));
+  }
+}
+
+TEST_CASE("A standby that follows in pieces leaves snapshots that others may begin with") {
+  const auto past = past_of(5, 9'000);
+  Standby standby(program(), shard, *past);
+  for (Offset upto = 100; upto < past->end(shard); upto += 1'700) {
+    while (!standby.follow(upto, 256)) continue;
+    const auto snapshot = standby.take_snapshot();
+    if (upto <= Standby::worth_a_snapshot) CHECK(snapshot.empty());
+    past->put_snapshots(shard, snapshot);
+  }
+  const auto journal = std::make_shared<CountedReads>(past);
+  REQUIRE(past->snapshots(shard).size() > 3);
+  CHECK(states_of(*past, true) == states_of(*past, false));
+  CHECK(entries_of_a_start(journal) < 6'000);
+}

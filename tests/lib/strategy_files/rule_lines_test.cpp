@@ -1,0 +1,19 @@
+// The line that decided, as a page shows it.
+#include "node/strategies/rule_lines.hpp"
+
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+
+TEST_CASE("Each rule of a strategy file is found by its line") {
+  const RuleLines lines = rule_lines(
+      "strategy: x\nrules:\n  main:\n    long: a > b\n\n    short: >\n      a\n      < b\n  other: {long: c, exit: d}\n");
+  CHECK(lines == RuleLines{{"main", {{"long", 4}, {"short", 6}}}, {"other", {{"exit", 9}, {"long", 9}}}});
+}
+
+TEST_CASE("A file that is half written has no lines of rules") {
+  for (const char* text : {"", "rules", "rules: [", "rules: 1", "rules:\n  main: 1", "- a"}) {
+    CAPTURE(text);
+    CHECK(rule_lines(text).empty());
+  }
+}

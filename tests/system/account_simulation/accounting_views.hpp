@@ -1,0 +1,37 @@
+// Checks that the statements, the tables, the topics and the ledger export of an accounting history agree with the oracle.
+#pragma once
+
+#include "actors/tables/account_tables.hpp"
+#include "app/gateway/mirror/account_mirror.hpp"
+#include "tests/system/account_simulation/accounting_oracle.hpp"
+
+namespace tally::account_simulation {
+
+inline constexpr Money conversion_tolerance = Money::from_units(1'000);  // each subscription rounds its own conversion
+
+class AccountingViews {
+ public:
+  AccountingViews(const Journal& journal, const AccountingOracle& oracle)
+      : journal_(journal), oracle_(oracle), mirror_(journal, universe().account.symbol()) {}
+
+  void take(const Entry& entry);
+  const AccountStatement& statement() { return mirror_.statement(); }  // as of the last check
+
+  // Cheap enough for every input. Without `with_equity`, only positions and conservation are checked.
+  void check_statement(const std::vector<MarkCaptured>& marks, bool with_equity);
+  void check_ledger_export() const;
+  // Call after all prices were recorded.
+  void check_period_statements() const;
+
+ private:
+  void check_positions() const;
+
+  const Journal& journal_;
+  const AccountingOracle& oracle_;
+  AccountMirror mirror_;
+  tables::AccountTables tables_;
+  std::map<std::pair<SignalSourceId, ProductId>, Quantity> table_positions_;
+  std::map<SubscriptionId, Quantity> topic_positions_;
+};
+
+}  // namespace tally::account_simulation

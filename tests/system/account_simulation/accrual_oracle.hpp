@@ -1,0 +1,78 @@
+// An independent model of interest, borrow fees and lending income. It keeps every change of cash and positions with its value
+// date, and the broker's prices at each midnight. Each check computes all days from the beginning, and uses none of the
+// treasury's code.
+#pragma once
+
+#include "market/lots/ledger_changes.hpp"
+#include "tests/system/account_simulation/accounting_oracle.hpp"
+
+namespace tally::account_simulation {
+
+class AccrualOracle {
+ public:
+  using Cost = std::pair<ProductId, std::string>;  // interest has no product, and dollars have no currency
+
+  AccrualOracle(const AccountingBroker& broker, bool has_rates) : broker_(broker), has_rates_(has_rates) {}
+
+  static std::vector<InterestTerms> interest_terms();
+  static std::optional<Ratio> borrow_rate(ProductId product);
+  static bool is_accrual(const LedgerChange& change) {
+    return change.kind == FactKind::interest || change.kind == FactKind::borrow_fee;
+  }
+
+  void take(const Message& event, Time at);
+  void end_day(Time midnight);
+  // The broker's lines for the unposted days of one month. Their amounts are `percent` of the accruals.
+  std::vector<AccountFact> post(const Cost& cost, std::int64_t percent);
+  // Announces an amount that has no rate and covers whole days. False if the account was never on the amount's side.
+  bool expect_shared(const AccountFact& fact);
+  void check() const;
+
+  // In dollars at this rate of the euro. The first counts the days that ended by `until`.
+  long double expected(InvestorId investor, Time until, long double euro_rate) const;
+  long double booked(InvestorId investor, long double euro_rate) const;
+
+ private:
+  using Holder = std::pair<InvestorId, SubscriptionId>;
+  using Amounts = std::map<Holder, long double>;
+  using Days = std::map<Time, Amounts>;
+  struct Change {
+    Holder holder;
+    ProductId product;
+    std::string currency;
+    Quantity quantity;
+    Money cash;
+  };
+  struct Posting {
+    Cost cost;
+    Time from;
+    Time to;
+    std::map<bool, long double> amounts{};  // by whether the line is a debit
+  };
+
+  struct SharedAmount {
+    AccountFact fact;
+    Amounts booked{};
+  };
+  struct DayBooks {
+    std::map<std::string, Amounts> balances;  // that bear interest, by currency
+    std::map<ProductId, Amounts> positions;
+  };
+
+  void for_each_day(const std::function<void(Time end, DayBooks&)>& visit) const;
+  Amounts shares_of(const AccountFact& fact) const;
+  std::map<Cost, Days> daily_amounts() const;
+  const std::map<Cost, Days>& posted_amounts() const;
+
+  const AccountingBroker& broker_;
+  bool has_rates_;
+  std::vector<SharedAmount> shared_;
+  std::multimap<Time, Change> changes_;
+  std::map<Time, std::map<ProductId, Price>> closes_;
+  std::map<std::uint64_t, std::optional<Time>> pay_dates_;
+  std::vector<Posting> postings_;
+  std::map<Cost, Amounts> booked_;
+  mutable std::optional<std::map<Cost, Days>> computed_;
+};
+
+}  // namespace tally::account_simulation

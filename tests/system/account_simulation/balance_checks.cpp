@@ -1,0 +1,63 @@
+#include "tests/system/account_simulation/balance_checks.hpp"
+
+namespace tally::account_simulation {
+
+void BalanceChecks::take(const Message& event) {
+  if (std::holds_alternative<EntityStopped>(event)) cause_for_drift_ = true;
+  if (const auto* corrected = std::get_if<FillCorrected>(&event)) {
+    if (corrected->rows.empty()) cause_for_drift_ = true;
+    if (missed_revision_) miss_revision();
+  }
+  if (std::holds_alternative<ReconciliationCompleted>(event) && (cause_for_drift_ || broker_.has_cause_for_drift()))
+    positions_may_move_ = cash_may_move_ = true;
+  if (const auto* drift = std::get_if<DriftDetected>(&event); drift && drift->kind == DriftKind::position) cash_may_move_ = true;
+  // An assigned fee in another asset leaves the books' cash, but not the broker's.
+  if (const auto* resolved = std::get_if<DriftResolved>(&event))
+    cash_may_move_ = cash_may_move_ || resolved->kind == DriftKind::position || !resolved->currency.empty();
+}
+
+Balances BalanceChecks::books_and_drifts() const {
+  Balances sum = oracle_.total();
+  for (const auto& [number, drift] : oracle_.open_drifts()) {
+    if (drift.kind == DriftKind::position) sum.add(drift.product, drift.difference, {});
+    if (drift.kind == DriftKind::cash && drift.currency.empty()) sum.cash += drift.amount;
+  }
+  return sum;
+}
+
+void BalanceChecks::check_against_reports() {
+  constexpr std::string_view invariant = "books plus open drift equal what the broker has reported";
+  const bool inputs_complete = !oracle_.input_was_quarantined();
+  const Balances ours = books_and_drifts();
+  for (const ProductDefined& definition : universe().products) {
+    const ProductId product = definition.product;
+    const Quantity difference = ours.position(product) - broker_.reported().position(product);
+    Quantity& before = difference_.positions[product];
+    if (difference != before && !positions_may_move_ && inputs_complete)
+      violate(invariant, "the position in", product, "is off by", difference - before);
+    before = difference;
+  }
+  const Money difference = ours.cash - broker_.reported().cash;
+  if (difference != difference_.cash && !cash_may_move_ && inputs_complete)
+    violate(invariant, "the cash is off by", difference - difference_.cash);
+  difference_.cash = difference;
+  positions_may_move_ = cash_may_move_ = false;
+}
+
+void BalanceChecks::check_against_truth(bool with_cash) const {
+  constexpr std::string_view invariant = "books plus open drift equal the broker's balances after a reconciliation";
+  const Balances ours = books_and_drifts();
+  const Balances& truth = broker_.balances();
+  for (const ProductDefined& definition : universe().products) {
+    const ProductId product = definition.product;
+    if (ours.position(product) != truth.position(product))
+      violate(invariant, "the position in", product, "is", ours.position(product), "instead of", truth.position(product));
+    with_cash = with_cash && !oracle_.has_position_drift(product);
+  }
+  // Less than a cent opens no drift. Such a difference still needs a cause, or it is a booking error.
+  const bool has_cause = cause_for_drift_ || broker_.has_cause_for_drift() || oracle_.input_was_quarantined();
+  if (with_cash && (has_cause ? abs(ours.cash - truth.cash) >= one_cent : ours.cash != truth.cash))
+    violate(invariant, "the cash is", ours.cash, "instead of", truth.cash);
+}
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,37 @@
+// Checks that the books plus the open drifts equal the broker's cash and positions.
+//
+// The account cannot know a change before it is reported. After every input, the books plus drifts are therefore compared with
+// the sum of the reported changes. Their difference may move only when a reconciliation finds something, or when cash changed
+// hands in a trade that is still a position drift. After a reconciliation with a current account state, they must equal the true
+// balances.
+#pragma once
+
+#include "tests/system/account_simulation/oracle.hpp"
+
+namespace tally::account_simulation {
+
+class BalanceChecks {
+ public:
+  BalanceChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+
+  void take(const Message& event);
+  // The account could not apply a bust or correction, so only a reconciliation will find its effect.
+  void miss_revision() { missed_revision_ = cause_for_drift_ = positions_may_move_ = cash_may_move_ = true; }
+
+  // Call between inputs, while no entity is stopped.
+  void check_against_reports();
+  void check_against_truth(bool with_cash) const;
+
+ private:
+  Balances books_and_drifts() const;
+
+  const ModelBroker& broker_;
+  const Oracle& oracle_;
+  Balances difference_;
+  bool positions_may_move_ = false;
+  bool cash_may_move_ = false;
+  bool cause_for_drift_ = false;  // within the account
+  bool missed_revision_ = false;
+};
+
+}  // namespace tally::account_simulation

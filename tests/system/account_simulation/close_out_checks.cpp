@@ -1,0 +1,67 @@
+#include "tests/system/account_simulation/close_out_checks.hpp"
+
+#include <algorithm>
+
+namespace tally::account_simulation {
+
+void CloseOutChecks::take(const Message& event) {
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event);
+      updated && oracle_.owns(updated->investor, updated->subscription)) {
+    Holding& holding = holdings_[updated->subscription];
+    holding.leverage_max = std::max(updated->terms.leverage_max, Ratio::whole(1));
+    holding.closing = holding.closing && !updated->terms.active;
+  }
+  for (auto& [subscription, holding] : holdings_) {
+    const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+    const int side = sign(book.balances.position(book.product));
+    if (side != holding.side) holding = {holding.leverage_max, holding.leverage_max, side};
+  }
+  const auto* margin = std::get_if<MarginUpdated>(&event);
+  if (!margin || oracle_.entity_has_stopped()) return;
+  statuses_[margin->investor] = margin->status;
+  if (margin->status != MarginStatus::closed_out) return;
+  if (const Cover cover = cover_of(margin->investor); cover.excess > cover.tolerance)
+    violate("a close-out acts only below its level", margin->investor, "is above it by", cover.excess);
+  for (const SubscriptionId subscription : margin->subscriptions) {
+    if (!oracle_.owns(margin->investor, subscription)) violate("a close-out concerns one investor", subscription);
+    holdings_.at(subscription).closing = true;
+  }
+}
+
+CloseOutChecks::Cover CloseOutChecks::cover_of(InvestorId investor) const {
+  Money cash = oracle_.investors().at(investor).cash;
+  for (const auto& [subscription, book] : oracle_.subscriptions())
+    if (book.investor == investor) cash += book.balances.cash;
+  Cover cover{oracle_.equity(investor), one_cent};
+  for (const auto& [subscription, holding] : holdings_) {
+    const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+    if (book.investor != investor || holding.side == 0) continue;
+    const Quantity size = abs(book.balances.position(book.product));
+    const Price slippage = fraction_of(universe().definition(book.product).tick, ModelBroker::slippage_ticks_max, 1);
+    cover.tolerance += market_value(book.product, slippage + slippage, size);
+    const bool borrows = book.balances.cash < Money{} && (holding.entry_leverage > Ratio::whole(1) || cash < Money{});
+    if (holding.side > 0 && !borrows) continue;
+    cover.excess -= fraction_of(market_value(book.product, broker_.price(book.product), size),
+                                Ratio::whole(level_percent).units() / 100, holding.entry_leverage.units());
+    cover.has_position_to_close = cover.has_position_to_close || !holding.closing;
+  }
+  return cover;
+}
+
+void CloseOutChecks::check_at_rest() const {
+  if (oracle_.entity_has_stopped()) return;
+  for (const auto& [investor, book] : oracle_.investors()) {
+    if (statuses_.contains(investor) && statuses_.at(investor) == MarginStatus::awaits_price) continue;
+    if (const Cover cover = cover_of(investor); cover.has_position_to_close && cover.excess < -cover.tolerance)
+      violate("a close-out acts at once, or reports that it waits", investor, "is below the level by", -cover.excess);
+  }
+}
+
+bool CloseOutChecks::has_open_exit() const {
+  return std::ranges::any_of(holdings_, [&](const auto& holding) {
+    const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(holding.first);
+    return holding.second.closing && abs(book.balances.position(book.product)) >= universe().definition(book.product).lot;
+  });
+}
+
+}  // namespace tally::account_simulation

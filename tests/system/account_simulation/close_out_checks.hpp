@@ -1,0 +1,43 @@
+// Checks the close-out against the oracle's books: it acts only below its level, it acts at once, and its exits complete.
+#pragma once
+
+#include "tests/system/account_simulation/oracle.hpp"
+
+namespace tally::account_simulation {
+
+class CloseOutChecks {
+ public:
+  // Higher than the default, so that more histories reach it.
+  static constexpr int level_percent = 70;
+
+  CloseOutChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+
+  // Call after the oracle has taken the event.
+  void take(const Message& event);
+  // Call between inputs.
+  void check_at_rest() const;
+  // Whether a position that was closed out is still open.
+  bool has_open_exit() const;
+
+ private:
+  struct Holding {
+    Ratio leverage_max{};
+    Ratio entry_leverage{};
+    int side = 0;
+    bool closing = false;
+  };
+  struct Cover {
+    Money excess{};     // of the equity over the level
+    Money tolerance{};  // the account may value a position at its last fill
+    bool has_position_to_close = false;
+  };
+
+  Cover cover_of(InvestorId investor) const;
+
+  const ModelBroker& broker_;
+  const Oracle& oracle_;
+  std::map<SubscriptionId, Holding> holdings_;
+  std::map<InvestorId, MarginStatus> statuses_;
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,50 @@
+// Checks of pending entries: which ones may be retried, when they must end, and that none is forgotten.
+#pragma once
+
+#include <set>
+
+#include "tests/system/account_simulation/history_log.hpp"
+#include "tests/system/account_simulation/simulated_node.hpp"
+
+namespace tally::account_simulation {
+
+class EntryChecks {
+ public:
+  explicit EntryChecks(HistoryLog& log) : log_(log) {}
+
+  void take(const Message& event, Time at);
+  // Call between inputs, while no entity is stopped.
+  void check_at_rest(SimulatedNode& node) const;
+  void check_mismatch_list(SimulatedNode& node) const;
+
+ private:
+  struct Follower {
+    SubscriptionUpdated terms{};
+    IdempotencyKey signal{};                       // the last one
+    std::map<IdempotencyKey, Time> may_wait{};     // signals, with their latest expiry
+    std::set<IdempotencyKey> ended{};              // signals whose entries must not be retried
+    std::optional<EntryDeferred> deferred{};       // until the next attempt
+    std::map<std::uint64_t, Quantity> unfilled{};  // by intent
+    std::set<IdempotencyKey> renewed{};            // signals whose expired entries a split has renewed
+    BrokerQuote quote{};
+    Time quoted_at{};
+  };
+
+  void take_signal(const SignalReceived& signal, SubscriptionId subscription);
+  void take_halts(const Message& event, Time at);
+  void end_entries(const TradingScope& scope);
+  void check_deferral(const EntryDeferred& deferred);
+  void check_intent(const IntentCreated& intent, Time at);
+  void extend_wait(const EntryDeferred& deferred);
+  void check_cash(const IntentCreated& intent, Time at);
+  void reduce(const IntentId& intent, Quantity quantity);
+
+  HistoryLog& log_;
+  std::map<SubscriptionId, Follower> followers_;
+  std::map<std::pair<SignalSourceId, ProductId>, Direction> directions_;
+  std::set<std::string> unalerted_;  // products with an expired entry
+  bool account_halted_ = false;      // until an operator resumes
+  Time paused_until_{};
+};
+
+}  // namespace tally::account_simulation

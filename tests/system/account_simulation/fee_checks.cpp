@@ -1,0 +1,199 @@
+#include "tests/system/account_simulation/fee_checks.hpp"
+
+#include <algorithm>
+#include <cmath>
+
+#include "market/calendar/civil_day.hpp"
+
+namespace tally::account_simulation {
+
+struct FeeChecks::Expected {
+  long double high_water_mark = 0;
+  long double performance = 0;  // charged
+  long double management = 0;   // accrued or charged
+  long double management_charged = 0;
+  long double last_day = 0;  // of the management fee
+  int roundings = 1;
+
+  long double net(const Valuation& value) const { return value.equity - management - performance; }
+  long double accrued(const Valuation& value) const {
+    return value.terms.performance_rate * std::max(net(value) - high_water_mark, 0.0L);
+  }
+
+  void charge(const Valuation& value) {
+    const long double fee = accrued(value);
+    performance += fee;
+    management_charged = management;
+    if (fee > 0 || value.occasion == Occasion::new_terms) high_water_mark = std::max(high_water_mark, net(value));
+    // The first terms start from the present equity, even if it is negative.
+    if (value.occasion == Occasion::new_terms && value.terms == Terms{}) high_water_mark = net(value);
+    ++roundings;
+  }
+
+  void end_day(const Valuation& value) {
+    last_day = std::max(value.equity - performance - management_charged, 0.0L) * value.terms.management_rate / 365;
+    management += last_day;
+    if (value.withdrawn > 0) {
+      const long double own_fee = last_day;
+      withdraw({Occasion::withdrawal, value.at, value.terms, value.equity + value.withdrawn, -value.withdrawn});
+      last_day = own_fee;
+    }
+    const CivilDay next = civil_day(value.at.ns / ns_per_day);
+    if (next.day == 1 && value.terms.months > 0 && (next.month - 1) % value.terms.months == 0) charge(value);
+  }
+
+  // A withdrawal of a part of the net equity charges that part of the accrued fee, and shrinks the high-water mark by it.
+  void withdraw(const Valuation& value) {
+    const long double unassessed = value.day_waits ? last_day : 0;  // that day is assessed on the equity that remains
+    management -= unassessed;
+    const long double fee = accrued(value), left = net(value) - fee + value.amount;
+    const long double part = left < 0.01L ? 1 : -value.amount / (net(value) - fee);
+    const bool keeps_loss = value.leaves && high_water_mark > net(value);
+    performance += part * fee;
+    high_water_mark = keeps_loss ? high_water_mark + value.amount : part == 1 ? left : high_water_mark * (1 - part);
+    last_day = unassessed * (1 - part);
+    management += last_day;
+    ++roundings;
+  }
+
+  void take(const Valuation& value) {
+    if (value.occasion == Occasion::day_end) return end_day(value);
+    if (value.occasion == Occasion::withdrawal) return withdraw(value);
+    if (value.occasion != Occasion::deposit) return charge(value);
+    high_water_mark += value.amount;
+  }
+};
+
+FeeChecks::Terms FeeChecks::terms_of(InvestorId investor) const {
+  const auto found = terms_.find(terms_.contains(investor) ? investor : InvestorId{});
+  return found == terms_.end() ? Terms{} : found->second;
+}
+
+void FeeChecks::value(InvestorId investor, Occasion occasion, Time at, Money amount) {
+  Payer& payer = payers_[investor];
+  const Money equity = oracle_.investors().contains(investor) ? oracle_.equity(investor) : Money{};
+  Valuation valuation{occasion,
+                      at,
+                      terms_of(investor),
+                      approximately(equity) + payer.performance_booked + payer.management_booked,
+                      approximately(amount),
+                      awaited_ == day_end_,
+                      approximately(oracle_.in_dollars(Money::whole(1)))};
+  for (const ProductDefined& product : accounting_universe().products)
+    valuation.unit_values[product.product] =
+        approximately(oracle_.equity(AccountingOracle::Holding{investor, product.product, {}, Quantity::whole(1)}));
+  if (accruals_) valuation.equity -= accruals_->booked(investor, valuation.euro_rate);
+  payer.valuations.push_back(std::move(valuation));
+}
+
+void FeeChecks::take(const Message& event) {
+  if (const auto* set = std::get_if<FeeTermsSet>(&event)) take_terms(*set);
+  if (const auto* awaited = std::get_if<ClosingMarksAwaited>(&event)) awaited_ = awaited->day_end;
+  if (std::holds_alternative<DayAccrued>(event)) awaited_ = {};
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount > Money{})
+    insolvent_since_[shortfall->investor] = shortfall->at;
+  if (const auto* written = std::get_if<ShortfallWrittenOff>(&event)) written_off_ = *written;
+  if (!has_terms()) return;
+  if (const auto* basis = std::get_if<FeeBasisRecorded>(&event)) take_restated(*basis);
+  if (std::holds_alternative<FeesAssessed>(event)) restated_ = {};
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->value_at) return take_dated_flow(*flow);
+  if (const auto* flow = std::get_if<InvestorLedgerUpdated>(&event); flow && flow->investor != recipient())
+    return value(flow->investor, flow->reason == LedgerReason::deposit ? Occasion::deposit : Occasion::withdrawal, flow->at,
+                 flow->amount);
+  for_each_ledger_change(event, [this](const LedgerChange& change) { take_change(change); });
+  const auto* closed = std::get_if<InvestorClosed>(&event);
+  if (closed && closed->paid > Money{} && payers_.contains(closed->investor))
+    check_charge(closed->investor, Occasion::charge, assessed_at_);
+}
+
+void FeeChecks::take_dated_flow(const InvestorLedgerUpdated& flow) {
+  std::vector<Valuation>& all = payers_[flow.investor].valuations;
+  const auto next = std::ranges::find_if(all, [&](const Valuation& valuation) { return valuation.at > *flow.value_at; });
+  for (auto later = next; later != all.end(); ++later) later->equity += approximately(flow.amount);
+  if (flow.amount < Money{}) {
+    if (next != all.end()) next->withdrawn -= approximately(flow.amount);
+    return;
+  }
+  Valuation dated{Occasion::deposit, *flow.value_at, {}, 0, approximately(flow.amount)};
+  for (const ProductDefined& product : accounting_universe().products) dated.unit_values[product.product] = 0;
+  all.insert(next, dated);
+}
+
+// Other terms end the period, and a loss that is carried forward stays.
+void FeeChecks::take_terms(const FeeTermsSet& set) {
+  const InvestorId named = set.terms.front().investor;
+  const Terms terms{approximately(set.terms.at(1).rate), approximately(set.terms.front().rate), set.terms.front().period_months};
+  for (const auto& [investor, holding] : oracle_.investors()) {
+    const bool applies = named.empty() ? !terms_.contains(investor) : investor == named;
+    if (applies && investor != recipient() && terms != terms_of(investor)) check_charge(investor, Occasion::new_terms, set.at);
+  }
+  terms_[named] = terms;
+}
+
+// A day's own accruals count for it.
+void FeeChecks::take_change(const LedgerChange& change) {
+  if (change.investor == recipient() || change.effective_at == Time{} || (accruals_ && AccrualOracle::is_accrual(change))) return;
+  Payer& payer = payers_[change.investor];
+  const long double amount = approximately(change.cash + change.unpaid);
+  if (change.kind == FactKind::management_fee) return void(payer.management_booked -= amount);
+  if (change.kind == FactKind::performance_fee) return void(payer.performance_booked -= amount);
+  if (change.kind == FactKind::write_off) {  // no gain for the debtor, and a loss for the others since the shortfall began
+    if (change.investor == written_off_.investor) return value(change.investor, Occasion::deposit, change.at, change.cash);
+    for (Valuation& later : payer.valuations)
+      if (later.at > insolvent_since_.at(written_off_.investor)) later.equity += amount;
+    return;
+  }
+  for (Valuation& later : payer.valuations) {
+    const bool is_accrual = change.row && change.fact == 0;
+    if (is_accrual ? later.occasion != Occasion::day_end || later.at != change.effective_at : later.at <= change.effective_at)
+      continue;
+    later.equity += amount * (change.currency.empty() ? 1 : later.euro_rate);
+    if (change.quantity != Quantity{})
+      later.equity += approximately(change.quantity) *
+                      (change.base_currency.empty() ? later.unit_values.at(change.product) : later.euro_rate);
+  }
+}
+
+void FeeChecks::take_restated(const FeeBasisRecorded& basis) {
+  assessed_at_ = basis.at;
+  // Whether an investor has taken all that can be paid depends on their reserve, which tests/actors/accounting checks.
+  for (const FeeBasis& row : basis.rows)
+    for (Valuation& flow :
+         payers_.contains(row.investor) ? std::span(payers_.at(row.investor).valuations) : std::span<Valuation>())
+      if (row.kind == FactKind::performance_fee && row.terms == FeeTermsChange::leaves && flow.at == basis.effective_at)
+        flow.leaves = true;
+  restated_.take(basis, one_cent, [&](const FeeBasis& row, Money cost) {
+    if (row.kind != FactKind::provider_share || row.investor == recipient()) return;
+    for (Valuation& later : payers_[row.investor].valuations)
+      if (later.at >= basis.effective_at) later.equity -= approximately(cost);
+  });
+}
+
+void FeeChecks::end_day(Time midnight) {
+  day_end_ = midnight;
+  for (const auto& [investor, payer] : payers_) value(investor, Occasion::day_end, midnight);
+}
+
+void FeeChecks::check_charges() {
+  for (const auto& [investor, payer] : payers_) check_charge(investor, Occasion::charge, assessed_at_);
+}
+
+void FeeChecks::check_charge(InvestorId investor, Occasion occasion, Time at) {
+  value(investor, occasion, at);
+  const Payer& payer = payers_.at(investor);
+  Expected expected;
+  for (Valuation valuation : payer.valuations) {
+    const Time accrued_until = valuation.at + (valuation.day_waits && valuation.occasion != Occasion::day_end ? -ns_per_day : 0);
+    if (accruals_) valuation.equity += accruals_->expected(investor, accrued_until, valuation.euro_rate);
+    expected.take(valuation);
+  }
+  const long double tolerance = 0.02L * expected.roundings;
+  if (std::abs(payer.performance_booked - expected.performance) > tolerance)
+    violate("the performance fee is the rate times the gain above the high-water mark", investor, "has paid",
+            std::to_string(payer.performance_booked), "instead of", std::to_string(expected.performance));
+  if (std::abs(payer.management_booked - expected.management) > tolerance)
+    violate("the management fee is the sum of its daily accruals", investor, "has paid", std::to_string(payer.management_booked),
+            "instead of", std::to_string(expected.management));
+}
+
+}  // namespace tally::account_simulation

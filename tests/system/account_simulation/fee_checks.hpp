@@ -1,0 +1,73 @@
+// An independent model of the manager's fees. It keeps each investor's equity at every moment that matters, moves late changes
+// to their dates, and computes all fees from the beginning. The provider's share is taken from the journal.
+#pragma once
+
+#include "actors/treasury/fee_formula.hpp"
+#include "market/lots/ledger_changes.hpp"
+#include "tests/system/account_simulation/accrual_oracle.hpp"
+
+namespace tally::account_simulation {
+
+class FeeChecks {
+ public:
+  // `accruals` is null if the account has no rates.
+  FeeChecks(const AccountingOracle& oracle, const AccrualOracle* accruals) : oracle_(oracle), accruals_(accruals) {}
+
+  static InvestorId recipient() { return InvestorId("manager"); }
+  bool day_waits() const { return awaited_ != Time{}; }
+  bool has_terms() const { return !terms_.empty(); }
+
+  // Call before the oracle takes the event.
+  void take(const Message& event);
+  void end_day(Time midnight);
+  // Call after ChargeFees has ended the period of every investor.
+  void check_charges();
+
+ private:
+  struct Terms {
+    long double performance_rate = 0;
+    long double management_rate = 0;
+    std::int64_t months = 0;
+    bool operator==(const Terms&) const = default;
+  };
+  enum class Occasion : std::uint8_t { day_end, deposit, withdrawal, charge, new_terms };
+  struct Valuation {
+    Occasion occasion = Occasion::day_end;
+    Time at{};
+    Terms terms{};
+    long double equity = 0;  // before `amount` and the accruals, and as if the manager had never charged a fee
+    long double amount = 0;
+    bool day_waits = false;  // the last day still waits for its closing marks
+    long double euro_rate = 0;
+    std::map<ProductId, long double> unit_values{};
+    bool leaves = false;
+    long double withdrawn = 0;  // with this day as its value date. `equity` is without it
+  };
+  struct Payer {
+    long double performance_booked = 0;
+    long double management_booked = 0;
+    std::vector<Valuation> valuations{};
+  };
+  struct Expected;
+
+  void value(InvestorId investor, Occasion occasion, Time at, Money amount = {});
+  void take_dated_flow(const InvestorLedgerUpdated& flow);
+  void take_terms(const FeeTermsSet& set);
+  void take_change(const LedgerChange& change);
+  void take_restated(const FeeBasisRecorded& basis);
+  Terms terms_of(InvestorId investor) const;
+  void check_charge(InvestorId investor, Occasion occasion, Time at);
+
+  const AccountingOracle& oracle_;
+  const AccrualOracle* accruals_;
+  std::map<InvestorId, Payer> payers_;
+  std::map<InvestorId, Terms> terms_;  // the empty name has the default
+  std::map<InvestorId, Time> insolvent_since_;
+  ShortfallWrittenOff written_off_;  // the newest
+  RestatedFeeCosts restated_;
+  Time assessed_at_;
+  Time day_end_;
+  Time awaited_;  // the end of the day that waits
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,32 @@
+#include "tests/system/account_simulation/generators.hpp"
+
+namespace tally::account_simulation {
+
+const std::vector<Generator>& generators() {
+  static const std::vector<Generator> all = [] {
+    std::vector<Generator> rows;
+    for (const auto section : {investor_generators, trading_generators, operator_generators, broker_generators, entry_generators,
+                               placement_generators})
+      for (Generator& generator : section()) rows.push_back(std::move(generator));
+    return rows;
+  }();
+  return all;
+}
+
+Money some_amount(Random& random, std::int64_t most) { return fraction_of(one_cent, 100 + random.below(100 * most), 1); }
+
+SubscriptionId some_subscription(const World& world, Random& random) {
+  const auto& all = world.oracle().subscriptions();
+  // Drawing a name first keeps the choice stable when shrinking removes other subscriptions.
+  const SubscriptionId drawn = random.one_of(universe().subscriptions);
+  if (all.empty() || all.contains(drawn)) return drawn;
+  return std::next(all.begin(), drawn.text().back() % static_cast<std::ptrdiff_t>(all.size()))->first;
+}
+
+ProductId some_product(const World& world, Random& random) {
+  const auto found = world.oracle().subscriptions().find(some_subscription(world, random));
+  const ProductId any = random.one_of(universe().products).product;
+  return random.chance(10) || found == world.oracle().subscriptions().end() ? any : found->second.product;
+}
+
+}  // namespace tally::account_simulation

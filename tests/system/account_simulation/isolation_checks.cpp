@@ -1,0 +1,90 @@
+#include "tests/system/account_simulation/isolation_checks.hpp"
+
+#include <algorithm>
+
+#include "messages/catalog.hpp"
+
+namespace tally::account_simulation {
+namespace {
+
+// The investor whose own ledger a command is about.
+template <class... Commands>
+InvestorId investor_among(const Message& message) {
+  InvestorId investor;
+  ((investor = std::holds_alternative<Commands>(message) ? std::get<Commands>(message).investor : investor), ...);
+  return investor;
+}
+
+bool same_subscription(const SubscriptionStatement& a, const SubscriptionStatement& b) {
+  const auto figures = [](const SubscriptionStatement& line) {
+    return std::tie(line.subscription, line.source, line.product, line.active, line.position, line.realized, line.fees, line.cash,
+                    line.buffer, line.loss_limit, line.ceiling);
+  };
+  return figures(a) == figures(b);
+}
+
+bool same_ledger(const InvestorStatement& a, const InvestorStatement& b) {
+  return std::tie(a.deposits, a.withdrawals, a.unallotted, a.buffer) ==
+             std::tie(b.deposits, b.withdrawals, b.unallotted, b.buffer) &&
+         std::ranges::equal(a.subscriptions, b.subscriptions, same_subscription);
+}
+
+}  // namespace
+
+IdempotencyKey command_key(const Message& command) {
+  return visit_message(
+      []<class M>(const M& body) {
+        if constexpr (
+            requires { IdempotencyKey{body.key}; } && requires { requires M::about.speaker == Speaker::person; })
+          return body.key;
+        else
+          return IdempotencyKey{};
+      },
+      command);
+}
+
+void IsolationChecks::check(const Message* input, std::span<const Message* const> events, const AccountStatement& statement,
+                            bool tables_changed) {
+  const auto before = std::exchange(previous_, statement.investors);
+  if (!input || !before) return;
+  const IdempotencyKey key = command_key(*input);
+  const InvestorId actor = investor_among<DepositFunds, WithdrawFunds, CancelWithdrawal, AddSubscription, ChangeSubscription,
+                                          AllotCapital, ReleaseCapital, SetInvestorCeiling>(*input);
+
+  // The prices that are recorded with a command can complete a waiting cross, loss limit, close-out or withdrawal.
+  std::set<InvestorId> excused;
+  bool denied = false;
+  bool trading_went_on = false;
+  for (const Message* event : events) {
+    if (const auto* denial = std::get_if<CommandDenied>(event)) denied = denied || (!key.empty() && denial->key == key);
+    if (const auto* cleared = std::get_if<PayoutCleared>(event); cleared && cleared->key != key)
+      excused.insert(cleared->investor);
+    if (const InvestorId closing = investor_among<LossLimitReached, LossLimitClosed>(*event); !closing.empty())
+      excused.insert(closing);
+    if (const auto* margin = std::get_if<MarginUpdated>(event); margin && margin->status == MarginStatus::closed_out)
+      excused.insert(margin->investor);
+    if (const auto* released = std::get_if<CapitalReleased>(event); released && released->key != key)
+      excused.insert(released->investor);
+    if (const auto* cross = std::get_if<InternalNettingSettled>(event))
+      for (const SplitRow& row : cross->rows) excused.insert(row.investor);
+    trading_went_on = trading_went_on || std::holds_alternative<NettingBatchFormed>(*event);
+
+    const auto* cancel = std::get_if<OpeningsCancelRequested>(event);
+    if (cancel && !actor.empty() && cancel->key == key && !oracle_.owns(actor, SubscriptionId(cancel->scope.name)))
+      violate("one investor's command changes no other investor's ledger", actor, "cancels the entries of", cancel->scope.name);
+  }
+  if (!denied && actor.empty()) return;
+
+  constexpr std::string_view denial_invariant = "a denied command changes no table, export or view";
+  if (denied && tables_changed && !trading_went_on && excused.empty())
+    violate(denial_invariant, row_of(*input).name, "changed a table");
+  for (const InvestorStatement& now : statement.investors) {
+    if (excused.contains(now.investor) || (!denied && now.investor == actor)) continue;
+    const auto earlier = std::ranges::find(*before, now.investor, &InvestorStatement::investor);
+    if (earlier == before->end() || !same_ledger(*earlier, now))
+      violate(denied ? denial_invariant : "one investor's command changes no other investor's ledger", row_of(*input).name,
+              "changed the statement of", now.investor);
+  }
+}
+
+}  // namespace tally::account_simulation

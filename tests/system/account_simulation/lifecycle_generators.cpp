@@ -1,0 +1,149 @@
+// Investors who arrive with holdings of their own, and investors who are closed.
+#include "actors/investor/first_deposit.hpp"
+#include "node/views/statements/reports.hpp"
+#include "tests/system/account_simulation/accounting_world.hpp"
+#include "tests/system/account_simulation/generators.hpp"
+
+namespace tally::account_simulation {
+namespace {
+
+// Returns what the lot adds to the equity, in dollars. The broker's cash has a future at its full notional.
+Money deliver_to_broker(AccountingWorld& world, const OpeningRow& lot) {
+  const Money value = traded_value(lot.product, world.broker().price(lot.product), lot.quantity);
+  const bool margined = accounting_universe().definition(lot.product).margin.has_value();
+  world.broker().book(lot.product, lot.quantity, margined ? -value : Money{});
+  return margined ? Money{} : lot.product == euro_share ? world.oracle().in_dollars(value) : value;
+}
+
+std::vector<OpeningRow> some_opening_lots(AccountingWorld& world, InvestorId investor, Random& random) {
+  std::vector<OpeningRow> lots;
+  for (const ProductId product : {acme, euro_share, future, beta_call}) {
+    const std::int64_t side = product == acme && random.chance(30) ? -1 : 1;
+    for (std::int64_t count = random.below(3); count > 0 && !world.oracle().has_ended(product); --count) {
+      OpeningRow& lot = lots.emplace_back(OpeningRow{investor, {}, {}, product});
+      lot.quantity = Quantity::whole(accounting_universe().definition(product).contract ? 1 : side * (1 + random.below(40)));
+      lot.cost = fraction_of(world.broker().price(product), 50 + random.below(100), 100);
+      lot.opened_at = accounting_start + -random.below(900) * ns_per_day;
+    }
+  }
+  return lots;
+}
+
+// Returns whether the import is booked.
+bool approve_import(AccountingWorld& world, const ImportBalances& command, Random& random) {
+  if (world.transfers().empty() || world.transfers().rbegin()->second.key != command.key) return true;
+  const std::uint64_t number = world.transfers().rbegin()->first;
+  const InvestorId investor = command.rows.front().investor;
+  if (random.chance(20)) world.command(CancelTransfer{world.next_key(), command.by, number});
+  world.command(command);
+  world.command(AdvanceTransfer{world.next_key(), command.by, number});
+  if (world.oracle().investors().contains(investor))
+    violate("an import waits for a second operator", investor, "was booked by one");
+  return world.command(AdvanceTransfer{world.next_key(), OperatorId("import-approver"), number});
+}
+
+void import_newcomer(AccountingWorld& world, Random& random) {
+  world.fill_and_deliver();
+  world.show_all_prices();
+  ImportBalances command{world.next_key(), universe().operator_name, {}};
+  const InvestorId investor("n" + word(command.key));
+  const std::vector<OpeningRow> lots = some_opening_lots(world, investor, random);
+  const Money cash = Money::whole(40'000) + some_amount(random, 9'000);
+  const Money euros = Money::whole(random.below(3) * 500 - 500);
+  command.rows = lots;
+  command.rows.insert(command.rows.end(), {{investor, cash}, {investor, euros, euro}});
+
+  ImportBalances invalid = command;
+  invalid.key = world.next_key();
+  invalid.rows.push_back({InvestorId("other"), -cash});
+  if (world.command(invalid) || world.oracle().investors().contains(investor))
+    violate("opening balances are booked completely or not at all", investor, "was booked from an invalid table");
+  if (!world.command(command) || !approve_import(world, command, random)) return;
+
+  Money in_kind = world.oracle().in_dollars(euros);
+  for (const OpeningRow& lot : lots) in_kind += deliver_to_broker(world, lot);
+  world.broker().book(euro_share, {}, euros);
+  world.broker().book({}, {}, -in_kind);  // it took the whole deposit for cash
+  world.command(command);
+  if (abs(world.oracle().equity(investor) - cash - in_kind) > conversion_tolerance)
+    violate("an investor opens with the value of their holdings", investor, "has", world.oracle().equity(investor));
+  const ReturnsReport report = returns_report({&world.journal(), universe().account.symbol()}, investor, "all");
+  if (report.investors.front().returns.time_weighted != Ratio{}) violate("returns start at zero", "those of", investor, "do not");
+  if (world.command(DepositFunds{first_deposit_key(command.key), investor, cash}))
+    violate("a first deposit never credits an existing investor", investor, "was credited");
+  world.reconcile();
+  world.log().coverage.count("opening balances checked");
+}
+
+void check_closed(AccountingWorld& world, InvestorId investor) {
+  constexpr std::string_view invariant = "a closed investor keeps no position, currency debt or free cash";
+  for (const auto& [id, holding] : world.oracle().subscriptions()) {
+    if (holding.investor != investor) continue;
+    if (abs(holding.position) >= accounting_universe().definition(holding.product).lot)
+      violate(invariant, id, "holds", holding.position);
+    const bool is_covered_dust =
+        holding.euros > -one_cent && world.oracle().equity(investor) >= world.oracle().in_dollars(-holding.euros);
+    if (holding.euros < Money{} && !is_covered_dust) violate(invariant, id, "has euros of", holding.euros);
+  }
+  const auto is_insolvent = [&](const auto& other) { return world.oracle().equity(other.first) < Money{}; };
+  const Money left = world.oracle().equity(investor) - world.oracle().receivables(investor);
+  if (left > Money::whole(20) && std::ranges::none_of(world.oracle().investors(), is_insolvent))  // parts of lots remain
+    violate(invariant, investor, "is left with", left);
+  world.log().coverage.count("closed investor checked");
+}
+
+// Some closings go on among the later steps.
+void close_some_investor(AccountingWorld& world, Random& random) {
+  const auto& investors = world.oracle().investors();
+  if (investors.empty()) return;
+  const InvestorId investor = std::next(investors.begin(), random.below(std::ssize(investors)))->first;
+  const Symbol account = universe().account.symbol();
+  const Offset from = world.journal().end(account) + 1;
+  world.show_all_prices();
+  if (!world.command(CloseInvestor{world.next_key(), universe().operator_name, investor}) || random.chance(30)) return;
+  bool closed = false;
+  for (int round = 0; round < 4 && !closed; ++round) {
+    world.fill_and_deliver();
+    for (const EntryPtr& entry : world.journal().read(account, from, 100'000))
+      for (const Event& event : entry->events)
+        if (const auto* done = std::get_if<InvestorClosed>(&event.body)) closed = closed || done->investor == investor;
+  }
+  if (!closed) return;
+  if (world.command(ReleaseReserve{world.next_key(), universe().operator_name, investor})) {
+    world.command(CloseInvestor{world.next_key(), universe().operator_name, investor});
+    for (int round = 0; round < 4; ++round) world.fill_and_deliver();
+  }
+  check_closed(world, investor);
+}
+
+// A newcomer is charged more than they have.
+void write_off_debtor(AccountingWorld& world, Random& random) {
+  world.fill_and_deliver();
+  world.show_all_prices();
+  if (!world.is_quiet() || !world.begin_fact(FactKind::account_charge, {}, ns_per_day)) return;
+  const InvestorId debtor("d" + word(world.next_key()));
+  world.command(DepositFunds{world.next_key(), debtor, Money::whole(10)});
+  AccountFact charge{.kind = FactKind::account_charge, .effective_at = world.now() + 1, .investor = debtor};
+  charge.broker_amount = -Money::whole(5 + random.below(900));
+  world.broker().book({}, {}, *charge.broker_amount);
+  world.book(charge, true);
+  const Money total = world.oracle().total_equity(), owed = -world.oracle().equity(debtor);
+  const WriteOffShortfall command{world.next_key(), universe().operator_name, debtor, "cannot be collected"};
+  if (!world.command(command)) return;
+  if (!world.transfers().empty() && world.transfers().rbegin()->second.key == command.key)
+    world.command(AdvanceTransfer{world.next_key(), OperatorId("write-off-approver"), world.transfers().rbegin()->first});
+  world.command(command);
+  if (owed <= Money{} || world.oracle().total_equity() != total || (total > owed && world.oracle().equity(debtor) != Money{}))
+    violate("a write-off moves exactly the shortfall to the other investors", debtor, "owed", owed, "and has",
+            world.oracle().equity(debtor));
+}
+
+}  // namespace
+
+std::vector<AccountingGenerator> lifecycle_generators() {
+  return {{"import opening balances", 2, {"ImportBalances"}, import_newcomer},
+          {"close an investor", 2, {"CloseInvestor", "ReleaseReserve"}, close_some_investor},
+          {"write off a shortfall", 1, {"WriteOffShortfall"}, write_off_debtor}};
+}
+
+}  // namespace tally::account_simulation

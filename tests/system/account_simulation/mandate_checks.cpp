@@ -1,0 +1,155 @@
+#include "tests/system/account_simulation/mandate_checks.hpp"
+
+#include <algorithm>
+
+namespace tally::account_simulation {
+
+void MandateChecks::take(const Message& event) {
+  if (const auto* signal = std::get_if<SignalReceived>(&event)) return take_signal(*signal);
+  if (const auto* intent = std::get_if<IntentCreated>(&event)) return check_entry(*intent);
+  if (const auto* released = std::get_if<CapitalReleased>(&event)) return check_release(*released);
+  if (const auto* ceiling = std::get_if<InvestorCeilingSet>(&event)) return take_ceiling(*ceiling);
+  if (const auto* updated = std::get_if<SubscriptionUpdated>(&event)) return take_update(*updated);
+
+  if (const auto* late = std::get_if<LateEntryGranted>(&event)) mandates_.at(late->subscription).flattened = false;
+  if (const auto* add = std::get_if<AddSubscription>(&event)) commands_.try_emplace(add->key, event);
+  if (const auto* change = std::get_if<ChangeSubscription>(&event)) commands_.try_emplace(change->key, event);
+  if (const auto* permissions = std::get_if<VenuePermissionsReported>(&event)) permissions_ = *permissions;
+  if (const auto* flatten = std::get_if<FlattenPositions>(&event); flatten && commands_.try_emplace(flatten->key, event).second)
+    for (const SubscriptionId subscription : flatten->subscriptions) mandates_.at(subscription).flattened = true;
+  if (const auto* reached = std::get_if<LossLimitReached>(&event)) {
+    Mandate& mandate = mandates_.at(reached->subscription);
+    const Money equity = oracle_.equity(oracle_.subscriptions().at(reached->subscription));
+    if (!oracle_.entity_has_stopped() && (!mandate.loss_limit || equity >= *mandate.loss_limit))
+      violate("a loss limit acts only below its level", reached->subscription, "was closed at an equity of", equity);
+    mandate.loss_limit.reset();
+    mandate.terms.active = false;
+    mandate.exiting = true;
+  }
+  if (const auto* closed = std::get_if<LossLimitClosed>(&event)) mandates_.at(closed->subscription).exiting = false;
+}
+
+// ---- terms
+
+void MandateChecks::take_ceiling(const InvestorCeilingSet& ceiling) {
+  const auto apply = [&](Mandate& mandate) {
+    mandate.leverage_ceiling = ceiling.leverage_max.value_or(mandate.leverage_ceiling);
+    mandate.risk_ceiling = ceiling.risk_fraction.value_or(mandate.risk_ceiling);
+  };
+  apply(investor_ceilings_[ceiling.investor]);
+  for (auto& [subscription, mandate] : mandates_)
+    if (oracle_.owns(ceiling.investor, subscription)) apply(mandate);
+}
+
+void MandateChecks::take_update(const SubscriptionUpdated& updated) {
+  if (!oracle_.owns(updated.investor, updated.subscription)) return;
+  Mandate& mandate = mandates_[updated.subscription];
+  const auto found = commands_.find(updated.key);
+  const Message* command = found == commands_.end() ? nullptr : &found->second;
+  if (const auto* add = command ? std::get_if<AddSubscription>(command) : nullptr) {
+    mandate = investor_ceilings_[add->investor];
+    mandate.loss_limit = add->loss_limit;
+    if (!add->by_investor) {
+      mandate.leverage_ceiling = add->terms.leverage_max;
+      mandate.risk_ceiling = add->terms.risk_fraction;
+      mandate.switched_off = !add->terms.active;
+    }
+  }
+  if (const auto* change = command ? std::get_if<ChangeSubscription>(command) : nullptr) take_change(*change, updated, mandate);
+  mandate.terms = updated.terms;
+
+  if (updated.terms.leverage_max > mandate.leverage_ceiling || updated.terms.risk_fraction > mandate.risk_ceiling)
+    violate("an investor stays below the operator's ceiling", updated.subscription, "has leverage", updated.terms.leverage_max,
+            "and risk", updated.terms.risk_fraction, "with ceilings of", mandate.leverage_ceiling, "and", mandate.risk_ceiling);
+  if (updated.terms.active && mandate.switched_off)
+    violate("an investor cannot undo what an operator switched off", updated.subscription, "is active again");
+}
+
+void MandateChecks::take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const {
+  const auto names = [&](SubscriptionField field) { return change.only && std::ranges::count(*change.only, field) > 0; };
+  // Whether an operator sets the field. Also checks that a partial change leaves the other fields alone.
+  const auto sets = [&](SubscriptionField field, auto member) {
+    const auto expected = !change.only || names(field) ? change.terms.*member : mandate.terms.*member;
+    if (updated.terms.*member != expected && !oracle_.entity_has_stopped())
+      violate("a change sets exactly the fields that it names", boost::describe::enum_to_string(field, ""), "of",
+              change.subscription);
+    return !change.by_investor && (!change.only || names(field));
+  };
+  if (sets(SubscriptionField::leverage_max, &SubscriptionTerms::leverage_max))
+    mandate.leverage_ceiling = change.terms.leverage_max;
+  if (sets(SubscriptionField::risk_fraction, &SubscriptionTerms::risk_fraction))
+    mandate.risk_ceiling = change.terms.risk_fraction;
+  if (sets(SubscriptionField::active, &SubscriptionTerms::active)) mandate.switched_off = !change.terms.active;
+  if (names(SubscriptionField::loss_limit) || (!change.only && change.loss_limit)) mandate.loss_limit = change.loss_limit;
+}
+
+// ---- entries
+
+void MandateChecks::take_signal(const SignalReceived& signal) {
+  for (const SubscriptionId subscription : signal.subscriptions) {
+    const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+    Mandate& mandate = mandates_.at(subscription);
+    if (book.product != signal.product || book.source != signal.source) continue;
+    if (!signal.roll)
+      mandate.flattened = false;
+    else if (mandate.flattened)
+      forbidden_rolls_.emplace(subscription, signal.key);
+  }
+}
+
+Money MandateChecks::notional_allowed(const Mandate& mandate, Money equity) const {
+  const Ratio leverage = permissions_.allows_credit ? mandate.terms.leverage_max : Ratio::whole(1);
+  return fraction_of(std::max(equity, Money{}), leverage.units(), Ratio::whole(1).units());
+}
+
+void MandateChecks::check_entry(const IntentCreated& intent) {
+  const SubscriptionId subscription = intent.intent.subscription;
+
+  if (intent.open == Quantity{}) return;
+  if (forbidden_rolls_.contains({subscription, intent.signal}))
+    violate("a roll never reopens what flatten closed", subscription, "opens", intent.open, intent.product);
+  if (oracle_.entity_has_stopped()) return;  // it may have decided on an older state
+
+  const Mandate& mandate = mandates_.at(subscription);
+  const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+  if (!mandate.terms.active) violate("an inactive subscription opens nothing", subscription, "opens", intent.open);
+  if (intent.open < Quantity{} && !permissions_.allows_short)
+    violate("nobody opens a short at a venue that allows none", subscription, "opens", intent.open);
+
+  const Money equity = book.balances.cash + market_value(intent.product, intent.price, book.balances.position(intent.product));
+
+  Money needed = abs(market_value(intent.product, intent.price, intent.target));
+  if (!permissions_.allows_credit) needed += fraction_of(needed, 1, 1'000);  // the fee
+  if (needed > notional_allowed(mandate, equity + Money::whole(1)))
+    violate("an entry stays within the subscription's own capital and leverage", subscription, "opens", needed, "on an equity of",
+            equity);
+}
+
+void MandateChecks::check_release(const CapitalReleased& released) const {
+  if (released.amount == Money{} || !oracle_.owns(released.investor, released.subscription) || oracle_.entity_has_stopped())
+    return;
+  const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(released.subscription);
+  const Quantity position = book.balances.position(book.product);
+  const auto has_margin = [&](Price price) {
+    const Money value = market_value(book.product, price, position);
+    const Money equity = book.balances.cash + value + fraction_of(abs(value), 1, 100) + one_cent;  // with slippage
+    return equity >= Money{} && abs(value) <= notional_allowed(mandates_.at(released.subscription), equity);
+  };
+  // A subscription values its position at the last price that it has received, which may be that of a trade.
+  if (!has_margin(broker_.price(book.product)) && !has_margin(book.last_trade_price))
+    violate("a release leaves the margin for the position", released.subscription, "holds", position, "on an equity of",
+            oracle_.equity(book));
+}
+
+void MandateChecks::check_loss_limits() const {
+  if (oracle_.input_was_quarantined()) return;
+  for (const auto& [subscription, mandate] : mandates_) {
+    if (!mandate.loss_limit || mandate.exiting) continue;
+    const Oracle::SubscriptionBook& book = oracle_.subscriptions().at(subscription);
+    if (book.balances.position(book.product) != Quantity{} && oracle_.equity(book) < *mandate.loss_limit)
+      violate("a loss limit acts at once", subscription, "has an equity of", oracle_.equity(book), "and a limit of",
+              *mandate.loss_limit);
+  }
+}
+
+}  // namespace tally::account_simulation

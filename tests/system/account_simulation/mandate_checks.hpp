@@ -1,0 +1,47 @@
+// Checks that a subscription does only what it was permitted to do: ceilings, the venue's restrictions, loss limits and flatten.
+#pragma once
+
+#include "tests/system/account_simulation/oracle.hpp"
+
+namespace tally::account_simulation {
+
+class MandateChecks {
+ public:
+  struct Mandate {
+    SubscriptionTerms terms;
+    Ratio leverage_ceiling = Ratio::whole(1);
+    Ratio risk_ceiling = Ratio::whole(1);
+    bool switched_off = false;  // by an operator
+    std::optional<Money> loss_limit;
+    bool exiting = false;    // for a loss limit that was reached
+    bool flattened = false;  // by an operator, and no ordinary signal has arrived since
+  };
+
+  MandateChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+
+  // Call after the oracle has taken the event.
+  void take(const Message& event);
+  // Call between inputs, while no entity is stopped.
+  void check_loss_limits() const;
+  const Mandate& of(SubscriptionId subscription) const { return mandates_.at(subscription); }
+
+ private:
+  void take_signal(const SignalReceived& signal);
+  void take_ceiling(const InvestorCeilingSet& ceiling);
+  void take_update(const SubscriptionUpdated& updated);
+  void take_change(const ChangeSubscription& change, const SubscriptionUpdated& updated, Mandate& mandate) const;
+  void check_entry(const IntentCreated& intent);
+  void check_release(const CapitalReleased& released) const;
+  Money notional_allowed(const Mandate& mandate, Money equity) const;
+
+  const ModelBroker& broker_;
+  const Oracle& oracle_;
+  std::map<SubscriptionId, Mandate> mandates_;
+  std::map<InvestorId, Mandate> investor_ceilings_;
+  std::map<IdempotencyKey, Message> commands_;
+  std::set<std::pair<SubscriptionId, IdempotencyKey>> forbidden_rolls_;
+
+  VenuePermissionsReported permissions_;
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,307 @@
+#include "tests/system/account_simulation/model_broker.hpp"
+
+#include <algorithm>
+
+namespace tally::account_simulation {
+
+Quantity Balances::position(ProductId product) const {
+  const auto found = positions.find(product);
+  return found == positions.end() ? Quantity{} : found->second;
+}
+
+void Balances::add(ProductId product, Quantity quantity, Money amount) {
+  if (quantity != Quantity{}) positions[product] += quantity;
+  cash += amount;
+}
+
+ModelBroker::ModelBroker(const Scenario& scenario, Time& clock) : scenario_(scenario), clock_(clock) {
+  for (std::size_t i = 0; i < universe().products.size(); ++i)
+    prices_[universe().products[i].product] = universe().first_prices[i];
+}
+
+Time ModelBroker::stamp() {
+  const Time at = clock_ + 1'000;
+  clock_ = at + 1'000;
+  return at;
+}
+
+std::size_t ModelBroker::apply(ProductId product, Quantity quantity, Money cash) {
+  balances_.add(product, quantity, cash);
+  changes_.push_back({product, quantity, cash});
+  return changes_.size() - 1;
+}
+
+void ModelBroker::mark_reported(std::size_t change) {
+  BalanceChange& made = changes_[change];
+  if (made.reported) return;
+  made.reported = made.known = true;
+  reported_.add(made.product, made.quantity, made.cash);
+}
+
+// ---- orders
+
+ExecutionReported ModelBroker::report_on(const BrokerOrder& order, ExecutionType type) {
+  ExecutionReported report;
+  report.order = order.command.order;
+  report.venue_order = VenueOrderId(order.command.order.text());
+  report.type = type;
+  report.product = order.command.batch.product;
+  report.side = order.command.side;
+  report.cumulative_quantity = order.filled;
+  report.leaves_quantity = order.open() ? order.leaves() : Quantity{};
+  report.at = stamp();
+  report.account = universe().account;
+  return report;
+}
+
+void ModelBroker::place(const OrderCommanded& command, Random& random, bool reliable) {
+  if (orders_.contains(command.order)) violate("no order is sent twice", command.order);
+  const std::int64_t luck = reliable ? 0 : random.below(100);
+  const SendOutcome outcome = luck < 94 ? SendOutcome::sent : luck < 96 ? SendOutcome::refused_locally : SendOutcome::ambiguous;
+  outbox_.push_back({OrderSendReported{command.order, outcome, ""}});
+  if (outcome == SendOutcome::refused_locally || luck >= 98) return;
+
+  const BrokerOrder& order = orders_[command.order] = {command, {}, ExecutionType::accepted};
+  if (!reliable && random.chance(5)) return close(command.order, ExecutionType::rejected);
+  outbox_.push_back({report_on(order, ExecutionType::accepted)});
+  if (command.time_in_force != TimeInForce::immediate && command.time_in_force != TimeInForce::whole_or_none) return;
+  fill(command.order, command.quantity, random);
+  if (order.open()) close(command.order, ExecutionType::expired);
+}
+
+void ModelBroker::cancel(const OrderCancelCommanded& command, Random& random, bool reliable) {
+  const auto found = orders_.find(command.order);
+  if (found == orders_.end()) return;
+  const BrokerOrder& order = found->second;
+  if (order.open() && (reliable || random.chance(80))) return close(command.order, ExecutionType::canceled);
+  const bool refused = order.open() || order.status == ExecutionType::trade;
+  outbox_.push_back({report_on(order, refused ? ExecutionType::cancel_rejected : order.status)});
+}
+
+void ModelBroker::change(const OrderChangeCommanded& command, Random& random, bool reliable) {
+  const auto found = orders_.find(command.order);
+  const bool changed = found != orders_.end() && found->second.open() && (reliable || random.chance(75));
+  if (changed) {
+    found->second.command.type = command.type;
+    found->second.command.limit = command.limit;
+  }
+  outbox_.push_back({OrderChangeReported{command.order, command.number, changed, "", stamp(), command.account}});
+}
+
+std::vector<ClientOrderId> ModelBroker::open_orders() const {
+  std::vector<ClientOrderId> open;
+  for (const auto& [id, order] : orders_)
+    if (order.open()) open.push_back(id);
+  return open;
+}
+
+void ModelBroker::close(const ClientOrderId& id, ExecutionType how) {
+  BrokerOrder& order = orders_.at(id);
+  order.status = how;
+  outbox_.push_back({report_on(order, how)});
+}
+
+std::optional<Price> ModelBroker::trade_price(const BrokerOrder& order, Random& random) const {
+  const OrderCommanded& command = order.command;
+  const Price tick = universe().definition(command.batch.product).tick;
+  const Price traded =
+      price(command.batch.product) + fraction_of(tick, random.below(2 * slippage_ticks_max + 1) - slippage_ticks_max, 1);
+  const bool buys = command.side == Side::buy;
+  if (has_stop(command.type) && (buys ? traded < command.stop : traded > command.stop)) return std::nullopt;
+  if (has_limit(command.type) && (buys ? traded > command.limit : traded < command.limit)) return std::nullopt;
+  return traded;
+}
+
+void ModelBroker::fill(const ClientOrderId& id, Quantity quantity, Random& random) {
+  BrokerOrder& order = orders_.at(id);
+  const std::optional<Price> at = trade_price(order, random);
+  if (!at) return;
+  const ProductId product = order.command.batch.product;
+  const bool buys = order.command.side == Side::buy;
+  const Money value = market_value(product, *at, quantity);
+
+  FeeKind kind = FeeKind::cash;
+  if (scenario_.spot && buys && universe().definition(product).multiplier == 1 && random.chance(50)) kind = FeeKind::in_kind;
+  if (scenario_.spot && random.chance(4)) kind = FeeKind::other_asset;
+  BrokerTrade trade;
+  const Money fee = kind == FeeKind::cash ? fraction_of(value, 4, 10'000) : Money{};
+  if (kind == FeeKind::in_kind) trade.kept = fraction_of(quantity, 1, 1'000);
+  if (kind == FeeKind::other_asset) trade.foreign_fee = fraction_of(value, 75, 100'000);
+
+  if (scenario_.spot && (buys ? value + fee > balances_.cash : quantity > balances_.position(product)))
+    return close(id, ExecutionType::canceled);
+
+  order.filled += quantity;
+  if (order.leaves() == Quantity{}) order.status = ExecutionType::trade;
+  trade.report = report_on(order, ExecutionType::trade);
+  trade.report.execution = next_id("trade-");
+  trade.report.last_quantity = quantity;
+  trade.report.last_price = trade.price = *at;
+  trade.report.fee = fee;
+  trade.change = apply(product, trade.gross() - trade.kept, (buys ? -value : value) - fee);
+  trades_.push_back(trade);
+
+  BrokerReport report{trade.report, trade.change, trade.report.execution};
+  if (kind == FeeKind::in_kind) report.body = TradeReported{trade.report.execution, trade.report, trade.kept, "", {}};
+  if (kind == FeeKind::other_asset) {
+    report.body = TradeReported{
+        trade.report.execution, trade.report, {}, other_asset, fraction_of(trade.foreign_fee, 1, other_asset_price)};
+    cause_for_drift_ = true;
+  }
+  outbox_.push_back(std::move(report));
+}
+
+// ---- changes that the account did not order
+
+void ModelBroker::liquidate(ProductId product, Quantity quantity, Price price, Money fee, bool as_fact) {
+  cause_for_drift_ = true;
+  const ExecutionId id = next_id("liquidation-");
+  const std::size_t change = apply(product, quantity, -market_value(product, price, quantity) - fee);
+  if (as_fact) {
+    facts_.push_back({id, universe().account, product, quantity, price, -fee, "", "liquidation", stamp()});
+    return outbox_.push_back({facts_.back(), change});
+  }
+  BrokerOrder order{{}, abs(quantity), ExecutionType::trade};
+  order.command.order = ClientOrderId(id.text());
+  order.command.batch.product = product;
+  order.command.side = quantity > Quantity{} ? Side::buy : Side::sell;
+  BrokerTrade trade{report_on(order, ExecutionType::trade), {}, {}, price, false, false, change};
+  trade.report.execution = id;
+  trade.report.last_quantity = abs(quantity);
+  trade.report.last_price = price;
+  trade.report.fee = fee;
+  trades_.push_back(trade);
+  outbox_.push_back({trade.report, change, id});
+}
+
+void ModelBroker::book_cash(ProductId product, Money amount, const std::string& cause) {
+  cause_for_drift_ = true;
+  facts_.push_back({next_id("cash-"), universe().account, product, {}, {}, amount, "", cause, stamp()});
+  outbox_.push_back({facts_.back(), apply(product, {}, amount)});
+}
+
+bool ModelBroker::revise(const ExecutionId& execution, std::optional<Price> price, bool by_notice) {
+  BrokerTrade& trade = *std::ranges::find(trades_, execution, [](const BrokerTrade& one) { return one.report.execution; });
+  const ProductId product = trade.report.product;
+  const Quantity quantity = price ? Quantity{} : trade.kept - trade.gross();
+  const Money cash =
+      market_value(product, trade.price - price.value_or(Price{}), trade.gross()) + (price ? Money{} : trade.report.fee);
+  if (scenario_.spot && (balances_.position(product) + quantity < Quantity{} || balances_.cash + cash < Money{})) return false;
+
+  const ExecutionId id = next_id("revision-");
+  trade.busted = !price;
+  trade.price = price.value_or(trade.price);
+  BrokerReport report{{}, apply(product, quantity, cash), execution};
+  if (by_notice)
+    report.body =
+        CorrectFill{IdempotencyKey(id.text()), universe().operator_name, "notice", trade.report.order, execution, price};
+  else
+    report.body = TradeRevisionReported{trade.report.order, execution, id, price, "", stamp(), universe().account};
+  outbox_.push_back(std::move(report));
+  return true;
+}
+
+void ModelBroker::change_silently(ProductId product, Quantity quantity, Money amount) {
+  cause_for_drift_ = true;
+  apply(product, quantity, amount);
+}
+
+void ModelBroker::transfer(Money amount) { mark_reported(apply({}, {}, amount)); }
+
+void ModelBroker::delay_transfer(Money amount) {
+  change_silently({}, {}, -amount);
+  in_transit_.push_back(amount);
+}
+
+void ModelBroker::complete_transfers() {
+  for (const Money amount : std::exchange(in_transit_, {})) change_silently({}, {}, amount);
+}
+
+// ---- reports
+
+void ModelBroker::answer_query(bool complete, bool overtakes) {
+  const VenueStateRequested request = queries_.front();
+  queries_.erase(queries_.begin());
+  VenueStateReported state;
+  state.request = request.request;
+  state.complete = complete;
+  state.at = stamp();
+  state.account = request.account;
+  if (complete) {
+    for (const BrokerTrade& trade : trades_)
+      if (trade.report.at >= request.executions_from) state.executions.push_back(trade.report);
+    for (const auto& [id, order] : orders_)
+      if (order.open()) state.open_orders.push_back(report_on(order, ExecutionType::status));
+    for (const auto& [product, quantity] : balances_.positions) state.positions.push_back({product, quantity});
+    if (scenario_.reports_cash) state.cash = balances_.cash;
+  }
+  outbox_.push_back({std::move(state), std::nullopt, {}, changes_.size(), overtakes});
+}
+
+std::optional<std::size_t> ModelBroker::predecessor_of(std::size_t index) const {
+  const BrokerReport& report = outbox_[index];
+  const auto* state = std::get_if<VenueStateReported>(&report.body);
+  for (std::size_t i = 0; i < index; ++i) {
+    const BrokerReport& earlier = outbox_[i];
+    if (!earlier.change) continue;
+    if (!report.trade.empty() && earlier.trade == report.trade) return i;
+    if (!state || !state->complete) continue;
+    // An account state lists plain trades itself. It has no field for a fee in kind, and does not book an unknown order's trade.
+    const bool plain = std::holds_alternative<ExecutionReported>(earlier.body);
+    const bool must_precede = std::holds_alternative<TradeReported>(earlier.body) || (plain && !trade(earlier.trade)->ordered);
+    if (must_precede || (!report.overtakes && !earlier.lost)) return i;
+  }
+  return std::nullopt;
+}
+
+BrokerReport ModelBroker::take_report(std::size_t index) {
+  BrokerReport report = std::move(outbox_[index]);
+  outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
+  if (report.change) mark_reported(*report.change);
+  const auto* state = std::get_if<VenueStateReported>(&report.body);
+  if (!state || !state->complete) return report;
+
+  for (const ExecutionReported& execution : state->executions) mark_reported(trade(execution.execution)->change);
+  std::erase_if(outbox_, [&](const BrokerReport& other) { return other.lost && changes_[*other.change].reported; });
+  for (const BrokerReport& other : outbox_)
+    if (other.change && *other.change < report.changes_before && !changes_[*other.change].reported) cause_for_drift_ = true;
+  return report;
+}
+
+// An adapter keeps a durable record of everything that moves money, so only a plain trade can be missed, and only for a while.
+void ModelBroker::lose_report(std::size_t index) {
+  BrokerReport& report = outbox_[index];
+  if (std::holds_alternative<OrderSendReported>(report.body)) return;  // the node itself makes it
+  if (!report.change)
+    outbox_.erase(outbox_.begin() + static_cast<std::ptrdiff_t>(index));
+  else if (std::holds_alternative<ExecutionReported>(report.body) && trade(report.trade)->ordered)
+    report.lost = true;
+}
+
+const BrokerTrade* ModelBroker::trade(const ExecutionId& execution) const {
+  const auto found = std::ranges::find_if(trades_, [&](const BrokerTrade& one) { return one.report.execution == execution; });
+  return found == trades_.end() ? nullptr : &*found;
+}
+
+// ---- what the account can know
+
+Money ModelBroker::knowable_equity() const {
+  Money equity = balances_.cash;
+  for (const auto& [product, quantity] : balances_.positions) equity += market_value(product, price(product), quantity);
+  for (const BalanceChange& change : changes_) {
+    if (change.known) continue;
+    const Money traded = change.product.empty() ? Money{} : market_value(change.product, price(change.product), change.quantity);
+    equity -= std::min(change.cash + traded, Money{});
+  }
+  return equity;
+}
+
+void ModelBroker::mark_verified(std::size_t changes) {
+  for (; verified_ < changes; ++verified_) changes_[verified_].known = true;
+}
+
+void ModelBroker::forget_unverified() {
+  for (std::size_t i = verified_; i < changes_.size(); ++i) changes_[i].known = false;
+}
+
+}  // namespace tally::account_simulation

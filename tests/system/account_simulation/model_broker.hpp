@@ -1,0 +1,151 @@
+// A broker that keeps the account's true cash and positions. Every change of them is recorded, together with whether the account
+// has been told of it. Reports wait in an outbox, so that they can be delayed, reordered, repeated or lost.
+#pragma once
+
+#include <map>
+
+#include "tests/system/account_simulation/scenario.hpp"
+
+namespace tally::account_simulation {
+
+struct Balances {
+  Money cash;
+  std::map<ProductId, Quantity> positions;
+
+  Quantity position(ProductId product) const;
+  void add(ProductId product, Quantity quantity, Money amount);
+};
+
+struct BrokerOrder {
+  OrderCommanded command;
+  Quantity filled;
+  ExecutionType status = ExecutionType::accepted;  // `trade` once it is filled completely
+
+  bool open() const { return status == ExecutionType::accepted; }
+  Quantity leaves() const { return command.quantity - filled; }
+};
+
+struct BrokerTrade {
+  ExecutionReported report;  // as first reported
+  Quantity kept;             // the fee in kind
+  Money foreign_fee;         // the value of a fee in another asset
+  Price price;               // after corrections
+  bool busted = false;
+  bool ordered = true;  // false: not an order of the account
+  std::size_t change = 0;
+
+  Quantity gross() const { return report.side == Side::buy ? report.last_quantity : -report.last_quantity; }
+};
+
+struct BrokerReport {
+  Message body;
+  std::optional<std::size_t> change{};  // the balance change that it reports
+  ExecutionId trade{};                  // reports on one trade keep their order
+  std::size_t changes_before = 0;       // of an account state: how many balance changes it includes
+  bool overtakes = false;               // of an account state: it may arrive before earlier facts and revisions
+  bool lost = false;                    // of a trade: only an account state will include it
+  std::uint64_t delivery = 0;           // identifies it while its predecessors are delivered
+};
+
+enum class FeeKind : std::uint8_t { cash, in_kind, other_asset };
+
+class ModelBroker {
+ public:
+  static constexpr const char* other_asset = "BNB";
+  static constexpr std::int64_t other_asset_price = 600;
+  static constexpr std::int64_t slippage_ticks_max = 2;
+
+  // Every action advances `clock` a little, so that no two have the same timestamp.
+  ModelBroker(const Scenario& scenario, Time& clock);
+
+  // ---- the market
+  Price price(ProductId product) const { return prices_.at(product); }
+  void set_price(ProductId product, Price price) { prices_[product] = price; }
+
+  // ---- requests from the account
+  void place(const OrderCommanded& command, Random& random, bool reliable);
+  void cancel(const OrderCancelCommanded& command, Random& random, bool reliable);
+  void change(const OrderChangeCommanded& command, Random& random, bool reliable);
+  void query(const VenueStateRequested& request) { queries_.push_back(request); }
+
+  // ---- its own actions
+  std::vector<ClientOrderId> open_orders() const;
+  const BrokerOrder& order(const ClientOrderId& id) const { return orders_.at(id); }
+  // Trades up to `quantity` if the market allows it. A cash venue cancels an order that the balances do not cover.
+  void fill(const ClientOrderId& id, Quantity quantity, Random& random);
+  void close(const ClientOrderId& id, ExecutionType how);
+  // Trades without an order of the account, and reports it as a fact or as the trade of an unknown order.
+  void liquidate(ProductId product, Quantity quantity, Price price, Money fee, bool as_fact);
+  void book_cash(ProductId product, Money amount, const std::string& cause);
+  // Busts a trade or corrects its price. `by_notice`: an operator enters it. False if a cash venue could not reverse it.
+  bool revise(const ExecutionId& execution, std::optional<Price> price, bool by_notice);
+  // Changes the balances without a report.
+  void change_silently(ProductId product, Quantity quantity, Money amount);
+  bool has_queries() const { return !queries_.empty(); }
+  void answer_query(bool complete, bool overtakes);
+
+  // ---- deposits (positive) and withdrawals
+  void transfer(Money amount);
+  void delay_transfer(Money amount);  // one that was just made does not show in the balance yet
+  void complete_transfers();
+  bool has_transfers_in_transit() const { return !in_transit_.empty(); }
+
+  // ---- reports
+  std::vector<BrokerReport>& outbox() { return outbox_; }
+  // A report that an adapter would pass on before the one at `index`.
+  std::optional<std::size_t> predecessor_of(std::size_t index) const;
+  // Removes a report from the outbox for delivery.
+  BrokerReport take_report(std::size_t index);
+  void lose_report(std::size_t index);
+
+  // ---- the truth
+  const Balances& balances() const { return balances_; }
+  const Balances& reported() const { return reported_; }  // the sum of the changes that were reported to the account
+  const std::vector<BrokerTrade>& trades() const { return trades_; }
+  const BrokerTrade* trade(const ExecutionId& execution) const;
+  const std::vector<VenueFactReported>& facts() const { return facts_; }
+  std::size_t change_count() const { return changes_.size(); }
+  // Whether anything happened that the account's own orders and the reports delivered in order do not explain.
+  bool has_cause_for_drift() const { return cause_for_drift_; }
+
+  // ---- what the account can know
+  // The account's equity, before losses that it cannot know of yet.
+  Money knowable_equity() const;
+  bool is_verified(std::size_t change) const { return change < verified_; }
+  void mark_unknown(std::size_t change) { changes_[change].known = false; }
+  void mark_verified(std::size_t changes);  // a reconciliation covered this many changes
+  void forget_unverified();                 // the account has lost an input
+
+ private:
+  struct BalanceChange {
+    ProductId product;
+    Quantity quantity;
+    Money cash;
+    bool reported = false;
+    bool known = false;
+  };
+
+  Time stamp();
+  std::size_t apply(ProductId product, Quantity quantity, Money cash);
+  void mark_reported(std::size_t change);
+  ExecutionReported report_on(const BrokerOrder& order, ExecutionType type);
+  std::optional<Price> trade_price(const BrokerOrder& order, Random& random) const;
+  ExecutionId next_id(const char* prefix) { return ExecutionId(prefix + std::to_string(changes_.size())); }
+
+  const Scenario& scenario_;
+  Time& clock_;
+  std::map<ProductId, Price> prices_;
+  Balances balances_;
+  Balances reported_;
+  std::vector<BalanceChange> changes_;
+  std::size_t verified_ = 0;
+  std::map<ClientOrderId, BrokerOrder> orders_;
+  std::vector<BrokerTrade> trades_;
+  std::vector<VenueFactReported> facts_;
+  std::vector<VenueStateRequested> queries_;
+  std::vector<Money> in_transit_;
+  std::vector<BrokerReport> outbox_;
+  bool cause_for_drift_ = false;
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,14 @@
+// Checks of the reports that read a whole accounting history. Call them at its end, after all prices were recorded.
+#pragma once
+
+#include "persistence/journal.hpp"
+#include "tests/system/account_simulation/accounting_oracle.hpp"
+
+namespace tally::account_simulation {
+
+// The yearly export, the returns, and the books that are compared with a broker's statement.
+void check_reports(const Journal& journal, const AccountingOracle& oracle, const AccountingBroker& broker);
+
+void check_history_index(const Journal& journal, const AccountingOracle& oracle);
+
+}  // namespace tally::account_simulation

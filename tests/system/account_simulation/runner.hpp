@@ -1,0 +1,34 @@
+// Runs scenarios, shrinks the failing ones, and reports them.
+#pragma once
+
+#include <functional>
+#include <iosfwd>
+
+#include "tests/system/account_simulation/history_log.hpp"
+
+namespace tally::account_simulation {
+
+// Nothing if every invariant holds.
+std::optional<Violation> run_scenario(const Scenario& scenario, HistoryLog& log);
+
+// Removes steps for as long as `fails` still holds.
+Scenario shrink(Scenario scenario, const std::function<bool(const Scenario&)>& fails);
+
+struct SeedRange {
+  std::uint64_t first = 1;
+  std::uint64_t count = 1;
+  LogDetail detail = LogDetail::money;  // of the histories that are printed
+  Scenario (*scenario)(std::uint64_t seed) = scenario_of;
+  // With TALLY_TURN, the seeds of other turns run only until this holds. Without this function, all seeds run.
+  std::function<bool(const Coverage&)> covered{};
+};
+
+struct RunSummary {
+  Coverage coverage;
+  std::map<std::string, std::vector<std::uint64_t>> failures;  // seeds, by invariant
+};
+
+// For each violated invariant, prints the failing seeds, one shrunk history, and the command that repeats it.
+RunSummary run_seeds(const SeedRange& range, const std::string& program, std::ostream& out);
+
+}  // namespace tally::account_simulation

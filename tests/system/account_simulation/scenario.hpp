@@ -1,0 +1,98 @@
+// One simulated history: the account's settings and its steps, all drawn from one seed.
+//
+// A step is a generator with a seed of its own. It chooses its arguments from the state that it finds, so any subset of the steps
+// is a valid history too. Shrinking relies on that.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "messages/message.hpp"
+#include "tests/actors/account/history.hpp"
+
+namespace tally::account_simulation {
+
+using account::Random;
+
+struct Step {
+  std::size_t generator = 0;  // index in generators() or accounting_generators()
+  std::uint64_t seed = 0;
+};
+
+struct Scenario {
+  std::uint64_t seed = 0;
+  bool accounting = false;      // weeks of facts and fees at a reliable broker; it ignores the venue's settings
+  bool spot = false;            // a cash venue, which allows neither shorts nor credit; otherwise a margin venue
+  bool reports_cash = true;     // the broker's account state includes its balance
+  bool slow_transfers = false;  // deposits and withdrawals may reach the broker late
+  bool has_guarantor = false;
+  bool closes_out = false;
+  bool checks_bookings = false;
+  int promptness = 100;  // percentage of steps after which the broker fills and reports everything
+  std::int64_t reconcile_every_ms = 0;
+  std::int64_t reconcile_overlap_ms = 0;
+  std::vector<Step> steps;
+};
+
+Scenario scenario_of(std::uint64_t seed);
+// The same at a broker that lends, with the close-out on and more price gaps.
+Scenario close_out_scenario_of(std::uint64_t seed);
+// As on a live node, a deposit or a confirmed payout requests a reconciliation. Transfers are slow.
+Scenario booking_scenario_of(std::uint64_t seed);
+
+// The names that all scenarios use.
+struct Universe {
+  AccountId account;
+  OperatorId operator_name;
+  std::vector<ProductDefined> products;  // a coin, a stock, and three futures on one underlying
+  std::vector<Price> first_prices;       // of `products`
+  std::vector<ProductId> futures;
+  std::vector<InvestorId> investors;  // the first one is the guarantor, if there is one
+  std::vector<SignalSourceId> sources;
+  std::vector<SubscriptionId> subscriptions;
+
+  const ProductDefined& definition(ProductId product) const;
+};
+
+const Universe& universe();
+
+// Price x quantity x the product's multiplier, computed without the product's code.
+Money market_value(ProductId product, Price price, Quantity quantity);
+
+// `value` x `numerator` / `denominator`, rounded towards zero.
+template <class Number>
+Number fraction_of(Number value, std::int64_t numerator, std::int64_t denominator) {
+  return Number::from_units(static_cast<typename Number::rep>(Int128{value.units()} * numerator / denominator));
+}
+
+// `value` rounded towards zero to a multiple of `step`.
+template <class Number>
+Number multiple_of(Number value, Number step) {
+  return Number::from_units(value.units() - value.units() % step.units());
+}
+
+// Thrown by the first check that fails.
+struct Violation {
+  std::string invariant;
+  std::string detail;
+};
+
+inline std::string word(std::string_view text) { return std::string(text); }
+template <class Value>
+requires requires(const Value& value) { value.text(); }
+std::string word(const Value& value) { return std::string(value.text()); }
+
+// The arguments' texts, separated by spaces.
+template <class... Values>
+std::string sentence(const Values&... values) {
+  std::string text;
+  ((text += (text.empty() ? "" : " ") + word(values)), ...);
+  return text;
+}
+
+template <class... Values>
+[[noreturn, gnu::cold, gnu::noinline]] void violate(std::string_view invariant, const Values&... detail) {
+  throw Violation{std::string(invariant), sentence(detail...)};
+}
+
+}  // namespace tally::account_simulation

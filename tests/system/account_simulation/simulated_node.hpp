@@ -1,0 +1,66 @@
+// The account's real entities on the deterministic host, with a journal in memory. It does what a node does around them: it
+// completes commands, captures prices beside inputs, wakes entities that watch prices, and fires deadlines.
+#pragma once
+
+#include <memory>
+
+#include "actors/host/deterministic/deterministic_host.hpp"
+#include "node/account/admission/subscription_names.hpp"
+#include "node/core/market_view.hpp"
+#include "persistence/memory_journal.hpp"
+#include "tests/system/account_simulation/scenario.hpp"
+
+namespace tally::account_simulation {
+
+class SimulatedNode {
+ public:
+  static constexpr std::string_view injected_failure = "injected failure";
+
+  explicit SimulatedNode(const Time& clock, const Universe& names = universe());
+
+  // Writes the fields that a node's command queue writes, and turns a revision or a fact's report into a command. False if
+  // the node refuses it.
+  bool complete(Message& input);
+  // Runs the input's cascade, and then everything that falls due at the same moment.
+  void submit(Message input);
+  void show_price(ProductId product, Price price, BookState book);
+  // From now on, entries are capped as at a broker whose quotes have this status.
+  void set_quote_status(QuoteStatus status) { quote_status_ = status; }
+  void run_due_inputs();
+  std::optional<Deadline> next_deadline() const { return host_->core().next_deadline(); }
+
+  // Replaces the host with one that recovers from the journal, and checks that it has the same state.
+  void restart(bool from_new_snapshot);
+  // Starts with a clock that is ahead. Its timers fire until the broker corrects it.
+  void start_with_wrong_clock(std::int64_t ahead_ns);
+  // The entity throws this many times on its next input. Three failures stop it.
+  void inject_failure(const EntityRef& entity, std::uint32_t times);
+  void end_injected_failure() { host_->on_fault(nullptr); }
+  const auto& stopped() const { return host_->core().state().stopped; }
+
+  template <class E>
+  const typename E::State& state(Symbol key) {
+    return host_->cell({E::kind, key}).template state_of<E>();
+  }
+  // Whether a netting book has an intent that is not over.
+  bool has_open_intents();
+
+  std::vector<MarkCaptured> marks() const { return market_.marks(); }
+  const MemoryJournal& journal() const { return journal_; }
+  Symbol shard() const { return universe().account.symbol(); }
+
+ private:
+  std::unique_ptr<DeterministicHost> make_host();
+  void sequence(Message input);
+  void capture_quote(ProductId product, std::vector<Message>& captured) const;
+
+  const Time& clock_;
+  const Universe& universe_;
+  MemoryJournal journal_;
+  MarketView market_;
+  std::optional<QuoteStatus> quote_status_;
+  SubscriptionNames names_;
+  std::unique_ptr<DeterministicHost> host_;
+};
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,165 @@
+#include "tests/system/account_simulation/solvency_checks.hpp"
+
+#include <algorithm>
+
+namespace tally::account_simulation {
+namespace {
+
+// Shares of costs and shortfalls are rounded for each investor.
+constexpr Money rounding_tolerance = Money::from_units(5 * one_cent.units());
+
+}  // namespace
+
+void SolvencyChecks::take(const Message& event) {
+  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) {
+    if (transfer->amount < Money{}) return check_payout(transfer->investor, -transfer->amount);
+    unconfirmed_deposits_ += transfer->amount;
+    request_before_booking_ = last_request_;
+  }
+  if (const auto* payout = std::get_if<PayoutRequested>(&event))
+    request_before_payout_.try_emplace(payout->investor, last_request_);
+  if (const auto* settled = std::get_if<WithdrawalSettled>(&event)) request_before_payout_.erase(settled->investor);
+  if (const auto* held = std::get_if<PayoutHeld>(&event); held && held->action == PayoutHoldAction::deny)
+    request_before_payout_.erase(held->investor);
+  if (const auto* split = std::get_if<FillSplit>(&event)) take_fill(*split);
+  if (const auto* request = std::get_if<VenueStateRequested>(&event)) last_request_ = request->request;
+  if (const auto* confirmed = std::get_if<ConfirmPrice>(&event)) jumps_.erase(confirmed->product);
+  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event)) {
+    std::erase_if(jumps_, [&](const auto& jump) { return jump.second.last_request < completed->request; });
+    reported_request_ = completed->request;
+    cash_compared_ = cash_compared_ || completed->cash;
+    if (completed->cash) cash_missing_ = false;
+  }
+  if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->resolution == DriftResolution::assigned) {
+    books_unverified_ = true;
+    request_before_booking_ = last_request_;
+    if (resolved->kind == DriftKind::cash && resolved->product.empty()) cash_missing_ = false;
+    if (resolved->kind == DriftKind::cash)
+      std::erase_if(unassigned_, [&](const UnassignedShare& share) { return share.product == resolved->product; });
+  }
+  // If a position drift includes a trade whose price was never reported, only the broker's balance can show its result.
+  if (const auto* drift = std::get_if<DriftDetected>(&event);
+      drift && drift->kind == DriftKind::position && !drift->origin.value_or(DriftOrigin{}).cash)
+    unpriced_drifts_.insert(drift->drift);
+  if (const auto* resolved = std::get_if<DriftResolved>(&event); resolved && resolved->kind == DriftKind::position) {
+    const bool unpriced = unpriced_drifts_.erase(resolved->drift) > 0 || comparing_;
+    if (unpriced && resolved->resolution == DriftResolution::explained_by_fills) books_unverified_ = true;
+  }
+  if (std::holds_alternative<VenueStateFolded>(event)) comparing_ = true;
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->severity == Severity::critical) {
+    if (alert->rule.text() == "CASH_MISSING") cash_alerted_ = true;
+    if (alert->rule.text() == "NEGATIVE_EQUITY") alerted_.emplace(alert->subject);
+  }
+  if (const auto* shortfall = std::get_if<ShortfallUpdated>(&event); shortfall && shortfall->amount == Money{})
+    alerted_.erase(shortfall->investor);
+}
+
+// ---- costs that are known but not assigned
+
+void SolvencyChecks::take_new_fact(const VenueFactReported& fact) {
+  if (fact.quantity != Quantity{} || oracle_.entity_has_stopped()) return;
+  for (const auto& [subscription, amount] : oracle_.shares_of(fact))
+    unassigned_.push_back({oracle_.subscriptions().at(subscription).investor, fact.product, false, amount});
+}
+
+void SolvencyChecks::take_fill(const FillSplit& split) {
+  const BrokerTrade& trade = *broker_.trade(split.execution);
+  if (trade.foreign_fee == Money{} || oracle_.entity_has_stopped()) return;
+  for (const SplitRow& row : split.rows) {
+    const Money traded = abs(market_value(trade.report.product, trade.report.last_price, row.quantity));
+    unassigned_.push_back({row.investor, trade.report.product, true, -fraction_of(traded, 75, 100'000)});
+  }
+}
+
+Money SolvencyChecks::own_equity(InvestorId investor) const {
+  Money pending;
+  for (const UnassignedShare& share : unassigned_)
+    if (share.investor == investor) pending += share.amount;
+  return oracle_.equity(investor) + std::min(pending, Money{});
+}
+
+// An operator's assignment is taken on trust until the broker's balance has been compared with it.
+Money SolvencyChecks::account_equity() const {
+  Money books;
+  for (const auto& [investor, book] : oracle_.investors()) books += oracle_.equity(investor);
+  return books_unverified_ ? std::max(books, broker_.knowable_equity()) : broker_.knowable_equity();
+}
+
+// ---- payouts
+
+void SolvencyChecks::take_price_jump(ProductId product, Price before) {
+  if (jumps_.erase(product) > 0) return;  // a second jump may undo the first before the account records either
+  PriceJump& jump = jumps_[product] = {before, {}, last_request_};
+  for (const auto& [investor, book] : oracle_.investors())
+    if (oracle_.holds(investor, product)) jump.holders.insert(investor);
+}
+
+void SolvencyChecks::check_payout(InvestorId investor, Money amount) const {
+  // The account may value a position at its last fill, which is a market price too.
+  Money tolerance = rounding_tolerance;
+  for (const auto& [subscription, book] : oracle_.subscriptions()) {
+    const Price slippage = fraction_of(universe().definition(book.product).tick, ModelBroker::slippage_ticks_max, 1);
+    tolerance += abs(market_value(book.product, slippage, book.balances.position(book.product)));
+  }
+  if (own_equity(investor) < -tolerance)
+    violate("nobody is paid more than their own equity", investor, "was paid", amount, "and is left with", own_equity(investor));
+  if (account_equity() < -tolerance)
+    violate("nobody is paid more than the account's equity at the broker", investor, "was paid", amount, "which leaves",
+            account_equity());
+  if (cash_compared_ && reported_request_ <= std::max(request_before_booking_, request_before_payout_.at(investor)))
+    violate("a payout follows a reconciliation that began after its request and the last booking", investor, "was paid", amount);
+  if (cash_missing_) violate("nobody is paid while cash is missing", investor, "was paid", amount);
+  for (const ProductDefined& definition : universe().products)
+    if (oracle_.has_position_drift(definition.product) && oracle_.holds(investor, definition.product))
+      violate("a holder is not paid while a position drift is open", investor, "holds", definition.product);
+  for (const auto& [product, jump] : jumps_) {
+    const auto [low, high] = std::minmax({jump.before, broker_.price(product)});
+    if (high > fraction_of(low, 3, 1) && jump.holders.contains(investor) && oracle_.holds(investor, product))
+      violate("a holder is not paid after an unconfirmed price jump", investor, "holds", product);
+  }
+}
+
+void SolvencyChecks::check_cash_comparison(const ReconciliationCompleted& completed) {
+  Money shortage = oracle_.total().cash - broker_.balances().cash;
+  if (shortage <= Money{} && !broker_.has_transfers_in_transit() && oracle_.open_drifts().empty()) unconfirmed_deposits_ = {};
+  for (const auto& [number, drift] : oracle_.open_drifts()) {
+    if (drift.kind == DriftKind::position) return;
+    if (drift.kind == DriftKind::cash && drift.currency.empty() && drift.origin)
+      shortage += drift.amount - drift.origin->unexplained;
+  }
+  books_unverified_ = false;
+  if (shortage - unconfirmed_deposits_ < one_cent) return;
+  if (completed.clean || !cash_alerted_) violate("missing cash fails the reconciliation", "the broker lacks", shortage);
+  cash_missing_ = true;
+}
+
+void SolvencyChecks::check_statement(const AccountStatement& statement) {
+  comparing_ = false;
+  std::erase_if(unassigned_, [&](const UnassignedShare& share) {
+    return std::ranges::none_of(oracle_.open_drifts(), [&](const auto& open) {
+      const DriftDetected& drift = open.second;
+      return drift.kind == DriftKind::cash && drift.product == share.product && drift.currency.empty() != share.in_other_asset;
+    });
+  });
+
+  Money claims;
+  for (const InvestorStatement& line : statement.investors) {
+    const Money shortfall = std::max(-oracle_.equity(line.investor), Money{});
+    if (line.shortfall != shortfall)
+      violate("a shortfall appears on the statement", line.investor, "shows", line.shortfall, "instead of", shortfall);
+    if (shortfall > Money{} && !alerted_.contains(line.investor) && !oracle_.input_was_quarantined())
+      violate("negative equity raises an alert at once", line.investor, "owes", shortfall);
+
+    // The most that an immediate withdrawal could pay.
+    const Money claim = line.withdrawal_hold.empty() ? std::max(line.virtual_capital - line.held_back, Money{}) : Money{};
+    const Money most = std::max(claim, line.withdrawable);
+    if (most > std::max(own_equity(line.investor), Money{}) + rounding_tolerance)
+      violate("nobody could withdraw more than their own equity", line.investor, "could withdraw", most, "of",
+              own_equity(line.investor));
+    claims += most;
+  }
+  if (const Money equity = account_equity(); claims > std::max(equity, Money{}) + rounding_tolerance)
+    violate("the sum that could be withdrawn is covered at the broker", "investors could withdraw", claims, "of", equity);
+}
+
+}  // namespace tally::account_simulation

@@ -1,0 +1,60 @@
+// Checks that nobody can withdraw another investor's money: on every payout, and on what the statement offers after every input.
+#pragma once
+
+#include "node/views/statement.hpp"
+#include "tests/system/account_simulation/oracle.hpp"
+
+namespace tally::account_simulation {
+
+class SolvencyChecks {
+ public:
+  SolvencyChecks(const ModelBroker& broker, const Oracle& oracle) : broker_(broker), oracle_(oracle) {}
+
+  // Call after the oracle and the broker have taken the event.
+  void take(const Message& event);
+  void take_new_fact(const VenueFactReported& fact);
+  void take_price_jump(ProductId product, Price before);
+  // The books contain a figure that the broker has not confirmed, such as an operator's price.
+  void mark_books_unverified() { books_unverified_ = true; }
+  // A reconciliation has compared the cash with the broker's current balance.
+  void check_cash_comparison(const ReconciliationCompleted& completed);
+  // Call between inputs, while no entity is stopped.
+  void check_statement(const AccountStatement& statement);
+
+ private:
+  struct PriceJump {
+    Price before;
+    std::set<InvestorId> holders;
+    std::uint64_t last_request = 0;  // only a later request to the broker can clear it
+  };
+  struct UnassignedShare {
+    InvestorId investor;
+    ProductId product;
+    bool in_other_asset = false;
+    Money amount;  // negative: a cost
+  };
+
+  void take_fill(const FillSplit& split);
+  void check_payout(InvestorId investor, Money amount) const;
+  Money own_equity(InvestorId investor) const;  // less the investor's share of unassigned costs
+  Money account_equity() const;
+
+  const ModelBroker& broker_;
+  const Oracle& oracle_;
+  std::map<ProductId, PriceJump> jumps_;
+  std::vector<UnassignedShare> unassigned_;
+  std::set<InvestorId> alerted_;  // of negative equity
+  std::uint64_t last_request_ = 0;
+  std::uint64_t reported_request_ = 0;  // the newest that the broker has answered
+  std::uint64_t request_before_booking_ = 0;
+  std::map<InvestorId, std::uint64_t> request_before_payout_;
+  bool cash_compared_ = false;
+  Money unconfirmed_deposits_;
+  std::set<std::uint64_t> unpriced_drifts_;
+  bool comparing_ = false;  // the current input is an account state
+  bool cash_missing_ = false;
+  bool cash_alerted_ = false;
+  bool books_unverified_ = false;
+};
+
+}  // namespace tally::account_simulation

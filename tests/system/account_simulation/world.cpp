@@ -1,0 +1,335 @@
+#include "tests/system/account_simulation/world.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/host/deterministic/verify.hpp"
+#include "actors/programs.hpp"
+#include "actors/reconciliation/requests.hpp"
+#include "actors/transfers/transfers.hpp"
+#include "actors/treasury/price_doubt.hpp"
+#include "actors/treasury/treasury.hpp"
+#include "messages/formats.hpp"
+#include "tests/system/account_simulation/exit_checks.hpp"
+#include "tests/system/account_simulation/generators.hpp"
+
+namespace tally::account_simulation {
+
+World::World(const Scenario& scenario, HistoryLog& log)
+    : scenario_(scenario),
+      log_(log),
+      broker_(scenario, now_),
+      node_(now_),
+      oracle_(broker_),
+      mandates_(broker_, oracle_),
+      balances_(broker_, oracle_),
+      solvency_(broker_, oracle_),
+      isolation_(oracle_),
+      views_(node_.journal(), oracle_) {}
+
+// ---- a run
+
+void World::run() {
+  start();
+  for (const Step& step : scenario_.steps) {
+    Random random(step.seed);
+    random_ = Random(random());
+    advance((1 + random.below(random.chance(70) ? 100 : 1'000)) * ns_per_ms);
+    const bool prompt = random.chance(scenario_.promptness);
+    generators()[step.generator].generate(*this, random);
+    if (scenario_.checks_bookings && std::exchange(cash_booked_, false))
+      submit(RequestReconciliation{next_key(), reconciling::booking_cause});
+    if (prompt) let_broker_catch_up();
+  }
+  settle();
+  check_exports();
+  if (scenario_.seed % 8 != 0) return;
+  const ReplayReport replay = verify_replay(account_program(), node_.journal(), node_.shard(), observed_);
+  if (replay.first)
+    violate("a replay makes the same decisions", replay.first->recorded, "was replayed as", replay.first->decided);
+}
+
+void World::start() {
+  const std::size_t text_before = log_.text.size();
+  settling_ = true;
+  AccountConfigured account{
+      universe().account, VenueId("broker"), "USD", one_cent, scenario_.reconcile_every_ms, scenario_.reconcile_overlap_ms};
+  account.cash_transit_ms = 600'000;  // settle() outlasts it, because a surplus cannot be assigned during a withdrawal's transit
+  if (scenario_.has_guarantor) account.guarantor = universe().investors.front();
+  node_.submit(ShardStarted{"node", "simulation", now_, 0, newest_rules, true});
+  node_.submit(account);
+  for (const ProductDefined& product : universe().products) {
+    node_.submit(product);
+    node_.show_price(product.product, broker_.price(product.product), BookState::two_sided);
+  }
+  submit(ChangeLimits{next_key(), universe().operator_name, generous_limits()});
+  if (scenario_.closes_out)
+    submit(SetInstructions{
+        next_key(), universe().operator_name, {}, true, fraction_of(Ratio::whole(1), CloseOutChecks::level_percent, 100)});
+  if (scenario_.spot) submit(VenuePermissionsReported{universe().account, false, false});
+  let_broker_catch_up();
+  settling_ = false;
+  log_.text.resize(text_before);  // the same in every history
+}
+
+bool World::is_settled() {
+  const auto waits = [](const InvestorStatement& investor) { return investor.pending_withdrawal.has_value(); };
+  const auto unassigned = [](const auto& drift) { return drift.second.kind != DriftKind::target_residual; };
+  return fully_reconciled_ && std::ranges::none_of(oracle_.open_drifts(), unassigned) &&
+         std::ranges::none_of(statement().investors, waits);
+}
+
+void World::settle() {
+  constexpr int rounds_max = 30;
+  log_.note("all faults end");
+  settling_ = true;
+  random_ = Random(scenario_.seed);
+  while (!node_.stopped().empty()) resume(EntityRef(node_.stopped().begin()->first));
+  node_.end_injected_failure();
+  broker_.complete_transfers();
+
+  for (int round = 0; round < rounds_max; ++round) {
+    let_broker_catch_up();
+    fully_reconciled_ = false;
+    command(RequestReconciliation{next_key(), "operator"});
+    let_broker_catch_up();
+    if (is_settled() && !close_outs_.has_open_exit()) return;
+    assign_every_drift(*this);
+    // A broker that held nothing at a price jump cannot rule out a split, so the operator does.
+    const auto jumps = node_.state<Treasury>(node_.shard()).jumps;
+    for (const auto& [product, jump] : jumps)
+      if (jump.request == no_request_settles) command(ConfirmPrice{next_key(), universe().operator_name, product});
+    if (round == 1) open_every_market(*this);
+    // A withdrawal may retry a refused sale for two minutes, in each of several rounds.
+    advance((round < 3 ? 2 : round < 10 ? 30 : 130) * ns_per_s);
+  }
+  // A quarantined input may be the one that a withdrawal was waiting for.
+  if (!oracle_.input_was_quarantined())
+    violate("every drift can be assigned and every withdrawal and close-out ends",
+            fully_reconciled_ ? "one is left" : "no reconciliation completes");
+}
+
+void World::check_exports() {
+  if (!node_.stopped().empty()) return;
+  log_.coverage.count("exports checked");
+  statement();
+  views_.check_ledger_export();
+  views_.check_api();
+  entries_.check_mismatch_list(node_);
+}
+
+// ---- actions
+
+IdempotencyKey World::next_key(std::string_view prefix) { return IdempotencyKey(std::string(prefix) + std::to_string(++keys_)); }
+
+void World::submit(const Message& input) {
+  now_ = now_ + 1'000;
+  log_.take_input(input);
+  node_.submit(input);
+  observe(&input);
+}
+
+void World::command(Message command) {
+  commands_.push_back(command);
+  if (node_.complete(command)) submit(command);
+}
+
+void World::command_uncompleted(const Message& command) { submit(command); }
+
+void World::report(Message report) {
+  broker_.outbox().push_back({std::move(report)});
+  deliver(broker_.outbox().size() - 1);
+}
+
+void World::deliver(std::size_t outbox_index) {
+  confirm_payouts();
+  // Delivering a predecessor appends to the outbox, and may remove lost trades from it, so the report is found again by a mark.
+  const std::uint64_t mark = broker_.outbox()[outbox_index].delivery = ++deliveries_;
+  while (const std::optional<std::size_t> earlier = broker_.predecessor_of(outbox_index)) {
+    deliver(*earlier);
+    outbox_index =
+        static_cast<std::size_t>(std::ranges::find(broker_.outbox(), mark, &BrokerReport::delivery) - broker_.outbox().begin());
+  }
+  const std::optional<std::size_t> change = broker_.outbox()[outbox_index].change;
+  const bool overtaken = change && broker_.is_verified(*change);
+  const BrokerReport report = broker_.take_report(outbox_index);
+  if (overtaken) solvency_.mark_books_unverified();
+  if (const auto* fact = std::get_if<VenueFactReported>(&report.body); fact && !overtaken) solvency_.take_new_fact(*fact);
+  delivered_.push_back(report);
+  submit_report(report);
+}
+
+void World::submit_report(const BrokerReport& report) {
+  if (const auto* state = std::get_if<VenueStateReported>(&report.body); state && state->complete)
+    answers_[state->request] = report.changes_before;
+  const auto* revision = std::get_if<TradeRevisionReported>(&report.body);
+  if (!revision && !std::holds_alternative<CorrectFill>(report.body)) return submit(report.body);
+
+  const IdempotencyKey key = revision ? IdempotencyKey(revision->revision.text()) : command_key(report.body);
+  revisions_[key] = *report.change;
+  if (revision && !revision->price) revisions_[IdempotencyKey(revision->execution.text())] = *report.change;
+  if (revision) log_.take_input(report.body);
+  Message correction = report.body;
+  if (node_.complete(correction)) return submit(correction);
+  miss_revision(key);
+  command(RequestReconciliation{next_key(), "the venue revised an unknown trade"});
+}
+
+void World::miss_revision(const IdempotencyKey& key) {
+  const auto revision = revisions_.find(key);
+  if (revision == revisions_.end()) return;
+  log_.note("revision not applied", key);
+  balances_.miss_revision();
+  solvency_.mark_books_unverified();
+  broker_.mark_unknown(revision->second);
+}
+
+// A loss limit's payout is an open transfer, which the books count as still at the broker until an operator confirms it.
+// This operator confirms it at once, so a slow payment must show as a drift like any other withdrawal.
+void World::confirm_payouts() {
+  if (!node_.stopped().empty()) return;
+  const auto open = node_.state<Transfers>(node_.shard()).open;
+  for (const auto& [number, transfer] : open)
+    submit(AdvanceTransfer{next_key(), universe().operator_name, number, TransferAction::confirm});
+}
+
+void World::let_broker_catch_up() {
+  constexpr int rounds_max = 8;
+  const auto deliverable = [](const BrokerReport& report) { return !report.lost; };
+  for (int round = 0; round < rounds_max; ++round) {
+    for (const ClientOrderId& id : broker_.open_orders()) broker_.fill(id, broker_.order(id).leaves(), random_);
+    while (broker_.has_queries()) broker_.answer_query(true, false);
+    std::vector<BrokerReport>& outbox = broker_.outbox();
+    const auto waiting = std::ranges::count_if(outbox, deliverable);
+    if (waiting == 0) return;
+    for (auto left = waiting; left > 0; --left)
+      if (const auto next = std::ranges::find_if(outbox, deliverable); next != outbox.end())
+        deliver(static_cast<std::size_t>(next - outbox.begin()));
+  }
+}
+
+void World::set_price(ProductId product, Price price, BookState book) {
+  now_ = now_ + 1'000;
+  if (price != broker_.price(product)) log_.note("price", product, price);
+  broker_.set_price(product, price);
+  node_.show_price(product, price, book);
+  observe(nullptr);
+}
+
+void World::jump_price(ProductId product, Price price) {
+  solvency_.take_price_jump(product, broker_.price(product));
+  set_price(product, price);
+}
+
+void World::advance(std::int64_t ns) {
+  const Time until = now_ + ns;
+  if (ns > ns_per_s) log_.note("seconds pass:", std::to_string(ns / ns_per_s));
+  for (auto deadline = node_.next_deadline(); deadline && deadline->at <= until; deadline = node_.next_deadline()) {
+    now_ = std::max(now_, deadline->at);
+    node_.run_due_inputs();
+    observe(nullptr);
+  }
+  now_ = std::max(now_, until);
+}
+
+void World::restart(bool from_new_snapshot) {
+  log_.note(from_new_snapshot ? "restart from a new snapshot" : "restart from an older snapshot or the journal");
+  node_.restart(from_new_snapshot);
+  submit(ShardStarted{"node", "simulation", now_, 0, newest_rules});
+}
+
+void World::resume(const EntityRef& entity) {
+  node_.end_injected_failure();
+  submit(EntityResumed{next_key(), universe().operator_name, entity});
+}
+
+// ---- checks
+
+void World::observe(const Message* input) {
+  const std::size_t changes_before = broker_.change_count();
+  const std::vector<EntryPtr> entries = node_.journal().read(node_.shard(), observed_ + 1, 1'000'000);
+  observed_ += entries.size();
+  std::vector<const Message*> events;
+  for (const EntryPtr& entry : entries)
+    for (const Event& event : entry->events) {
+      log_.take_event(event);
+      events.push_back(&event.body);
+    }
+  bool tables_changed = false;
+  for (const EntryPtr& entry : entries) {
+    for (const Event& event : entry->events) take_event(event.body, entry->at);
+    tables_changed = views_.take(*entry) || tables_changed;
+  }
+
+  if (node_.stopped().empty()) {
+    const auto* state = input ? std::get_if<VenueStateReported>(input) : nullptr;
+    if (state && state->complete && answers_.at(state->request) == changes_before) check_reconciliation(*state, events);
+    const AccountStatement& now = statement();
+    views_.check_statement(now);
+    if (!entries.empty()) views_.check_tables_and_topics(now);
+    balances_.check_against_reports();
+    solvency_.check_statement(now);
+    mandates_.check_loss_limits();
+    if (scenario_.closes_out) close_outs_.check_at_rest();
+    entries_.check_at_rest(node_);
+    if (!oracle_.input_was_quarantined()) check_exits(node_, log_, now_);
+    isolation_.check(input, events, now, tables_changed);
+  } else {
+    isolation_.skip();
+  }
+  for (const Message* event : events) perform_effect(*event);
+}
+
+void World::take_event(const Message& event, Time at) {
+  if (const auto* stopped = std::get_if<EntityStopped>(&event); stopped && stopped->cause != SimulatedNode::injected_failure)
+    violate("no entity fails by itself", text_of(stopped->entity), stopped->cause);
+  oracle_.take(event, at);
+  if (const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event)) broker_.transfer(transfer->amount);
+  if (const auto* completed = std::get_if<ReconciliationCompleted>(&event); completed && completed->cash)
+    broker_.mark_verified(answers_.at(completed->request));
+  if (std::holds_alternative<InputQuarantined>(event)) broker_.forget_unverified();
+  if (const auto* denial = std::get_if<CommandDenied>(&event)) miss_revision(denial->key);
+  if (const auto* alert = std::get_if<AlertTriggered>(&event); alert && alert->rule.text() == "CONTRACT_LEFT")
+    miss_revision(IdempotencyKey(alert->subject));
+  mandates_.take(event);
+  if (scenario_.closes_out) close_outs_.take(event);
+  entries_.take(event, at);
+  balances_.take(event);
+  solvency_.take(event);
+
+  if (std::holds_alternative<DepositFunds>(event) || std::holds_alternative<AdvanceTransfer>(event)) cash_booked_ = true;
+  if (const auto* query = std::get_if<VenueStateRequested>(&event); query && query->cause == reconciling::booking_cause)
+    log_.coverage.count("reconciliation after a booking");
+  if (const auto* halted = std::get_if<TradingHalted>(&event)) halts_.insert(halted->scope);
+  if (const auto* resumed = std::get_if<TradingRearmed>(&event)) halts_.erase(resumed->scope);
+  if (const auto* request = std::get_if<RearmRequested>(&event)) last_resume_request_ = request->request;
+}
+
+// The account state was current when it arrived, so a reconciliation that it completes must match the truth.
+void World::check_reconciliation(const VenueStateReported& state, std::span<const Message* const> events) {
+  const ReconciliationCompleted* completed = nullptr;
+  for (const Message* event : events) {
+    const auto* alert = std::get_if<AlertTriggered>(event);
+    if (alert && alert->rule.text() == "RECONCILIATION_UNSETTLED") return;
+    if (const auto* one = std::get_if<ReconciliationCompleted>(event); one && one->request == state.request) completed = one;
+  }
+  if (!completed) return;
+  log_.coverage.count("books compared with the true balances");
+  balances_.check_against_truth(completed->cash.has_value());
+  if (completed->cash) solvency_.check_cash_comparison(*completed);
+  fully_reconciled_ = completed->cash || !scenario_.reports_cash;
+}
+
+void World::perform_effect(const Message& event) {
+  if (const auto* order = std::get_if<OrderCommanded>(&event)) broker_.place(*order, random_, settling_);
+  if (const auto* cancel = std::get_if<OrderCancelCommanded>(&event)) broker_.cancel(*cancel, random_, settling_);
+  if (const auto* change = std::get_if<OrderChangeCommanded>(&event)) broker_.change(*change, random_, settling_);
+  if (const auto* request = std::get_if<VenueStateRequested>(&event)) broker_.query(*request);
+  const auto* transfer = std::get_if<InvestorLedgerUpdated>(&event);
+  if (transfer && scenario_.slow_transfers && !settling_ && random_.chance(25)) {
+    log_.note("transfer in transit", transfer->amount);
+    broker_.delay_transfer(transfer->amount);
+  }
+}
+
+}  // namespace tally::account_simulation

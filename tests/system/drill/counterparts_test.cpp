@@ -1,0 +1,186 @@
+// Every drill has a counterpart in which what it guards is broken, and must say so. What is broken is a stand-in for a program: a
+// script that starts the real one and then does what no node and no venue may do.
+#include <cstdlib>
+#include <fstream>
+#include <mutex>
+#include <set>
+#include <thread>
+
+#include "app/drill/run.hpp"
+#include "tests/support/catch.hpp"
+#include "tests/support/places.hpp"
+#include "tests/support/temporary_directory.hpp"
+
+using namespace tally;
+using namespace tally::drill;
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::size_t at_once = 3;  // they wait most of the time
+constexpr int tries = 3;            // on a machine that does much else nodes may not even come up
+
+// `$2` is the node's directory, `$real` the program, `$struck` a file that is there once the fault is being injected.
+const std::string forgets = R"sh([ -e "$2.begun" ] && rm -rf "$2/journal"; touch "$2.begun"; exec "$real" "$@")sh";
+const std::string stays_away = R"sh([ -e "$2.begun" ] && exec sleep 600; touch "$2.begun"; exec "$real" "$@")sh";
+const std::string is_mute = R"sh(exec "$real" "$@" > /dev/null 2>&1)sh";
+const std::string commits_alone = R"sh(exec "${real}_commits_alone" "$@")sh";
+const std::string believes_anybody =
+    R"sh([ -d "$2/certificates.kept" ] && rm -rf "$2/certificates" && cp -r "$2/certificates.kept" "$2/certificates"
+exec "$real" "$@")sh";
+// The last node, or the only one, ends a second after the fault began.
+const std::string gives_up = R"sh([ "${2%node-$nodes}" != "$2" ] && (
+  while [ ! -e "$struck" ]; do sleep 0.1; [ -e "/proc/$$" ] || exit; done
+  sleep 1; [ "$(readlink "/proc/$$/exe")" = "$real" ] && kill -9 $$ ) &
+exec "$real" "$@")sh";
+const std::string forgetful_venue = R"sh([ "$1" = venue ] && { [ -e "$4.begun" ] && rm -rf "$4/journal"; touch "$4.begun"; }
+exec "$real" "$@")sh";
+
+struct Counterpart {
+  const char* drill;
+  std::size_t nodes;
+  const std::string& node;  // what stands in for tallyd
+  const char* invariant;
+  const char* why;  // a part of what the drill says
+  const std::string* venue = nullptr;
+};
+
+constexpr const char* not_back = "not all nodes recovered";
+
+const std::vector<Counterpart> counterparts = {
+    {"leader-killed", 1, forgets, "I1", "is missing from the journal"},
+    {"all-killed", 1, forgets, "I1", "is missing from the journal"},
+    {"follower-killed", 3, stays_away, "I12", not_back},
+    {"successor-killed", 3, stays_away, "I10", "nothing was acknowledged"},
+    {"leader-stopped", 1, gives_up, "I10", "nothing was acknowledged"},
+    {"hand-over", 3, gives_up, "I12", not_back},
+    {"venue-killed", 1, is_mute, "I6", "in the journal", &forgetful_venue},
+    {"venue-silent", 1, gives_up, "I12", not_back},
+    {"leader-cut-off", 3, commits_alone, "I1", "was acknowledged"},
+    {"follower-cut-off", 3, gives_up, "I12", not_back},
+    {"all-apart", 3, commits_alone, "I1", "was acknowledged"},
+    {"leader-unheard", 3, commits_alone, "I1", "was acknowledged"},
+    {"leader-deaf", 3, gives_up, "I12", not_back},
+    {"partial-mesh", 3, gives_up, "I12", not_back},
+    {"slow-network", 3, gives_up, "I12", not_back},
+    {"jittery-network", 3, gives_up, "I12", not_back},
+    {"half-open", 3, gives_up, "I12", not_back},
+    {"flaky-network", 3, gives_up, "I12", not_back},
+    {"disk-wiped", 3, stays_away, "I12", not_back},
+    {"disk-rolled-back", 3, stays_away, "I12", not_back},
+    {"bit-flipped", 3, stays_away, "I12", "neither rejoined nor reported"},
+    {"disk-hangs", 3, gives_up, "I12", not_back},
+    {"poison", 1, gives_up, "I10", "nothing was acknowledged"},
+    {"slow-readers", 1, gives_up, "I12", not_back},
+    {"unhostable", 3, stays_away, "I12", ""},
+    {"memory-limit", 1, is_mute, "I12", "without logging an out-of-memory error"},
+    {"overload", 1, gives_up, "I12", ""},
+    {"history-install", 3, stays_away, "I12", "entries after 30 s"},
+    {"certificate-of-strangers", 3, believes_anybody, "I12", "was accepted despite"},
+    {"certificate-of-another", 3, believes_anybody, "I12", "was accepted despite"},
+    {"certificate-expired", 3, believes_anybody, "I12", "was accepted despite"},
+    {"boot-clock-shifted", 1, stays_away, "I12", "did not become the leader"},
+    {"leader-killed-follower-frozen", 3, stays_away, "I12", not_back},
+    {"killed-during-hand-over", 3, stays_away, "I12", not_back},
+    {"successor-killed-behind-a-partition", 3, stays_away, "I12", not_back},
+};
+
+void write_program(const fs::path& file, const std::string& real, const std::string& text, const fs::path& struck,
+                   std::size_t nodes) {
+  std::ofstream(file) << "#!/bin/sh\nreal=" << real << "\nstruck=" << struck.string() << "\nnodes=" << nodes << '\n'
+                      << text << '\n';
+  fs::permissions(file, fs::perms::owner_all);
+}
+
+// What is wrong with what the drill said; empty where it said what it must.
+std::string fault_of(const Counterpart& one) {
+  const auto fault = std::ranges::find(faults(), one.drill, &Fault::name);
+  if (fault == faults().end()) return "there is no such drill";
+  if (!fault->missing({}).empty()) return "";  // it cannot be held here
+  const TemporaryDirectory directory;
+  const fs::path struck = directory.path() / "struck";
+  write_program(directory.path() / "tallyd", TALLY_BINARY_DIR "/tallyd", one.node, struck, one.nodes);
+  if (one.venue)
+    write_program(directory.path() / "tally", TALLY_BINARY_DIR "/tally", *one.venue, struck, one.nodes);
+  else
+    fs::create_symlink(TALLY_BINARY_DIR "/tally", directory.path() / "tally");
+  DrillSettings settings;
+  settings.directory = directory.path() / "drill";
+  settings.profile = TALLY_SOURCE_DIR "/cfg/default.yaml";
+  settings.nodes = one.nodes;
+  settings.lead_in_ms = settings.tail_ms = 500;
+  settings.patience = {6'000, 3'000, 0};
+  settings.programs = directory.path();
+  settings.tell = [&](const std::string& what) {
+    if (what.find("acknowledged so far") != std::string::npos) std::ofstream(struck) << what;
+  };
+  const DrillReport report = run_drill(*fault, settings);
+  std::string said;
+  for (const Verdict& verdict : report.verdicts) {
+    if (verdict.finding != Finding::broken) continue;
+    if (verdict.invariant == one.invariant && verdict.why.find(one.why) != std::string::npos) return "";
+    said += verdict.invariant + ": " + verdict.why + "; ";
+  }
+  return said.empty() ? "it held" + (report.skipped.empty() ? "" : ", skipped: " + report.skipped) : "it says " + said;
+}
+
+// Of each way to break something the first drill: all of them take minutes. TALLY_DRILL names others by a part of their name, ""
+// all.
+std::vector<Counterpart> wanted() {
+  std::vector<Counterpart> found;
+  std::set<const std::string*> ways;
+  const char* named = std::getenv("TALLY_DRILL");
+  for (const Counterpart& one : counterparts)
+    if (named ? std::string_view(one.drill).find(named) != std::string_view::npos : ways.insert(&one.node).second)
+      found.push_back(one);
+  return found;
+}
+
+}  // namespace
+
+TEST_CASE("Where what it guards is broken a drill says so") {
+  const std::vector<Counterpart> all = wanted();
+  std::mutex mutex;
+  std::size_t next = 0;
+  std::map<std::string, std::string> wrong;
+  const auto work = [&] {
+    for (;;) {
+      const Counterpart* one = nullptr;
+      {
+        const std::lock_guard lock(mutex);
+        if (next == all.size()) return;
+        one = &all[next++];
+      }
+      std::string why = "not tried";
+      for (int time = 0; time < tries && !why.empty(); ++time) {
+        try {
+          why = fault_of(*one);
+        } catch (const std::exception& failed) {
+          why = failed.what();
+        }
+      }
+      const std::lock_guard lock(mutex);
+      if (!why.empty()) wrong[one->drill] = why;
+    }
+  };
+  {
+    std::vector<std::jthread> threads;
+    for (std::size_t thread = 0; thread < at_once; ++thread) threads.emplace_back(work);
+  }
+  for (const auto& [drill, why] : wrong) {
+    CAPTURE(drill, why);
+    CHECK(why.empty());
+  }
+}
+
+TEST_CASE("No drill is without a counterpart") {
+  std::set<std::string> known{"sync-fails", "disk-full", "mixed-versions"};  // in drill_test.cpp
+  for (const Counterpart& one : counterparts) known.insert(one.drill);
+  for (const Fault& fault : faults()) {
+    CAPTURE(fault.name);
+    const bool never_held =
+        fault.name == "packets-reordered" || fault.name == "wall-clock-jumps" || fault.name == "machine-sleeps";
+    CHECK(known.contains(fault.name) != never_held);
+  }
+}

@@ -1,0 +1,18 @@
+# The fuzz targets. tests/system/readers runs them on damaged samples, and tools/fuzz runs them under libFuzzer.
+tally_fixture(readers inputs.cpp readers.cpp targets/*.cpp HEADERS node LIBRARIES tally_node)
+
+# Every test build links the fuzzer, so that a change cannot break it unnoticed. Only its main() differs.
+add_executable(fuzz)
+target_link_libraries(fuzz PRIVATE test_fixture_readers)
+if(TALLY_FUZZ)
+  target_sources(fuzz PRIVATE fuzzer.cpp)
+  target_link_options(fuzz PRIVATE -fsanitize=fuzzer)
+else()
+  glob_sources(sources fuzzer.cpp replay.cpp)
+  add_unit(fuzz main "${sources}" "")
+  compile_quickly(fuzz)
+  set(title "fuzz: the fuzzer writes a reader's samples into its corpus and runs them")
+  file(MAKE_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/corpus)
+  add_test(NAME ${title} COMMAND fuzz ${CMAKE_CURRENT_BINARY_DIR}/corpus)
+  set_tests_properties(${title} PROPERTIES ENVIRONMENT TALLY_READER=statement)
+endif()

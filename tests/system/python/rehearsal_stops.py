@@ -1,0 +1,339 @@
+"""Seeded episodes for protective stops on the whole stack. Each opens a position, disturbs it, and ends in a crash.
+
+No backtest has these races, so the oracles are the mock broker's books and the positions from before the crash.
+"""
+
+import itertools
+import json
+import shlex
+import shutil
+import tempfile
+from contextlib import ExitStack
+from decimal import Decimal
+from pathlib import Path
+from random import Random
+
+from support import TALLY
+from tallystick.drills.exchange import Exchange, FlatPlan, flat_bar
+from tallystick.rehearsal.adapter import FEATURES, MockAdapter
+from tallystick.rehearsal.broker import BrokerRules, MockBroker
+from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
+from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
+from tallystick.rehearsal.life import submit_with_money
+from tallystick.rehearsal.plan import RehearsalError, plain
+from tallystick.rehearsal.record import AccountRecord
+from tallystick.rehearsal.run import TICKS
+from tallystick.rehearsal.stack import Stack
+
+PRODUCT = "AAA"
+OWNERS = ["ann", "bob", "cy"]  # of the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
+EPISODES = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
+            "expiry", "failover", "restored_backup"]
+EPISODES_PER_SEED = 3
+
+
+class EpisodePlan(FlatPlan):
+    def __init__(self):
+        super().__init__()
+        self.bar_length, self.timeframe, self.start = MINUTE, "1m", from_iso("2024-03-05T10:00:00Z")
+        self.end = self.start + 600 * MINUTE
+        self.products = {PRODUCT: self.products[PRODUCT]}
+        self.bars = {PRODUCT: [flat_bar(opens, Decimal(100)) for opens in range(self.start - 5 * MINUTE, self.end, MINUTE)]}
+        self.strategies, self.has_quotes = [], True
+        self.profile = {"account": {}, "tradepicker": {"maxOpenPositions": 9}, "limits": {
+            **dict.fromkeys(["positionMax", "orderQuantityMax", "orderNotionalMax", "grossNotionalMax", "dailyLossMax"], 10**9),
+            "leverageMax": 5, "drawdownMax": 0.9}}
+
+
+class EpisodeBroker(MockBroker):
+    move = Exchange.move
+
+    def announce(self, kind, **terms):
+        """The fact takes effect with the next bar."""
+        fact = {"kind": kind, "product": PRODUCT, "effective_at": (self.clock.now() // MINUTE + 1) * MINUTE, **terms}
+        self.plan.facts.append(fact)
+        self._facts_due.append(fact)
+        return fact["effective_at"]
+
+
+def require(actual, expected, subject):
+    if actual != expected:
+        raise RehearsalError(f"{subject}: expected {expected}, but found {actual}")
+
+
+class Episodes:
+    def __init__(self, stack, random):
+        self.stack, self.broker, self.random = stack, stack.broker, random
+        self.keys, self.price, self.side, self.seen = itertools.count(), Decimal(100), 1, None
+        self.forgotten = []  # filled orders that are missing from a restored journal
+        stack.start()
+        self.submit("SetInstructions", by="ada", stops=[{"source": name, "multiple": "1"} for name in ("desk", "contra")])
+        for name, source in {**dict.fromkeys(OWNERS, "desk"), "dee": "contra", "eve": "holder"}.items():
+            capital = str(random.randint(9000, 60000) if source == "desk" else 12000)
+            self.submit("DepositFunds", investor=name, amount=capital)
+            self.submit("AddSubscription", subscription=name, investor=name, source=source, product=PRODUCT, capital=capital,
+                        terms={"risk_fraction": "1", "leverage_max": "0.9", "stop_required": False, "active": True})
+        self.next_bar()
+        self.until("the start", lambda: True)
+
+    def submit(self, message, **fields):
+        command = {"message": message, "key": f"k-{next(self.keys)}", **fields}
+        submit_with_money(self.stack, command)
+        return command
+
+    def signal(self, source, direction, ratio="0.05"):
+        return self.submit("SendSignal", source=source, product=PRODUCT, direction=direction, stop_loss_ratio=ratio)
+
+    def wait(self, duration):
+        self.stack.settle()
+        self.broker.advance_to(self.broker.clock.now() + duration)
+        self.broker.publish(PRODUCT)
+        self.stack.settle()
+
+    def next_bar(self):
+        self.wait(MINUTE - self.broker.clock.now() % MINUTE + SECOND)
+
+    def until(self, goal, is_reached):
+        """Lets time pass until the goal holds, the status has no problem, and the books and the stops equal the broker's."""
+        for tick in TICKS[:-6]:
+            self.wait(tick)
+            self.seen = Observation(self.stack, self.seen)
+            with self.broker.lock:
+                faults = [row.text
+                          for row in (*check_holdings(self.seen, self.stack), *check_resting_stops(self.seen, self.broker))]
+                faults += [row["text"] for row in self.seen.problems]
+                if not faults and not self.broker.working_orders() and is_reached():
+                    return
+        raise RehearsalError(f"waited in vain for {goal}: {faults}, positions {self.seen.positions}, stops {self.seen.stops}")
+
+    def held(self):
+        return {name: self.seen.positions[name] for name in OWNERS}
+
+    def await_stop(self, condition=lambda: True):
+        """One order rests at the level, for the owners' whole position or else the account's."""
+        def rests():
+            size = min(sum(self.held().values()), self.broker.positions[PRODUCT], key=abs)
+            level = self.price * (1 - self.side * Decimal("0.05"))
+            return [(stop.quantity, abs(stop.stop - level) <= Decimal("0.01")) for stop in self.broker.resting_stops()] == [
+                (-size, True)]
+        self.until("the stop to rest", lambda: all(self.held().values()) and rests() and condition())
+
+    def enter(self, side=0):
+        self.side = side or self.random.choice([1, 1, -1])
+        self.entry = self.signal("desk", self.side)
+        self.await_stop()
+
+    def move_beyond_level(self):
+        self.broker.move(round(self.price * (1 - self.side * Decimal(self.random.randint(6, 15)) / 100), 2), PRODUCT)
+
+    def crash(self, off=None, meanwhile=lambda: None):
+        """Usually every process is off."""
+        before, fills = self.held(), len(self.broker.fills)
+        if off or (off is None and self.random.random() < 0.6):
+            self.stack.kill()
+        self.move_beyond_level()
+        self.wait(SECOND)
+        require(len(self.broker.fills) > fills, True, "a fill of the stop at the broker")
+        meanwhile()
+        if not self.stack.node.running:
+            self.wait(self.random.choice([3 * SECOND, 20 * MINUTE]))
+            self.stack.start()
+        self.await_exit(before, fills)
+
+    def await_exit(self, before, fills):
+        self.until("the exit", lambda: not any(self.held().values()))
+        self.broker.move(self.price, PRODUCT)
+        self.next_bar()
+        self.stack.submit(self.entry)  # the provider's retry reopens nothing
+        self.until("the account to stay flat", lambda: not any(self.held().values()))
+        require(sum(abs(fill.quantity) for fill in self.broker.fills[fills:]), abs(sum(before.values())), "the traded quantity")
+
+    def leave(self, name, source):
+        self.signal(source, 0)
+        self.until(f"the exit of {name}", lambda: not self.seen.positions[name])
+
+    def state(self, name):
+        return self.stack.request("state", shard="rehearsal", entity=f"subscription/{name}")["state"]
+
+    def all_off(self):
+        self.enter()
+        held, before = self.held(), {name: self.state(name) for name in OWNERS}
+        self.crash(off=True)
+        for name in OWNERS:
+            after = self.state(name)
+            proceeds = sum(Decimal(after[key]) - Decimal(before[name][key]) for key in ("cash", "buffer", "fees"))
+            require(proceeds, held[name] * self.broker.fills[-1].price, f"the proceeds of {name}")
+
+    def trigger_during_cancel(self):
+        self.enter()
+        before, fills = self.held(), len(self.broker.fills)
+        self.broker.before_stop_cancel = self.move_beyond_level
+        if self.random.random() < 0.5:
+            self.signal("desk", 0)
+        else:
+            self.submit("FlattenPositions", by="ada", reason="drill", scope={"kind": "investor", "name": "bob"})
+        self.await_exit(before, fills)
+        require(bool(self.broker.fills[fills].order.stop), True, "the stop to fill first")
+
+    def partial_fill(self):
+        self.enter()
+        self.broker.stop_remainder = self.random.choice(["canceled", "open"])
+        self.crash()
+
+    def opposite_sources(self):
+        self.enter()
+        self.signal("contra", -self.side, "0.3")
+        self.await_stop(lambda: self.seen.positions["dee"])
+        self.crash()
+        self.until("the other stop",
+                   lambda: [-stop.quantity for stop in self.broker.resting_stops()] == [self.seen.positions["dee"]])
+        self.leave("dee", "contra")
+
+    def withdrawal(self):
+        self.enter()
+        held = self.held()["ann"]
+        amount = round(abs(held) * self.price / 3)
+        self.submit("WithdrawFunds", investor="ann", amount=plain(Decimal(amount)), immediate=True)
+        self.await_stop(lambda: abs(self.held()["ann"]) < abs(held))
+        self.until("the payout", lambda: any(Decimal(row["withdrawals"]) == amount
+                                             for row in json.loads(self.stack.operate("statement"))["investors"]))
+        self.broker.transfer(-amount)
+        self.crash()
+
+    def split(self):
+        self.enter()
+        held, ratio, off = self.held(), self.random.choice([2, 4]), self.random.random() < 0.5
+        if off:
+            self.stack.kill()
+        self.price /= ratio
+        with self.broker.lock:
+            self.broker.clock.jump_to(self.broker.announce("split", new_shares=ratio, old_shares=1) + SECOND)
+            self.broker.move(self.price, PRODUCT)
+            self.broker.advance_to(self.broker.clock.now())
+        self.next_bar()
+        if off:
+            self.stack.start()
+        self.await_stop(lambda: self.held() == {name: quantity * ratio for name, quantity in held.items()})
+        self.crash()
+
+    def dividend_after_fill(self):
+        def pay():
+            self.wait(5 * SECOND)
+            self.broker.announce("dividend", per_unit="0.25")
+            self.next_bar()
+        self.signal("holder", 1)
+        self.until("the entry of eve", lambda: self.seen.positions["eve"])
+        self.enter(1)
+        self.crash(off=True, meanwhile=pay)
+        self.until("the dividend", lambda: Decimal(self.state("eve")["income"]) == self.seen.positions["eve"] / 4)
+        require([Decimal(self.state(name)["income"]) for name in OWNERS], [0] * 3, "the dividends of the stopped owners")
+        self.leave("eve", "holder")
+
+    def expire_stop(self):
+        off = self.random.random() < 0.5
+        if off:
+            self.stack.kill()
+        self.broker.end(self.broker.resting_stops()[0], "expired")
+        if off:
+            self.stack.start()
+
+    def expiry(self):
+        self.enter()
+        self.expire_stop()
+        self.await_stop()
+        self.crash()
+
+    def move_to_another_machine(self):
+        """A new leader has the journal, and none of the old broker process's records."""
+        self.stack.kill()
+        shutil.rmtree(self.stack.broker_directory)
+        self.stack.configure()
+
+    def failover(self):
+        self.enter()
+        moment = self.random.choice(["resting", "filled", "request", "response"])
+        if moment == "filled":
+            return self.crash(off=True, meanwhile=self.move_to_another_machine)
+        if moment != "resting":  # of the stop's renewal
+            self.broker.hold_next_order = moment
+            self.broker.end(self.broker.resting_stops()[0], "expired")
+            for tick in itertools.takewhile(lambda _: not self.broker.holds_order, TICKS):
+                self.wait(tick)
+        self.move_to_another_machine()
+        self.broker.release_order(lost=self.random.random() < 0.5)
+        self.stack.start()
+        self.await_stop()
+        self.crash()
+
+    def assign_unknown_fill(self):
+        """The fill is a break, and the operator runs the remedies that the status prints."""
+        self.stack.start()
+        for tick in TICKS[:18]:
+            self.wait(tick)
+        for _ in range(10):
+            alarms = alarms_in(json.loads(self.stack.operate("status")))
+            commands = [row["commands"][0] for row in alarms if row.get("commands")]
+            if not commands:
+                return
+            finished = self.stack.run_as_printed(shlex.split(commands[0]))
+            require(finished.returncode, 0, f"`{commands[0]}` ({finished.stderr})")
+            self.wait(2 * SECOND)
+
+    def restored_backup(self):
+        """Since the backup, the stop has filled, or been replaced by one that the restored journal does not know, or both."""
+        def restore():
+            self.wait(5 * SECOND)
+            self.move_to_another_machine()
+            shutil.rmtree(self.stack.node_directory)
+            self.stack.operate("restore", "--from", "backup")
+            (self.stack.node_directory / "shifted-clock").touch()
+            self.seen.journal_end = None
+        self.enter()
+        self.stack.operate("backup", "--to", "backup")
+        if self.random.random() < 0.3:
+            # A running node would sell the rest of a partial fill, with an order that the backup lacks.
+            return self.crash(off=self.broker.rules.fills_in_parts or None, meanwhile=restore)
+        self.expire_stop()
+        self.await_stop()
+        if self.random.random() < 0.5:
+            fills = len(self.broker.fills)
+            self.crash(meanwhile=lambda: (restore(), self.assign_unknown_fill()))
+            self.forgotten = [fill.order for fill in self.broker.fills[fills:]]
+            return
+        restore()
+        self.stack.start()
+        self.await_stop()
+        self.crash()
+
+
+def run_episodes(seed, names=None):
+    """Returns whether the seed passed, and its report. Any four consecutive seeds include every episode."""
+    random, programs = Random(seed), TALLY.resolve().parent
+    names = names or [EPISODES[(seed * EPISODES_PER_SEED + i) % len(EPISODES)] for i in range(EPISODES_PER_SEED)]
+    rules = BrokerRules(late_orders=random.choice(["deadline", "unique_id"]), stop_blocks_opposite=random.random() < 0.5,
+                        adjusts_stops=random.random() < 0.5, refuses_reversals=random.random() < 0.5)
+    adapter = MockAdapter(rules.with_noise(seed) if random.random() < 0.5 else rules,
+                          FEATURES - {"events"} if random.random() < 0.3 else FEATURES)
+    directory, plan, name = Path(tempfile.mkdtemp(prefix=f"tally-stops-{seed}-")), EpisodePlan(), "the start"
+    broker = EpisodeBroker(plan, ShiftedClock(directory / "clock", plan.start + 10 * SECOND), adapter.rules)
+    try:
+        with ExitStack() as cleanup:
+            cleanup.callback(broker.release_order, lost=True)
+            stack = Stack(programs, directory, broker, adapter, cleanup)
+            episodes = Episodes(stack, random)
+            for name in names:
+                getattr(episodes, name)()
+                require(broker.open_orders(), [], "the open orders")
+            episodes.submit("RequestReconciliation", cause="operator")
+            episodes.until("the last reconciliation", lambda: True)
+            live = AccountRecord(programs, stack.node_directory, stack.environment)
+        for order in episodes.forgotten:  # like a trade by hand, it is assigned instead of allocated
+            order.client_id = ""
+        assigned = sum(Decimal(body["quantity"]) for _, body in live.events("DriftResolved") if body.get("subscription"))
+        require(assigned, sum(fill.quantity for fill in broker.fills if not fill.order.client_id), "the assigned quantity")
+        require(list(check_final_books(live, live, broker)), [], "the violations")
+    except RehearsalError as error:
+        return False, (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"
+                       f"  To repeat: tests/system/python/rehearse.py --stops --seed {seed}")
+    shutil.rmtree(directory)
+    return True, f"seed {seed}: passed ({', '.join(names)})"

@@ -1,0 +1,213 @@
+"""The scripts that size the build and that keep CI's checks from passing without running."""
+
+import json
+import os
+import shutil
+import subprocess
+
+from support import ROOT, TALLY, ProgramTest, main
+
+GIB = 2 ** 30
+
+
+class ScriptTest(ProgramTest):
+    def put(self, name, text, executable=False):
+        path = self.folder / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_text(text)
+        if executable:
+            path.chmod(0o755)
+
+    def run_script(self, *command, **variables):
+        """Programs in the test's folder `bin` replace those of the machine."""
+        environment = {name: value for name, value in os.environ.items() if not name.startswith(("TALLY_", "GIT_"))}
+        environment.update(variables, PATH=f"{self.folder}/bin:{os.environ['PATH']}")
+        return subprocess.run(list(map(str, command)), cwd=self.folder, env=environment, capture_output=True, text=True)
+
+    def output(self, *command, **variables):
+        finished = self.run_script(*command, **variables)
+        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
+        return finished.stdout.strip()
+
+    def commit(self):
+        self.output("git", "init", "--quiet")
+        self.output("git", "add", "--all")
+        self.output("git", "-c", "user.name=test", "-c", "user.email=test@example.invalid", "-c", "commit.gpgsign=false",
+                    "commit", "--quiet", "--allow-empty", "--message", "Change")
+        return self.output("git", "rev-parse", "HEAD")
+
+
+class Jobs(ScriptTest):
+    def jobs(self, cores, available_gib, groups="", files=(), size=(1, 2000), **variables):
+        shutil.rmtree(self.folder / "sys", ignore_errors=True)
+        self.put("bin/nproc", f'#!/bin/sh\necho "${{OMP_NUM_THREADS:-{cores}}}"\n', executable=True)
+        self.put("proc/meminfo", f"MemTotal: 999999999 kB\nMemAvailable: {int(available_gib * 2 ** 20)} kB\n")
+        self.put("proc/self/cgroup", groups)
+        for name, text in dict(files).items():
+            self.put("sys/fs/cgroup/" + name, f"{text}\n")
+        return int(self.output(ROOT / "tools/jobs", *size, self.folder, **variables))
+
+    def test_the_cores_or_the_available_memory_limit_the_jobs(self):
+        self.assertEqual(self.jobs(16, 64), 16)
+        self.assertEqual(self.jobs(16, 64, OMP_NUM_THREADS="1"), 16)
+        self.assertEqual(self.jobs(8, 5.5), 2)  # an 8 GB laptop with a desktop
+        self.assertEqual(self.jobs(8, 1), 1)
+        self.assertEqual(self.jobs(2, 20, size=(3, 500)), 6)
+
+    def test_the_limits_of_a_container_count_at_every_level(self):
+        for groups, files, expected in [
+            ("0::/\n", {"cpu.max": "max 100000", "memory.max": "max"}, 32),
+            ("0::/\n", {"cpu.max": "250000 100000"}, 3),
+            ("0::/a/b\n", {"a/cpu.max": "400000 100000", "a/b/cpu.max": "max 100000"}, 4),
+            ("0::/a/b\n", {"a/memory.max": 9 * GIB, "a/memory.stat": f"anon {2 * GIB}\nfile {6 * GIB}"}, 3),
+            ("0::/a\n", {"a/memory.max": "max", "a/memory.high": 5 * GIB}, 2),
+            ("3:cpu,cpuacct:/docker/x\n", {"cpu,cpuacct/cpu.cfs_quota_us": 200000, "cpu,cpuacct/cpu.cfs_period_us": 100000}, 2),
+            ("3:cpu:/\n", {"cpu/cpu.cfs_quota_us": -1, "cpu/cpu.cfs_period_us": 100000}, 32),
+            ("4:memory:/x\n", {"memory/x/memory.limit_in_bytes": 8 * GIB, "memory/x/memory.stat": f"total_rss {GIB}"}, 3),
+            ("4:memory:/\n", {"memory/memory.limit_in_bytes": 9223372036854771712}, 32),
+        ]:
+            with self.subTest(files):
+                self.assertEqual(self.jobs(32, 128, groups, files), expected)
+
+    def test_a_variable_overrides_the_limits(self):
+        self.assertEqual(self.jobs(2, 1, TALLY_JOBS="5"), 5)
+        refused = self.run_script(ROOT / "tools/jobs", TALLY_JOBS="many")
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("Set it to a number", refused.stderr)
+
+
+class Progress(ScriptTest):
+    def test_the_build_shows_the_time_left_and_the_compilers_messages(self):
+        self.put("ninja.txt", "[1/80 30.1] a\n[8/80 120.5] b\nb.cpp:1: warning: unused\n[9/80 130.0] c\n[79/80 900.0] d\n")
+        self.assertEqual(self.output("bash", "-c", f"source '{ROOT}/tools/setup.sh'; show_progress <ninja.txt").splitlines(),
+                         ["Building: step 1 of 80", "Building: step 8 of 80, about 18 minutes left", "b.cpp:1: warning: unused",
+                          "Building: step 79 of 80, less than a minute left"])
+
+
+class Skips(ScriptTest):
+    """./test in a project whose build does nothing and whose tests are shell commands."""
+
+    def run_tests(self, commands, **variables):
+        shutil.copy(ROOT / "test", self.folder)
+        shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
+        self.put("tools/setup.sh", "install_missing() { :; }\npackages_to_build=()\npackages_to_test=()\n"
+                 'build() { echo "built $1"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests; }\n')
+        self.put("allowed", "# A comment\nno tmpfs\n")
+        self.put("build/release/CTestTestfile.cmake", "".join(
+            f'add_test("a: {name}" sh -c [[{command}]])\nset_tests_properties("a: {name}" PROPERTIES SKIP_RETURN_CODE 77)\n'
+            for name, command in {"passes": "true", **commands}.items())
+            + 'set_tests_properties("a: passes" PROPERTIES LABELS script)')
+        return self.run_script("./test", **variables)
+
+    def test_a_failure_in_either_phase_or_in_a_background_build_fails_the_run(self):
+        self.assertTrue(self.run_tests({"second": "true"}).stdout.endswith("2 passed, 0 failed, 0 skipped\n"))
+        for commands in {"passes": "false", "second": "true"}, {"second": "false"}:
+            self.assertTrue(self.run_tests(commands).stdout.endswith("1 passed, 1 failed, 0 skipped\n"))
+        for broken in "tests", "asan", "tsan":
+            finished = self.run_tests({"second": "true"}, BROKEN=broken, TALLY_SANITIZERS="a", TALLY_THREAD_SANITIZER="1")
+            self.assertEqual(finished.returncode, 1)
+            self.assertTrue(finished.stdout.endswith(f"built {broken}\n"), finished.stdout)
+
+    def test_a_skip_is_reported_and_fails_only_if_it_is_not_allowed(self):
+        commands = {"disk": "echo SKIPPED: no tmpfs && exit 77", "page": "echo SKIPPED: npm failed && exit 77"}
+        lenient = self.run_tests(commands)
+        self.assertEqual(lenient.returncode, 0, lenient.stdout + lenient.stderr)
+        self.assertIn("a: page (npm failed)\n", lenient.stdout)
+        self.assertTrue(lenient.stdout.endswith("1 passed, 0 failed, 2 skipped\n"), lenient.stdout)
+        strict = self.run_tests(commands, TALLY_ALLOWED_SKIPS="allowed")
+        self.assertEqual(strict.returncode, 1)
+        self.assertIn("not in allowed:\na: page (npm failed)\n1 passed, 1 failed", strict.stdout)
+        del commands["page"]
+        self.assertEqual(self.run_tests(commands, TALLY_ALLOWED_SKIPS="allowed").returncode, 0)
+        self.assertNotEqual(self.run_tests(commands, TALLY_ALLOWED_SKIPS="mistyped").returncode, 0)
+
+    def test_no_kind_of_skip_stays_hidden(self):
+        for command, reason in [("exit 77", "no reason given"), ("echo SKIPPED: a part", "a part"),
+                                ("echo SKIPPED: no tmpfs && echo SKIPPED: no browser && exit 77", "no browser")]:
+            with self.subTest(command):
+                finished = self.run_tests({"hides": command}, TALLY_ALLOWED_SKIPS="allowed")
+                self.assertEqual(finished.returncode, 1)
+                self.assertIn(f"not in allowed:\na: hides ({reason})\n", finished.stdout)
+
+
+class Schedule(ScriptTest):
+    def test_every_long_test_exists_and_starts_before_the_others(self):
+        # A folder of its own, because ctest writes its log also when it only lists the tests.
+        self.put("CTestTestfile.cmake", f'subdirs("{TALLY.parent}")\n')
+        tests = json.loads(self.output("ctest", "--show-only=json-v1"))["tests"]
+        costs = {test["name"]: one["value"] for test in tests for one in test["properties"] if one["name"] == "COST"}
+        self.assertEqual(sorted(costs, key=costs.get, reverse=True),
+                         (ROOT / "tests/support/schedule/longest.txt").read_text().splitlines()[1:])
+
+
+class Commits(ScriptTest):
+    def test_a_commit_that_lacks_a_header_is_named(self):
+        self.put("a.cpp", '#include "generated.hpp"\n')
+        base = self.commit()
+        self.put("b.cpp", '#include "b.hpp"\n#include "generated.hpp"\n')
+        broken = self.commit()
+        self.put("b.hpp", "")
+        complete = self.commit()
+        self.commit()
+        finished = self.run_script(ROOT / "tools/check_commits", base)
+        self.assertEqual(finished.returncode, 1)
+        self.assertEqual([line.split(",")[0] for line in finished.stdout.splitlines()], [f"commit {broken[:8]} includes b.hpp"])
+        self.output(ROOT / "tools/check_commits", complete)
+        self.assertNotEqual(self.run_script(ROOT / "tools/check_commits", "unknown").returncode, 0)
+
+
+class Lint(ScriptTest):
+    """tools/lint in a small repository, with linters that only record their arguments."""
+
+    def setUp(self):
+        super().setUp()
+        self.sources = {f"new/{number:02}.cpp" for number in range(80)}
+        for name in [*self.sources, "old/moved.cpp", "new/script.py"]:
+            self.put(name, "")
+        self.put(".gitignore", "/bin\n/calls\n")
+        self.put(".ci/lint_exempt", "# A comment\nold/moved.cpp\n")
+        self.put(".ci/linted", "")
+        for program in ("bin/clang-format", "bin/shellcheck", "bin/flake8", "bin/mypy", "tools/tidy", "tools/check_commits",
+                        "app/console/build.sh", "app/console/lint/run.sh", "adapters/lint.sh"):
+            name = program.split("/")[-1]
+            self.put(program, f'#!/bin/sh\necho "$@" >calls/{name}\n[ "$BROKEN" != {name} ]\n', executable=True)
+        (self.folder / "calls").mkdir()
+        self.put("tools/lint", (ROOT / "tools/lint").read_text().replace("89213a7", self.commit()), executable=True)
+        self.put(".ci/linted", self.commit())
+
+    def given_to(self, linter):
+        return (self.folder / "calls" / linter).read_text().split()
+
+    def test_the_stamp_limits_only_clang_tidy(self):
+        self.put("new/07.cpp", "changed")
+        self.output("tools/lint")
+        self.assertEqual({word for word in self.given_to("clang-format") if word.endswith(".cpp")}, self.sources)
+        for linter, file in (("flake8", "new/script.py"), ("mypy", "new/script.py"), ("shellcheck", "tools/lint")):
+            self.assertIn(file, self.given_to(linter))
+        self.assertEqual(self.given_to("tidy")[:2], ["new/07.cpp", "--uncached"])
+
+    def test_the_samples_cover_every_file(self):
+        sampled = []
+        for _ in range(40):
+            self.commit()
+            self.output("tools/lint")
+            sampled += self.given_to("tidy")[1:]
+        self.assertEqual(sorted(sampled), sorted(self.sources))
+
+    def test_a_failing_linter_fails_the_run_and_leaves_the_stamp(self):
+        head = self.commit()
+        for linter in ("clang-format", "tidy", "shellcheck", "flake8", "mypy", "check_commits"):
+            self.assertEqual(self.run_script("tools/lint", "--record", BROKEN=linter).returncode, 1, linter)
+        self.assertNotEqual((self.folder / ".ci/linted").read_text().strip(), head)
+        self.output("tools/lint", "--record")
+        self.assertEqual((self.folder / ".ci/linted").read_text().strip(), head)
+
+    def test_an_exemption_ends_with_its_file(self):
+        self.output("git", "mv", "old/moved.cpp", "new/moved.cpp")
+        refused = self.run_script("tools/lint")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("old/moved.cpp", refused.stderr)
+
+
+if __name__ == "__main__":
+    main()
