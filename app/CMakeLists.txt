@@ -7,37 +7,39 @@ tally_library(stage "-Og job/scenarios/stage.cpp job/scenarios/play.cpp")
 target_link_libraries(tally_stage PUBLIC tally_entities tally_persistence)
 precompiled_header(messages tally_stage)
 
+# The argument parser and the exit codes of every program. command.cpp is the only source that includes CLI11.
+tally_library(arguments "COLD commands/command.cpp commands/command_text.cpp commands/completion.cpp commands/manual.cpp exit_code.cpp")
+target_link_libraries(tally_arguments PUBLIC tally_node)
+
+# All that `tally demo` needs of this folder.
+tally_library(demo "COLD commands/command_line.cpp commands/job_commands.cpp commands/stale_notice.cpp commands/table_options.cpp
+                    job/closing_note.cpp job/p*.cpp job/s*.cpp job/job.cpp")
+target_link_libraries(tally_demo PUBLIC tally_arguments)
+
+# All that tallyd needs of this folder. It contains no command and no drill, and runs no backtest.
+tally_library(service
+  "COLD notify/*.cpp backtest/config_broker.cpp"
+  "COLD service/*.cpp cluster/*.cpp broker/*.cpp commands/account_notice.cpp free_address.cpp standalone_node.cpp")
+target_link_libraries(tally_service PUBLIC tally_arguments tally_gateway tally_fix)
+
+# Each main() is in a library, because a program's own objects would precede the optimized ones (programs.cmake).
+tally_library(tally_main "COLD tally.cpp")
+target_link_libraries(tally_tally_main PUBLIC tally_app)
+tally_library(tallyd_main "COLD tallyd.cpp")
+target_link_libraries(tally_tallyd_main PUBLIC tally_service)
+tally_library(demo_main "COLD demo.cpp")
+target_link_libraries(tally_demo_main PUBLIC tally_demo)
+
 tally_library(app
-  "-O1 commands/command.cpp"  # the only source that includes CLI11
-  "-Og commands/[a-l]*.cpp"
-  "-Og commands/*.cpp"
-  "-O1 notify/*.cpp backtest/config*.cpp backtest/default_config.cpp"
+  "COLD commands/[a-l]*.cpp"
+  "COLD commands/*.cpp"
+  "COLD backtest/config*.cpp"
   "backtest/*.cpp"
-  "-Og drill/*.cpp job/job.cpp"  # job.cpp has a using-directive, so it must come last in its unit
-  "-Og job/*.cpp job/scenarios/*.cpp"
-  "-Og *.cpp */*.cpp"
-  EXCEPT tally.cpp tallyd.cpp huge_pages.cpp training/*.cpp job/scenarios/stage.cpp job/scenarios/play.cpp)
-target_link_libraries(tally_app PUBLIC tally_gateway tally_node tally_stage tally_fix tally_training)
-precompiled_header(node tally_app)
+  "COLD drill/*.cpp"
+  "COLD job/*.cpp job/scenarios/*.cpp"
+  "COLD *.cpp */*.cpp"
+  EXCEPT huge_pages.cpp)
+target_link_libraries(tally_app PUBLIC tally_service tally_demo tally_stage tally_training)
+precompiled_header(node tally_arguments tally_demo tally_service tally_app tally_tally_main tally_tallyd_main tally_demo_main)
 
-# Link settings for our own programs and for the benchmarks that measure them. Users of the libraries do not get these.
-add_library(tally_program INTERFACE)
-target_link_options(tally_program INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
-# The linker keeps the first copy of each inline function, so the best optimized objects come before the libraries with -Og units.
-foreach(library entities actors strategy files messages market persistence live node gateway)
-  target_sources(tally_program INTERFACE $<TARGET_OBJECTS:tally_${library}>)
-endforeach()
-# With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
-if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
-  target_link_libraries(tally_program INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
-  target_sources(tally_program INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/huge_pages.cpp)
-endif()
-
-foreach(program tally tallyd)
-  add_executable(${program})
-  add_unit(${program} main ${program}.cpp -O1)
-  target_link_libraries(${program} PRIVATE tally_program tally_app)
-  set_target_properties(${program} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-endforeach()
-precompiled_header(node tallyd)
-link_commit(tally tallyd)
+include(programs.cmake)

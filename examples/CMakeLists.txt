@@ -1,7 +1,7 @@
 # Each example is a complete program, and runs as a test.
 function(tally_example name)
   add_executable(example_${name} ${name}.cpp)
-  compile_quickly(example_${name})
+  compile_unoptimized(example_${name})
   target_link_libraries(example_${name} PRIVATE ${ARGN})
   add_test(NAME "examples: ${name}" COMMAND example_${name})
 endfunction()

@@ -43,7 +43,7 @@ tally_test(actors/simulated_exchange PURE HEADERS entities LIBRARIES tally_entit
 tally_test(actors/subscription PURE HEADERS entities LIBRARIES test_fixture_routes)
 tally_test(actors/live_host LIBRARIES tally_live SEPARATE caf_annotations.cpp)
 if(TALLY_SANITIZE STREQUAL "thread")  # so that the programs can run a rehearsal under TSan
-  target_sources(tally_program INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/actors/live_host/caf_annotations.cpp)
+  target_sources(tally_runtime INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/actors/live_host/caf_annotations.cpp)
 endif()
 # Compiles the backtest fast path again, with its deliberate defects.
 tally_test(actors/fast_path OPTIMIZED HEADERS node LIBRARIES tally_app SOURCES ../actors/host/backtest/fast_path/*.cpp DEFINITIONS TALLY_FAST_PATH_MUTATIONS)
@@ -79,7 +79,7 @@ glob_sources(counterparty lib/fix/counterparty/*.cpp)
 add_library(test_fix_counterparty STATIC ${counterparty})
 set_target_properties(test_fix_counterparty PROPERTIES CXX_STANDARD 14)
 target_compile_options(test_fix_counterparty PRIVATE -Wno-deprecated)
-compile_quickly(test_fix_counterparty)
+compile_unoptimized(test_fix_counterparty)
 target_link_libraries(test_fix_counterparty PRIVATE tally_fix_engine ${QUICKFIX_LIBRARY})
 tally_test(lib/fix LIBRARIES test_fix_counterparty tally_app)
 
@@ -114,7 +114,7 @@ foreach(source ${python_tests})
   cmake_path(GET source STEM name)
   add_test(NAME "python: ${name}" COMMAND ${TEST_PYTHON} -B ${source})
   set_tests_properties("python: ${name}" PROPERTIES ENVIRONMENT TALLY=${PROJECT_BINARY_DIR}/tally SKIP_RETURN_CODE 77)
-  if(NOT name STREQUAL "tools_test")  # it lists the tests of every program
+  if(NOT name MATCHES "^(tools|unoptimized)_test$")  # these list the tests of every program, or build in this folder
     set_tests_properties("python: ${name}" PROPERTIES LABELS script)
   endif()
 endforeach()

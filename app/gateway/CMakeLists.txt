@@ -1,7 +1,15 @@
-tally_library(gateway console/page_files.cpp "-O1 http/*.cpp" "mirror/*.cpp reads/*.cpp stream/*.cpp" "-Og */*.cpp")
+tally_library(gateway
+  "COLD console/page_files.cpp"
+  "COLD http/*.cpp"
+  "-Og metrics/*.cpp mirror/rule_causes.cpp reads/reader_text.cpp"  # with http/, all that tallyd links
+  "-O1 charts/*.cpp mirror/*.cpp reads/*.cpp stream/*.cpp"
+  "COLD */*.cpp")
 target_link_libraries(tally_gateway PUBLIC tally_node PRIVATE prometheus-cpp::core)
 precompiled_header(node tally_gateway)
 
-add_dependencies(tally_gateway console_page)
+twins_of(twins tally_gateway)
+foreach(target tally_gateway ${twins})
+  add_dependencies(${target} console_page)
+endforeach()
 set_source_files_properties(console/page_files.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON OBJECT_DEPENDS "${page_files}"
                             COMPILE_DEFINITIONS "TALLY_PAGE_DIR=\"${page_dir}\";TALLY_PAGE_STAMP=\"${page_dir}/stamp.hpp\"")

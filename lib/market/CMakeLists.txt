@@ -6,6 +6,6 @@ endif()
 tally_library(calendar calendar/*.cpp)
 target_link_libraries(tally_calendar PRIVATE date::date-tz)
 
-tally_library(market */*.cpp EXCEPT calendar/*.cpp)
+tally_library(market */*.cpp)
 target_link_libraries(tally_market PUBLIC tally_messages tally_calendar)
 precompiled_header(messages tally_market)

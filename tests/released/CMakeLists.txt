@@ -3,7 +3,7 @@
 # An example exactly as release 6d38cc9 shipped it, with the include paths of that release.
 add_executable(example_released one_account.cpp)
 target_include_directories(example_released PRIVATE ${forwarding_headers_dir})
-compile_quickly(example_released)
+compile_unoptimized(example_released)
 target_link_libraries(example_released PRIVATE tally_actors tally_persistence)
 add_test(NAME "released: the example one_account of the first release runs" COMMAND example_released)
 

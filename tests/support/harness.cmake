@@ -1,7 +1,7 @@
 # The test framework, and tally_test(), which declares one test program.
 
 add_library(test_main STATIC support/main.cpp)
-compile_quickly(test_main)
+compile_unoptimized(test_main)
 if(Catch2_FOUND AND Catch2_VERSION VERSION_GREATER_EQUAL 3)  # version 2 is header-only
   target_link_libraries(test_main PUBLIC Catch2::Catch2)
 endif()
@@ -10,9 +10,6 @@ target_link_libraries(test_main INTERFACE ${RAPIDCHECK_LIBRARY})
 configure_file(support/places.hpp.in ${PROJECT_BINARY_DIR}/generated/tests/support/places.hpp @ONLY)
 include_directories(${PROJECT_BINARY_DIR}/generated)
 
-# mold links a test program about five times as fast as the default linker.
-include(CheckLinkerFlag)
-check_linker_flag(CXX -fuse-ld=mold TALLY_HAS_MOLD)
 if(TALLY_HAS_MOLD)
   add_link_options(-fuse-ld=mold)
   # The linker keeps the first copy of each inline function, which should be the product's optimized one. Unlike the default linker,
@@ -25,7 +22,7 @@ endif()
 file(CONFIGURE OUTPUT headers.cpp CONTENT "")
 function(test_headers name library)
   add_library(test_headers_${name} STATIC ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
-  compile_quickly(test_headers_${name})
+  compile_unoptimized(test_headers_${name})
   target_link_libraries(test_headers_${name} PRIVATE ${library})
   target_precompile_headers(test_headers_${name} PRIVATE <tests/support/precompiled/${name}.hpp>)
 endfunction()
@@ -39,7 +36,7 @@ function(compile_test target)
     set(arg_HEADERS messages)
   endif()
   if(NOT CMAKE_BUILD_TYPE STREQUAL "Release" OR NOT (arg_COMPUTES OR arg_OPTIMIZED))
-    compile_quickly(${target})
+    compile_unoptimized(${target})
     if(NOT arg_HEADERS STREQUAL "none")
       target_precompile_headers(${target} REUSE_FROM test_headers_${arg_HEADERS})
     endif()

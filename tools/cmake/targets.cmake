@@ -19,7 +19,7 @@ function(glob_sources variable)
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
-# add_unit(TARGET NAME SOURCES OPTIONS): adds the sources to the target as one unit. The compiler options apply to release builds.
+# add_unit(TARGET NAME SOURCES OPTIONS): adds the sources to the target as one unit. The options apply to release builds.
 function(add_unit target name sources options)
   list(LENGTH sources count)
   if(TALLY_UNITY AND count GREATER 1)
@@ -33,63 +33,80 @@ function(add_unit target name sources options)
   endif()
   target_sources(${target} PRIVATE ${sources})
   if(options)
-    set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS "$<$<CONFIG:Release>:${options}>")
+    set(applies "$<AND:$<CONFIG:Release>,$<STREQUAL:$<TARGET_PROPERTY:NAME>,${target}>>")  # a twin may have the same source
+    set_property(SOURCE ${sources} APPEND PROPERTY COMPILE_OPTIONS "$<${applies}:${options}>")
   endif()
 endfunction()
 
-# add_units(TARGET UNIT... [EXCEPT PATTERN...]): each UNIT is one string of patterns, and optionally a compiler option such as -O1.
-# -Og suits code that mostly waits or calls other libraries: it generates code in about half the time of -O1.
-# A source belongs to the first unit that matches it.
-function(add_units target)
+# tally_library(NAME UNIT... [EXCEPT PATTERN...]): the static library tally_NAME.
+# Each UNIT is one string of patterns. A source belongs to the first unit of any library that matches it. The string may also
+# contain a compiler option such as -O1, or the word COLD for code that runs rarely, mostly waits, or only calls other code. Other
+# units are hot.
+function(tally_library name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" EXCEPT)
-  glob_sources(taken ${arg_EXCEPT})
+  set(library tally_${name})
+  add_library(${library} STATIC)
+  # Position-independent code otherwise cannot inline any function that has external linkage.
+  target_compile_options(${library} PRIVATE -fno-semantic-interposition)
+  glob_sources(excepted ${arg_EXCEPT})
   set(number 0)
   foreach(unit ${arg_UNPARSED_ARGUMENTS})
-    separate_arguments(unit)
+    string(REGEX MATCHALL "[^ \n]+" unit "${unit}")
     set(options ${unit})
-    list(FILTER options INCLUDE REGEX "^-")
-    list(FILTER unit EXCLUDE REGEX "^-")
+    list(FILTER options INCLUDE REGEX "^(-|COLD$)")
+    list(FILTER unit EXCLUDE REGEX "^(-|COLD$)")
     glob_sources(sources ${unit})
-    list(REMOVE_ITEM sources ${taken})
-    list(APPEND taken ${sources})
+    list(REMOVE_DUPLICATES sources)
+    get_property(taken GLOBAL PROPERTY tally_sources)
+    list(REMOVE_ITEM sources ${taken} ${excepted})
+    set_property(GLOBAL APPEND PROPERTY tally_sources ${sources})
     math(EXPR number "${number} + 1")
-    add_unit(${target} ${number} "${sources}" "${options}")
+    add_library_unit(${library} ${number} "${sources}" "${options}")
   endforeach()
+  if(TARGET ${library}_cold)
+    target_sources(${library} PRIVATE $<TARGET_OBJECTS:${library}_cold>)
+    set_property(TARGET ${library} PROPERTY LINKER_LANGUAGE CXX)
+  endif()
 endfunction()
 
-# tally_library(NAME UNIT... [EXCEPT PATTERN...]): the static library tally_NAME.
-function(tally_library name)
-  add_library(tally_${name} STATIC)
-  add_units(tally_${name} ${ARGN})
-  # Position-independent code otherwise cannot inline any function that has external linkage.
-  target_compile_options(tally_${name} PRIVATE -fno-semantic-interposition)
+# add_library_unit(LIBRARY NAME SOURCES OPTIONS): as add_unit(), and gives the unit to the library's twins (twins.cmake).
+function(add_library_unit library name sources options)
+  if(NOT sources)
+    return()
+  elseif(options STREQUAL "COLD")
+    add_twin(${library} cold)
+    add_unit(${library}_cold ${name} "${sources}" "")
+    return()
+  endif()
+  add_unit(${library} ${name} "${sources}" "${options}")
+  if(clang)
+    add_twin(${library} quick)
+    add_unit(${library}_quick ${name} "${sources}" "")
+    target_compile_options(${library}_quick PRIVATE -w)  # g++ checks these sources
+  endif()
 endfunction()
 
-# precompiled_header(NAME TARGET...): in a unity build, the units of these targets begin with tools/cmake/precompiled/NAME.hpp. The
-# library tally_NAME compiles it.
+# precompiled_header(NAME TARGET...): in a unity build, the units of these targets and of their twins begin with
+# precompiled/NAME.hpp. The library tally_NAME compiles it, and tally_NAME_header does so for the twins.
 function(precompiled_header name)
   if(NOT TALLY_UNITY)
     return()
   endif()
+  set(header <tools/cmake/precompiled/${name}.hpp>)
   foreach(target ${ARGN})
     if(target STREQUAL "tally_${name}")
-      target_precompile_headers(${target} PRIVATE <tools/cmake/precompiled/${name}.hpp>)
+      target_precompile_headers(${target} PRIVATE ${header})
+      add_twin(${target} header)
+      file(CONFIGURE OUTPUT empty.cpp CONTENT "")
+      target_sources(${target}_header PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/empty.cpp)
+      target_precompile_headers(${target}_header PRIVATE ${header})
     else()
       target_precompile_headers(${target} REUSE_FROM tally_${name})
       target_compile_options(${target} PRIVATE -fPIC)  # as the header was compiled; a program has -fPIE
     endif()
+    twins_of(twins ${target})
+    foreach(twin ${twins})
+      target_precompile_headers(${twin} REUSE_FROM tally_${name}_header)
+    endforeach()
   endforeach()
-endfunction()
-
-# compile_quickly(TARGET): for test code that computes little. clang at -O0 takes about 60 % of the time of g++, whose -Og is as quick
-# as its -O0.
-function(compile_quickly target)
-  target_compile_options(${target} PRIVATE -fPIC)  # so that programs and libraries can share a precompiled header
-  find_program(TALLY_TEST_CLANG clang++-19)
-  if(TALLY_TEST_CLANG AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
-    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${PROJECT_SOURCE_DIR}/tests/support/compile_with_clang ${TALLY_TEST_CLANG})
-    target_compile_options(${target} PRIVATE -O0 -Wno-unknown-warning-option ${clang_warning_options})
-  else()
-    target_compile_options(${target} PRIVATE "$<$<CONFIG:Release>:-Og>")
-  endif()
 endfunction()

@@ -34,7 +34,7 @@ FetchContent_MakeAvailable(sample)
 class Programs(ProgramTest):
     def version_of(self, program):
         line = subprocess.check_output([TALLY.with_name(program), "--version"], text=True)
-        match = re.fullmatch(program + r" (\S+), journals up to format (\d+), rules \d+, commit (\w+)\n", line)
+        match = re.fullmatch(program + r" (\S+), journals up to format (\d+), rules \d+, commit (\w+)(, unoptimized)?\n", line)
         self.assertTrue(match, line)
         return match[1], match[3], int(match[2])
 
@@ -45,6 +45,13 @@ class Programs(ProgramTest):
             self.assertRegex(commit, "^[0-9a-f]{12}$")
         for page in ("README.md", "docs/install.md"):
             self.assertEqual(set(re.findall(r"tallystick_(.*?)_amd64", (ROOT / page).read_text())), {VERSION})
+
+    def test_tallyd_contains_no_command_drill_backtest_or_console(self):
+        symbols = {name: subprocess.check_output(["nm", "--demangle", "--defined-only", TALLY.with_name(name)], text=True)
+                   for name in ("tally", "tallyd")}
+        for name in ("tally::drill::", "tally::backtest::run_backtest(", "tally::run_job(", "tally::add_command(",
+                     "tally::add_investor_commands(", "tally::run_conformance(", "tally::page_file("):
+            self.assertEqual({program for program in symbols if name in symbols[program]}, {"tally"}, name)
 
     def test_the_cluster_status_has_the_version_of_each_reachable_node(self):
         version, commit, newest = self.version_of("tallyd")

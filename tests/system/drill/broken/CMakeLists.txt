@@ -9,9 +9,9 @@ foreach(name ignored_syncs endless_disk)
 endforeach()
 
 # tallyd with a defective consensus core.
-add_executable(tallyd_commits_alone $<TARGET_OBJECTS:tallyd> commits_alone.cpp)
+add_executable(tallyd_commits_alone commits_alone.cpp)
 add_unit(tallyd_commits_alone core "${consensus_core}" "")
 target_compile_definitions(tallyd_commits_alone PRIVATE TALLY_MUTATIONS)
-target_link_libraries(tallyd_commits_alone PRIVATE tally_app)
+target_link_libraries(tallyd_commits_alone PRIVATE tally_tallyd_main)
 
 add_dependencies(test_drill ignored_syncs endless_disk tallyd_commits_alone)
