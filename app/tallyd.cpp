@@ -12,6 +12,7 @@
 #include <new>
 #include <optional>
 
+#include "actors/host/live/build_version.hpp"
 #include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/shifted_clock.hpp"
 #include "actors/host/live/time_authority.hpp"
@@ -60,6 +61,8 @@ void log_to(const std::filesystem::path& file, const std::string& name = "tallyd
   auto logger = std::make_shared<spdlog::logger>(name, spdlog::sinks_init_list{rotating, terminal});
   logger->flush_on(spdlog::level::info);
   spdlog::set_default_logger(logger);
+  if (!is_optimized_build())
+    spdlog::warn("this program is unoptimized. Before you trade with money, let ./run finish and start build/release/tallyd");
 }
 
 // Signals are waited for, never handled: blocked in every thread, taken by the first one.

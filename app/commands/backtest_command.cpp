@@ -1,5 +1,8 @@
 #include "app/commands/backtest_command.hpp"
 
+#include <iostream>
+
+#include "actors/host/live/build_version.hpp"
 #include "app/backtest/session.hpp"
 #include "app/commands/entry_options.hpp"
 #include "app/commands/table_options.hpp"
@@ -129,6 +132,9 @@ void add_backtest_command(Command app, CommandLine& line) {
     asked->entry = changed(std::nullopt, *entry);
     asked->json = line.json;
     line.exit_code = backtest::run_backtest(*asked);
+    if (!is_optimized_build() && asked->batch.empty())
+      (line.json ? std::cerr : std::cout) << "\nThis program is unoptimized. For large backtests, let ./run finish and use "
+                                             "build/release/tally. The results are the same.\n";
   });
 }
 

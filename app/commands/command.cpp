@@ -338,7 +338,8 @@ ArgumentParser::ArgumentParser(const std::string& what, const std::string& progr
     : app_(std::make_unique<CLI::App>(what, program)), details_(std::make_unique<HelpDetails>()) {
   app_->set_help_flag("-h,--help", "Print this help and exit");
   app_->set_version_flag("--version", program + " " + build_version + ", journals up to format " + std::to_string(newest_format) +
-                                          ", rules " + std::to_string(newest_rules) + ", commit " + build_commit)
+                                          ", rules " + std::to_string(newest_rules) + ", commit " + build_commit +
+                                          (is_optimized_build() ? "" : ", unoptimized"))
       ->description("Print the version, the newest supported formats and the commit, and exit");
   app_->add_option_function<std::string>(
       "--describe-to",

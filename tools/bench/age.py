@@ -22,6 +22,8 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
 
+from optimized import require_optimized
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "python"))
 from tallystick.rehearsal.clock import DAY, HOUR, MINUTE, ShiftedClock, to_iso  # noqa: E402
 from tallystick.rehearsal.plan import Json, RehearsalError  # noqa: E402
@@ -184,6 +186,7 @@ def main() -> int:
     parser.add_argument("--days", type=int, default=100, help="of the young traded account; 0 skips the pair")
     parser.add_argument("--paper-days", type=int, default=2, help="of the young paper account; 0 skips the pair")
     options = parser.parse_args()
+    require_optimized(options.build / "tally")
     missed = False
     for title, costs, days in (("Traded", traded_costs, options.days), ("Paper", paper_costs, options.paper_days)):
         if days == 0:

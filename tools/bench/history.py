@@ -24,6 +24,8 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any
 
+from optimized import require_optimized
+
 STRATEGIES = 100
 ENTRIES_PER_BAR = 7.5
 SECONDS_GOAL = 0.5
@@ -191,6 +193,7 @@ def main() -> int:
     parser.add_argument("--entries", type=int, default=1_000_000, help="approximately")
     parser.add_argument("--keep", type=Path, help="keep the accounts here, and use them again")
     options = parser.parse_args()
+    require_optimized(options.build / "tally")
     results = []
     with tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR")) as temporary:
         for entries in (options.entries // 4, options.entries):

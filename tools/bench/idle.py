@@ -16,6 +16,8 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
+from optimized import require_optimized
+
 WAKEUPS_MAX = 40
 CPU_RATIO_MAX = 0.25
 SETTLE_SECONDS = 15
@@ -65,6 +67,8 @@ def main() -> int:
     parser.add_argument("--threads", action="store_true", help="list the wake-ups of each thread")
     parser.add_argument("--json", action="store_true", help="print one object for each build")
     options = parser.parse_args()
+    if not options.json:  # a test reads the counts of wake-ups, which no optimization changes
+        require_optimized(*(build / "tally" for build in (options.build, options.against) if build))
     builds = [build.resolve() for build in (options.build, options.against) if build]
     with ExitStack() as stack:
         roots = [stack.enter_context(service(build)) for build in builds]

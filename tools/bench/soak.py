@@ -25,6 +25,8 @@ from datetime import datetime, timezone
 from pathlib import Path
 from typing import Any
 
+from optimized import require_optimized
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "examples/adapter"))
 from mock_broker import KEY, MockBroker, Response  # noqa: E402
@@ -273,6 +275,7 @@ def main() -> int:
     parser.add_argument("--kill-every", type=float, default=170, help="seconds")
     parser.add_argument("--keep", type=Path, help="a new directory for the data and logs")
     options = parser.parse_args()
+    require_optimized(options.build / "tally")
     with contextlib.ExitStack() as stack:
         folder = options.keep or Path(stack.enter_context(tempfile.TemporaryDirectory(dir=os.environ.get("TALLY_BENCH_DIR"))))
         folder.mkdir(exist_ok=not options.keep)

@@ -10,6 +10,7 @@ set -euo pipefail
 
 source=$(cd "$(dirname "$0")/../.." && pwd)
 programs=$(cd "${1:-$source/build/release}" && pwd)
+"$source/tools/bench/optimized.py" "$programs/tally"
 place=${2:-${TALLY_BENCH_DIR:-/tmp}/tally-starts}
 mkdir -p "$place"
 cd "$place"

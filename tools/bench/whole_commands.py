@@ -24,6 +24,8 @@ from collections.abc import Callable, Iterable
 from functools import partial
 from pathlib import Path
 
+from optimized import require_optimized
+
 ROOT = Path(__file__).resolve().parents[2]
 Measure = Callable[[], tuple[float, int]]  # runs once, and returns the seconds and the fills
 
@@ -148,6 +150,7 @@ def main() -> None:
     parser.add_argument("--only", action="append", choices=WORKLOADS)
     parser.add_argument("--rounds", type=int, default=5)
     options = parser.parse_args()
+    require_optimized(*filter(None, (options.tally, options.baseline)))
     tally, python = options.tally.resolve(), options.peers / "vectorbt/bin/python"
     if not python.exists():
         sys.exit(f"vectorbt is not installed in {python.parents[1]}. See --help.")

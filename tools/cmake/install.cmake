@@ -49,6 +49,7 @@ set(CPACK_DEBIAN_PACKAGE_SUGGESTS "libxgboost0, apprise")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/tools/cmake/service/postinst ${PROJECT_SOURCE_DIR}/tools/cmake/service/prerm
                                        ${PROJECT_SOURCE_DIR}/tools/cmake/service/postrm)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_LIST_DIR}/check_package.cmake)
 include(CPack)
 
 configure_file(tools/cmake/install_generated.cmake.in generated/install_generated.cmake @ONLY)

@@ -8,4 +8,7 @@ inline constexpr const char* build_version = "0.3.0";  // tools/cmake/version.cm
 // A generated source sets this before main(). Only tally and tallyd link it, so a commit rebuilds no library.
 inline constinit const char* build_commit = "unknown";
 
+// False in the programs that ./run builds first, and in debug builds. A release build's cold units do not count.
+bool is_optimized_build();
+
 }  // namespace tally

@@ -81,6 +81,8 @@ def main() -> int:
     asked.add_argument("--mix20", action="store_true", help="ten products and twenty strategies instead of one")
     asked.add_argument("--python", action="store_true", help="only a Python strategy in Tallystick, and zipline")
     options = asked.parse_args()
+    if subprocess.call([HERE.parent / "optimized.py", options.programs / "tally"]) != 0:
+        return 1
     if options.python:
         lines = peer("zipline", options.peers, [str(options.programs / "tally")], "python")
     else:
