@@ -34,14 +34,18 @@ packages_to_build=(
   "dpkg-dev|builds the Debian package"
   "file|builds the Debian package"
 )
+# The build works without these, but takes longer.
+packages_to_build_quickly=(
+  "clang-19|compiles unoptimized code faster"
+  "mold|links it faster"
+)
 # Without the first three nothing is tested; tests that lack one of the others say so.
 packages_to_test=(
   "catch2|tests"
   "librapidcheck-dev|property tests"
   "python3-distributed|the test of sweeps on Dask"
   "libbenchmark-dev|benchmarks"
-  "clang-19|compiles the tests faster"
-  "mold|links the tests faster"
+  "${packages_to_build_quickly[@]}"
   "ledger|checks the exported accounting"
   "hledger|checks the exported accounting"
   "strace|tests of disk syncs"
@@ -114,7 +118,7 @@ install_missing() {
     command -v sudo >/dev/null || { echo "setup: cannot install packages. Run as root, or as a user with sudo." >&2; return 1; }
     as_root=(sudo)
   fi
-  "${as_root[@]}" apt-get -qq update
+  "${as_root[@]}" apt-get -qq update || return
   for line in "${wanted[@]}"; do
     package=$(missing_of "${line%%|*}")  # again: now it is known what there is
     [[ -n $package ]] || continue
@@ -169,8 +173,35 @@ compile() {
   NINJA_STATUS='[%f/%t %e] ' cmake --build --preset "$preset" -j "$jobs" "${targets[@]}" | show_progress
 }
 
+# configure PRESET [CMAKE ARGUMENT...]
+configure() { cmake --preset "$@" --log-level=WARNING >/dev/null; }
+
 # build PRESET [TARGET...]: configures and compiles.
 build() {
-  cmake --preset "$1" --log-level=WARNING >/dev/null
+  configure "$1"
   compile "$@"
+}
+
+# build_optimized [TARGET...]: builds the optimized programs and these targets. A PATH with build/quick then finds these programs.
+build_optimized() {
+  build release tally tallyd "$@"
+  [[ ! -L build/quick ]] || ln -sfn release build/quick
+}
+
+# unit_times PRESET: prints "SECONDS OBJECT" for the latest compilation of each unit, slowest first.
+unit_times() {
+  awk -F '\t' '$4 ~ /\.o$/ { seconds[$4] = int(($2 - $1) / 1000) } END { for (unit in seconds) print seconds[unit], unit }' \
+    "build/$1/.ninja_log" | sort -rn
+}
+
+# Estimates the rest of the optimized build from the times of the unoptimized copies of its units.
+optimized_build_time() {
+  local slowdown=3 seconds unit total=0 longest=0
+  while read -r seconds unit; do
+    [[ $unit == *_quick.dir/* && ! -e build/release/${unit//_quick/} ]] || continue
+    total=$((total + seconds)) longest=$((seconds > longest ? seconds : longest))
+  done < <(unit_times release)
+  total=$((total / $(tools/jobs)))
+  local minutes=$(((slowdown * (total > longest ? total : longest) + 30) / 60))
+  ((minutes > 1)) && echo "$minutes minutes" || echo "a minute"
 }

@@ -1,0 +1,130 @@
+"""The stages of ./run, in a project whose build only copies a script."""
+
+import os
+import shutil
+import signal
+import subprocess
+
+from scripts import ScriptTest
+from support import ROOT, main
+
+# A build fails if BROKEN names its first target, and waits for a signal if SLOW does.
+SETUP = """
+install_missing() { [[ $1 != "${BROKEN:-}"* || -z ${BROKEN:-} ]]; }
+configure() { echo "configure $*" >>calls; }
+compile() {
+  shift
+  echo "compile $*" >>calls
+  [[ $1 != "${BROKEN:-}" ]] || return 1
+  [[ $1 != "${SLOW:-}" ]] || sh -c 'trap "exit 2" INT; touch waiting; while :; do sleep 0.1; done' || return
+  mkdir -p build/release/unoptimized
+  for target; do cp program "build/release/${target/quick_/unoptimized/}"; done
+}
+optimized_build_time() { echo "7 minutes"; }
+"""
+PROGRAM = """#!/bin/sh
+echo "$0 $*" >>calls
+echo result
+case $0 in */demo) exit "${DEMO_STATUS:-0}" ;; esac
+"""
+CONFIGURE, QUICK_DEMO = "configure release -UTALLY_CLANG_FAILED", "build/quick/demo demo"
+OPTIMIZED = ["configure release", "compile tally tallyd"]
+AS_ONE_STAGE = [*OPTIMIZED, "build/release/tally demo"]
+WITHOUT_CLANG = "configure release -DTALLY_CLANG_FAILED=ON"
+
+
+class Stages(ScriptTest):
+    def setUp(self):
+        super().setUp()
+        shutil.copy(ROOT / "run", self.folder)
+        self.put("tools/setup.sh", (ROOT / "tools/setup.sh").read_text() + SETUP)
+        self.put("program", PROGRAM, executable=True)
+        self.put("bin/clang++-19", "", executable=True)
+
+    def calls(self, *arguments, status=0, **variables):
+        self.put("calls", "")
+        self.finished = self.run_script("./run", *arguments, **variables)
+        self.assertEqual(self.finished.returncode, status, self.finished.stderr)
+        return (self.folder / "calls").read_text().replace(f"{self.folder}/", "").splitlines()
+
+    def quick_folder(self):
+        return str((self.folder / "build/quick").resolve().relative_to(self.folder.resolve()))
+
+    def test_the_first_run_shows_the_demo_once_and_ends_with_optimized_programs(self):
+        self.assertEqual(self.calls("--json"), [CONFIGURE, "compile quick_demo", QUICK_DEMO + " --json",
+                                                "compile quick_tally quick_tallyd", *OPTIMIZED])
+        self.assertTrue(self.finished.stdout.endswith("result\n"), "the demo's output must come last")
+        for fact in "every command", f"PATH={self.folder}/build/quick:", "7 minutes", "Ctrl-C is safe":
+            self.assertIn(fact, self.finished.stderr)
+        self.assertEqual(self.quick_folder(), "build/release")
+        self.assertEqual(self.calls(), AS_ONE_STAGE)
+
+    def test_a_failed_first_stage_ends_with_the_optimized_demo(self):
+        demo = [CONFIGURE, "compile quick_demo"]
+        for variables, first in [({"BROKEN": "quick_demo"}, [*demo, WITHOUT_CLANG]),
+                                 ({"DEMO_STATUS": "6"}, [*demo, QUICK_DEMO]),
+                                 ({"BROKEN": "quick_tally"},
+                                  [*demo, QUICK_DEMO, "compile quick_tally quick_tallyd", WITHOUT_CLANG])]:
+            with self.subTest(variables):
+                shutil.rmtree(self.folder / "build", ignore_errors=True)
+                self.assertEqual(self.calls(**variables), first + AS_ONE_STAGE)
+                self.assertNotIn("every command", self.finished.stderr)
+
+    def test_the_first_stage_needs_clang_but_no_right_to_install(self):
+        self.assertIn(QUICK_DEMO, self.calls(BROKEN="clang-19"))
+        shutil.rmtree(self.folder / "build")
+        self.put("tools/setup.sh", (ROOT / "tools/setup.sh").read_text() + SETUP + "command() { false; }\n")
+        self.assertEqual(self.calls(), AS_ONE_STAGE)
+
+    def test_a_failed_optimized_build_fails_the_run(self):
+        self.calls(status=1, BROKEN="tally")
+        self.assertEqual(self.quick_folder(), "build/release/unoptimized")
+
+    def test_a_wrong_argument_ends_the_run_at_once(self):
+        self.assertEqual(self.calls("--typo", status=2, DEMO_STATUS="2")[-1], QUICK_DEMO + " --typo")
+
+    def test_help_builds_nothing(self):
+        for flag in "--help", "-h":
+            self.assertEqual(self.calls(flag), [])
+            self.assertIn("./run cluster", self.finished.stdout)
+
+    def test_the_cluster_drill_gets_only_optimized_programs(self):
+        self.assertEqual(self.calls("cluster"), [*OPTIMIZED, "build/release/tally drill run laptop-lost"])
+
+    def test_ctrl_c_starts_no_other_build_and_the_next_run_continues(self):
+        for target in "quick_demo", "tally":
+            with self.subTest(target):
+                environment = os.environ | {"SLOW": target, "PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
+                run = subprocess.Popen(["env", "--default-signal=INT", "./run"], cwd=self.folder, env=environment,
+                                       start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+                self.eventually((self.folder / "waiting").exists)
+                (self.folder / "waiting").unlink()
+                os.killpg(run.pid, signal.SIGINT)
+                self.assertEqual(run.wait(30), 130)
+                self.assertIn("compile " + target, (self.folder / "calls").read_text().splitlines()[-1])
+        self.assertTrue((self.folder / "build/quick/tallyd").exists())
+        self.calls()
+        self.assertEqual(self.quick_folder(), "build/release")
+
+
+class Estimate(ScriptTest):
+    def estimate(self, jobs):
+        self.put("tools/jobs", f"#!/bin/sh\necho {jobs}\n", executable=True)
+        return self.output("bash", "-c", f"source '{ROOT}/tools/setup.sh'; optimized_build_time")
+
+    def test_the_estimate_counts_the_hot_units_that_are_not_optimized_yet(self):
+        rows = [(5, "a_quick.dir/a_quick_1"), (200, "a_quick.dir/a_quick_1"), (100, "a_quick.dir/a_quick_2"),
+                (900, "a_cold.dir/a_cold_3")]
+        self.put("build/release/.ninja_log", "# ninja log v5\n" + "".join(
+            f"1000\t{1000 + 1000 * seconds}\t0\t{unit}.cpp.o\t0\n" for seconds, unit in rows))
+        whole = int(self.estimate(1).removesuffix(" minutes"))
+        self.assertGreater(whole, 5)
+        self.assertAlmostEqual(int(self.estimate(16).removesuffix(" minutes")), whole * 2 / 3, delta=1)  # the longest unit
+        self.put("build/release/a.dir/a_1.cpp.o", "")
+        self.assertAlmostEqual(int(self.estimate(1).removesuffix(" minutes")), whole / 3, delta=1)
+        self.put("build/release/a.dir/a_2.cpp.o", "")
+        self.assertEqual(self.estimate(1), "a minute")
+
+
+if __name__ == "__main__":
+    main()
