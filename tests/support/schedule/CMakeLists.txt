@@ -2,6 +2,7 @@
 # leaves the other cores idle. This folder must be added after all tests, because ctest reads the folders in order.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS longest.txt)
 file(STRINGS longest.txt titles REGEX "^[^#]")
+list(TRANSFORM titles REPLACE "^.*\\| " "")
 set(cost 10000)  # above the seconds that ctest records for the other tests
 set(script "")
 foreach(title IN LISTS titles)

@@ -1,40 +1,12 @@
 """The scripts that size the build and that keep CI's checks from passing without running."""
 
 import json
-import os
 import shutil
-import subprocess
 
-from support import ROOT, TALLY, ProgramTest, main
+from scripts import ScriptTest
+from support import ROOT, TALLY, main
 
 GIB = 2 ** 30
-
-
-class ScriptTest(ProgramTest):
-    def put(self, name, text, executable=False):
-        path = self.folder / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text)
-        if executable:
-            path.chmod(0o755)
-
-    def run_script(self, *command, **variables):
-        """Programs in the test's folder `bin` replace those of the machine."""
-        environment = {name: value for name, value in os.environ.items() if not name.startswith(("TALLY_", "GIT_"))}
-        environment.update(variables, PATH=f"{self.folder}/bin:{os.environ['PATH']}")
-        return subprocess.run(list(map(str, command)), cwd=self.folder, env=environment, capture_output=True, text=True)
-
-    def output(self, *command, **variables):
-        finished = self.run_script(*command, **variables)
-        self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
-        return finished.stdout.strip()
-
-    def commit(self):
-        self.output("git", "init", "--quiet")
-        self.output("git", "add", "--all")
-        self.output("git", "-c", "user.name=test", "-c", "user.email=test@example.invalid", "-c", "commit.gpgsign=false",
-                    "commit", "--quiet", "--allow-empty", "--message", "Change")
-        return self.output("git", "rev-parse", "HEAD")
 
 
 class Jobs(ScriptTest):
@@ -84,21 +56,25 @@ class Progress(ScriptTest):
                           "Building: step 79 of 80, less than a minute left"])
 
 
-class Skips(ScriptTest):
+class FakeProjectTest(ScriptTest):
     """./test in a project whose build does nothing and whose tests are shell commands."""
 
-    def run_tests(self, commands, **variables):
+    def run_tests(self, commands, *arguments, table="", **variables):
+        self.put("tests/support/schedule/longest.txt", "# A comment\n" + table)
         shutil.copy(ROOT / "test", self.folder)
         shutil.copytree(ROOT / "tools", self.folder / "tools", dirs_exist_ok=True)
         self.put("tools/setup.sh", "install_missing() { :; }\npackages_to_build=()\npackages_to_test=()\n"
-                 'build() { echo "built $1"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests; }\n')
+                 'build() { echo "built $1"; [[ $1 != "${BROKEN:-}" ]]; }\ncompile() { build tests; }\nunit_times() { :; }\n'
+                 'build_optimized() { build release; }\n')
         self.put("allowed", "# A comment\nno tmpfs\n")
         self.put("build/release/CTestTestfile.cmake", "".join(
             f'add_test("a: {name}" sh -c [[{command}]])\nset_tests_properties("a: {name}" PROPERTIES SKIP_RETURN_CODE 77)\n'
             for name, command in {"passes": "true", **commands}.items())
             + 'set_tests_properties("a: passes" PROPERTIES LABELS script)')
-        return self.run_script("./test", **variables)
+        return self.run_script("./test", *arguments, **variables)
 
+
+class Skips(FakeProjectTest):
     def test_a_failure_in_either_phase_or_in_a_background_build_fails_the_run(self):
         self.assertTrue(self.run_tests({"second": "true"}).stdout.endswith("2 passed, 0 failed, 0 skipped\n"))
         for commands in {"passes": "false", "second": "true"}, {"second": "false"}:
@@ -130,14 +106,59 @@ class Skips(ScriptTest):
                 self.assertIn(f"not in allowed:\na: hides ({reason})\n", finished.stdout)
 
 
+class Selection(FakeProjectTest):
+    TABLE = "9 | always | | a: passes\n9 | long | | a: long\n9 | 0246 | x y | a: even\n9 | 135 | z | a: odd\n"
+
+    def ran(self, *arguments, **variables):
+        """The tests that ran, each with the turn that it got."""
+        self.put("build/ran", "")
+        commands = {name: f"echo {name}$TALLY_TURN >>../ran" for name in ("long", "longer", "even", "odd")}
+        self.finished = self.run_tests(commands, *arguments, table=self.TABLE, **variables)
+        self.assertEqual(self.finished.returncode, 0, self.finished.stdout + self.finished.stderr)
+        return set((self.folder / "build/ran").read_text().split())
+
+    def test_the_default_runs_a_share_of_the_seeds_and_names_the_tests_that_it_left_out(self):
+        self.assertEqual(self.ran(), {"longer0"})
+        self.assertIn("./test --all runs\n  a: long\n  a: even\n  a: odd\n", self.finished.stdout)
+        self.commit()
+        self.assertEqual(self.ran(), {"longer1"})
+        self.assertEqual(self.ran(TALLY_TURN="7"), {"longer7"})
+
+    def test_all_runs_every_test_and_every_seed(self):
+        self.assertEqual(self.ran("--all"), {"long", "longer", "even", "odd"})
+        self.assertNotIn("left out", self.finished.stdout)
+
+    def test_a_test_of_another_round_runs_only_if_its_folders_changed(self):
+        self.assertIn("even", self.ran("--all", TALLY_ROUND="3"), "without a history, everything counts as changed")
+        self.commit(GIT_COMMITTER_DATE="2020-01-01T00:00:00Z")
+        self.commit()
+        self.assertEqual(self.ran("--all", TALLY_ROUND="0"), {"long", "longer", "even"})
+        self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "odd"})
+        self.put("y/changed", "")
+        self.commit()
+        self.commit()
+        self.assertEqual(self.ran("--all", TALLY_ROUND="3"), {"long", "longer", "even", "odd"})
+
+    def test_a_typing_mistake_runs_nothing(self):
+        for arguments, table in (["--al"], ""), ([], "9 | lnog | | a: passes\n"):
+            finished = self.run_tests({}, *arguments, table=table)
+            self.assertEqual(finished.returncode, 2)
+            self.assertNotIn("built", finished.stdout)
+
+
 class Schedule(ScriptTest):
     def test_every_long_test_exists_and_starts_before_the_others(self):
         # A folder of its own, because ctest writes its log also when it only lists the tests.
         self.put("CTestTestfile.cmake", f'subdirs("{TALLY.parent}")\n')
         tests = json.loads(self.output("ctest", "--show-only=json-v1"))["tests"]
         costs = {test["name"]: one["value"] for test in tests for one in test["properties"] if one["name"] == "COST"}
-        self.assertEqual(sorted(costs, key=costs.get, reverse=True),
-                         (ROOT / "tests/support/schedule/longest.txt").read_text().splitlines()[1:])
+        rows = [line.split("|") for line in (ROOT / "tests/support/schedule/longest.txt").read_text().splitlines()
+                if not line.startswith("#")]
+        self.assertEqual(sorted(costs, key=costs.get, reverse=True), [row[3].strip() for row in rows])
+        for _, runs, covered, title in rows:
+            self.assertRegex(title, r"^[\w ,:'-]+$", "./test uses a title as a regular expression")
+            self.assertEqual(runs.strip().isdigit(), bool(covered.split()), title)
+            self.assertEqual([path for path in covered.split() if not (ROOT / path).exists()], [])
 
 
 class Commits(ScriptTest):
@@ -185,6 +206,19 @@ class Lint(ScriptTest):
         for linter, file in (("flake8", "new/script.py"), ("mypy", "new/script.py"), ("shellcheck", "tools/lint")):
             self.assertIn(file, self.given_to(linter))
         self.assertEqual(self.given_to("tidy")[:2], ["new/07.cpp", "--uncached"])
+
+    def test_clang_tidy_gets_a_moved_file_only_if_more_than_its_includes_changed(self):
+        def source(name, folder):
+            return f'#include "{folder}/a.hpp"\n' + "".join(f"int {name}{number};\n" for number in range(20))
+        for name in "moved", "edited", "guarded":
+            self.put(f"old/{name}_source.cpp", source(name, "old"))
+        self.put(".ci/linted", self.commit())
+        for name, more in ("moved", ""), ("edited", "int more;\n"), ("guarded", "#if 0\n"):
+            (self.folder / f"old/{name}_source.cpp").unlink()
+            self.put(f"new/{name}_source.cpp", source(name, "new") + more)
+        self.commit()
+        self.output("tools/lint")
+        self.assertEqual(self.given_to("tidy")[:3], ["new/edited_source.cpp", "new/guarded_source.cpp", "--uncached"])
 
     def test_the_samples_cover_every_file(self):
         sampled = []
