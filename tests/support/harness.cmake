@@ -18,7 +18,7 @@ if(TALLY_HAS_MOLD)
   string(APPEND CMAKE_CXX_LINK_EXECUTABLE " <OBJECTS>")
 endif()
 
-# test_headers(NAME LIBRARY): precompiles tests/precompiled/NAME.hpp with the flags of the tests that link LIBRARY.
+# test_headers(NAME LIBRARY): precompiles precompiled/NAME.hpp with the flags of the tests that link LIBRARY.
 file(CONFIGURE OUTPUT headers.cpp CONTENT "")
 function(test_headers name library)
   add_library(test_headers_${name} STATIC ${CMAKE_CURRENT_BINARY_DIR}/headers.cpp)
@@ -92,6 +92,7 @@ function(tally_test folder)
   cmake_parse_arguments(PARSE_ARGV 1 arg "PURE;PROGRAMS;COMPUTES;OPTIMIZED" "SLOTS;HEADERS" "LIBRARIES;SOURCES;SEPARATE;DEFINITIONS")
   cmake_path(GET folder FILENAME name)
   set(target test_${name})
+  set(test_folders ${test_folders} ${folder} PARENT_SCOPE)
   list(TRANSFORM arg_SEPARATE PREPEND ${folder}/)
   glob_sources(separate ${arg_SEPARATE})
   glob_sources(sources ${folder}/*.cpp ${arg_SOURCES})
