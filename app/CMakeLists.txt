@@ -38,7 +38,7 @@ tally_library(app
   "COLD drill/*.cpp"
   "COLD job/*.cpp job/scenarios/*.cpp"
   "COLD *.cpp */*.cpp"
-  EXCEPT huge_pages.cpp)
+  EXCEPT huge_pages.cpp optimized_strings.cpp)
 target_link_libraries(tally_app PUBLIC tally_service tally_demo tally_stage tally_training)
 precompiled_header(node tally_arguments tally_demo tally_service tally_app tally_tally_main tally_tallyd_main tally_demo_main)
 

@@ -4,6 +4,7 @@
 add_library(tally_runtime INTERFACE)
 target_link_options(tally_runtime INTERFACE -Wl,--wrap=_ZN7rocksdb6crc32c6ExtendEjPKcm)  # ours is faster: persistence/crc32c.cpp
 target_link_options(tally_runtime INTERFACE -Wl,--gc-sections)  # drops the helpers of the discarded unoptimized copies
+target_sources(tally_runtime INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/optimized_strings.cpp)
 # With the C library's allocator, memory that one actor allocates and another frees costs half the time of a fan-out.
 if(NOT TALLY_SANITIZE)  # sanitizers bring their own allocator
   target_link_libraries(tally_runtime INTERFACE -Wl,--no-as-needed ${JEMALLOC_LIBRARY} -Wl,--as-needed)
