@@ -182,9 +182,9 @@ build() {
   compile "$@"
 }
 
-# build_optimized [TARGET...]: builds the optimized programs and these targets. A PATH with build/quick then finds these programs.
+# build_optimized TARGET...: builds the preset `release`. A PATH with build/quick then finds the optimized programs.
 build_optimized() {
-  build release tally tallyd "$@"
+  build release "$@"
   [[ ! -L build/quick ]] || ln -sfn release build/quick
 }
 
