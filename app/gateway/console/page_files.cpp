@@ -2,7 +2,7 @@
 
 #include TALLY_PAGE_STAMP
 
-// What app/console/build.sh wrote, taken into this object as it is.
+// The output files of app/console/build.sh, embedded in this object unchanged.
 #define TALLY_PAGE_FILE(name, file)                                                                             \
   __asm__(".section .rodata\n.global tally_page_" #name "\n.global tally_page_" #name "_end\ntally_page_" #name \
           ":\n.incbin \"" TALLY_PAGE_DIR "/" file "\"\ntally_page_" #name "_end:\n.byte 0\n.text\n");           \
