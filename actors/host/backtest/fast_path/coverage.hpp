@@ -12,7 +12,7 @@
 namespace tally::backtest::fast_path {
 
 // The rules version (messages/formats.hpp) whose decisions the fast path reproduces.
-inline constexpr std::uint16_t covered_rules_version = 8;
+inline constexpr std::uint16_t covered_rules_version = 9;
 
 // Field names separated by single spaces, usable as a template argument.
 template <std::size_t Size>
