@@ -5,10 +5,9 @@
 #include <algorithm>
 
 #include "actors/capital.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
-
-constexpr bool guards_currency_debts(std::uint16_t rules) { return rules >= 7; }
 
 // The debt that the subscription would have after closing its position, in the foreign currency.
 inline Money currency_debt(const Stake& stake, Price mark) {

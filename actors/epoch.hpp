@@ -3,12 +3,10 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "messages/ids.hpp"
 
 namespace tally {
-
-// Under earlier rules, the risk authority took no mark from before 1970, and denied every entry.
-constexpr bool trades_before_1970(std::uint16_t rules) { return rules >= 7; }
 
 // Days since 1970, rounded down.
 constexpr std::int64_t utc_day_number(Time at) { return at.ns / ns_per_day - (at.ns % ns_per_day < 0 ? 1 : 0); }

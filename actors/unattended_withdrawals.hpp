@@ -2,13 +2,12 @@
 // so each becomes a transfer even without a policy.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
 
 inline constexpr std::string_view loss_limit_key_prefix = "loss-limit-";
-
-constexpr bool tracks_unattended_withdrawals(std::uint16_t rules) { return rules >= 7; }
 
 // The API names the investor as the requester if one of their logins sent the command.
 inline bool is_own_withdrawal(const WithdrawFunds& command) { return command.by.text() == command.investor.text(); }

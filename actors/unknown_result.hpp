@@ -4,13 +4,14 @@
 // mark, and only an operator ends it. The treasury keeps the traded quantity in UnassignedDrift::quantity.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
 
 // `origin` and `currency` are those of a cash drift.
 inline bool has_unknown_result(const DriftOrigin& origin, std::string_view currency, std::uint16_t rules) {
-  return rules >= 8 && currency.empty() && origin.cash == Money{};
+  return tracks_unknown_results(rules) && currency.empty() && origin.cash == Money{};
 }
 
 }  // namespace tally

@@ -14,11 +14,10 @@
 #include <string>
 #include <string_view>
 
+#include "actors/rule_changes.hpp"
 #include "messages/decimal.hpp"
 
 namespace tally {
-
-constexpr bool uses_standard_wording(std::uint16_t rules) { return rules >= 6; }
 
 struct LegacyText {
   const char* pattern;

@@ -5,6 +5,7 @@
 #include "actors/broker_session/legacy_wording.hpp"
 #include "actors/broker_session/resting_stops.hpp"
 #include "actors/broker_session/rules.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/assert.hpp"
 #include "messages/order_obstacle.hpp"
 
@@ -161,7 +162,8 @@ void BrokerSession::decide(const State& state, const TradeReported& report, cons
   const Order* order = state.find(trade.order);
   const bool known = order ? order->judged(trade.execution) != nullptr
                            : draft.disputed(trade.order, known_by(trade)) ||
-                                 (draft.rules() >= 5 && draft.may_be_forgotten(trade.at));  // then somebody has its fee
+                                 // then somebody has its fee
+                                 (tracks_forgotten_orders(draft.rules()) && draft.may_be_forgotten(trade.at));
   if (order && judge_trade(*order, report, draft)) return;
   if (!order) judge_stranger(trade, draft, report.kept);
   if (known || report.fee_asset.empty() || report.fee_amount == Money{}) return;
@@ -207,7 +209,8 @@ void BrokerSession::decide(const State& state, const OrderSendReported& report, 
 void BrokerSession::decide(const State& state, const ExecutionReported& report, const Moment& moment, Out<Events>& out) {
   Draft draft(state, moment, out, Draft::Copies::none);
   if (const Order* order = state.find(report.order)) return judge(*order, report, draft);
-  if (state.rules >= 8 && report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;  // an orphan
+  // an orphan
+  if (cancels_orphan_stops(state.rules) && report.type != ExecutionType::trade && is_stop_of(moment.self, report.order)) return;
   judge_stranger(report, draft);
 }
 
@@ -231,7 +234,8 @@ void BrokerSession::decide(const State& state, const VenueStateReported& report,
   for (const auto& [id, before] : state.open) {
     const Order& order = *draft.find(id);
     if (order.closed() || at_venue.contains(id) || before.asked >= report.request) continue;
-    if (order.lacks_fills() && !before.lacks_fills() && state.rules >= 5) continue;  // in doubt since this answer
+    // in doubt since this answer
+    if (order.lacks_fills() && !before.lacks_fills() && awaits_missing_fills(state.rules)) continue;
     judge_absence(id, order, report, draft);
   }
   out(VenueStateFolded{report.request, true, report.positions, report.cash, report.foreign_cash, report.reference_prices,

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/broker_session/broker_session.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -57,7 +58,7 @@ class Draft {
   // Records without an alert. What older rules could not say stays unsaid: the next comparison finds it.
   void unbooked(const ClientOrderId& order, const ExecutionId& execution, RuleId why, std::string reason, const Unbooked& fact) {
     ReportMismatched event{order, execution, why, std::move(reason)};
-    if (state_.rules >= 2) {
+    if (details_mismatches(state_.rules)) {
       event.product = fact.product;
       event.quantity = fact.quantity;
       event.price = fact.price;
@@ -80,7 +81,7 @@ class Draft {
 
   // Whether a trade of then may be one of an order of ours that is forgotten here.
   bool may_be_forgotten(Time at) const {
-    return at < moment_.now + -state_.closed_kept_ns || (state_.rules >= 5 && at <= state_.forgotten_to);
+    return at < moment_.now + -state_.closed_kept_ns || (tracks_forgotten_orders(state_.rules) && at <= state_.forgotten_to);
   }
 
  private:

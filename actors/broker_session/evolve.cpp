@@ -3,6 +3,7 @@
 #include <ranges>
 #include <utility>
 
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/broker_session/broker_session.hpp"
 #include "actors/broker_session/rules.hpp"
@@ -17,7 +18,8 @@ void forget_older(State& state, Time now) {
   auto& closed = state.closed_in_order;
   for (auto it = closed.rbegin(); it != closed.rend() && it->since == Time{}; ++it) it->since = now;
   while (!closed.empty() && now - closed.front().since > state.closed_kept_ns) {
-    if (state.rules >= 6) state.forgotten_to = std::max(state.forgotten_to, closed.front().since);  // the window may be widened
+    // the window may be widened
+    if (records_forgotten_time(state.rules)) state.forgotten_to = std::max(state.forgotten_to, closed.front().since);
     state.closed.erase(closed.front().order);
     closed.pop_front();
   }
@@ -71,7 +73,7 @@ void note_dispute(State& state, const Dispute& dispute) {
 }
 
 void expect_end(State& state, const ClientOrderId& id, Order& order, Time by) {
-  if (state.rules < 8 || order.stalled || order.closed()) return;
+  if (!detects_stalled_orders(state.rules) || order.stalled || order.closed()) return;
   order.stalls_at = order.stalls_at == Time{} ? by : std::min(order.stalls_at, by);
   look_again(state, id, order);
 }
@@ -176,7 +178,7 @@ void BrokerSession::evolve(State& state, const BrokerTermsReported& terms) {
 }
 
 void BrokerSession::evolve(State& state, const FillCorrected& corrected) {
-  if (state.rules < 5) return;
+  if (!disputes_changed_fills(state.rules)) return;
   note_dispute(state, {corrected.order, corrected.execution, broker_session::rule::execution_changed});
   if (Order* order = find(state, corrected.order)) record(*order, corrected);
 }

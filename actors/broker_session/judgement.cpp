@@ -51,7 +51,7 @@ void judge_known(const Order& order, const ExecutionReported& report, Draft& dra
 
 // By older rules the second trade without an id was taken for the first.
 ExecutionId name_of_trade(const ExecutionReported& report, const Draft& draft) {
-  return report.type == ExecutionType::trade && draft.rules() >= 5 ? known_by(report) : report.execution;
+  return report.type == ExecutionType::trade && identifies_unnamed_trades(draft.rules()) ? known_by(report) : report.execution;
 }
 
 // Why this trade cannot be a fill of this order; empty where it can.
@@ -159,7 +159,7 @@ std::string text_of(const ToldTrade& trade) {
 void judge_again(const ToldTrade& first, const ExecutionReported& trade, Draft& draft) {
   const ToldTrade now = told(trade);
   const bool same = now.quantity == first.quantity && now.price == first.price && now.fee == first.fee;
-  if (same || draft.rules() < 5) return;
+  if (same || !disputes_changed_fills(draft.rules())) return;
   draft.mismatch(trade.order, trade.execution, rule::execution_changed, Severity::critical,
                  worded(draft.rules(), legacy::execution_changed,
                         "the broker now reports this execution as {}, but it was booked as {}. If the broker corrected the "
@@ -207,7 +207,7 @@ void book_trade(const Order& order, const ExecutionReported& trade, Quantity kep
     return draft(
         OrderCanceled{trade.order, order.batch, ours, order.quantity - ours, false,
                       worded(draft.rules(), legacy::closed_after_last_fill, "the last fill arrived after the order was closed")});
-  if (ended && !whole && !order.closed() && draft.rules() >= 5)
+  if (ended && !whole && !order.closed() && awaits_missing_fills(draft.rules()))
     return draft(OrderInDoubt{
         trade.order, order.batch,
         worded(draft.rules(), legacy::fills_missing, "the broker closed the order but has not reported all its fills")});
@@ -223,7 +223,7 @@ void judge_trade(const Order& order, const ExecutionReported& trade, Quantity ke
 
 bool judge_trade(const Order& order, const TradeReported& report, Draft& draft) {
   const Quantity quantity = Quantity::from_units(report.fee_amount.units() / Multiplier::ratio_one);
-  const bool in_asset = draft.rules() >= 6 && !report.fee_asset.empty() && quantity > Quantity{};
+  const bool in_asset = books_fees_in_assets(draft.rules()) && !report.fee_asset.empty() && quantity > Quantity{};
   const bool in_product = in_asset && !report.fee_product.empty();
   FeeInProduct fee = in_asset ? FeeInProduct{report.fee_product, quantity} : FeeInProduct{};
   book_trade(order, report.trade, report.kept, fee, draft);
@@ -244,7 +244,8 @@ void judge_rejection(const Order& order, const ExecutionReported& report, Draft&
 // By older rules one that was accepted, and is not to be cancelled, ends at once, and so does one that is in doubt.
 bool waits_for_fills(const Order& order, std::uint16_t rules) {
   const OrderStatus status = order.standing.status;
-  return rules >= 5 || status == OrderStatus::pending_cancel || (!order.answered && status != OrderStatus::unknown);
+  return awaits_missing_fills(rules) || status == OrderStatus::pending_cancel ||
+         (!order.answered && status != OrderStatus::unknown);
 }
 
 void judge_close(const Order& order, const ExecutionReported& report, Draft& draft) {
@@ -259,7 +260,7 @@ void judge_close(const Order& order, const ExecutionReported& report, Draft& dra
                        worded(draft.rules(), legacy::fills_missing_at_close,
                               "the broker closed the order with {} filled, but has reported fills for only {}",
                               report.cumulative_quantity, order.cumulative)};
-    if (draft.rules() >= 5) note_answer(order, report, draft);
+    if (awaits_missing_fills(draft.rules())) note_answer(order, report, draft);
     return draft(std::move(doubt));
   }
   note_submission(order, report, draft);
@@ -276,7 +277,7 @@ void judge_cancel_rejection(const Order& order, const ExecutionReported& report,
 }  // namespace
 
 bool withdraws_doubtful(const Order& order, std::uint16_t rules) {
-  return rules >= 8 && order.cancel_wanted && (!order.answered || order.is_missing()) &&
+  return cancels_doubtful_orders(rules) && order.cancel_wanted && (!order.answered || order.is_missing()) &&
          order.standing.status == OrderStatus::unknown && !order.placements.empty();
 }
 
@@ -340,20 +341,20 @@ void judge_stranger(const ExecutionReported& report, Draft& draft, Quantity kept
   const ExecutionId name = name_of_trade(report, draft);
   if (trade && draft.disputed(report.order, name)) return;
   // Its order may have been ours: then somebody has it, and a comparison tells.
-  const Multiplier multiplier = draft.rules() >= 6 ? draft.multiplier_of(report.product) : Multiplier{};
+  const Multiplier multiplier = values_unknown_trades(draft.rules()) ? draft.multiplier_of(report.product) : Multiplier{};
   const Unbooked fact = draft.may_be_forgotten(report.at) ? Unbooked{} : unbooked_of(report, kept, multiplier);
   std::string reason =
       trade ? worded(draft.rules(), legacy::trade_of_unknown_order,
                      "{} with an order that is unknown or was closed too long ago: {}", text_of(report), report.text)
             : worded(draft.rules(), legacy::report_of_unknown_order,
                      "received a report for an order that is unknown or was closed too long ago: {}", report.text);
-  if (draft.rules() >= 6 && report.text.empty()) reason.resize(reason.rfind(':'));
+  if (omits_empty_broker_text(draft.rules()) && report.text.empty()) reason.resize(reason.rfind(':'));
   draft.mismatch(report.order, name, rule::unknown_order, trade ? Severity::critical : Severity::warning,
                  std::move(reason), fact);
 }
 
 void judge_presence(const Order* before, const ExecutionReported& open, std::uint64_t request, Draft& draft) {
-  const bool ended = before && (before->closed() || (before->lacks_fills() && draft.rules() >= 5));
+  const bool ended = before && (before->closed() || (before->lacks_fills() && awaits_missing_fills(draft.rules())));
   if (!ended || before->asked >= request) return;
   if (before->standing.status == OrderStatus::denied || before->standing.status == OrderStatus::rejected) return;  // said already
   illegal(open, *before, Severity::critical, draft);
@@ -392,13 +393,14 @@ void judge_absence(const ClientOrderId& id, const Order& order, const VenueState
     if (lookup_is_pending(order, draft.moment().now)) return;
     return draft(AlertTriggered{rule::still_in_doubt, Severity::critical, std::string(id.text()),
                                 "The broker's records do not show how this order ended, so further " +
-                                    std::string(draft.rules() >= 8 ? "entries in " : "orders in ") +
+                                    std::string(lets_exits_pass_doubt(draft.rules()) ? "entries in " : "orders in ") +
                                     std::string(order.batch.product.text()) +
                                     " wait. See docs/reference/brokers.md#an-order-that-stays-unknown",
                                 draft.moment().now});
   }
   const OrderStatus status = order.standing.status;
-  const bool ended = (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && draft.rules() >= 5);
+  const bool ended =
+      (order.answered && status == OrderStatus::pending_cancel) || (order.lacks_fills() && awaits_missing_fills(draft.rules()));
   if (order.cumulative > Quantity{} || ended || has_rested)
     return draft(OrderCanceled{id, order.batch, order.cumulative, order.leaves(), false, "no longer open at the venue"});
   if (order.answered)

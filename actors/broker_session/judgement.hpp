@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/broker_session/draft.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -37,6 +38,8 @@ bool change_is_due(const Order& order);
 // Whether a broker process has to learn that an order in doubt is no longer wanted, so that it can end the order.
 bool withdraws_doubtful(const Order& order, std::uint16_t rules);
 
-constexpr OrderCause stated_cause(OrderCause cause, std::uint16_t rules) { return rules >= 8 ? cause : OrderCause::unstated; }
+constexpr OrderCause stated_cause(OrderCause cause, std::uint16_t rules) {
+  return records_order_causes(rules) ? cause : OrderCause::unstated;
+}
 
 }  // namespace tally

@@ -5,6 +5,7 @@
 #include "actors/broker_session/client_order_id.hpp"
 #include "actors/broker_session/judgement.hpp"
 #include "actors/broker_session/rules.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::resting_stops {
 namespace {
@@ -39,7 +40,7 @@ bool admit(const BrokerSessionState& state, const ClientOrderId& id, const NetOr
 
 bool cancel_if_orphan(const BrokerSessionState& state, const ExecutionReported& listed, std::uint64_t request,
                       const Moment& moment, Out<BrokerSession::Events>& out) {
-  if (state.rules < 8 || !is_stop_of(moment.self, listed.order)) return false;
+  if (!cancels_orphan_stops(state.rules) || !is_stop_of(moment.self, listed.order)) return false;
   if (const Order* known = state.find(listed.order); known && (!known->closed() || known->asked >= request)) return false;
   if (!state.orphan_stops.contains(listed.order))
     out(AlertTriggered{broker_session::rule::orphan_stop, Severity::warning, std::string(listed.order.text()),

@@ -5,6 +5,7 @@
 
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/settings.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::investor_checks {
 
@@ -20,7 +21,8 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
         content.what == Investor::Asked::withdrawal && content.amount == open->asked && content.immediate == open->immediate;
     known = same ? KeyMatch::same : KeyMatch::other;
   }
-  if (known == KeyMatch::no && moment.rules >= 5 && state.released.find(fingerprint_of(scoped))) known = KeyMatch::other;
+  if (known == KeyMatch::no && shares_release_keys(moment.rules) && state.released.find(fingerprint_of(scoped)))
+    known = KeyMatch::other;
   if (known == KeyMatch::other)
     deny(key,
          {"KEY_REUSED",
@@ -98,7 +100,7 @@ Money unfunded_deliveries(const State& state) {
 
 void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& moment, Outlet& out) {
   const auto matches = [&](const RecentDeposit& deposit) { return deposit.resembles(amount) && deposit.is_recent(moment.now); };
-  if (moment.rules < 8 || std::ranges::none_of(state.confirmed, matches)) return;
+  if (!warns_of_duplicate_deposits(moment.rules) || std::ranges::none_of(state.confirmed, matches)) return;
   const std::string name(moment.self.text());
   out(AlertTriggered{
       RuleId("DEPOSIT_DUPLICATE"), Severity::warning, name,
@@ -146,7 +148,7 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
                                "{1} was requested, but {0} has only {2} in free cash. Deposit more, or move cash out of a "
                                "subscription with `tally subscription release`",
                                amount, allottable(state));
-  return moment.rules >= 6 ? judge_debts(state, target, amount) : Denial{};
+  return covers_debts_first(moment.rules) ? judge_debts(state, target, amount) : Denial{};
 }
 
 // A level above the equity would close the subscription at once, which is more likely a typing error.

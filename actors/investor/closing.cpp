@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "actors/investor/checks.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/wording.hpp"
 
 namespace tally {
@@ -22,7 +23,8 @@ void repay_subscription_debts(const Investor::State& state, const IdempotencyKey
   const IdempotencyKey key("closing-" + std::to_string(fingerprint_of(cause.text())));
   for (const auto& [subscription, holding] : state.holdings) {
     Money amount = std::min(free, debt_in(holding));
-    if (moment.rules < 8 && state.closing) amount = whole_units(amount, state.closing->minimum_unit).whole;
+    if (!pays_fractions_at_closing(moment.rules) && state.closing)
+      amount = whole_units(amount, state.closing->minimum_unit).whole;
     if (amount <= Money{}) continue;
     out(CapitalAllotted{key, InvestorId(moment.self), subscription, amount, moment.now});
     free -= amount;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/investor/investor.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -17,7 +18,7 @@ inline IdempotencyKey first_deposit_key(const IdempotencyKey& key) {
 }
 
 inline bool credits_existing_investor(const Investor::State& state, const DepositFunds& deposit, std::uint16_t rules) {
-  return rules >= 7 && is_first_deposit_key(deposit.key) &&
+  return guards_first_deposits(rules) && is_first_deposit_key(deposit.key) &&
          (state.unallotted != Money{} || state.receivable != Money{} || !state.holdings.empty() || state.withdrawal);
 }
 

@@ -10,6 +10,7 @@
 #include "actors/investor/payout.hpp"
 #include "actors/investor/plan.hpp"
 #include "actors/investor/settings.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/unattended_withdrawals.hpp"
 
 namespace tally {
@@ -104,7 +105,7 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
 }
 
 void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment& moment, Out<Events>& out) {
-  if (moment.rules >= 8 && is_left_unattended(ask)) {
+  if (tracks_delayed_withdrawals(moment.rules) && is_left_unattended(ask)) {
     if (state.withdrawal && state.withdrawal->key == ask.key && state.withdrawal->asked == ask.amount)
       out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
     return;
@@ -145,7 +146,8 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
 
   if (state.transfer_control != TransferControl::off || (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
-  if (moment.rules >= 6) return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
+  if (clears_payouts(moment.rules))
+    return out(PayoutRequested{ask.key, ask.investor, ask.amount, ask.minimum_unit, ask.immediate, true});
   if (rows.empty()) return payout::pay(state, ask.key, ask.amount, std::min(ask.amount, payable), ask.immediate, moment, out);
   out(WithdrawalRequested{ask.key, ask.investor, ask.amount, std::move(rows), ask.minimum_unit, moment.now});
 }
@@ -207,7 +209,7 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
     return deny(ask.key,
                 {"PRODUCT_SAME", worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
                 out);
-  if (ask.product && moment.rules >= 6 && moment.since < moment.now)
+  if (ask.product && follows_product_changes(moment.rules) && moment.since < moment.now)
     return deny(ask.key, {"STALE", "the command was delayed, and a position may have been opened since. Send it again"}, out);
   if (ask.product && held.stake.position != Quantity{})
     return deny(
@@ -218,7 +220,7 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
 
   SubscriptionUpdated updated = next_version(ask.key, ask.subscription, held, terms, ceiling, moment);
   updated.product = ask.product.value_or(held.product);
-  if (moment.rules >= 6 && ask.product) updated.previous_product = held.product;
+  if (follows_product_changes(moment.rules) && ask.product) updated.previous_product = held.product;
   updated.entry = entry;
   updated.loss_limit = merged_loss_limit(held.loss_limit, ask);
   updated.auto_convert = ask.auto_convert.value_or(held.auto_convert);

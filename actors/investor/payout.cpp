@@ -4,6 +4,7 @@
 
 #include "actors/currency_debt.hpp"
 #include "actors/investor/plan.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
 
@@ -47,7 +48,7 @@ std::vector<WithdrawalRow> rows_to_repay(const Investor::State& state, const Inv
 
 // A closing joins the buffer and the free cash, because their fractions may add up to a whole unit.
 bool empties_buffer(const Investor::State& state, const Moment& moment) {
-  return moment.rules >= 8 && state.closing && state.buffer > Money{};
+  return pays_fractions_at_closing(moment.rules) && state.closing && state.buffer > Money{};
 }
 
 Money payable_from(const Investor::State& state, const Investor::Withdrawal& due, Money equity, const Moment& moment) {
@@ -84,7 +85,7 @@ PayoutRequested clearance_for(const Investor::Withdrawal& due, const Moment& mom
 void announce_untracked(const Investor::State& state, const Investor::Withdrawal& due, Money paid, const Moment& moment,
                         Out<Investor::Events>& out) {
   const bool is_tracked = state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(due.key);
-  if (moment.rules < 8 || !due.waited || is_tracked || paid == Money{}) return;
+  if (!tracks_delayed_withdrawals(moment.rules) || !due.waited || is_tracked || paid == Money{}) return;
   const std::string name(moment.self.text());
   out(AlertTriggered{RuleId("WITHDRAWAL_BOOKED"), Severity::info, name,
                      "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
@@ -122,9 +123,9 @@ void settle(const Investor::State& state, const Investor::Withdrawal& withdrawal
 void Investor::decide(const State& state, const CapitalReleased&, const Moment& moment, Out<Events>& out) {
   if (!state.withdrawal || !state.withdrawal->awaited.empty() || state.withdrawal->clearing) return;
   const Withdrawal& due = *state.withdrawal;
-  if (moment.rules >= 6) return out(payout::clearance_for(due, moment));
+  if (clears_payouts(moment.rules)) return out(payout::clearance_for(due, moment));
   const Money payable = std::max(Money{}, withdrawable(state, due.minimum_unit));
-  if (moment.rules >= 5)
+  if (sells_again_for_payout(moment.rules))
     if (auto rows = payout::rows_to_raise(state, due, payable, virtual_capital(state), true); !rows.empty())
       return out(payout::without_marks({due.key, InvestorId(moment.self), due.asked, std::move(rows), due.minimum_unit, {}}));
   payout::pay(state, due.key, due.asked, std::min(due.asked, payable), true, moment, out);

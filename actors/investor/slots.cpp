@@ -151,7 +151,8 @@ void Investor::decide(const State& state, const DeadlineReached& deadline, const
   if (!name) return;
   const Group& group = state.groups.at(*name);
   if (!group.window_end) return;
-  const bool clock_set_back = moment.rules >= 8 && *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
+  const bool clock_set_back =
+      survives_clock_setback(moment.rules) && *group.window_end - moment.now > group.timing.window_ms * ns_per_ms;
   if (moment.now < *group.window_end && !clock_set_back) return;  // the deadline belongs to earlier requests
 
   const GroupSurvey survey = survey_group(state, *name);

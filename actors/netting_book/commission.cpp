@@ -2,6 +2,7 @@
 
 #include "actors/cash_rounding.hpp"
 #include "actors/proportion.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::netting {
 namespace {
@@ -35,7 +36,7 @@ class FillRounding {
 }  // namespace
 
 void record_costs(Batch& batch, const FillSplit& split) {
-  if (batch.rules < 6 || batch.members.size() == 1) return;
+  if (!tracks_member_costs(batch.rules) || batch.members.size() == 1) return;
   batch.costs.resize(batch.members.size());
   FillRounding rounding(batch, split.price, split.quantity);
   std::size_t place = 0;

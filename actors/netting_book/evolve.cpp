@@ -10,6 +10,7 @@
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/netting_book/stop_orders.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -231,7 +232,8 @@ void NettingBook::evolve(State& state, const DeadlineReached& reached) {
   if (state.protection) netting::record_stop_check(state, reached);
   // A deadline comes early if the clock was set back, and must then be set again.
   if (reached.name == netting::stall_deadline) state.stall_check_at = std::min(state.stall_check_at, reached.at);
-  if (reached.name == entry_expiry_deadline && std::ranges::any_of(state.open, [](const Batch& open) { return open.rules >= 8; }))
+  if (reached.name == entry_expiry_deadline &&
+      std::ranges::any_of(state.open, [](const Batch& open) { return survives_clock_setback(open.rules); }))
     state.expiry_check_at = std::min(state.expiry_check_at, reached.at);
   if (state.window && reached.name == window_deadline(state.window->number)) state.window->over = true;
   for (Batch& batch : state.open)

@@ -5,10 +5,11 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::netting {
 
-constexpr bool holds_back_exits(std::uint16_t rules) { return rules >= 8; }
+using tally::holds_back_exits;
 
 inline const RuleId exit_held{"EXIT_HELD"};
 

@@ -16,6 +16,7 @@
 #include "actors/netting_book/stalled_orders.hpp"
 #include "actors/netting_book/stop_orders.hpp"
 #include "actors/resolved_order.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/assert.hpp"
 
 namespace tally {
@@ -54,7 +55,7 @@ bool waited(const Moment& moment) { return moment.since < moment.now; }
 
 // Whether risk judged the batch at another moment than it was formed: an entity had stopped.
 bool judged_late(const Batch& batch, const Moment& moment) {
-  return waited(moment) || (moment.rules >= 5 && moment.resumed != Time{} && batch.formed_at < moment.resumed);
+  return waited(moment) || (detects_late_approvals(moment.rules) && moment.resumed != Time{} && batch.formed_at < moment.resumed);
 }
 
 // Whether risk was stopped since the batch was formed, and still is as far as anybody here knows.
@@ -251,7 +252,7 @@ void stop_signals(const State& state, const TradingScope& scope, const Moment& m
     for (const Member& member : members)
       if (in_scope(member, scope)) stopped.push_back({member.wish.intent, {}});
   };
-  if (moment.rules < 5) return;
+  if (!cancels_waiting_entries(moment.rules)) return;
   tell(state.shared.waiting);
   for (const Batch& batch : state.open) tell(batch.members);
   std::ranges::sort(stopped, {}, &ReturnedRow::intent);
@@ -373,7 +374,7 @@ void NettingBook::decide(const State& state, const DeadlineReached& reached, con
   if (!batch || batch->phase != BatchPhase::waiting_for_mid) return;
   if (reached.name != mid_deadline(batch->id)) return;
   if (can_go_on(state, *batch, moment.now)) return;
-  const bool clock_set_back = moment.rules >= 8 && moment.now < batch->formed_at;
+  const bool clock_set_back = survives_clock_setback(moment.rules) && moment.now < batch->formed_at;
   if (moment.now >= batch->mid_wait_ends || clock_set_back) return execute_without_mid(state, *batch, moment, out);
   const std::int64_t quarter = std::max(state.mid_wait_ms * ns_per_ms / 4, ns_per_ms);
   ask_for_mid(*batch, std::min(moment.now + quarter, batch->mid_wait_ends), moment, out);
@@ -417,7 +418,7 @@ void NettingBook::decide(const State& state, const OrderRejected& rejected, cons
   const Batch* batch = open_batch(state, rejected.batch);
   if (rejected.cause == OrderCause::order_too_large && state.order_cap != Quantity{} && batch && !holds_stopped_opening(*batch))
     return finish_short(state, rejected.batch, given_back::ask_again, reason, out);
-  const bool denied = batch && batch->rules >= 5 && rejected.rule != rule::venue_rejected;
+  const bool denied = batch && returns_unfilled_reductions(batch->rules) && rejected.rule != rule::venue_rejected;
   finish_short(state, rejected.batch, denied ? order_denied_rule() : order_rejected_rule(), reason, rejected.cause, out);
 }
 
@@ -493,7 +494,7 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
                         moment, out);
 
   FillCorrected corrected = correct_fill(command, was, state.correction_count + 1, moment.now, state.multiplier.fraction);
-  if (moment.rules >= 6) {
+  if (dates_fill_corrections(moment.rules)) {
     corrected.rules = moment.rules;
     corrected.filled_at = command.fill.at;
   }

@@ -27,8 +27,8 @@ void Returns::operator()(const BatchId& id, const RuleId& why, std::string reaso
   if (rows.empty()) return;
   std::uint64_t& last = id.kind == BatchKind::shared ? shared_ : withdrawals_;
   const Batch* batch = open_batch(state_, id);
-  if (batch && batch->rules >= 5 && still_to_reduce(*batch, why, rows)) {
-    if (batch->rules >= 8 && cause == OrderCause::unstated) cause = order_obstacle::cause_in(why.text());
+  if (batch && returns_unfilled_reductions(batch->rules) && still_to_reduce(*batch, why, rows)) {
+    if (records_order_causes(batch->rules) && cause == OrderCause::unstated) cause = order_obstacle::cause_in(why.text());
     return out_(
         IntentsReturned{id, given_back::order_unfilled, std::string(why.text()) + ": " + reason, std::move(rows), ++last, cause});
   }

@@ -5,6 +5,7 @@
 
 #include "actors/netting_book/column.hpp"
 #include "actors/netting_book/commission.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/assert.hpp"
 #include "messages/fixed_divisor.hpp"
 
@@ -149,7 +150,8 @@ FillSplit split_fill(const Batch& batch, const OrderFilled& fill) {
       rows.add(i, sign * parts[i], fees[i] + notional(fill.last_price, kept[i], batch.multiplier), kept[i], split.rows);
   rows.check(sign * lots, fill.fee, fill.kept);
   split.sources = rows.sources();
-  if (batch.rules >= 4 && split.rows.size() > 1) {  // then whoever reads it knows them; one row alone gains nothing
+  // then whoever reads it knows them; one row alone gains nothing
+  if (records_allocation_units(batch.rules) && split.rows.size() > 1) {
     split.lot = batch.lot;
     split.minimum_unit = batch.minimum_unit;
   }

@@ -5,6 +5,7 @@
 #include "actors/reconciliation/open_transfers.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -31,13 +32,14 @@ const char* once_more(const ReconciliationState& state) {
 // answer would be asked for ever.
 bool may_lack_a_part(const ReconciliationState& state) {
   const auto unnamed = state.positions.find(ProductId{});
-  return state.rules >= 5 && unnamed != state.positions.end() && unnamed->second.moved &&
+  return rechecks_partial_reports(state.rules) && unnamed != state.positions.end() && unnamed->second.moved &&
          state.request->cause != once_more(state);
 }
 
 // Where the last comparison left the balance aside, and this one cannot use it: once more, too.
 bool owes_balance(const ReconciliationState& state) {
-  return state.rules >= 5 && state.balance && !state.clean && has_moved(state) && state.request->cause != once_more(state);
+  return defers_balance_check(state.rules) && state.balance && !state.clean && has_moved(state) &&
+         state.request->cause != once_more(state);
 }
 
 void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
@@ -95,19 +97,19 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   const std::optional<CashDifference> difference = cash_difference(state);
   if (!difference) return std::nullopt;
   const NumberedDrift* open = cash_drift_of(state, {}, {});
-  auto [found, before, transfers] = state.rules >= 8 ? least_favourable(state, *difference) : *difference;
-  const Money ignored = state.rules >= 8 ? cash_tolerance(state) : state.balance_rounding;
+  auto [found, before, transfers] = proves_cash(state.rules) ? least_favourable(state, *difference) : *difference;
+  const Money ignored = proves_cash(state.rules) ? cash_tolerance(state) : state.balance_rounding;
   if (abs(found + before) < ignored)
     found = -before;
   else if (abs(found) < ignored)
     found = {};
   take_cash(state, {}, found, {}, "the venue's balance is " + state.balance->text(), {{}, {}, {}, found}, numbered_up, now, out);
-  if (state.rules < 6) return std::nullopt;
+  if (!detects_missing_cash(state.rules)) return std::nullopt;
 
   const bool agrees = open && open->second.amount + found == Money{};
   const Money unexplained = agrees ? Money{} : found + before;
   CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
-  if (state.rules >= 8) await_hidden_deposits(state, *difference, now, check);
+  if (proves_cash(state.rules)) await_hidden_deposits(state, *difference, now, check);
   if (check.missing > state.transit.missing)
     out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
                        "The broker's cash balance is " + recorded_money_text(check.missing) +
@@ -123,7 +125,8 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
 void set_balance_aside(const ReconciliationState& state, std::uint64_t& numbered_up, Time now, Output& out) {
   const NumberedDrift* drift = cash_drift_of(state, {}, {});
   if (!state.balance || !drift) return;
-  if (const Money unexplained = unexplained_in(drift->second); state.rules >= 6 && unexplained != drift->second.amount)
+  if (const Money unexplained = unexplained_in(drift->second);
+      detects_missing_cash(state.rules) && unexplained != drift->second.amount)
     return take_cash(state, {}, -unexplained, {}, "cash movements that the broker reported", {{}, {}, {}, -unexplained},
                      numbered_up, now, out);
   out(ended(*drift, DriftResolution::superseded,
@@ -185,17 +188,17 @@ bool compare(const ReconciliationState& state, const VenueStateFolded& report, c
   }
   const bool positions_agree = differences == 0;
   std::optional<CashCheck> cash;
-  if (positions_agree || state.rules < 5)
+  if (positions_agree || !defers_balance_check(state.rules))
     cash = compare_balance(state, numbered_up, moment.now, out);
   else
     set_balance_aside(state, numbered_up, moment.now, out);
   if ((cash ? cash->missing : state.transit.missing) > Money{}) ++differences;
   std::vector<Remainder> due;
-  if (state.rules >= 8) due = due_remainders(state, cash && differences == 0);
-  const bool skipped = state.rules >= 8 && state.balance && has_moved(state);
+  if (books_remainders(state.rules)) due = due_remainders(state, cash && differences == 0);
+  const bool skipped = proves_cash(state.rules) && state.balance && has_moved(state);
   Money unproven;
-  if (state.rules >= 8 && cash) unproven = unproven_cash(state);
-  if (state.rules >= 8 && !positions_agree)
+  if (proves_cash(state.rules) && cash) unproven = unproven_cash(state);
+  if (proves_cash(state.rules) && !positions_agree)
     unproven = deficit_beside_drifts(state, report.notes.value_or({}).accrued_fees, moment.now);
   out(ReconciliationCompleted{state.request->number, differences == 0, differences, std::move(cash), report.unverified,
                               std::move(due), skipped, unproven});
@@ -224,7 +227,7 @@ void Reconciliation::decide(const State& state, const VenueStateFolded& report, 
   using namespace reconciling;
   if (!state.request || !state.request->asked || report.request != state.request->number) return;  // late: another is asked
   if (!report.complete) return ask_later(state, moment, out);
-  if (report.unverified && !state.sends_booked && state.rules >= 6) return ask_with_booked(state, moment, out);
+  if (report.unverified && !state.sends_booked && sends_booked_positions(state.rules)) return ask_with_booked(state, moment, out);
   if (disturbed(state) && state.request->attempt < attempts_max) return ask_later(state, moment, out);
   const bool clean = compare(state, report, moment, out);
   if (may_lack_a_part(state) || (clean && owes_balance(state))) ask(state, once_more(state), moment, out);

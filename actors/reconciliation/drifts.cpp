@@ -4,6 +4,7 @@
 
 #include "actors/drift_facts.hpp"
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/unknown_result.hpp"
 #include "market/boundary/possible.hpp"
 
@@ -21,7 +22,7 @@ const char* explained_by_report(const ReconciliationState& state) {
 // `open` is the drift that the new one replaces, if any.
 std::optional<DriftOrigin> origin_after(const ReconciliationState& state, const NumberedDrift* open, const DriftFact& fact,
                                         Time now) {
-  if (state.rules < 6) return std::nullopt;
+  if (!records_drift_origins(state.rules)) return std::nullopt;
   const Time at = fact.at == Time{} ? now : fact.at;
   DriftOrigin origin{0, at, at, fact.trade, fact.cash, fact.unexplained};
   if (!open) return origin;
@@ -103,7 +104,7 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
   if (none) return false;
   DriftDetected drift{state.drift_count + ++numbered_up, to.kind, to.product, to.expected, to.reported, to.difference,
                       playbook_of(state, to.kind),       now};
-  if (state.rules >= 2) drift.cause = to.cause;
+  if (records_drift_causes(state.rules)) drift.cause = to.cause;
   if (to.kind == DriftKind::position) drift.origin = origin_after(state, open, to.fact, now);
   // The broker's position may have shown a trade before its list of fills did.
   if (const auto held = state.positions.find(to.product);
@@ -116,7 +117,7 @@ bool restate(const ReconciliationState& state, const Restatement& to, std::uint6
 void take_cash(const ReconciliationState& state, ProductId product, Money amount, const std::string& currency,
                const std::string& cause, const DriftFact& fact, std::uint64_t& numbered_up, Time now, Output& out) {
   const bool is_known = cause != unknown_result_cause;
-  if ((amount == Money{} && is_known) || state.rules < 2) return;  // older rules have no word for it
+  if ((amount == Money{} && is_known) || !records_drift_causes(state.rules)) return;  // older rules have no word for it
   const NumberedDrift* open = cash_drift_of(state, product, currency);
   const Money sum = amount + (open ? open->second.amount : Money{});
   const bool awaits_operator =
@@ -139,7 +140,7 @@ void take_cash(const ReconciliationState& state, ProductId product, Money amount
 bool take_unknown_result(const ReconciliationState& state, ProductId product, const DriftFact& closing, Money fee,
                          std::uint64_t& numbered_up, Time now, Output& out) {
   const NumberedDrift* open = drift_of(state, DriftKind::position, product);
-  if (state.rules < 8 || state.balance || !open || !open->second.origin) return false;
+  if (!tracks_unknown_results(state.rules) || state.balance || !open || !open->second.origin) return false;
   const DriftOrigin& origin = *open->second.origin;
   if (origin.trade.empty() && closing.trade.empty()) return false;
   take_cash(state, product, fee, {}, unknown_result_cause, {origin.first_at}, numbered_up, now, out);

@@ -1,6 +1,7 @@
 // What reconciliation records of what happened. Nothing here judges.
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/reconciliation/fact.hpp"
 #include "actors/reconciliation/open_transfers.hpp"
@@ -42,7 +43,8 @@ void fill_order(ReconciliationState& state, const OrderFilled& fill) {
 
 // The balance in a response that is still awaited may or may not include the movement, so it is not compared.
 void note_cash_moved(ReconciliationState& state) {
-  if (state.rules >= 6 && state.balance && state.request && state.request->asked) state.positions[ProductId{}].moved = true;
+  if (detects_missing_cash(state.rules) && state.balance && state.request && state.request->asked)
+    state.positions[ProductId{}].moved = true;
 }
 
 Money& cash_in(ReconciliationState& state, const std::string& currency) {
@@ -129,12 +131,13 @@ void Reconciliation::evolve(State& state, const InvestorLedgerUpdated& moved) {
   const Money unsent = reconciling::untracked_withdrawals(state, moved.at);
   const Time withdrawn_at = state.transit.withdrawn_at;
   // An operator confirms a deposit when the broker shows it, so it is not in transit.
-  if (state.rules >= 8 && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
+  if (matches_transfers_to_cash(state.rules) && moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0)
     state.transit.surplus -= std::min(state.transit.surplus, moved.amount);
   else
     note_transfer(state.transit, moved, state.transit_ms);
   // A correction is no payment that has yet to leave, so it must not cast doubt on an equal deposit.
-  if (const Money added = reconciling::untracked_withdrawals(state, moved.at) - unsent; state.rules >= 8 && added > Money{}) {
+  if (const Money added = reconciling::untracked_withdrawals(state, moved.at) - unsent;
+      matches_transfers_to_cash(state.rules) && added > Money{}) {
     if (moved.reverses) state.transit.surplus += added;
     if (moved.reverses || (moved.value_at && added == state.transit.deposits)) {
       state.transit.withdrawals = unsent;
@@ -241,10 +244,10 @@ void Reconciliation::evolve(State& state, const FillCorrected& corrected) {
 
 // A venue that is asked just now may or may not have counted it. What names no product moves the line of none.
 void Reconciliation::evolve(State& state, const ReportMismatched& report) {
-  const bool in_part = state.rules >= 5 && told_in_part(report);
+  const bool in_part = rechecks_partial_reports(state.rules) && told_in_part(report);
   if (report.quantity != Quantity{} || in_part) state.positions[in_part ? ProductId{} : report.product].moved = true;
   if (reconciling::is_outside_books(state, report.currency)) state.outside_fees[report.currency].total += report.fee;
-  if (state.rules < 8 || report.quantity == Quantity{} || report.product.empty()) return;
+  if (!tracks_unassigned_trades(state.rules) || report.quantity == Quantity{} || report.product.empty()) return;
   if (const auto cash = reconciling::trade_fact(state, report.product, report.quantity, report.price, report.at).cash) {
     state.positions[report.product].unassigned += report.quantity;
     state.positions[report.product].unassigned_cash += *cash;
@@ -252,7 +255,7 @@ void Reconciliation::evolve(State& state, const ReportMismatched& report) {
 }
 
 void Reconciliation::evolve(State& state, const VenueFactReported& fact) {
-  const bool repeated = state.rules >= 5 && state.facts.find({{}, fact_key(fact)});
+  const bool repeated = ignores_repeated_facts(state.rules) && state.facts.find({{}, fact_key(fact)});
   if (fact.quantity != Quantity{} && !repeated) state.positions[fact.product].moved = true;
   if (fact.amount != Money{} && !repeated) note_cash_moved(state);
 }
@@ -318,7 +321,8 @@ void Reconciliation::evolve(State& state, const DriftDetected& drift) {
 void Reconciliation::evolve(State& state, const DriftResolved& resolved) {
   state.drifts.erase(resolved.drift);
   if (!resolved.key.empty()) state.answered.remember({{}, resolved.key}, resolved.at, resolved.drift);
-  if (state.rules >= 8 && resolved.kind == DriftKind::position && resolved.resolution != DriftResolution::superseded) {
+  if (tracks_unassigned_trades(state.rules) && resolved.kind == DriftKind::position &&
+      resolved.resolution != DriftResolution::superseded) {
     state.positions[resolved.product].unassigned = {};
     state.positions[resolved.product].unassigned_cash = {};
   }
@@ -335,7 +339,7 @@ void Reconciliation::evolve(State& state, const ReconciliationCompleted& complet
   state.clean = completed.clean;
   if (completed.clean) state.clean_to = state.folded_to;
   if (completed.cash) note_check(state.transit, *completed.cash);
-  if (completed.cash && state.rules >= 8) reconciling::note_departed_withdrawals(state);
+  if (completed.cash && matches_transfers_to_cash(state.rules)) reconciling::note_departed_withdrawals(state);
   for (const Remainder& booked : completed.remainders) reconciling::drop_remainder(state, booked);
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/transfer_keys.hpp"
 #include "actors/transfer_noise.hpp"
 
@@ -135,7 +136,9 @@ Money transfers_behind(const ReconciliationState& state, Money surplus, Time now
 }
 
 std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& drift) {
-  if (state.rules < 8 || drift.kind != DriftKind::cash || !drift.product.empty() || !drift.currency.empty()) return "";
+  if (!matches_transfers_to_cash(state.rules) || drift.kind != DriftKind::cash || !drift.product.empty() ||
+      !drift.currency.empty())
+    return "";
   const Money unexplained = unexplained_in(drift);
   if (std::min(unexplained - state.transit.surplus, state.transit.withdrawals) >= cash_tolerance(state))
     return "This may be a withdrawal that has not left the broker, so it cannot be assigned until account.cashTransitMs has "
@@ -151,7 +154,9 @@ std::string withdrawal_doubt(const ReconciliationState& state, const OpenDrift& 
 
 // A reversal and a dated withdrawal are no payments that have yet to happen.
 void note_recent_flow(ReconciliationState& state, const InvestorLedgerUpdated& moved) {
-  if (state.rules < 8 || !state.balance || moved.reverses || moved.rebooked || (moved.value_at && moved.amount < Money{})) return;
+  if (!matches_transfers_to_cash(state.rules) || !state.balance || moved.reverses || moved.rebooked ||
+      (moved.value_at && moved.amount < Money{}))
+    return;
   if (moved.amount > Money{} && transfer_of_deposit_key(moved.key) != 0) return;  // an operator has confirmed its arrival
   std::vector<DepositInTransit>& recent = state.transit.recent;
   if (recent.size() == recent_flows_max) recent.erase(recent.begin());
@@ -163,7 +168,7 @@ void note_open_transfer(ReconciliationState& state, const Transfer& transfer) {
   const auto known = state.open_transfers.withdrawals.extract(transfer.number);
   state.open_transfers.take(transfer);
   const auto open = state.open_transfers.withdrawals.find(transfer.number);
-  if (state.rules < 8 || open == state.open_transfers.withdrawals.end()) return;
+  if (!matches_transfers_to_cash(state.rules) || open == state.open_transfers.withdrawals.end()) return;
   if (known)
     open->second = known.mapped();
   else

@@ -8,6 +8,7 @@
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -69,11 +70,11 @@ void Reconciliation::decide(const State& state, const ShardStarted&, const Momen
 }
 
 void Reconciliation::decide(const State& state, const RequestReconciliation& request, const Moment& moment, Out<Events>& out) {
-  if (state.rules >= 8 && request.cause == booking_cause) {
+  if (reconciles_after_booking(state.rules) && request.cause == booking_cause) {
     if (cash_drift_of(state, {}, {})) return ask_after_booking(state, moment, out);
     return set_deadline("booking", booking_wait_ms, moment, out);
   }
-  const bool may_join = state.rules < 8 || request.cause != price_jump_cause;
+  const bool may_join = !reconciles_after_price_jump(state.rules) || request.cause != price_jump_cause;
   if (state.request && state.request->asked && may_join) return;
   ask(state, request.cause, moment, out);
 }
@@ -128,7 +129,7 @@ void Reconciliation::decide(const State& state, const FillCorrected& corrected, 
                        {corrected.product, corrected.quantity, trade, corrected.fee, corrected.currency, {}, corrected.reason},
                        moment.now, out);
   }
-  if (state.rules >= 5) return ask_at_once(state, "fill corrected", moment, out);
+  if (reconciles_at_once(state.rules)) return ask_at_once(state, "fill corrected", moment, out);
   if (!state.clean && !state.request) ask(state, "fill corrected", moment, out);
 }
 
@@ -150,9 +151,9 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
   const bool unknown = report.rule == unknown_order && !report.product.empty();
   if (unknown)
     ask_at_once(state, "unknown order", moment, out);
-  else if (state.rules >= 5 && told_in_part(report))
+  else if (rechecks_partial_reports(state.rules) && told_in_part(report))
     ask_at_once(state, worded(state.rules, legacy::incomplete_report, "incomplete report"), moment, out);
-  else if (state.rules >= 5 && explained && awaits_comparison(state, drift->first))
+  else if (reconciles_at_once(state.rules) && explained && awaits_comparison(state, drift->first))
     ask(state, "drift explained", moment, out);
 }
 
@@ -171,13 +172,15 @@ void Reconciliation::decide(const State& state, const VenueFactReported& fact, c
   }
   DriftFact trade = trade_fact(state, fact.product, fact.quantity, fact.price, fact.at);
   // A position drift remembers the broker's newest own trade, for take_unknown_result().
-  if (state.rules >= 8 && (trade.cash || fact.cause == "liquidation")) trade.trade = ExecutionId(fact_key(fact).text());
+  if (tracks_unknown_results(state.rules) && (trade.cash || fact.cause == "liquidation"))
+    trade.trade = ExecutionId(fact_key(fact).text());
   take_report(state, {fact.product, fact.quantity, trade, fact.amount, currency, {fact.at}, what}, moment.now, out);
   out(AlertTriggered{venue_fact, fact.quantity == Quantity{} ? Severity::info : Severity::critical,
                      std::string(fact_key(fact).text()), what, moment.now});
   // If a comparison has already shown this amount, it now counts twice until the next one.
   const NumberedDrift* balance = cash_drift_of(state, {}, {});
-  const bool may_explain = state.rules >= 6 && currency.empty() && balance && unexplained_in(balance->second) != Money{};
+  const bool may_explain =
+      detects_missing_cash(state.rules) && currency.empty() && balance && unexplained_in(balance->second) != Money{};
   if (fact.quantity != Quantity{} || may_explain) ask_at_once(state, what, moment, out);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally::reconciling {
@@ -19,7 +20,7 @@ bool is_spot_coin(const ComparedPosition& position) {
   return position.remainder.is_coin && !position.margined && position.base_currency.empty();
 }
 
-bool trades_only_coins(const ReconciliationState& state) { return state.rules >= 8 && state.remainder.only_coins; }
+bool trades_only_coins(const ReconciliationState& state) { return books_remainders(state.rules) && state.remainder.only_coins; }
 
 // By the newest fill; zero without one.
 Money coin_value(const ComparedPosition& position, Quantity quantity) {
@@ -183,7 +184,7 @@ Remainder coin_remainder(const ReconciliationState& state, ProductId product, co
 }  // namespace
 
 void count_fill(ReconciliationState& state, ComparedPosition& position, const OrderFilled& fill, Money cash) {
-  if (state.rules < 8 || !state.balance) return;
+  if (!books_remainders(state.rules) || !state.balance) return;
   CoinRemainder& coins = position.remainder;
   coins.price = fill.last_price;
   coins.peak = std::max({coins.peak, position.ours, position.ours - fill.change()});
@@ -197,7 +198,7 @@ void count_fill(ReconciliationState& state, ComparedPosition& position, const Or
 }
 
 void carry_remainders(ReconciliationState& state, const VenueStateFolded& report) {
-  const bool carries = state.rules >= 8 && !report.unverified;
+  const bool carries = books_remainders(state.rules) && !report.unverified;
   const BalanceNotes notes = report.notes.value_or({});
   if (carries) note_coins(state, notes.coins);
   const auto cash = carries && !has_moved(state) ? cash_difference(state) : std::nullopt;
@@ -252,7 +253,7 @@ bool is_small_reward(const ReconciliationState& state, const VenueFactReported& 
     return fact.product.empty() && (fact.currency.empty() || fact.currency == state.currency) &&
            is_cash_reward(state, fact.amount);
   const auto position = state.positions.find(fact.product);
-  return state.rules >= 8 && fact.price == Price{} && fact.amount == Money{} && position != state.positions.end() &&
+  return books_remainders(state.rules) && fact.price == Price{} && fact.amount == Money{} && position != state.positions.end() &&
          is_coin_reward(position->second, fact.quantity);
 }
 

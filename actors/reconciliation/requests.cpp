@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally::reconciling {
 namespace {
@@ -18,7 +19,7 @@ void send_request(const ReconciliationState& state, std::string cause, bool with
   VenueStateRequested request{number, std::move(cause), AccountId(moment.self), executions_from(state)};
   for (const auto& [product, position] : state.positions)
     if (position.adjusted) request.adjustments.push_back({product, *position.adjusted});
-  if (with_booked && state.rules >= 6) request.booked = booked_positions(state);
+  if (with_booked && sends_booked_positions(state.rules)) request.booked = booked_positions(state);
   out(std::move(request));
   set_deadline(numbered("answer", number), response_timeout_ms(state, next_attempt(state)), moment, out);
 }
@@ -59,7 +60,7 @@ void ask_with_booked(const ReconciliationState& state, const Moment& moment, Out
 }
 
 void ask_at_once(const ReconciliationState& state, std::string cause, const Moment& moment, Output& out) {
-  if (!state.request || (state.rules >= 5 && !state.request->asked)) ask(state, std::move(cause), moment, out);
+  if (!state.request || (reconciles_at_once(state.rules) && !state.request->asked)) ask(state, std::move(cause), moment, out);
 }
 
 void ask_later(const ReconciliationState& state, const Moment& moment, Output& out) {

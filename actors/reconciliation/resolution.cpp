@@ -7,6 +7,7 @@
 #include "actors/reconciliation/open_transfers.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/reconciliation/shares.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -48,7 +49,8 @@ std::string misfit_of_cash(const ReconciliationState& state, const OpenDrift& dr
   if (!drift.currency.empty() && (!command.price || *command.price <= Price{}))
     return worded(state.rules, legacy::drift_price_missing,
                   "This drift is in {}. Specify the price of one {} in the account's currency.", drift.currency, drift.currency);
-  if (state.rules >= 5 && boundary::beyond_measure([&] { return value_of(drift, command.price); })) return worth_too_much(state);
+  if (bounds_drift_prices(state.rules) && boundary::beyond_measure([&] { return value_of(drift, command.price); }))
+    return worth_too_much(state);
   if (command.subscription && !state.subscriptions.contains(*command.subscription))
     return "There is no subscription of that name.";
   if (!command.investor) return "";
@@ -73,18 +75,19 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
                ? worded(state.rules, legacy::residual_not_assignable,
                         "A target residual can only be acknowledged. Omit the subscription and the price.")
                : "";
-  if (!command.subscription || !command.price || (state.rules < 5 && *command.price == Price{}))
+  if (!command.subscription || !command.price || (!bounds_drift_prices(state.rules) && *command.price == Price{}))
     return worded(state.rules, legacy::position_drift_incomplete,
                   "Specify both a subscription and a price to assign a position drift.");
   const auto taker = state.subscriptions.find(*command.subscription);
   if (taker == state.subscriptions.end()) return "There is no subscription of that name.";
-  const ProductId traded = state.rules >= 6 ? taker->second.current_product : taker->second.product;
+  const ProductId traded = follows_product_changes(state.rules) ? taker->second.current_product : taker->second.product;
   const std::string& base_currency = state.positions.at(drift.product).base_currency;
   const bool holds_base = !base_currency.empty() && currency_of(state, traded) == base_currency;
   if (traded != drift.product && !holds_base) return "That subscription trades another product.";
   const ComparedPosition& position = state.positions.at(drift.product);
   const Quantity all = abs(position.ours) + abs(drift.difference);  // the price is that of what is held, too
-  if (state.rules >= 5 && boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
+  if (bounds_drift_prices(state.rules) &&
+      boundary::beyond_measure([&] { return notional(*command.price, all, position.multiplier); }))
     return worth_too_much(state);
   return "";
 }
@@ -92,7 +95,8 @@ std::string misfit(const ReconciliationState& state, const OpenDrift& drift, con
 std::string misfit_of_several(const ReconciliationState& state, const OpenDrift& drift, const ResolveDrift& command) {
   if (std::string why = misfit_of_shares(drift, command, state.rules); !why.empty()) return why;
   for (const DriftShare& share : command.shares)
-    if (const std::string why = misfit(state, state.rules >= 6 ? part_of(drift, share) : drift, part_of(command, share));
+    if (const std::string why =
+            misfit(state, allows_signed_drift_shares(state.rules) ? part_of(drift, share) : drift, part_of(command, share));
         !why.empty())
       return std::string(share.subscription.text()) + ": " + why;
   return "";
@@ -108,7 +112,7 @@ DriftResolved assigned(const ReconciliationState& state, const NumberedDrift& dr
   DriftResolved resolved = ended(drift, DriftResolution::assigned, command.reason, now);
   resolved.key = command.key;
   resolved.subscription = command.subscription;
-  if (state.rules >= 2)  // an older program would take an investor's name for the taker's
+  if (records_drift_investor(state.rules))  // an older program would take an investor's name for the taker's
     resolved.investor = command.subscription ? state.subscriptions.at(*command.subscription).investor : command.investor;
   if (resolved.kind == DriftKind::cash) {
     resolved.price = command.price.value_or(Price{});

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "actors/reconciliation/legacy_wording.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -29,7 +30,7 @@ std::string misfit_of_signed_sizes(Size whole, const std::vector<DriftShare>& sh
 template <class Size>
 std::string misfit_of_sizes(Size whole, const std::vector<DriftShare>& shares, std::optional<Size> DriftShare::*size,
                             std::uint16_t rules) {
-  if (rules >= 6) return misfit_of_signed_sizes(whole, shares, size);
+  if (allows_signed_drift_shares(rules)) return misfit_of_signed_sizes(whole, shares, size);
   Size left = whole;
   for (const DriftShare& share : shares) {
     const Size part = (share.*size).value_or(Size{});

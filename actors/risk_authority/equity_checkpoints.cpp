@@ -6,11 +6,10 @@
 #include "actors/capital.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace {
-
-constexpr bool keeps_equity_checkpoints(std::uint16_t rules) { return rules >= 7; }
 
 // The booking's checkpoint and all later ones. Empty if it is not kept.
 std::span<EquityCheckpoint> checkpoints_since(RiskState& state, const EquityCheckpoint& booking) {

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
@@ -32,7 +33,7 @@ void raise_peak(RiskState& state) { state.peak = std::max(state.peak, equity_wit
 // Between two marks, or at another price than the mark, there may seem to be a gain that never was: while something is held the
 // highest equity rises when all marks of a moment are known.
 void raise_peak_if_flat(RiskState& state) {
-  if (state.rules < 2 || state.totals.open == 0) raise_peak(state);
+  if (!defers_equity_peak(state.rules) || state.totals.open == 0) raise_peak(state);
 }
 
 // The day's first known moment: losses of the day count from what the account was worth before it.
@@ -50,7 +51,7 @@ void begin_day(RiskState& state, Time at) {
   if (state.marked_at - at > day_begin_within_ns) return open_day(state, at);
   // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
   const bool halted = state.pause || state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
-  if (state.rules >= 6 && state.day == utc_day_number(at) - 1 && !halted && daily_loss_exceeded(state)) return;
+  if (checks_loss_at_day_end(state.rules) && state.day == utc_day_number(at) - 1 && !halted && daily_loss_exceeded(state)) return;
   start_trading_day(state, std::max(state.day, utc_day_number(at)));
   raise_peak(state);
 }
@@ -253,7 +254,8 @@ void RiskAuthority::evolve(State& state, const MarketHoursReported& hours) {
 }
 
 void RiskAuthority::evolve(State& state, const MarkCaptured& captured) {
-  open_day(state, state.rules >= 6 ? captured.at + -1 : captured.at);  // a close at midnight belongs to the day that it ends
+  // a close at midnight belongs to the day that it ends
+  open_day(state, checks_loss_at_day_end(state.rules) ? captured.at + -1 : captured.at);
   state.marked_at = std::max(state.marked_at, captured.at);
   check_new_mark(state, captured.product, captured.price, captured.at);
   const ProductRisk& product =
@@ -428,7 +430,8 @@ void RiskAuthority::evolve(State& state, const StrategySwitched& switched) {
 
 void RiskAuthority::evolve(State& state, const FlattenPositions& command) {
   state.flatten_is_retry = was_recorded(state, command);
-  if (state.rules >= 6 && !command.key.empty() && !state.flatten_is_retry) state.keys.add(flatten_fingerprint(command), 0);
+  if (remembers_flatten_keys(state.rules) && !command.key.empty() && !state.flatten_is_retry)
+    state.keys.add(flatten_fingerprint(command), 0);
 }
 
 void RiskAuthority::evolve(State& state, const ReconciliationCompleted& completed) {
@@ -468,7 +471,7 @@ void RiskAuthority::evolve(State& state, const ReservationReleased& released) { 
 namespace {
 
 void remember(RiskState& state, const IdempotencyKey& key) {
-  if (state.rules >= 5 && !key.empty()) state.keys.add(fingerprint_of(key.text()), 0);
+  if (remembers_risk_keys(state.rules) && !key.empty()) state.keys.add(fingerprint_of(key.text()), 0);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/proportion.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 
@@ -216,7 +217,7 @@ void recount_sources(RiskState& state) {
 }
 
 Money equity(const RiskState& state) { return state.cash + state.totals.marked + state.foreign_value; }
-Money carrying_equity(const RiskState& state) { return equity(state) - (state.rules >= 2 ? state.idle : Money{}); }
+Money carrying_equity(const RiskState& state) { return equity(state) - (excludes_idle_cash(state.rules) ? state.idle : Money{}); }
 Money gross_notional(const RiskState& state) {
   Money sum;
   for (const auto& [id, product] : state.products) sum += widest(product, product.position, product.position);

@@ -7,6 +7,7 @@
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
 namespace {
@@ -78,7 +79,7 @@ std::vector<Violation> violations_of(const RiskState& state) {
     if (daily_loss_exceeded(state) && (state.equity_limits.daily_loss_halt_ends ? !state.pause : !by_late_close))
       all.push_back(daily_loss_violation(state, state.day, daily_loss(state), *daily_loss_limit(state)));
   }
-  if (state.rules < 2 || state.totals.open == 0) return all;
+  if (!watches_position_limits(state.rules) || state.totals.open == 0) return all;
   // The exposure counts pending orders, too, so it is no less than what is held: the products are walked only where it may be
   // true.
   const RiskLimits& limits = state.limits;
@@ -102,7 +103,7 @@ std::vector<Violation> violations_of(const RiskState& state) {
 
 void RiskAuthority::watches(const State& state, PriceWatch& out) {
   out.splits = state.splits;
-  if (state.rules < 2 || state.totals.open == 0) return;
+  if (!watches_position_limits(state.rules) || state.totals.open == 0) return;
   const Money cash = watch_positions(state, out);
   const RiskLimits& limits = state.limits;
   const auto at_least = [&](Money equity) { out.worth_least = std::max(out.worth_least.value_or(equity - cash), equity - cash); };

@@ -16,6 +16,7 @@
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {
@@ -112,7 +113,7 @@ DeadlineSet sweep_deadline(const Moment& moment, Time at) {
 
 // While something is open or may soon be, the next day's first equity is taken when that day begins.
 void await_day(const RiskState& state, const Moment& moment, Output& out) {
-  if (state.rules < 2 || state.day_at != Time{}) return;
+  if (!schedules_day_start(state.rules) || state.day_at != Time{}) return;
   const Time next{(utc_day_number(moment.now) + 1) * ns_per_day};
   out(DeadlineSet{EntityRef{RiskAuthority::kind, moment.self}, deadlines::day_begin, next});
 }
@@ -121,7 +122,7 @@ void await_day(const RiskState& state, const Moment& moment, Output& out) {
 std::int64_t later(const RiskState& state, std::int64_t ns, std::int64_t ms) {
   const Int128 at = Int128{ns} + Int128{ms} * ns_per_ms;
   constexpr Int128 last = std::numeric_limits<std::int64_t>::max();
-  return static_cast<std::int64_t>(state.rules >= 5 ? std::min(at, last) : at);
+  return static_cast<std::int64_t>(caps_risk_deadlines(state.rules) ? std::min(at, last) : at);
 }
 
 void approve(const BatchCase& asked, ApprovalScope scope, const Moment& moment, Output& out) {
@@ -133,7 +134,7 @@ void approve(const BatchCase& asked, ApprovalScope scope, const Moment& moment, 
   for (const SourceCase& source : asked.sources)
     if (const SideQuantities& own = source.asked; own.buy() > Quantity{} || own.sell() > Quantity{})
       approved.sources.push_back({source.part.source, own.buy(), own.sell(), own.openings().any()});
-  if (state.rules >= 4) approved.rules = state.rules;  // before, nobody asked
+  if (records_rules_in_approvals(state.rules)) approved.rules = state.rules;  // before, nobody asked
   out(std::move(approved));
   if (opens && (state.sweep_at == Time{} || expires_at < state.sweep_at)) out(sweep_deadline(moment, expires_at));
   if (opens) await_day(state, moment, out);
@@ -142,8 +143,8 @@ void approve(const BatchCase& asked, ApprovalScope scope, const Moment& moment, 
 // What works is taken back as far as the venue lets it. Where older programs take part nobody could be told. What waits for its
 // batch no reservation shows, so every book is asked; rules before 5 asked those with an approved opening.
 void cancel_openings(const RiskState& state, const IdempotencyKey& key, const TradingScope& scope, Output& out) {
-  if (state.rules < 2) return;
-  if (state.rules < 5) {
+  if (!cancels_open_entries(state.rules)) return;
+  if (!cancels_waiting_entries(state.rules)) {
     for (const ProductId product : products_opening(state, scope)) out(OpeningsCancelRequested{key, product, scope});
     return;
   }
@@ -176,7 +177,7 @@ void watch_limits(const RiskState& state, const Moment& moment, Output& out) {
   std::uint64_t count = 0;
   for (Violation& violation : violations_of(state)) {
     const RuleId rule(violation.rule);
-    if (state.rules >= 2)
+    if (records_limit_violations(state.rules))
       out(LimitViolated{rule, std::string(moment.self.text()), violation.measured, violation.allowed, violation.reason,
                         moment.now});
     if (violation.until) pause_for(state, violation, ++count, moment, out);
@@ -237,7 +238,7 @@ void refuse_anonymous(const IdempotencyKey& key, Output& out) {
 // Names the limit that is exceeded: the drawdown limit, if both are.
 std::string loss_still_exceeded_reason(const RiskState& state) {
   const bool by_drawdown = drawdown_exceeded(state) && !state.rearm_resets_peak;
-  if (by_drawdown && state.rules >= 8)
+  if (by_drawdown && offers_peak_reset(state.rules))
     return "The drawdown of " + recorded_money_text(drawdown(state)) +
            " still exceeds its limit. Raise the limit, or accept the loss with `tally risk resume --reset-peak --reason TEXT`.";
   const char* pattern = by_drawdown
@@ -367,7 +368,7 @@ void RiskAuthority::decide(const State& state, const InputQuarantined& aside, co
 }
 
 void RiskAuthority::decide(const State& state, const ChangeLimits& change, const Moment&, Out<Events>& out) {
-  if (state.rules < 5 && is_last_change(state, change.key)) return;
+  if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   if (const auto name = unknown_limit_field(change))
     return deny(change.key, "LIMIT_INVALID", "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.", out);
@@ -384,7 +385,7 @@ void RiskAuthority::decide(const State& state, const ChangeLimits& change, const
 }
 
 void RiskAuthority::decide(const State& state, const ChangeBudgets& change, const Moment&, Out<Events>& out) {
-  if (state.rules < 5 && is_last_change(state, change.key)) return;
+  if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   LimitsChanged changed{change.key, change.by, state.limits_version + 1, state.limits};
   changed.equity_limits = state.equity_limits;
@@ -412,7 +413,7 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
          out);
   else
     out(TradingHalted{halt.key, halt.by, RuleId("TRADING_HALTED"), halt.reason, halt.scope});
-  if (!standing && state.rules >= 6)
+  if (!standing && alerts_on_manual_halt(state.rules))
     out(AlertTriggered{RuleId("TRADING_HALTED"), Severity::warning,
                        std::string((halt.scope.kind == ScopeKind::account ? moment.self : halt.scope.name).text()),
                        std::string(halt.by.text()) + " halted new entries for " + text_of(halt.scope) + ": " + halt.reason,
@@ -422,14 +423,15 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
 
 // What it opened is taken back; what it holds stays. When it runs again, so is what was wished while it did not.
 void RiskAuthority::decide(const State& state, const StrategySwitched& switched, const Moment&, Out<Events>& out) {
-  const bool runs_again = state.rules >= 5 && state.back_on == switched.strategy;
+  const bool runs_again = cancels_waiting_entries(state.rules) && state.back_on == switched.strategy;
   if (!switched.running || runs_again) cancel_openings(state, switched.key, {ScopeKind::source, switched.strategy.symbol()}, out);
 }
 
 // What it asked for while it was active may still wait for its batch, which no reservation shows.
 void RiskAuthority::decide(const State& state, const SubscriptionUpdated& updated, const Moment&, Out<Events>& out) {
-  if (updated.terms.active || updated.version <= 1 || state.rules < 2) return;
-  if (state.rules >= 6 && state.subscribers.at(updated.subscription).investor != updated.investor) return;  // the name is taken
+  if (updated.terms.active || updated.version <= 1 || !cancels_open_entries(state.rules)) return;
+  // the name is taken
+  if (ignores_taken_names(state.rules) && state.subscribers.at(updated.subscription).investor != updated.investor) return;
   out(OpeningsCancelRequested{updated.key, updated.product, {ScopeKind::subscription, updated.subscription.symbol()}});
 }
 
@@ -488,7 +490,8 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   if (state.rearm_resets_peak) rearmed.peak = equity_without_unconfirmed_gains(state);
   out(std::move(rearmed));
   if (of_account && state.halts.empty()) return unblock_paused_entries(state, out);  // it was only a pause
-  if (state.rules >= 5) cancel_openings(state, confirm.key, state.rearm_scope, out);  // wished while it was halted, and not judged
+  // wished while it was halted, and not judged
+  if (cancels_waiting_entries(state.rules)) cancel_openings(state, confirm.key, state.rearm_scope, out);
 }
 
 }  // namespace tally

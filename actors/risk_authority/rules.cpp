@@ -5,6 +5,7 @@
 
 #include "actors/risk_authority/legacy_wording.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
 
 namespace tally {
@@ -310,7 +311,9 @@ Sides no_open_position(const BatchCase& asked) {
 string no_open_position_reason(const BatchCase& asked) { return no_position_reason(asked, "the account's", unsold(asked)); }
 
 // A sell entry is a short of its subscription, whoever else is long.
-Sides short_entry(const BatchCase& asked) { return {false, asked.state.rules >= 6 && !asked.state.limits.allow_short}; }
+Sides short_entry(const BatchCase& asked) {
+  return {false, denies_each_short_entry(asked.state.rules) && !asked.state.limits.allow_short};
+}
 string short_entry_reason(const BatchCase& asked) {
   return "A short entry in " + string(asked.batch.batch.product.text()) + " is denied, because allowShort is false.";
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/signal/legacy_wording.hpp"
 
 namespace tally {
@@ -47,7 +48,7 @@ SignalReceived priced_signal(const Signal::State& state, const SendSignal& ask, 
 
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,
                  Out<Signal::Events>& out) {
-  if (moment.rules < 8 || !state.quote) return;
+  if (!caps_entries_by_quote(moment.rules) || !state.quote) return;
   BrokerQuote quote = *state.quote;
   // One wrong tick must not cost most of an entry. If the price persists while the entry waits, it caps the entry after all.
   const bool jumped = state.mark > Price{} && (quote.price - state.mark).units() > state.mark.units() / 2;
@@ -56,7 +57,7 @@ void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& 
 }
 
 void Signal::decide(const State& state, const ProductDefined& product, const Moment& moment, Out<Events>& out) {
-  if (moment.rules < 6 || !state.terms || state.owners.empty()) return;
+  if (!sends_product_terms(moment.rules) || !state.terms || state.owners.empty()) return;
   ProductTermsApplied terms = next_terms(state, product.product);
   for (const auto& [subscription, investor] : state.owners) terms.rows.push_back({investor, subscription});
   out(std::move(terms));
@@ -65,7 +66,7 @@ void Signal::decide(const State& state, const ProductDefined& product, const Mom
 // A subscription that receives a delivery gets no signal, so this is how it learns the lot size.
 void Signal::decide(const State& state, const SubscriptionUpdated& subscription, const Moment& moment, Out<Events>& out) {
   const bool arrives = subscription.version == 1 || subscription.previous_product;
-  if (moment.rules < 6 || !arrives || (!state.terms && subscription.source != delivery_source())) return;
+  if (!sends_product_terms(moment.rules) || !arrives || (!state.terms && subscription.source != delivery_source())) return;
   ProductTermsApplied terms = next_terms(state, subscription.product);
   terms.rows.push_back({subscription.investor, subscription.subscription});
   out(std::move(terms));

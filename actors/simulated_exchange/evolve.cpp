@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/rule_changes.hpp"
 #include "actors/simulated_exchange/open_bar.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
@@ -98,7 +99,7 @@ void SimulatedExchange::evolve(State& state, const BarObserved& bar) {
     VenueOrder& order = state.orders.at(id);
     // A day order that arrived while the market was closed is valid for the next session.
     const bool first_bar = !previous || previous->closed_at <= order.arrives_at;
-    if (state.rules >= 6 && first_bar && order.command.time_in_force == TimeInForce::day)
+    if (carries_day_orders_over(state.rules) && first_bar && order.command.time_in_force == TimeInForce::day)
       order.arrives_at = std::max(order.arrives_at, bar.opened_at);
     if (!has_stop(order.command.type) || order.stop_reached_at != Time{} || !state.settings) continue;
     if (matching::is_protective(order)) {

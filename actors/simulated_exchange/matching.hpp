@@ -4,6 +4,7 @@
 
 #include <optional>
 
+#include "actors/rule_changes.hpp"
 #include "actors/simulated_exchange/bar_path.hpp"
 #include "actors/simulated_exchange/state.hpp"
 
@@ -18,7 +19,7 @@ struct Quote {
 // What a bar says of an order that arrives while it is under way. next_bar: nothing, whatever the latency was (rules until 2). here: its
 // open still holds for a second, and later the price is where its path is.
 enum class Within : std::uint8_t { next_bar, here };
-inline constexpr Within within_bars(std::uint16_t rules) { return rules >= 3 ? Within::here : Within::next_bar; }
+inline constexpr Within within_bars(std::uint16_t rules) { return trades_within_bars(rules) ? Within::here : Within::next_bar; }
 
 // What an order trades at in this bar; none where it does not, or had not arrived.
 //  market  the model's price, worsened by half the spread, the slippage and the impact of `quantity`, never to or through zero

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "actors/currency_debt.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/sizing.hpp"
 #include "actors/subscription/wishes.hpp"
@@ -40,7 +41,7 @@ Money left_to_release(const State& state) { return state.withdrawal->asked - sta
 
 // A withdrawal goes on only when no intent is open. The end of the last one may not be folded yet, and rules 5 still counted it.
 Quantity exposure_to_keep(const State& state, const Moment& moment) {
-  return moment.rules >= 6 ? abs(state.position) : exposure_of(state);
+  return withdraws_from_position(moment.rules) ? abs(state.position) : exposure_of(state);
 }
 
 // What is free of what is left, in whole minimum units.
@@ -151,7 +152,8 @@ bool unwanted(const Subscription::State& state) {
 
 // An id belongs to the investor who added it first; another's subscription of that name never comes to be.
 void Subscription::decide(const State& state, const SubscriptionUpdated& updated, const Moment& moment, Out<Events>& out) {
-  if (updated.investor == state.investor || (moment.rules >= 6 && updated.version > 1)) return;  // only the addition is denied
+  // only the addition is denied
+  if (updated.investor == state.investor || (ignores_taken_names(moment.rules) && updated.version > 1)) return;
   out(CommandDenied{updated.key, rules::subscription_taken, "a subscription of this name belongs to another investor"});
 }
 
@@ -170,7 +172,7 @@ void Subscription::decide(const State& state, const ReleaseCapital& ask, const M
   if (known == KeyMatch::other)
     return deny(rules::key_reused, worded(moment.rules, legacy::release_key_reused,
                                           "this idempotency key was already used with a different amount"));
-  if (moment.rules >= 5 && state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
+  if (shares_release_keys(moment.rules) && state.taken.find(fingerprint_of(ScopedKey{{}, ask.key})))
     return deny(rules::key_reused, worded(moment.rules, legacy::withdrawal_key_reused,
                                           "this idempotency key was already used for a different command"));
   if (ask.amount <= Money{}) return deny(rules::amount_not_positive, "the amount must be above zero");

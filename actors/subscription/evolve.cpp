@@ -1,5 +1,6 @@
 // How a subscription records what happened. Nothing here judges.
 #include "actors/entry_obstacles.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/subscription.hpp"
 
 #include "actors/given_back.hpp"
@@ -306,7 +307,7 @@ void Subscription::evolve(State& state, const FillCorrected& corrected, Row row)
   }
   state.fees += mine.fee;
   // A price in a contract that it has left. The book denies a bust of such a fill.
-  if (corrected.rules >= 6 && corrected.product != state.product) {
+  if (dates_fill_corrections(corrected.rules) && corrected.product != state.product) {
     state.realized += mine.cash + mine.fee;
     return;
   }

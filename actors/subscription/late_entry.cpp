@@ -2,6 +2,7 @@
 //
 //   EnterLate --> LateEntryRequested --> LateEntryGranted --> as after any signal
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
@@ -22,7 +23,7 @@ void accept_missed_entry(const Subscription::State& state, const EnterLate& comm
 }
 
 bool can_complete_entry(const Subscription::State& state, const Moment& moment) {
-  return moment.rules >= 8 && !wishes::works(state) && is_incomplete_entry(state);
+  return completes_partial_entries(moment.rules) && !wishes::works(state) && is_incomplete_entry(state);
 }
 
 }  // namespace

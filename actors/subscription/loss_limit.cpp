@@ -6,6 +6,7 @@
 // Closing an investor and a close-out use the same exit, which then ends with SubscriptionExited.
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
@@ -66,7 +67,8 @@ void release_for_loss_limit(const State& state, const Moment& moment, Outlet& ou
   const SubscriptionId self(moment.self);
   if (closes_investor) {
     // The payout releases only whole units.
-    const Money fraction = moment.rules >= 8 && unit > Money{} ? whole_units(state.cash, unit).residual : Money{};
+    const Money fraction =
+        pays_fractions_at_closing(moment.rules) && unit > Money{} ? whole_units(state.cash, unit).residual : Money{};
     if (fraction > Money{} && fraction <= std::min(state.cash, free_cash(state)))
       out(CapitalReleased{key, state.investor, self, fraction, true, moment.now});
     return out(SubscriptionExited{key, state.investor, self});

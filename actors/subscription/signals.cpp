@@ -27,8 +27,8 @@ constexpr const char* reduction_retry = "reduction";
 
 // A closed market is routine, so it raises no alert, or a warning before rules 8. Any other refusal is critical, once.
 void alert_unfilled_exit(const State& state, bool market_closed, const Moment& moment, Outlet& out) {
-  if (market_closed && moment.rules >= 8) return;
-  const bool was_quiet = exit_awaits_open(state) || (moment.rules >= 8 && state.exit_delayed);
+  if (market_closed && retries_exits_quietly(moment.rules)) return;
+  const bool was_quiet = exit_awaits_open(state) || (retries_exits_quietly(moment.rules) && state.exit_delayed);
   if (state.flat_retries > 0 && (market_closed || !was_quiet)) return;
   const char* text = market_closed ? "the market is closed. The exit is sent when it opens"
                                    : worded(moment.rules, legacy::exit_unfilled,
@@ -44,7 +44,7 @@ bool was_order_cancelled(const RuleId& why, std::string_view reason) {
 
 // Such a refusal raises no alert yet. A broker cancels open orders for a stock split, but only once.
 bool is_routine_refusal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment) {
-  if (moment.rules < 8) return false;
+  if (!retries_exits_quietly(moment.rules)) return false;
   if (const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause))
     return is_brief_obstacle(obstacle->code) && state.flat_retries < Subscription::quiet_exit_retries;
   return state.flat_retries == 0 && was_order_cancelled(why, reason);
@@ -55,13 +55,14 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
   const EntryObstacle* obstacle = retries_exits(moment.rules) ? temporary_obstacle(why, reason, cause) : nullptr;
   // After a start or a wake, the broker is not connected yet. The status reports an exit that stays open.
   const bool still_waits = is_routine_refusal(state, why, reason, cause, moment) ||
-                           (moment.rules >= 8 && obstacle && obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state));
+                           (retries_exits_quietly(moment.rules) && obstacle &&
+                            obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state));
   if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
     alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
   const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
   if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
-  if (retries_exits(moment.rules) && was_order_cancelled(why, moment.rules >= 8 ? reason : ""))
+  if (retries_exits(moment.rules) && was_order_cancelled(why, retries_exits_quietly(moment.rules) ? reason : ""))
     return defer_exit(state, RuleId(order_cancelled_code), at, moment, out);  // nobody goes first
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
@@ -71,7 +72,8 @@ void retry_reduction_later(const State& state, bool is_routine, const Moment& mo
       worded(moment.rules, legacy::reduction_unfilled,
              "an order to reduce the position for a withdrawal was not filled. It is retried for about two minutes, then "
              "the free cash is paid out. If a drift holds the payout, the sale is retried once it is assigned");
-  if (!is_routine && (state.flat_retries == 0 || (moment.rules >= 8 && !state.failures.contains(rules::reduction_unfilled))))
+  if (!is_routine &&
+      (state.flat_retries == 0 || (retries_exits_quietly(moment.rules) && !state.failures.contains(rules::reduction_unfilled))))
     out(AlertTriggered{rules::reduction_unfilled, Severity::critical, std::string(moment.self.text()), text, moment.now});
   out(DeadlineSet{{Subscription::kind, moment.self}, reduction_retry, moment.now + flat_retry_ns(state.flat_retries)});
 }
@@ -104,7 +106,7 @@ void keep_flat(const State& state, const Moment& moment, Outlet& out) {
 // Whether a signal arrived during the intent, and its entry has neither expired nor been cancelled since.
 bool has_queued_entry(const State& state, const Moment& moment) {
   if (!state.intent->newer_signal) return false;
-  if (moment.rules < 8 || !state.heard->is_final || !state.missed) return true;
+  if (!drops_ended_queued_entries(moment.rules) || !state.heard->is_final || !state.missed) return true;
   // A signal without a window ends only if its entry was pending.
   return !state.heard->has_window && state.missed->rule != rules::entry_expired && failures_of(state, quote_missing_code) == 0;
 }
@@ -122,7 +124,7 @@ void ask_again(const State& state, Money released, const Moment& moment, Outlet&
   const Quantity uncapped = state.heard->uncapped_size;
   if (state.intent->new_shares != 0 && uncapped != Quantity{} && intent.open != Quantity{} && held(state) == Quantity{})
     intent.open = in_whole_lots(state, intent.open > Quantity{} ? uncapped : -uncapped);
-  if (moment.rules >= 6) {
+  if (deducts_released_capital(moment.rules)) {
     intent.virtual_capital -= released;
     intent.target = state.position + intent.close;
     const Quantity entry = affordable_part(state, std::exchange(intent.open, {}), intent.target, intent.virtual_capital);
@@ -221,7 +223,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   const bool turns = !over.newer_signal && over.close != Quantity{} && !again;  // and its closing is not done
   // Before its first signal a subscription does not know the lot size, so the book has to tell it that nothing can be sold.
   const bool unsellable =
-      given_back::is_dust(why) || (moment.rules >= 6 && why == rules::below_min_lot && state.lot == Quantity{});
+      given_back::is_dust(why) || (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
   if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
     return defer_exit(state, RuleId(split_code), moment.now, moment, out);
   if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
@@ -238,7 +240,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   WithdrawalStep step;
   // If the book holds back the whole lots of a reduction, it returns the remaining fraction last.
   const bool lots_held_back =
-      moment.rules >= 8 && why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
+      retries_held_reductions(moment.rules) && why == rules::below_min_lot && !unsellable && abs(over.close) > state.lot;
   const bool refused = (why == given_back::order_unfilled || lots_held_back) && over.filled == Quantity{};
   if (state.withdrawal && refused && state.flat_retries < Subscription::reduction_retries_max) {
     retry_reduction_later(state, is_routine_refusal(state, why, text, cause, moment), moment, out);

@@ -57,8 +57,8 @@ bool convert_back(const State& state, const Moment& moment, Outlet& out) {
 bool return_surplus(const State& state, const Moment& moment, Outlet& out) {
   if (!state.slot || (state.slot->granted && state.stage != Stage::none)) return false;
   // An operator may still complete the entry.
-  if (moment.rules >= 8 && is_partial_entry(state) && !state.entry_accepted && (state.quote || state.heard->has_window) &&
-      !(state.entry && state.entry->gives_up))
+  if (completes_partial_entries(moment.rules) && is_partial_entry(state) && !state.entry_accepted &&
+      (state.quote || state.heard->has_window) && !(state.entry && state.entry->gives_up))
     return false;
   const Money free = free_cash(state, state.position, state.price, std::min(state.terms.leverage_max, Ratio::whole(1)));
   const Money surplus = whole_units(std::min(free, state.cash), state.slot->minimum_unit).whole;

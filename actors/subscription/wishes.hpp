@@ -1,6 +1,7 @@
 // What its decisions share: inside the subscription only.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "actors/stake_changes.hpp"
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
@@ -33,7 +34,7 @@ inline bool is_conversion(const State& state, const IntentId& intent) {
 // The signal may have waited for an entity that was resumed since, or it came while the subscription was inactive.
 inline bool is_stale(const Subscription::Heard& heard, const Moment& moment) {
   return (heard.at != Time{} && moment.resumed != Time{} && heard.at < moment.resumed) ||
-         (heard.while_inactive && moment.rules >= 5);
+         (heard.while_inactive && cancels_waiting_entries(moment.rules));
 }
 
 inline Money in_product_currency(const State& state, Money amount) {

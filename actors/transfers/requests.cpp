@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/rule_changes.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
@@ -105,7 +106,7 @@ void track_open_withdrawal(const TransfersState& state, const WithdrawFunds& wit
 
 void Transfers::decide(const State& state, const ApprovalRequested& request, const Moment& moment, Out<Events>& out) {
   TransferSteps steps(state, moment, out);
-  if (moment.rules >= 8 && request.command.withdrawal && is_left_unattended(*request.command.withdrawal))
+  if (tracks_delayed_withdrawals(moment.rules) && request.command.withdrawal && is_left_unattended(*request.command.withdrawal))
     return track_open_withdrawal(state, *request.command.withdrawal, steps);
   if (request.command.withdrawal) return request_withdrawal(state, request, steps);
   request_change(request, steps);
@@ -127,7 +128,8 @@ void Transfers::decide(const State& state, const PayoutHeld& held, const Moment&
 void Transfers::decide(const State& state, const WithdrawalSettled& settled, const Moment& moment, Out<Events>& out) {
   const Transfer* requested = withdrawal_in_collection(state, settled.investor, settled.key);
   const bool closes_investor = closes_its_investor(state, settled.investor, settled.key);
-  const bool was_left = requested && moment.rules >= 8 && is_left_unattended(*requested->command.withdrawal);
+  const bool was_left =
+      requested && tracks_delayed_withdrawals(moment.rules) && is_left_unattended(*requested->command.withdrawal);
   // A closing may end days after its command.
   const bool unattended =
       tracks_unattended_withdrawals(moment.rules) && (requested ? was_left || is_own_withdrawal(*requested->command.withdrawal)

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/transfer_keys.hpp"
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
@@ -43,9 +44,6 @@ const Transfer* known_transfer(const TransfersState& state, std::uint64_t number
   steps.deny("TRANSFER_UNKNOWN", "there is no transfer " + std::to_string(number) + ". See `tally transfer list --all`");
   return nullptr;
 }
-
-constexpr bool approves_reversals(std::uint16_t rules) { return rules >= 7; }
-constexpr bool separates_approver_and_sender(std::uint16_t rules) { return rules >= 7; }
 
 void book_deposit(Transfer transfer, const DepositFunds& deposit, OperatorId by, const Moment& moment, TransferSteps& steps,
                   Out<Transfers::Events>& out) {
@@ -112,7 +110,7 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
   if (!recorded) recorded = state.recorded_as(transfer);  // by the amount that arrived
-  const bool may_be_duplicate = recorded && !reverses && moment.rules >= 8;
+  const bool may_be_duplicate = recorded && !reverses && warns_of_duplicate_deposits(moment.rules);
   // Under a policy, operators confirm what they see at the broker, and may record an equal payment beside it.
   if (may_be_duplicate && !state.policy.enabled)
     return steps.deny("DEPOSIT_DUPLICATE", "a deposit of " + recorded_money_text(recorded->amount) + " by " +
@@ -161,7 +159,8 @@ void Transfers::decide(const State& state, const AnnounceDeposit& command, const
   TransferSteps steps(state, moment, out);
   if (!steps.begin(command.investor, command.key, command.by, "deposit " + command.amount.text() + ' ' + command.reference))
     return;
-  const bool is_own = moment.rules >= 8 && command.by.text() == command.investor.text();  // nobody else knows of it
+  // nobody else knows of it
+  const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)
     return steps.deny("TRANSFERS_OFF",
                       "transfer workflows are off. Turn them on with `tally transfer policy --on`, or book "

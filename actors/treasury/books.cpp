@@ -3,13 +3,9 @@
 #include <algorithm>
 
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
-namespace {
-
-constexpr bool providers_ignore_residuals(std::uint16_t rules) { return rules >= 7; }
-
-}  // namespace
 
 InvestorIndex open_account(TreasuryState& state, InvestorId investor) {
   const auto [index, added] = state.account_index.try_emplace(investor, static_cast<InvestorIndex>(state.accounts.size()));

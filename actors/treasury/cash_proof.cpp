@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/capital.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/transfer_noise.hpp"
 #include "actors/venue_operator.hpp"
 
@@ -113,7 +114,7 @@ Money missing_cash(const TreasuryState& state) {
 
 Money hidden_deficit(const TreasuryState& state) {
   const CashCheck& check = state.cash_check;
-  if (state.rules < 8 || check.missing > Money{}) return {};
+  if (!proves_cash(state.rules) || check.missing > Money{}) return {};
   if (check.awaited > check.deposits) return check.awaited - check.deposits;  // the rest of announced deposits
   Money unexplained;
   for (const auto& [number, drift] : state.drifts)
@@ -135,7 +136,7 @@ Money hidden_deficit(const TreasuryState& state) {
 std::optional<BrokerDoubt> awaited_cash_check(const TreasuryState& state, std::uint64_t requested_after) {
   const CashProof& proof = state.proof;
   const std::uint64_t too_early = std::max(requested_after, proof.before_booking);
-  if (state.rules < 8 || !state.balance_reported || proof.compared > too_early) return std::nullopt;
+  if (!proves_cash(state.rules) || !state.balance_reported || proof.compared > too_early) return std::nullopt;
   return BrokerDoubt{{}, proof.requested > std::max(too_early, proof.answered) ? proof.requested : 0};
 }
 

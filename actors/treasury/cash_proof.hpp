@@ -4,6 +4,7 @@
 // in transit can hide a mistyped amount from it, so income stays in doubt until the balance confirms it.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {
@@ -20,7 +21,7 @@ Money hidden_deficit(const TreasuryState& state);
 
 // The recorded deposits that the balance lacks.
 inline Money awaited_deposits(const TreasuryState& state) {
-  return state.rules < 8 ? state.cash_check.awaited : std::min(state.cash_check.awaited, state.cash_check.deposits);
+  return !proves_cash(state.rules) ? state.cash_check.awaited : std::min(state.cash_check.awaited, state.cash_check.deposits);
 }
 
 // Both are in the account's currency.

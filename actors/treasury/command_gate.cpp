@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 
 namespace tally {
@@ -58,7 +59,7 @@ FactRefusal stopped_entity_refusal(const EntityRef& entity) {
 }
 
 std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const TreasuryDraft& draft) {
-  if (draft.moment().rules < 8) return std::nullopt;
+  if (!gates_treasury_commands(draft.moment().rules)) return std::nullopt;
   for (const EntityRef& entity : draft.base().stopped)
     if (must_wait_for(command, entity.kind)) return stopped_entity_refusal(entity);
   if (draft.moment().since < draft.now() && must_wait_for(command, Treasury::kind))

@@ -8,17 +8,12 @@
 #include <tuple>
 
 #include "actors/accounting/dated_changes.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {
 
 inline constexpr std::size_t period_changes_max = 60'000;  // a longer ledger is sampled less often than daily
-
-// Whether facts have cost periods, and are restated after any late change.
-constexpr bool restates_facts(std::uint16_t rules) { return rules >= 7; }
-
-// Whether accruals and postings follow from the ledger of accrued days. Before, only a posting corrected its month's accruals.
-constexpr bool keeps_accrued_days(std::uint16_t rules) { return rules >= 8; }
 
 using HolderWeights = std::map<std::pair<InvestorId, SubscriptionId>, Money>;
 std::vector<FactHolder> weighted_holders(const HolderWeights& weights, std::int64_t divisor = 1);  // without zeros

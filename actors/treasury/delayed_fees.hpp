@@ -3,15 +3,13 @@
 #pragma once
 
 #include "actors/accounting/dated_changes.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {
 
 inline constexpr std::size_t delayed_periods_max = 24;  // of one investor. A further period absorbs the oldest
-
-// Under earlier rules, any doubt delayed everybody's fees, and they were charged at later prices.
-constexpr bool delays_fees_by_investor(std::uint16_t rules) { return rules >= 7; }
 
 // As valuation_doubt, but only about what one investor holds. Defined in valuation.cpp.
 std::optional<FactRefusal> valuation_doubt(const TreasuryState& state, InvestorIndex investor, Time now);

@@ -217,11 +217,11 @@ void Treasury::evolve(State& state, const InvestorLedgerUpdated& moved) {
     state.flows[investor] += moved.amount;
   book_cash(state, investor, moved.amount);
   if (moved.reason != LedgerReason::deposit) state.waiting.note_revalued(moved.investor);
-  if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || state.rules >= 8))
-    state.waiting.note(
-        {.at = moved.value_at.value_or(state.rules >= 8 && moved.reverses ? *moved.reverses : *state.waiting.ends.rbegin()),
-         .investor = moved.investor,
-         .cash = moved.amount});
+  if (!state.waiting.ends.empty() && (moved.reason == LedgerReason::deposit || dates_flows_for_fees(state.rules)))
+    state.waiting.note({.at = moved.value_at.value_or(
+                            dates_flows_for_fees(state.rules) && moved.reverses ? *moved.reverses : *state.waiting.ends.rbegin()),
+                        .investor = moved.investor,
+                        .cash = moved.amount});
   record_fee_flow(state.fees, {moved.investor, FactKind::performance_fee, {}}, moved.amount,
                   moved.reason == LedgerReason::deposit || moved.value_at);
 }
@@ -278,7 +278,7 @@ void Treasury::evolve(State& state, const DriftDetected& found) {
     drift.payable = std::move(before.mapped().payable);
     drift.charges = before.mapped().charges;
     if (found.kind == DriftKind::cash) drift.quantity = before.mapped().quantity;
-    if (state.rules >= 8 && found.kind == DriftKind::position && !origin.cash)
+    if (tracks_unknown_results(state.rules) && found.kind == DriftKind::position && !origin.cash)
       drift.amount = worst_drift_result(state, before.mapped(), drift);
   }
   if (found.cause == unknown_result_cause) note_unknown_result(state, drift);

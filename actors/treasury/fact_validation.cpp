@@ -58,7 +58,7 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
   if (fact.kind != FactKind::broker_fee || !fact.broker_amount || *fact.broker_amount >= Money{}) return false;
   for (const auto& [product, market] : state.markets) {
     if (market.terms.product.empty() || !product.text().starts_with(fact.currency)) continue;
-    if (state.rules >= 8 && !market.terms.base_currency.empty()) continue;  // a currency is cash
+    if (books_other_currencies(state.rules) && !market.terms.base_currency.empty()) continue;  // a currency is cash
     const std::string_view rest = product.text().substr(fact.currency.size());
     if (!rest.empty() && rest != quote && rest != '-' + quote && rest != '/' + quote) continue;
     fact.into = product;
@@ -71,7 +71,7 @@ bool name_fee_asset(const TreasuryState& state, AccountFact& fact, const std::st
 
 // Only the broker's amount shows that a payment was not converted.
 bool may_have_other_currency(const TreasuryState& state, const AccountFact& fact) {
-  return state.rules >= 8 && fact.broker_amount &&
+  return books_other_currencies(state.rules) && fact.broker_amount &&
          (fact.kind == FactKind::dividend || fact.kind == FactKind::withholding_tax || fact.kind == FactKind::broker_fee ||
           is_holding_income(fact.kind));
 }

@@ -5,6 +5,7 @@
 
 #include "actors/denial.hpp"
 #include "actors/epoch.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/restatement.hpp"
@@ -272,7 +273,8 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   const std::uint64_t digest = command_digest(command);
   // Rules 7 know the key of a request only in hold_large_charge.
   const bool is_unrecorded = !state.facts.keys.find(fingerprint_of(command.key.text())) && !fact_of_report(state.facts, digest);
-  const KeyStanding standing = moment.rules < 8 && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);
+  const KeyStanding standing =
+      !gates_treasury_commands(moment.rules) && is_unrecorded ? KeyStanding::fresh : standing_of(state, command);
   const OperatorId by = command.from_broker ? venue_as_operator : command.by;
   if (!passes_gate(TreasuryCommand::fact, standing, command.key, by, draft, "for another fact")) return;
   if (hold_large_charge(state, command, draft)) return;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/accounting/shares.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/fee_history.hpp"
@@ -171,7 +172,7 @@ class InvestorAssessment {
     FeeBalance& balance = line.balance;
     const bool is_doubted = request_.doubted.contains(investor_), period_ends = leaves || is_due(balance);
     FeeTermsChange terms = adopt_terms(balance, index >= before_.size());
-    if (state_.rules >= 8 && terms == FeeTermsChange::none && line.outflow > Money{} &&
+    if (keeps_leavers_losses(state_.rules) && terms == FeeTermsChange::none && line.outflow > Money{} &&
         is_leaving(state_, investor_, request_.effective_at))
       terms = FeeTermsChange::leaves;
     const Money measured = measured_equity(balance, equity);

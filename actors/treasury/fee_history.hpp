@@ -1,6 +1,7 @@
 // The inputs of recent fee assessments, from which fee_replay.hpp computes them again.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {
@@ -10,8 +11,6 @@ namespace tally {
 inline constexpr std::size_t fee_accrual_rows_max = 20'000;
 // Beyond this many, or after booking_age_max_ns, the oldest assessments are dropped.
 inline constexpr std::size_t fee_history_rows_max = 250'000;
-
-constexpr bool records_fee_bases(std::uint16_t rules) { return rules >= 7; }
 
 // Derives the inputs of an assessment that earlier rules made. Call it before the event is folded.
 void derive_fee_basis(TreasuryState& state, const FeesAssessed& assessed);

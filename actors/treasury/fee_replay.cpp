@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/fee_formula.hpp"
 #include "actors/treasury/fee_history.hpp"
 #include "actors/treasury/valuation.hpp"
@@ -219,7 +220,7 @@ class FeeReplay {
       row.charged_by = 0;
     if (basis.assessment == reversed->assessment && row.kind == FactKind::performance_fee) {
       // A withdrawal with a value date may have joined this one's row.
-      const bool is_withdrawal = state_.rules >= 8 && reversed->id.kind == BookingKind::withdrawal;
+      const bool is_withdrawal = dates_flows_for_fees(state_.rules) && reversed->id.kind == BookingKind::withdrawal;
       const Money own = is_withdrawal ? std::min(row.outflow, -reversed->rows.begin()->second.amount) : row.outflow;
       row.carried -= own;
       row.outflow -= own;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
@@ -74,7 +75,8 @@ RestatedFees without_opening(const TreasuryState& state, InvestorId investor) {
 
 void add_reversal_revision(const TreasuryState& state, const Booking& booking, FeeNews& news) {
   news.dated = booking.value_at.has_value();
-  if (booking.id.kind == BookingKind::fee && state.rules >= 8) news.revision = reversed_fee_revision(state, booking);
+  if (booking.id.kind == BookingKind::fee && dates_flows_for_fees(state.rules))
+    news.revision = reversed_fee_revision(state, booking);
   if (booking.id.kind != BookingKind::withdrawal || !booking.value_at) return;
   const BookedRow& row = booking.rows.begin()->second;
   news.revision = dated_withdrawal_revision(state, row.investor, *booking.value_at, row.amount);

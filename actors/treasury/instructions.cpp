@@ -1,6 +1,7 @@
 #include "actors/treasury/instructions.hpp"
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/reversal.hpp"
 
@@ -113,7 +114,7 @@ void Treasury::decide(const State& state, const SetInstructions& command, const 
   TreasuryDraft draft(state, moment, out);
   const KeyStanding standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
   if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
-  if (moment.rules < 8)
+  if (!accepts_instructions(moment.rules))
     return deny(command.key, "UPGRADE_PENDING", "the account still follows an older release's rules. Upgrade every node first",
                 out);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/solvency.hpp"
 #include "actors/unattended_withdrawals.hpp"
@@ -71,7 +72,7 @@ void pool_cash_fractions(const TreasuryState& state, InvestorId closing, Treasur
 
 bool pool_fractions(const TreasuryState& state, InvestorId closing, TreasuryDraft& draft) {
   const auto leaver = state.leavers.find(closing);
-  if (draft.moment().rules < 8 || leaver == state.leavers.end() || leaver->second) return false;
+  if (!pays_fractions_at_closing(draft.moment().rules) || leaver == state.leavers.end() || leaver->second) return false;
   for (const SubscriptionId subscription : state.accounts[state.account_index.at(closing)].subscriptions) {
     const SubscriptionBook& book = state.book_of(subscription);
     const Quantity position = stake_of(state, book).position;

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "actors/proportion.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/holdings.hpp"
@@ -46,7 +47,7 @@ class OpeningPlanner {
     if (reasons_.size() > listed_max || !reasons_.insert(problem.reason).second) return;
     if (!refusal_)
       refusal_ = std::move(problem);
-    else if (state_.rules >= 8)
+    else if (lists_opening_problems(state_.rules))
       refusal_->reason += '\n' + (reasons_.size() > listed_max ? "Further problems are not listed" : problem.reason);
   }
 

@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "actors/accounting/cash_allocation.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/fact_validation.hpp"
 
 namespace tally {
@@ -24,7 +25,7 @@ std::string cash_currency(const TreasuryState& state, const AccountFact& fact) {
 }
 
 bool has_other_currency(const TreasuryState& state, const AccountFact& fact) {
-  if (fact.currency.empty() || state.rules < 8) return false;
+  if (fact.currency.empty() || !books_other_currencies(state.rules)) return false;
   const auto market = state.markets.find(fact.product);
   return !fact.product.empty() && market != state.markets.end() && market->second.terms.currency != fact.currency;
 }
@@ -43,8 +44,9 @@ std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, co
     return other.status != FactStatus::scheduled && other.fact.kind == fact.kind && other.fact.currency != fact.currency &&
            have_a_common_date(other.fact, fact);
   };
-  if (const std::uint64_t twin =
-          fact.kind == FactKind::dividend && state.rules >= 8 ? find_fact(state.facts, fact.product, is_twin) : 0;
+  if (const std::uint64_t twin = fact.kind == FactKind::dividend && books_other_currencies(state.rules)
+                                     ? find_fact(state.facts, fact.product, is_twin)
+                                     : 0;
       twin != 0)
     return FactRefusal{RuleId("FACT_CONFLICT"),
                        "the " + fact_title(fact) +

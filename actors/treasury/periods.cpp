@@ -61,7 +61,8 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
                 "broker (see `tally status`)",
                 out);
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
-  if (const auto drift = std::ranges::find_if(state.drifts, is_position); drift != state.drifts.end() && moment.rules < 8)
+  if (const auto drift = std::ranges::find_if(state.drifts, is_position);
+      drift != state.drifts.end() && !checks_period_seals(moment.rules))
     return deny(command.key, "DRIFT_OPEN",
                 "position drift " + std::to_string(drift->first) + " is open, so equity is uncertain. Resolve it first", out);
   if (const auto refused = check_seal(state, check)) return out(CommandDenied{command.key, refused->rule, refused->reason});

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_validation.hpp"
@@ -50,7 +51,7 @@ std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state,
                                                      " since " + booking_name(booking.id) +
                                                      ", so its position cannot be restored. Assign any "
                                                      "difference to the broker as a drift (see `tally drift list`)"};
-    if (state.rules < 8 && must_wait(state, TreasuryCommand::payout))  // later rules check this at the gate
+    if (!gates_treasury_commands(state.rules) && must_wait(state, TreasuryCommand::payout))  // later rules check this at the gate
       return FactRefusal{RuleId("ENTITY_STOPPED"), "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
   }
   return std::nullopt;

@@ -1,13 +1,13 @@
 // The doubt about a price that fees must wait for.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/state.hpp"
 
 namespace tally {
 
 // BrokerDoubt::request of a price jump at which longs and shorts cancelled out. A split leaves the broker's position at zero.
 inline constexpr std::uint64_t no_request_settles = UINT64_MAX;
-constexpr bool doubts_flat_broker(std::uint16_t rules) { return rules >= 7; }
 
 // Whether the product's price recently jumped as in a split, and neither a booked split nor an operator has explained it. A clean
 // reconciliation does not, because a venue that only adds up its trades knows of no split. Defined in valuation.cpp.

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_booking.hpp"
 #include "market/lots/lots.hpp"
@@ -178,7 +179,7 @@ void forget_days_after(ReserveRegister& reserves, Time now) {
 
 InvestorAmounts reserves_of(const TreasuryState& state, Time now) {
   InvestorAmounts reserves;
-  if (state.rules < 8 || state.reserves.today == 0) return reserves;
+  if (!reserves_accrued_costs(state.rules) || state.reserves.today == 0) return reserves;
   BorrowingSpan unrecorded{state.reserves.today, std::max(state.reserves.today, now.ns / ns_per_day)};
   if (unrecorded.from < unrecorded.until) unrecorded.borrowings = present_borrowings(state);
   BorrowingSpans spans;

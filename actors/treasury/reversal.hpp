@@ -3,12 +3,11 @@
 // A reversal is complete or refused. It restores what the booking changed, and the fees and interest that accrued on it since.
 #pragma once
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/draft.hpp"
 #include "actors/treasury/valuation.hpp"
 
 namespace tally {
-
-constexpr bool reverses_any_booking(std::uint16_t rules) { return rules >= 7; }
 
 std::set<InvestorId> investors_in(const Booking& booking);
 

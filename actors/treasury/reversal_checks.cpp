@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/fee_restatement.hpp"
@@ -184,9 +185,10 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
     return unknown_booking(state, id);
   if (!rebooked_to.empty() && booking->rows.contains({rebooked_to, {}})) return std::nullopt;  // only its date changes
   if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && has_left_broker(state, *booking))
-    return FactRefusal{RuleId("PAID_OUT"),
-                       booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +
-                           (state.rules >= 8 ? ". If it went to another investor, add --to with their name" : "")};
+    return FactRefusal{
+        RuleId("PAID_OUT"),
+        booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +
+            (rebooks_sent_withdrawals(state.rules) ? ". If it went to another investor, add --to with their name" : "")};
   if (id.kind == BookingKind::opening) {
     if (auto refused = check_opening_reversal(state, *booking)) return refused;
     return check_payouts(state, *booking);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/wording.hpp"
@@ -40,7 +41,7 @@ std::string open_breaks_text(const TreasuryState& state) {
 }  // namespace
 
 std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check) {
-  if (state.rules < 8) return std::nullopt;
+  if (!checks_period_seals(state.rules)) return std::nullopt;
   if (!is_display_text(check.reason, period_note_bytes_max))
     return FactRefusal{RuleId("TEXT_INVALID"), display_text_rule("the reason", period_note_bytes_max)};
   if (!check.unreachable && awaited_cash_check(state, check.requested_after))
@@ -55,7 +56,7 @@ std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealChec
 }
 
 std::string seal_remark(const TreasuryState& state, const SealCheck& check) {
-  if (state.rules < 8) return "";
+  if (!checks_period_seals(state.rules)) return "";
   std::string remark;
   if (check.unreachable)
     remark += " The broker was unreachable when this period was closed, so the account's cash was not verified.";

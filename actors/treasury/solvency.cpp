@@ -5,6 +5,7 @@
 
 #include "actors/capital.hpp"
 #include "actors/proportion.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/price_doubt.hpp"
@@ -227,7 +228,7 @@ std::vector<InvestorSolvency> solvency_of(const TreasuryState& state, Time now) 
   Money shortfall;
   for (const InvestorSolvency& investor : all) shortfall += investor.shortfall();
   hold_back_shortfall(state, shortfall, !state.insolvent.empty(), all);  // other flows concern only an uncovered reserve
-  if (state.rules >= 8) hold_back_own_amounts(state, now, all);
+  if (reserves_accrued_costs(state.rules)) hold_back_own_amounts(state, now, all);
   hold_back_hidden_deficit(state, all);
   return all;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/denial.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/command_gate.hpp"
@@ -121,7 +122,7 @@ enum class ReviewScope : std::uint8_t {
 };
 
 void review_account(const TreasuryState& state, ReviewScope scope, const Moment& moment, TreasuryDraft& out) {
-  if (moment.rules < 6) return;
+  if (!reviews_investor_equity(moment.rules)) return;
   if (scope == ReviewScope::everybody) {
     for (InvestorIndex investor = 0; investor < state.accounts.size(); ++investor) review_equity(state, investor, moment, out);
   } else {
@@ -222,7 +223,7 @@ void Treasury::decide(const State& state, const ShardStarted& started, const Mom
 // An investor's own watch reports that their equity crossed zero. The treasury's watch serves payouts and the close-out.
 void Treasury::decide(const State& state, const PriceReached& reached, const Moment& moment, Out<Events>& out) {
   if (reached.target.kind == kind) return review_margins(state, moment, out);
-  if (moment.rules < 6 || reached.target.kind != EntityKind::investor) return;
+  if (!reviews_investor_equity(moment.rules) || reached.target.kind != EntityKind::investor) return;
   if (const auto index = state.account_index.find(InvestorId(reached.target.key)); index != state.account_index.end()) {
     TreasuryDraft draft(state, moment, out);
     review_equity(state, index->second, moment, draft);
@@ -249,7 +250,8 @@ void Treasury::decide(const State& state, const InvestorLedgerUpdated& moved, co
 
 void Treasury::decide(const State& state, const FillSplit& fill, const Moment& moment, Out<Events>& out) {
   const bool is_late = !restates_facts(moment.rules) && precedes_a_fact(state, fill.batch.product, fill.at);
-  const bool has_fee_asset = fill.fee_quantity != Quantity{} && (moment.rules < 8 || !fill.fee_product.empty());
+  const bool has_fee_asset =
+      fill.fee_quantity != Quantity{} && (!requires_fee_product(moment.rules) || !fill.fee_product.empty());
   if (!is_late && !has_fee_asset) return review_after_change(state, fill, fill.batch.product, fill.at, moment, out);
   TreasuryDraft draft(state, moment, out);
   draft.note(fill);

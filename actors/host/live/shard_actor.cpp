@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
@@ -132,10 +133,10 @@ void ShardActor::recover() {
   const Offset unsaved = end - saved_;   // a snapshot is due, but not in the first moments: others wait
   snapshot_at_ = end - std::min(unsaved, options_.snapshot_every - std::min(options_.snapshot_every, quiet_after_start));
   relay_->lead_to(caf::actor_cast<caf::actor_addr>(this));
-  const bool unique_ids = options_.external_venue && options_.rules >= 6;
+  const bool unique_ids = options_.external_venue && uses_unique_order_ids(options_.rules);
   const std::uint64_t generation =
       unique_ids ? services_.journal->generation(core_.shard()) : services_.journal->later_generation(core_.shard());
-  const bool live_clock = options_.live_clock && options_.rules >= 8;
+  const bool live_clock = options_.live_clock && records_live_clock(options_.rules);
   start_ = {services_.node, services_.build, {}, generation, options_.rules, live_clock};
   inlet_.offer(own_input(start_, "node"));
   if (open_step) begin_step(open_step);
@@ -195,7 +196,7 @@ bool ShardActor::take_due_deadline() {
 // Whoever waits for a price is told at the first one that it waited for, however many came since. An older program would not know
 // the message: where one has the journal, too, nobody is told.
 bool ShardActor::take_reached_prices() {
-  if (options_.rules < rules_of_reached_prices) return prices_.clear(), false;
+  if (!records_reached_prices(options_.rules)) return prices_.clear(), false;
   for (PricesSeen seen;;) {   // whoever settles waits for them until they were looked at
     std::vector<Message> reached;
     if (!holds_prices_) reached = watches_.reached([this](const EntityRef& entity) { return core_.stopped(entity); });
@@ -224,7 +225,7 @@ void ShardActor::sequence(Submit input) {
   }
   if (options_.readmit) options_.readmit(input.message);
   if (options_.capture) options_.capture(input.message, captured);
-  if (options_.rules >= rules_of_reached_prices) watches_.complete(input.message, captured);
+  if (records_reached_prices(options_.rules)) watches_.complete(input.message, captured);
   for (Message& fact : captured) entry->events.push_back({{}, 0, std::move(fact)});
   entry->events.push_back({{}, 0, std::move(input.message)});
   for (Message& message : input.more) entry->events.push_back({{}, 0, std::move(message)});

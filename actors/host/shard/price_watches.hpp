@@ -21,11 +21,10 @@
 
 #include "actors/host/shard/by_symbol.hpp"
 #include "actors/price_watch.hpp"
+#include "actors/rule_changes.hpp"
 #include "messages/message.hpp"
 
 namespace tally {
-
-inline constexpr std::uint16_t rules_of_reached_prices = 2;  // PriceReached may be recorded from these on (messages/formats.hpp)
 
 class PriceWatches {
  public:

@@ -7,10 +7,9 @@
 #include <algorithm>
 
 #include "actors/host/shard/any_cell.hpp"
+#include "actors/rule_changes.hpp"
 
 namespace tally {
-
-constexpr bool marks_queued_inputs(std::uint16_t rules) { return rules >= 7; }
 
 // A host calls this before the entity takes each queued input. `out` has the step's events so far.
 inline void mark_queued_input(const EntityRef& entity, Offset input, std::uint16_t rules, std::vector<Event>& out) {

@@ -17,6 +17,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/rule_changes.hpp"
 #include "messages/entry.hpp"
 
 namespace tally {
@@ -55,10 +56,6 @@ struct ShardState {
 };
 BOOST_DESCRIBE_STRUCT(ShardState, (),
                       (end, cursor, correlation, now, deadlines, stopped, folds_aside_from, aside, resumed_at, rules))
-
-// Rules from 2 on (messages/formats.hpp): what is set aside once is still folded, for facts have owners; it is not decided. Set
-// aside again it is not taken at all.
-constexpr bool folds_aside(std::uint16_t rules) { return rules >= 2; }
 
 class ShardCore {
  public:

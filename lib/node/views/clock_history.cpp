@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/host/live/clock_discipline.hpp"
+#include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
 
 namespace tally {
@@ -44,7 +45,7 @@ bool ClockHistory::fold(const Entry& entry) {
     if (const auto* checked = std::get_if<ClockChecked>(&event.body)) verified = is_verified(checked->verdict);
     if (const auto* closed = std::get_if<PeriodClosed>(&event.body)) {
       sealed = closed->seal.last_entry;
-      if (rules < 8)  // it was sealed without corrections
+      if (!applies_clock_corrections(rules))  // it was sealed without corrections
         for (ClockCorrection& correction : corrections) correction.first = sealed + 1;
     }
   }

@@ -127,10 +127,11 @@ TEST_CASE("Some folders see less than their layer allows") {
     sees_only("persistence/", {"messages/"});
     sees_only("actors/tables/", {"messages/", "market/", "actors/unattended_withdrawals.hpp"});
     sees_only("actors/host/shard/", {"messages/", "persistence/", "actors/entity.hpp", "actors/price_watch.hpp",
-                                     "actors/capital.hpp"});
+                                     "actors/capital.hpp", "actors/rule_changes.hpp"});
     sees_only("actors/host/deterministic/",
               {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
-    sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/"});
+    sees_only("actors/host/live/", {"messages/", "persistence/", "market/boundary/", "actors/entity.hpp", "actors/host/shard/",
+                                    "actors/rule_changes.hpp"});
     sees_only("actors/host/cluster/", {"persistence/"});
     if (!under(include.file, {"actors/host/backtest/fast_path/"}))  // the fast path reads the state of every entity
       sees_only("actors/host/backtest/", {"messages/", "strategy/engine/", "actors/host/shard/", "actors/host/deterministic/",

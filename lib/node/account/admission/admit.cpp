@@ -5,6 +5,7 @@
 #include "actors/accounting/exchange_terms.hpp"
 #include "actors/netting_book/correction.hpp"
 #include "actors/reconciliation/reconciliation.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/treasury/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "node/account/admission/complete_command.hpp"
@@ -117,7 +118,7 @@ std::optional<AdmissionRefusal> admit(Message& command, AdmissionContext& contex
   if (context.journal) complete_command(command, context);
   fit_to_format(command, context);
   // Older rules ignore the quantity, and would close every position.
-  if (fact && accounting::is_partial_offer(*fact->fact) && rules_of_format(context.format) < 7)
+  if (fact && accounting::is_partial_offer(*fact->fact) && !books_mixed_actions(rules_of_format(context.format)))
     return AdmissionRefusal{not_yet_refusal};
   if (fact) complete_fact(*fact, context);
   if (fact) question_fact(*fact->fact, context);

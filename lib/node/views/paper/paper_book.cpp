@@ -1,11 +1,13 @@
 #include "node/views/paper/paper_book.hpp"
 
+#include "actors/rule_changes.hpp"
+
 namespace tally {
 namespace {
 
 // Paper accounts follow the rules that the live account recorded, so an upgrade changes no past result. Releases before rules 6
 // ran every paper account under rules 1, whatever the live account used.
-std::uint16_t paper_rules(const ShardStarted& live) { return live.rules >= 6 ? live.rules : 1; }
+std::uint16_t paper_rules(const ShardStarted& live) { return shares_rules_with_paper(live.rules) ? live.rules : 1; }
 
 tables::PaperTradeMatchHistory row_of(const PaperAccount& account, SignalSourceId strategy, const PaperAccount::Closed& closed) {
   const TradeMatch& match = closed.match;
@@ -58,7 +60,8 @@ void PaperBook::pass(Time now, std::vector<tables::Change>& out) {
     std::map<SignalSourceId, PaperClose> closes;
     for (const auto& [strategy, account] : accounts_) {
       closes[strategy] = {account->account(), account->paid_in(), account->equity(), account->fees(), account->fills()};
-      if (market_.rules >= 8) scoreboard_.restate(strategy, account->close_day(Time{day_end_}, closes[strategy].equity));
+      if (restates_paper_days(market_.rules))
+        scoreboard_.restate(strategy, account->close_day(Time{day_end_}, closes[strategy].equity));
     }
     scoreboard_.close_day(Time{day_end_}, closes, out);
   }

@@ -176,7 +176,7 @@ std::uint16_t layout_for_seal(const ReportSource& source) {
         for (const Event& event : entry.events)
           if (const auto* started = std::get_if<ShardStarted>(&event.body)) newest = started->rules;
       });
-  if (rules >= 8) return statement_layout;
+  if (seals_third_layout(rules)) return statement_layout;
   return seals_newest_layout(rules) ? 2 : 1;
 }
 
@@ -190,7 +190,7 @@ ClosePeriod prepare_close(const ReportSource& source, std::string_view period, c
   const AccountBooks index = account_books(*source.journal, source.account, {});
   require_next_period(index, resolve_period(index, period));
   if (const ClockHistory& clock = index.clock;
-      clock.rules < 8 && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
+      !applies_clock_corrections(clock.rules) && !clock.corrections.empty() && clock.corrections.back().last > clock.sealed)
     throw Refused(
         "cannot close " + std::string(period) +
         ": the journal has entries with a wrong date, which older versions cannot correct. Start this version on all nodes");
