@@ -40,4 +40,21 @@ struct About {
   std::array<EarlierVersion, 5> earlier{};  // version 1 first; whoever raises `version` adds the one before
 };
 
+// The prices that are recorded with a command, for the entities that decide it.
+enum class PriceScope : std::uint8_t {
+  none,
+  product,   // mark and top of its `product`
+  investor,  // all marks, addressed to its `investor`, and the tops of the currency pairs
+  all        // all marks
+};
+// With `fresh`, a live account first requests quotes for stale prices, and the command waits a few seconds at most.
+enum class QuoteAge : std::uint8_t { known, fresh };
+
+// Each message of Speaker::person declares this as `needs`. Otherwise needed_prices() does not compile.
+struct CommandNeeds {
+  constexpr CommandNeeds(PriceScope scope, QuoteAge age) : prices(scope), quotes(age) {}
+  PriceScope prices;
+  QuoteAge quotes;
+};
+
 }  // namespace tally

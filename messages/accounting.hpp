@@ -101,6 +101,7 @@ BOOST_DESCRIBE_STRUCT(FactHolder, (), (investor, subscription, position, weight)
 // Books a fact, or schedules it if its effective time has not come.
 struct BookFact {
   static constexpr About about{230, 2, Layer::command, "pnl.fact", "key", 3, Speaker::person, 7, {{{6, 6}}}};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   Indirect<AccountFact> fact;
@@ -128,6 +129,7 @@ BOOST_DESCRIBE_STRUCT(FactReported, (), (id, account, fact))
 // Cancels a scheduled fact, or reverses a booked one. ReverseBooking does the same for bookings of every kind.
 struct ReverseFact {
   static constexpr About about{232, 1, Layer::command, "pnl.fact", "key", 4, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t fact = 0;

@@ -8,6 +8,7 @@ namespace tally {
 // Closes the matching alerts that were recorded before it. No entity receives it.
 struct AlertAcknowledged {
   static constexpr About about{320, 1, Layer::system, "system.acknowledgement", "key", 2, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   RuleId rule{};          // empty: every rule

@@ -27,6 +27,7 @@ BOOST_DESCRIBE_STRUCT(FeeTerms, (), (kind, rate, recipient, investor, source, pe
 // Fees that have accrued are first charged under the old terms. The new terms apply only to later days and later gains.
 struct SetFeeTerms {
   static constexpr About about{240, 1, Layer::command, "pnl.fee", "key", all_fields, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::vector<FeeTerms> terms;
@@ -36,6 +37,7 @@ BOOST_DESCRIBE_STRUCT(SetFeeTerms, (), (key, by, terms))
 // Ends the fee period now, and charges all accrued fees.
 struct ChargeFees {
   static constexpr About about{241, 1, Layer::command, "pnl.fee", "key", 2, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor{};  // empty: every investor

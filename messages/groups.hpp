@@ -26,6 +26,7 @@ BOOST_DESCRIBE_STRUCT(GroupTiming, (), (window_ms, exit_wait_ms))
 // ---- commands ----
 struct AddGroup {
   static constexpr About about{264, 2, Layer::command, "system.subscription", "investor key", 8, Speaker::person, 7, {{{6, 14}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   GroupId group;
   InvestorId investor;
@@ -49,6 +50,7 @@ BOOST_DESCRIBE_STRUCT(AddGroup, (),
 // Open positions are not resized or closed.
 struct ChangeGroup {
   static constexpr About about{265, 2, Layer::command, "system.subscription", "investor key", 3, Speaker::person, 7, {{{6, 10}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   GroupId group;
   InvestorId investor;

@@ -12,6 +12,7 @@ inline SignalSourceId delivery_source() { return SignalSourceId("delivered"); }
 // Exchanges a subscription's cash for its product's currency, or back, with an order in the currency pair.
 struct ConvertCash {
   static constexpr About about{260, 1, Layer::command, "pnl.ledger", "subscription key", 3, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::product, QuoteAge::fresh};
   IdempotencyKey key;
   InvestorId investor;
   SubscriptionId subscription;

@@ -49,6 +49,7 @@ BOOST_DESCRIBE_STRUCT(StopSetting, (), (source, multiple))
 // Sources and fields that it omits stay as they are.
 struct SetInstructions {
   static constexpr About about{560, 1, Layer::command, "risk.limits", "key", 2, Speaker::person, 8};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::vector<StopSetting> stops{};

@@ -14,6 +14,7 @@ inline constexpr Money one_cent = Money::from_units(10'000'000'000'000'000);
 
 struct DepositFunds {
   static constexpr About about{40, 1, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;  // > 0, whole minimum units
@@ -23,6 +24,7 @@ BOOST_DESCRIBE_STRUCT(DepositFunds, (), (key, investor, amount, minimum_unit))
 
 struct WithdrawFunds {
   static constexpr About about{41, 2, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person, 6, {{{1, 5}}}};
+  static constexpr CommandNeeds needs{PriceScope::investor, QuoteAge::fresh};
   IdempotencyKey key;
   InvestorId investor;
   Money amount;            // > 0, whole minimum units
@@ -76,6 +78,7 @@ BOOST_DESCRIBE_STRUCT(LossLimit, (), (level, minimum_unit))
 struct AddSubscription {
   static constexpr About about{42, 3, Layer::command, "system.subscription", "subscription key", 7, Speaker::person, 6,
                                {{{1, 8}, {4, 9}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   SubscriptionId subscription;
   InvestorId investor;
@@ -97,6 +100,7 @@ BOOST_DESCRIBE_STRUCT(AddSubscription, (),
 struct ChangeSubscription {
   static constexpr About about{43, 3, Layer::command, "system.subscription", "subscription key", 4, Speaker::person, 6,
                                {{{1, 4}, {4, 6}}}};
+  static constexpr CommandNeeds needs{PriceScope::investor, QuoteAge::known};
   IdempotencyKey key;
   SubscriptionId subscription;
   InvestorId investor;
@@ -116,6 +120,7 @@ BOOST_DESCRIBE_STRUCT(ChangeSubscription, (),
 // Moves an investor's unallotted cash into a subscription.
 struct AllotCapital {
   static constexpr About about{44, 1, Layer::command, "pnl.ledger", "subscription key", 4, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   InvestorId investor;
   SubscriptionId subscription;
@@ -127,6 +132,7 @@ BOOST_DESCRIBE_STRUCT(AllotCapital, (), (key, investor, subscription, amount, mi
 // Moves a subscription's free cash back to its investor.
 struct ReleaseCapital {
   static constexpr About about{45, 1, Layer::command, "pnl.ledger", "subscription key", 4, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   InvestorId investor;
   SubscriptionId subscription;

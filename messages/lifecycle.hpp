@@ -31,6 +31,7 @@ BOOST_DESCRIBE_STRUCT(OpeningRow, (),
 // Books what investors already own at the broker. It is denied as a whole if any row is invalid.
 struct ImportBalances {
   static constexpr About about{450, 1, Layer::command, "pnl.ledger", "key", 3, Speaker::person, 7};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::vector<OpeningRow> rows;
@@ -41,6 +42,7 @@ BOOST_DESCRIBE_STRUCT(ImportBalances, (), (key, by, rows, allow_difference))
 // Deactivates the investor's subscriptions, exits their positions, charges their fees and pays out the rest.
 struct CloseInvestor {
   static constexpr About about{451, 1, Layer::command, "pnl.ledger", "investor key", 3, Speaker::person, 7};
+  static constexpr CommandNeeds needs{PriceScope::investor, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;

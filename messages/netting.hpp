@@ -104,6 +104,7 @@ BOOST_DESCRIBE_STRUCT(FillSplit, (FillShares), (lot, minimum_unit, contract_size
 // has it.
 struct CorrectFill {
   static constexpr About about{74, 2, Layer::command, "pnl.correction", "key", 5, Speaker::person, 6, {{{2, 7}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;          // the venue's notice

@@ -326,6 +326,7 @@ BOOST_DESCRIBE_STRUCT(OrderChanged, (), (order, batch, number, changed, reason))
 // ---- reconciliation ----
 struct RequestReconciliation {
   static constexpr About about{130, 1, Layer::command, "system.reconciliation", "key", all_fields, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::known};
   IdempotencyKey key;
   std::string cause;     // start, reconnect, operator, schedule
 };
@@ -480,6 +481,7 @@ BOOST_DESCRIBE_ENUM(ProRataBasis, all_holders, net_side)
 // An operator gives a drift to who has to carry it, a position at a price, or sets a residual aside.
 struct ResolveDrift {
   static constexpr About about{135, 4, Layer::command, "system.drift", "key", 4, Speaker::person, 6, {{{1, 6}, {3, 7}, {5, 9}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t drift = 0;

@@ -121,6 +121,7 @@ BOOST_DESCRIBE_STRUCT(EntryExpired, (), (subscription, product, signal, obstacle
 struct EnterLate {
   static constexpr About about{365, 2,         Layer::command, "system.subscription", "subscription key", 3, Speaker::person,
                                8,   {{{7, 4}}}};
+  static constexpr CommandNeeds needs{PriceScope::product, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   SubscriptionId subscription;

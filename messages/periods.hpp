@@ -50,6 +50,7 @@ BOOST_DESCRIBE_STRUCT(SealCheck, (), (requested_after, unreachable, reason))
 // Made by prepare_close (node/views/statements/closing.hpp). Investors must never see this message, because it holds `secret`.
 struct ClosePeriod {
   static constexpr About about{300, 2, Layer::command, "system.period", "key", 6, Speaker::person, 8, {{{6, 6}}}};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   PeriodSeal seal;
@@ -62,6 +63,7 @@ BOOST_DESCRIBE_STRUCT(ClosePeriod, (), (key, by, seal, read_through, secret, pri
 
 struct NameInvestor {
   static constexpr About about{301, 1, Layer::command, "system.investor", "investor key", all_fields, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;

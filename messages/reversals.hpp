@@ -23,6 +23,7 @@ BOOST_DESCRIBE_STRUCT(BookingId, (), (kind, number))
 // ---- commands ----
 struct ReverseBooking {
   static constexpr About about{440, 1, Layer::command, "pnl.ledger", "key", all_fields, Speaker::person, 7};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   BookingKind kind = BookingKind::deposit;
@@ -39,6 +40,7 @@ BOOST_DESCRIBE_STRUCT(ReverseBooking, (), (key, by, kind, number, reason))
 //   opening               corrects the imported `high_water_mark` of `investor`, or the `cost` of a lot of `product`
 struct AmendBooks {
   static constexpr About about{545, 1, Layer::command, "pnl.ledger", "key", 3, Speaker::person, 8};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   BookingKind kind = BookingKind::deposit;

@@ -24,6 +24,7 @@ inline constexpr std::string_view daily_loss_pause_code = "DAILY_LOSS_PAUSE";
 // ---- commands ----
 struct ChangeLimits {
   static constexpr About about{90, 4, Layer::command, "risk.limits", "key", 3, Speaker::person, 8, {{{1, 3}, {2, 4}, {6, 5}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   RiskLimits limits;
@@ -47,6 +48,7 @@ BOOST_DESCRIBE_STRUCT(TradingScope, (), (kind, name))
 // Openings stop, and those that work are cancelled.
 struct HaltTrading {
   static constexpr About about{91, 2, Layer::command, "risk.halt", "key", 3, Speaker::person, 3, {{{1, 3}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;
@@ -57,6 +59,7 @@ BOOST_DESCRIBE_STRUCT(HaltTrading, (), (key, by, reason, scope))
 // Re-arming takes two steps: a request, then its confirmation with the code that the request answered with.
 struct RequestRearm {
   static constexpr About about{92, 3, Layer::command, "risk.halt", "key", 3, Speaker::person, 8, {{{1, 3}, {3, 4}}}};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;
@@ -67,6 +70,7 @@ BOOST_DESCRIBE_STRUCT(RequestRearm, (), (key, by, reason, scope, reset_peak))
 
 struct ConfirmRearm {
   static constexpr About about{93, 1, Layer::command, "risk.halt", "key", all_fields, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t request = 0;  // RearmRequested::request
@@ -82,6 +86,7 @@ BOOST_DESCRIBE_STRUCT(BudgetChange, (), (source, weight))
 
 struct ChangeBudgets {
   static constexpr About about{94, 1, Layer::command, "risk.limits", "key", 2, Speaker::person, 2};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::optional<bool> on{};                // whether budgets bind; none: as it is
@@ -207,6 +212,7 @@ BOOST_DESCRIBE_STRUCT(LimitViolated, (), (rule, subject, measured, allowed, reas
 // An operator closes what the subscriptions of a scope hold, at once and at the market. The inlet writes who they are.
 struct FlattenPositions {
   static constexpr About about{104, 1, Layer::command, "risk.halt", "key", 4, Speaker::person, 3};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::string reason;

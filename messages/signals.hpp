@@ -25,6 +25,7 @@ BOOST_DESCRIBE_STRUCT(EntryWindow, (), (from, until))
 // A provider's signal. It can carry no size; its time is the moment it is received.
 struct SendSignal {
   static constexpr About about{20, 3, Layer::command, "strategy.signal", "source key", 4, Speaker::person, 7, {{{1, 5}, {6, 6}}}};
+  static constexpr CommandNeeds needs{PriceScope::product, QuoteAge::fresh};
   IdempotencyKey key;
   SignalSourceId source;
   ProductId product;

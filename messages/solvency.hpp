@@ -10,6 +10,7 @@ namespace tally {
 // An operator sets the highest leverage and risk fraction that an investor may choose. Subscriptions above it are lowered.
 struct SetInvestorCeiling {
   static constexpr About about{170, 1, Layer::command, "system.subscription", "investor key", 3, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;
@@ -21,6 +22,7 @@ BOOST_DESCRIBE_STRUCT(SetInvestorCeiling, (), (key, by, investor, leverage_max, 
 // Ends a withdrawal that is waiting for its payout. Cash that was already raised stays in the investor's free cash.
 struct CancelWithdrawal {
   static constexpr About about{171, 1, Layer::command, "pnl.ledger", "investor key", all_fields, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   InvestorId investor;
 };
@@ -29,6 +31,7 @@ BOOST_DESCRIBE_STRUCT(CancelWithdrawal, (), (key, investor))
 // An operator states that a jump in a product's price was a market move and not a stock split.
 struct ConfirmPrice {
   static constexpr About about{172, 1, Layer::command, "system.reconciliation", "key", all_fields, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   ProductId product;
@@ -39,6 +42,7 @@ BOOST_DESCRIBE_STRUCT(ConfirmPrice, (), (key, by, product))
 // without its version.
 struct WriteOffShortfall {
   static constexpr About about{540, 1, Layer::command, "pnl.shortfall", "key", 4, Speaker::person, 8};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;
@@ -50,6 +54,7 @@ BOOST_DESCRIBE_STRUCT(WriteOffShortfall, (), (key, by, investor, reason, undo))
 // An operator states that the broker will post no more borrow fees or interest for the investor's past days.
 struct ReleaseReserve {
   static constexpr About about{541, 1, Layer::command, "pnl.payout", "key", all_fields, Speaker::person, 8};
+  static constexpr CommandNeeds needs{PriceScope::all, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;

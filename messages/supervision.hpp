@@ -131,6 +131,7 @@ BOOST_DESCRIBE_STRUCT(EntityStopped, (), (entity, input, attempt, cause, waiting
 // An operator's word: the entity takes what waited. Openings that waited are denied STALE by those who judge them.
 struct EntityResumed {
   static constexpr About about{155, 1, Layer::system, "system.supervision", "entity key", all_fields, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   EntityRef entity;
@@ -140,6 +141,7 @@ BOOST_DESCRIBE_STRUCT(EntityResumed, (), (key, by, entity))
 // The input is set aside: the entity will never see it.
 struct InputQuarantined {
   static constexpr About about{156, 1, Layer::system, "system.supervision", "entity input", all_fields, Speaker::person};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   EntityRef entity;
   Offset input = 0;
   std::string cause;

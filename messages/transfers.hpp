@@ -37,6 +37,7 @@ BOOST_DESCRIBE_STRUCT(TransferPolicy, (), (enabled, approval_above, approval_exp
 // ---- commands ----
 struct SetTransferPolicy {
   static constexpr About about{280, 1, Layer::command, "pnl.transfer", "key", all_fields, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   TransferPolicy policy;
@@ -46,6 +47,7 @@ BOOST_DESCRIBE_STRUCT(SetTransferPolicy, (), (key, by, policy))
 // Money that is on its way. It is booked when an operator confirms it.
 struct AnnounceDeposit {
   static constexpr About about{281, 1, Layer::command, "pnl.transfer", "investor key", 4, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   InvestorId investor;
@@ -66,6 +68,7 @@ BOOST_DESCRIBE_ENUM(TransferAction, approve, send, confirm, reverse)
 // An operator moves a transfer to its next state.
 struct AdvanceTransfer {
   static constexpr About about{282, 1, Layer::command, "pnl.transfer", "key", 4, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::investor, QuoteAge::fresh};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t transfer = 0;
@@ -81,6 +84,7 @@ BOOST_DESCRIBE_STRUCT(AdvanceTransfer, (), (key, by, transfer, action, amount, p
 // Ends an announced deposit, or a request that has not been approved.
 struct CancelTransfer {
   static constexpr About about{283, 1, Layer::command, "pnl.transfer", "key", 3, Speaker::person, 6};
+  static constexpr CommandNeeds needs{PriceScope::none, QuoteAge::known};
   IdempotencyKey key;
   OperatorId by;
   std::uint64_t transfer = 0;

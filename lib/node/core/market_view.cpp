@@ -14,16 +14,32 @@ std::int64_t day_of(Time at) { return utc_day_number(at + -1); }
 constexpr Time end_of_time{INT64_MAX};
 constexpr std::size_t closures_kept = 16;
 
-template <class... Types>
-bool is_any_of(const Message& message) {
-  return (std::holds_alternative<Types>(message) || ...);
-}
-
 // A price that a wrong clock has stamped must not keep the later ones out.
 bool is_superseded(Time at, Time known) {
   if (at >= known) return false;
   const Time now = latest_possible_time();
   return !boundary::is_future(known, now) || boundary::is_future(at, now);
+}
+
+template <class M>
+concept UserCommand = (M::about.speaker == Speaker::person);
+
+template <class M>
+NeededPrices prices_declared_by(const M&) {
+  return {};
+}
+
+// A compiler error here means that the command does not declare `needs` beside its About, or lacks the field that they refer to.
+template <UserCommand M>
+NeededPrices prices_declared_by([[maybe_unused]] const M& command) {
+  NeededPrices needed{M::needs};
+  if constexpr (std::same_as<M, AdvanceTransfer>)
+    needed.investor = command.prices_for;
+  else if constexpr (M::needs.prices == PriceScope::investor)
+    needed.investor = command.investor;
+  else if constexpr (M::needs.prices == PriceScope::product && !std::same_as<M, EnterLate> && !std::same_as<M, ConvertCash>)
+    needed.product = command.product;
+  return needed;
 }
 
 }  // namespace
@@ -32,6 +48,10 @@ Price exchange_rate_of(Price quote, bool inverted) {
   if (!inverted) return quote;
   constexpr std::int64_t one_squared = Price::whole(1).units() * Price::whole(1).units();
   return Price::from_units((one_squared + quote.units() / 2) / quote.units());
+}
+
+NeededPrices needed_prices(const Message& input) {
+  return visit_message([](const auto& message) { return prices_declared_by(message); }, input);
 }
 
 void MarketView::define(const ProductDefined& product) {
@@ -165,14 +185,6 @@ MarkCaptured MarketView::with_rate(MarkCaptured mark, Time at) const {
   return mark;
 }
 
-bool MarketView::needs_all_marks(const Message& input) const {
-  if (const auto* trade = std::get_if<TradeReported>(&input)) return !trade->fee_product.empty();
-  if (expects_fees_ && is_any_of<ReleaseCapital>(input)) return true;
-  if (is_any_of<WriteOffShortfall, ReleaseReserve, ReverseBooking, AmendBooks>(input)) return true;
-  return is_any_of<RequestReconciliation, ConfirmRearm, ConfirmPrice, BookFact, ReverseFact, SetFeeTerms, ChargeFees, ClosePeriod>(
-      input);
-}
-
 template <class Visit>
 void MarketView::for_each_seen(Selection only, Visit visit) const {
   if (!only) {
@@ -194,22 +206,29 @@ void MarketView::capture_only(const Message& input, const std::vector<ProductId>
 
 void MarketView::capture_selected(const Message& input, Selection only, std::vector<Message>& captured) const {
   std::lock_guard lock(mutex_);
-  if (const auto* signal = std::get_if<SendSignal>(&input)) return capture_for_entry(signal->product, captured);
-  if (is_any_of<EnterLate>(input))
-    for_each_seen(only, [&](ProductId product, const Seen&) { capture_one(product, captured); });
   if (const auto* deadline = std::get_if<DeadlineReached>(&input)) return capture_at_deadline(*deadline, only, captured);
-  if (const auto* withdrawal = std::get_if<WithdrawFunds>(&input))
-    return capture_for_investor(withdrawal->investor, only, captured);
-  if (const auto* closing = std::get_if<CloseInvestor>(&input))
-    return capture_for_investor(closing->investor, only, captured);
-  if (is_any_of<ImportBalances>(input)) return capture_marks({}, only, captured);
-  if (const auto* change = std::get_if<ChangeSubscription>(&input); change && change->loss_limit)
-    return capture_marks(change->investor, only, captured);
-  if (const auto* step = std::get_if<AdvanceTransfer>(&input))
-    return step->prices_for.empty() ? capture_marks({}, only, captured) : capture_for_investor(step->prices_for, only, captured);
-  if (is_any_of<ConvertCash>(input))
+  if (const auto* trade = std::get_if<TradeReported>(&input); trade && !trade->fee_product.empty())
+    return capture_marks({}, only, captured);
+
+  // These two need prices only in some cases.
+  if (std::holds_alternative<ReleaseCapital>(input) && !expects_fees_) return;
+  if (const auto* change = std::get_if<ChangeSubscription>(&input)) {
+    if (change->loss_limit) capture_marks(change->investor, only, captured);
+    return;
+  }
+  // These two name a subscription instead of their product.
+  if (std::holds_alternative<EnterLate>(input))
+    return for_each_seen(only, [&](ProductId product, const Seen&) { capture_one(product, captured); });
+  if (std::holds_alternative<ConvertCash>(input)) {
     for (const ProductId pair : pairs_) capture_one(pair, captured);
-  if (needs_all_marks(input)) capture_marks({}, only, captured);
+    return;
+  }
+
+  const auto [needs, named_product, investor] = needed_prices(input);
+  if (needs.prices == PriceScope::none) return;
+  if (needs.prices == PriceScope::product) return capture_for_entry(named_product, captured);
+  if (!investor.empty()) return capture_for_investor(investor, only, captured);
+  capture_marks({}, only, captured);
 }
 
 void MarketView::capture_at_deadline(const DeadlineReached& deadline, Selection only, std::vector<Message>& captured) const {

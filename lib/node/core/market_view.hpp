@@ -19,6 +19,14 @@ namespace tally {
 // The rate that a positive price of ProductDefined::rate_product gives, to the nearest 1e-9.
 Price exchange_rate_of(Price quote, bool inverted);
 
+// A command's `needs`, with the product or the investor that they refer to, if it names one. Any other message needs nothing.
+struct NeededPrices {
+  CommandNeeds needs{PriceScope::none, QuoteAge::known};
+  ProductId product{};
+  InvestorId investor{};
+};
+NeededPrices needed_prices(const Message& input);
+
 class MarketView {
  public:
   // Needed only for foreign products and currency pairs.
@@ -44,15 +52,11 @@ class MarketView {
   void attach_rates(std::vector<MarkCaptured>& marks) const;
 
   // ShardOptions::capture: the prices that `input` needs beside it.
-  //   SendSignal                     mark and top of its product. The same for a signal entity's deadline
-  //   EnterLate                      mark and top of all products
-  //   DeadlineReached                of a netting book: of its product; of a subscription: of all; of the risk authority: all
-  //                                  marks, the last ones of the deadline's UTC day where the next one has begun meanwhile
-  //   WithdrawFunds                  one mark a product, asked by the investor. The same for a change that sets a loss limit
-  //   RequestReconciliation, ConfirmRearm, ConfirmPrice   all marks: what is judged next is judged on present prices
-  //   facts, fees, closing a period  all marks
-  //   DeadlineReached                of the treasury: all marks, as of the deadline; of an investor: as for WithdrawFunds
-  //   whatever may convert currency  also mark and top of the currency pairs
+  //   a command        as its `needs` declare. EnterLate gets all products, and ConvertCash the currency pairs
+  //   TradeReported    all marks, if its fee is paid in a product
+  //   DeadlineReached  of a signal entity or a netting book: its product; of a subscription: all products; of an investor: as for
+  //                    a command; of the treasury: all marks, as of the deadline; of the risk authority: all marks, the last ones
+  //                    of the deadline's UTC day if the next day has begun
   void capture(const Message& input, std::vector<Message>& captured) const;
   // The same, but "all" means these products, which are in ascending order.
   void capture_only(const Message& input, const std::vector<ProductId>& products, std::vector<Message>& captured) const;
@@ -76,7 +80,6 @@ class MarketView {
   const MarkCaptured* mark_as_of(ProductId product, Time at) const;
   MarkCaptured with_rate(MarkCaptured mark, Time at) const;
   std::optional<ExchangeRate> rate_as_of(ProductId product, Time at) const;
-  bool needs_all_marks(const Message& input) const;
   template <class Visit>
   void for_each_seen(Selection only, Visit visit) const;
   void capture_selected(const Message& input, Selection only, std::vector<Message>& captured) const;

@@ -57,6 +57,41 @@ TEST_CASE("A withdrawal is captured with one mark a product, asked by that inves
   for (const Message& fact : captured(view, RequestReconciliation{})) REQUIRE_FALSE(std::get<MarkCaptured>(fact).asked_by);
 }
 
+TEST_CASE("A write-off and an undo request fresh quotes for the marks that are recorded with them") {
+  const TwoProducts view;
+  for (const Message& command :
+       {Message(WriteOffShortfall{}), Message(ReleaseReserve{}), Message(ReverseBooking{}), Message(ReverseFact{})}) {
+    CAPTURE(command.index());
+    CHECK(needed_prices(command).needs.quotes == QuoteAge::fresh);
+    CHECK(captured(view, command).size() == 2);
+  }
+}
+
+TEST_CASE("A command gets prices exactly if it declares that it needs them, and requests no quotes otherwise") {
+  TwoProducts view;
+  view.expect_fees();
+  ProductDefined pair;
+  pair.product = ProductId("BTC-USD");
+  pair.base_currency = "BTC";
+  view.define(pair);
+  std::size_t priced = 0;
+  for (std::size_t alternative = 0; alternative < std::variant_size_v<AnyMessage>; ++alternative) {
+    CAPTURE(alternative);
+    Message input;
+    input.reset(alternative);
+    if (std::holds_alternative<DeadlineReached>(input)) continue;  // its target decides
+    if (auto* signal = std::get_if<SendSignal>(&input)) signal->product = ProductId("SPY");
+    if (auto* change = std::get_if<ChangeSubscription>(&input)) change->loss_limit = Money::whole(1);
+    const CommandNeeds needs = needed_prices(input).needs;
+    CHECK(captured(view, input).empty() == (needs.prices == PriceScope::none));
+    if (needs.prices == PriceScope::none)
+      CHECK(needs.quotes == QuoteAge::known);
+    else
+      ++priced;
+  }
+  CHECK(priced > 20);
+}
+
 TEST_CASE("An older price never replaces a newer one, and an unknown product has no price") {
   TwoProducts view;
   view.show(bar("SPY", "399", 0), Price::parse("0.01"), "test");

@@ -136,6 +136,16 @@ class LiveMarks(DailyAccount):
         self.broker.publish("SPY")
         self.await_problems()
 
+    def test_a_write_off_and_an_undo_request_quotes(self):
+        self.signal("ann", "long")
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        for hour, command in [(16, ("investor", "write-off", "ann")), (17, ("undo", "deposit", 2))]:
+            self.go_to(1, hour)
+            self.await_problems()
+            with mock.patch.object(Connection, "on_quote", autospec=True, side_effect=Connection.on_quote) as quote:
+                self.run_tally(*command, "--reason", "test", "--data", "node")  # a denial needs the prices, too
+                self.assertTrue(quote.called, command)
+
     def test_a_month_that_ends_in_an_outage_is_valued_at_its_close_although_the_broker_directory_is_lost(self):
         self.command("fee", "set", "--performance", "0.2", "--to", "manager", "--period", "month")
         # The broker's clock is behind, so the fill seems to precede the fee terms, which knew only Friday's price.

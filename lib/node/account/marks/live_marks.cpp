@@ -196,9 +196,8 @@ std::vector<ProductId> LiveMarks::held_products(ProductId first) {
 }
 
 void LiveMarks::prepare(const Message& input) {
-  if (const auto* signal = std::get_if<SendSignal>(&input)) {
-    if (signal->direction.value != 0) prepare_entry(signal->product);
-  } else if (const auto* late = std::get_if<EnterLate>(&input)) {
+  if (const auto* signal = std::get_if<SendSignal>(&input); signal && signal->direction.value == 0) return;
+  if (const auto* late = std::get_if<EnterLate>(&input)) {
     ShardReading reading(ports_.journal, ports_.account());
     const auto& subscribers = reading.state<RiskAuthority>(ports_.account()).subscribers;
     if (const auto found = subscribers.find(late->subscription); found != subscribers.end()) prepare_entry(found->second.product);
@@ -213,8 +212,8 @@ void LiveMarks::prepare(const Message& input) {
     prepare_fill(report->product);
   } else if (holds_one_of<FactReported, DeadlineReached>(input)) {
     fetch_fact_prices(ports_, input);
-  } else if (holds_one_of<WithdrawFunds, AdvanceTransfer, ReleaseCapital, ConvertCash, ChargeFees, SetFeeTerms, ConfirmRearm,
-                          AmendBooks, CloseInvestor>(input)) {
+  } else if (const NeededPrices needed = needed_prices(input); needed.needs.quotes == QuoteAge::fresh) {
+    if (!needed.product.empty()) return prepare_entry(needed.product);
     prepare_valuation(true);
   }
 }
