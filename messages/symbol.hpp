@@ -8,6 +8,7 @@
 #include <array>
 #include <atomic>
 #include <compare>
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <stdexcept>
@@ -63,6 +64,10 @@ inline std::string_view text_at(std::uint32_t index) {
 
 inline std::string_view Symbol::text() const { return symbol_table::text_at(index_); }
 
+enum class Code : std::uint16_t;  // messages/codes.hpp
+Symbol symbol_of(Code code);
+struct RuleTag;
+
 // A Symbol that knows what it names; ids of different things do not mix.
 template <class Tag>
 class Id {
@@ -70,6 +75,7 @@ class Id {
   constexpr Id() = default;
   explicit Id(std::string_view text) : symbol_(text) {}
   constexpr explicit Id(Symbol symbol) : symbol_(symbol) {}
+  Id(Code code) requires std::same_as<Tag, RuleTag> : symbol_(symbol_of(code)) {}
 
   constexpr Symbol symbol() const { return symbol_; }
   std::string_view text() const { return symbol_.text(); }

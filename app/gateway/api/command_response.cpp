@@ -4,8 +4,8 @@
 #include <array>
 #include <set>
 
-#include "app/gateway/mirror/rule_causes.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/operations/answers/state_after.hpp"
@@ -17,8 +17,8 @@ namespace {
 constexpr std::size_t response_events_max = 1'000;
 
 // Denials that a signal provider may learn of. They concern the signal or its source, and reveal nothing about a subscriber.
-constexpr auto rules_about_signals = std::to_array<std::string_view>(
-    {"MARK_MISSING", "MARK_STALE", "SOURCE_HALTED", "STOP_REQUIRED", "STRATEGY_OFF", "TRADING_HALTED"});
+constexpr auto rules_about_signals = std::to_array<Code>(
+    {Code::MARK_MISSING, Code::MARK_STALE, Code::SOURCE_HALTED, Code::STOP_REQUIRED, Code::STRATEGY_OFF, Code::TRADING_HALTED});
 
 // require_booked, with the reason rewritten for the reader.
 void require_booked_for(const Principal& who, const CommandAnswer& answer, const Message& command) {
@@ -51,7 +51,7 @@ std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* released = std::get_if<IntentReleased>(&event.body))
-        if (std::ranges::find(rules_about_signals, released->rule.text()) != rules_about_signals.end())
+        if (std::ranges::any_of(rules_about_signals, [&](Code code) { return released->rule == code; }))
           remarks.insert("denied " + std::string(released->rule.text()) + ": " + cause_of_rule(released->rule));
   return {remarks.begin(), remarks.end()};
 }

@@ -10,8 +10,8 @@
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
 #include "app/gateway/api/webhook_alert.hpp"
-#include "app/gateway/mirror/rule_causes.hpp"
 #include "app/gateway/proxy/proxy_settings.hpp"
+#include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
@@ -178,7 +178,7 @@ void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& n
                     "Followers hold {} position{}. Ask {} whether it was an exit, and if so, send it on the Strategies screen.",
                     open, open == 1 ? "" : "s", note.user);
   mirrors.journal().ask({{"op", "note"},
-                         {"rule", "CONSOLE_SIGNAL_REFUSED"},
+                         {"rule", text_of(Code::CONSOLE_SIGNAL_REFUSED)},
                          {"severity", open == 0 ? "warning" : "critical"},
                          {"subject", sender},
                          {"text", text}},

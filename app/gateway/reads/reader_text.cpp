@@ -5,44 +5,12 @@
 
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/subscription.hpp"
-#include "app/gateway/mirror/rule_causes.hpp"
+#include "messages/codes.hpp"
 #include "messages/event_line.hpp"
 #include "node/core/failure.hpp"
 
 namespace tally {
 namespace {
-
-// Rules whose recorded reason describes only the reader's own command, cash or position.
-constexpr auto rules_with_own_data = std::to_array<std::string_view>({"AMOUNT_NOT_POSITIVE",
-                                                                      "AMOUNT_NOT_WHOLE_UNITS",
-                                                                      "AMOUNT_TOO_LARGE",
-                                                                      "CEILING_EXCEEDED",
-                                                                      "CONVERSION_IN_PROGRESS",
-                                                                      "CURRENCY_DIFFERS",
-                                                                      "DIRECTION_OUT_OF_RANGE",
-                                                                      "ENTRY_OUT_OF_RANGE",
-                                                                      "GROUP_MEMBER",
-                                                                      "GROUP_OUT_OF_RANGE",
-                                                                      "INSUFFICIENT_CASH",
-                                                                      "INSUFFICIENT_FREE_CASH",
-                                                                      "KEY_REUSED",
-                                                                      "LOSS_LIMIT_OUT_OF_RANGE",
-                                                                      "LOSS_LIMIT_REACHED",
-                                                                      "NAME_MISSING",
-                                                                      "NO_WITHDRAWAL",
-                                                                      "OPERATOR_REQUIRED",
-                                                                      "POSITION_OPEN",
-                                                                      "PRODUCT_SAME",
-                                                                      "SHORTFALL_OPEN",
-                                                                      "STOP_LOSS_CROSSED",
-                                                                      "STOP_LOSS_RATIO_OUT_OF_RANGE",
-                                                                      "SUBSCRIPTION_EXISTS",
-                                                                      "TERMS_OUT_OF_RANGE",
-                                                                      "TEXT_INVALID",
-                                                                      "UNKNOWN_GROUP",
-                                                                      "UNKNOWN_PRODUCT",
-                                                                      "UNKNOWN_SUBSCRIPTION",
-                                                                      "WITHDRAWAL_IN_PROGRESS"});
 
 bool names_command_line(std::string_view part) {
   const std::string text = ' ' + std::string(part);
@@ -118,8 +86,8 @@ std::string without_command_advice(std::string text) {
 }
 
 std::string reason_for_reader(const Principal& who, RuleId rule, const std::string& recorded) {
-  const bool own_data = std::ranges::find(rules_with_own_data, rule.text()) != rules_with_own_data.end();
   if (sees_everything(who)) return recorded;
+  const bool own_data = row_of_code(rule.text()).refusal.investor_reads == InvestorReads::recorded_reason;
   return own_data ? without_command_advice(recorded) : cause_of_rule(rule);
 }
 

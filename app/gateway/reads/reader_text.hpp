@@ -2,7 +2,7 @@
 //
 // A recorded reason is written for operators, and may contain other investors' names and the account's totals. Investors and
 // signal providers receive it only if its rule is known to describe nothing but their own command or position. For every other
-// rule, including any that is added later, they receive the fixed explanation from rule_causes.hpp.
+// rule, including any that is added later, they receive the fixed explanation from messages/codes.def.
 #pragma once
 
 #include <string>

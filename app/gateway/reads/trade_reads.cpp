@@ -4,9 +4,9 @@
 
 #include "app/gateway/reads/history_query.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 #include "node/views/trace.hpp"
-#include "app/gateway/mirror/rule_causes.hpp"
 
 namespace tally {
 namespace {

@@ -10,12 +10,12 @@
 #include <string_view>
 #include <vector>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 
 // Data counts as current for this long after a node last knew that it had every committed entry. It exceeds an election.
 inline constexpr std::int64_t current_age_ms_max = 2'000;
-// An outage raises an alert in the journal only if it lasts this long.
-inline constexpr std::int64_t outage_alert_after_ms = 5'000;
 
 inline constexpr std::size_t mismatches_listed_max = 20;
 inline constexpr std::size_t prices_listed_max = 20;
@@ -28,15 +28,23 @@ struct HealthProblem {
   std::string text{};      // for operators
   std::string subject{};   // a node, a strategy, a product or an order; empty: the account
   std::int64_t since = 0;
-  std::string remedy{};                      // if it is empty, problems_of() takes it from remedies.hpp
+  std::string remedy{};                      // if it is empty, problems_of() takes it from the row
   std::uint32_t more = 0;                    // further tasks of this code that are not listed
   bool is_alert = false;                     // a task that ends when the alert is acknowledged
   std::vector<std::string> subscriptions{};  // the first ones that have missed an entry
   std::vector<std::string> commands{};       // only in `tally status`; see remedy_commands()
 
   bool is_critical() const { return severity == "critical"; }
+  const ProblemRow& row() const { return row_of_code(code).problem; }
+  bool blocks_exits() const { return applies(row().exits, is_critical()); }
 };
 BOOST_DESCRIBE_STRUCT(HealthProblem, (), (code, severity, text, subject, since, remedy, more, is_alert, subscriptions, commands))
+
+// A problem or a task, with the severity of its row or with another.
+HealthProblem problem_of(ProblemCode code, std::string text, std::string subject = {}, std::string remedy = {});
+HealthProblem problem_of(ProblemCode code, Severity severity, std::string text, std::string subject = {},
+                         std::string remedy = {});
+constexpr Severity critical_if(bool is_critical) { return is_critical ? Severity::critical : Severity::warning; }
 
 // A condition that raises an alert and is still present, but is neither a problem nor a task.
 struct AlertCause {

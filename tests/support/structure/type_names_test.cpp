@@ -19,7 +19,7 @@ namespace {
 // What a file defines directly in a namespace that others see, by whole names.
 std::vector<std::string> types_in(const fs::path& file) {
   static const std::regex opens(R"(^namespace ?([\w:]*) \{ *(//.*)?$)");
-  static const std::regex defines(R"(^(struct|class|union|enum class|enum) ([\w:]+)( final)? (: |\{))");
+  static const std::regex defines(R"(^(struct|class|union|enum class|enum) ([\w:]+)( final)? (: (?![\w:]+;)|\{))");
   std::vector<std::string> types, within;
   std::ifstream in(file);
   for (std::string line; std::getline(in, line);) {
