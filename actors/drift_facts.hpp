@@ -1,11 +1,12 @@
 // Classification of the broker's reports and of drifts, shared by the reconciliation and the treasury.
 #pragma once
 
+#include "messages/codes.hpp"
 #include "messages/orders.hpp"
 
 namespace tally {
 
-inline const RuleId unknown_order("UNKNOWN_ORDER");
+inline const RuleId unknown_order(Code::UNKNOWN_ORDER);
 
 // The cause of a cash drift that stands for an unknown P&L, and may therefore be zero. It opens just before the product's
 // position drift ends.
@@ -14,7 +15,7 @@ inline constexpr const char* unknown_result_cause =
 
 // Whether something may have been traded, but the report lacks the product or the quantity. Only a query can then show it.
 inline bool told_in_part(const ReportMismatched& report) {
-  static const RuleId contradicts_order("CONTRADICTS_ORDER");
+  static const RuleId contradicts_order(Code::CONTRADICTS_ORDER);
   if (report.quantity != Quantity{}) return report.product.empty();
   return report.rule == unknown_order || report.rule == contradicts_order;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -22,28 +23,29 @@ const EntryObstacle* temporary_obstacle(const RuleId& rule, std::string_view rea
   using enum EntryObstacle::Awaits;
   // The longest delay is short if the obstacle can end without an event.
   static constexpr auto obstacles = std::to_array<EntryObstacle>({
-      {"NOT_RECONCILED", reconciliation, 3'600, "there has been no clean reconciliation since startup"},
-      {"CLOCK_UNCHECKED", nothing, 2, "the node is checking its clock"},
-      {"MARK_MISSING", price, 3'600, "no price is available"},
-      {"MARK_STALE", price, 3'600, "the price is stale"},
-      {"MID_UNAVAILABLE", price, 3'600, "no mid price is available for an internal cross"},
-      {"PRICE_UNCONFIRMED", price, 60, "a price jump is not confirmed yet"},
-      {"STOP_LEVEL_CROSSED", price, 60, "the price is beyond the level of the protective stop"},
-      {"RATE_MISSING", price, 900, "no exchange rate is available"},
-      {"RATE_STALE", price, 900, "the exchange rate is stale"},
-      {order_obstacle::market_closed, nothing, 900, "the market is closed"},
-      {order_obstacle::broker_unavailable, reconciliation, 300, "the broker is unavailable"},
-      {order_obstacle::not_at_venue, nothing, 300, "the order did not reach the broker"},
-      {order_obstacle::rate_limited, nothing, 60, "the broker's rate limit is reached"},
-      {split_code, nothing, 60, "the broker cancelled the order for a stock split"},
-      {quote_missing_code, nothing, 2, "the entry waits for a current quote"},
-      {order_obstacle::insufficient_funds, nothing, 60, "the broker reported insufficient funds"},
-      {daily_loss_pause_code, nothing, 3'600, "the daily loss limit pauses entries until midnight UTC"},
-      {exit_open_code, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
+      {Code::NOT_RECONCILED, reconciliation, 3'600, "there has been no clean reconciliation since startup"},
+      {Code::CLOCK_UNCHECKED, nothing, 2, "the node is checking its clock"},
+      {Code::MARK_MISSING, price, 3'600, "no price is available"},
+      {Code::MARK_STALE, price, 3'600, "the price is stale"},
+      {Code::MID_UNAVAILABLE, price, 3'600, "no mid price is available for an internal cross"},
+      {Code::PRICE_UNCONFIRMED, price, 60, "a price jump is not confirmed yet"},
+      {Code::STOP_LEVEL_CROSSED, price, 60, "the price is beyond the level of the protective stop"},
+      {Code::RATE_MISSING, price, 900, "no exchange rate is available"},
+      {Code::RATE_STALE, price, 900, "the exchange rate is stale"},
+      {Code::MARKET_CLOSED, nothing, 900, "the market is closed"},
+      {Code::BROKER_UNAVAILABLE, reconciliation, 300, "the broker is unavailable"},
+      {Code::NOT_AT_VENUE, nothing, 300, "the order did not reach the broker"},
+      {Code::RATE_LIMITED, nothing, 60, "the broker's rate limit is reached"},
+      {Code::STOCK_SPLIT, nothing, 60, "the broker cancelled the order for a stock split"},
+      {Code::QUOTE_MISSING, nothing, 2, "the entry waits for a current quote"},
+      {Code::INSUFFICIENT_FUNDS, nothing, 60, "the broker reported insufficient funds"},
+      {Code::DAILY_LOSS_PAUSE, nothing, 3'600, "the daily loss limit pauses entries until midnight UTC"},
+      {Code::EXIT_OPEN, nothing, 3'600, "an exit, a conversion or a withdrawal is under way"},
   });
   const RuleId of_order = order_obstacle::of(rule, reason, cause);
   if (of_order.empty() && rule.text() == order_obstacle::not_at_venue) return nullptr;  // the broker had accepted it
-  const auto found = std::ranges::find(obstacles, (of_order.empty() ? rule : of_order).text(), &EntryObstacle::code);
+  const auto found =
+      std::ranges::find_if(obstacles, [&](const EntryObstacle& row) { return (of_order.empty() ? rule : of_order) == row.code; });
   return found == obstacles.end() ? nullptr : &*found;
 }
 

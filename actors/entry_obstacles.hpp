@@ -3,6 +3,7 @@
 
 #include <string_view>
 
+#include "messages/codes.hpp"
 #include "messages/message.hpp"
 #include "messages/order_obstacle.hpp"
 
@@ -12,7 +13,7 @@ struct EntryObstacle {
   // The event that causes a retry before the back-off has passed.
   enum class Awaits : std::uint8_t { nothing, price, reconciliation };
 
-  std::string_view code;
+  Code code;
   Awaits awaits;
   std::int64_t delay_max_s;  // of the back-off
   std::string_view text;
@@ -21,21 +22,10 @@ struct EntryObstacle {
   std::int64_t delay_ns(std::uint32_t failures) const;
 };
 
-// A retry was due while the subscription had an open exit, conversion or withdrawal.
-inline constexpr std::string_view exit_open_code = "EXIT_OPEN";
-
-// The broker cancelled the entry's order for a stock split.
-inline constexpr std::string_view split_code = "STOCK_SPLIT";
-// The rule of an intent whose order was cancelled. It is no obstacle.
-inline constexpr std::string_view order_cancelled_code = "ORDER_CANCELED";
-
-// The entry needs nearly all of the cash, and waits for the quote that caps it.
-inline constexpr std::string_view quote_missing_code = "QUOTE_MISSING";
-
 // For hosts: the product whose QuoteCaptured this input needs. EnterLate names no product, so it needs them all.
 std::optional<ProductId> product_to_quote(const Message& input);
 inline bool needs_new_quote(const EntryDeferred& deferred) {
-  return deferred.obstacle.text() == quote_missing_code || deferred.obstacle.text() == order_obstacle::insufficient_funds;
+  return deferred.obstacle == Code::QUOTE_MISSING || deferred.obstacle == Code::INSUFFICIENT_FUNDS;
 }
 
 // These usually end within seconds.

@@ -6,10 +6,6 @@
 
 namespace tally {
 
-inline constexpr std::string_view protective_stop_code = "PROTECTIVE_STOP";  // why a subscription is flat
-inline constexpr std::string_view stop_level_crossed_code = "STOP_LEVEL_CROSSED";
-inline constexpr std::string_view stop_conflict_code = "STOP_CONFLICT";
-
 // Sets the level: `mark`, moved against the position by the multiple of the ratio.
 void set_stop_level(StopTerms& terms, Price mark, Time mark_at);
 

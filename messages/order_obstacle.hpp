@@ -9,26 +9,27 @@
 #include <string_view>
 #include <utility>
 
+#include "messages/codes.hpp"
 #include "messages/ids.hpp"
 #include "messages/order_cause.hpp"
 
 namespace tally::order_obstacle {
 
-inline constexpr std::string_view broker_unavailable = "BROKER_UNAVAILABLE";
-inline constexpr std::string_view rate_limited = "RATE_LIMITED";
-inline constexpr std::string_view market_closed = "MARKET_CLOSED";
-inline constexpr std::string_view not_at_venue = "NOT_AT_VENUE";
-inline constexpr std::string_view insufficient_funds = "INSUFFICIENT_FUNDS";
-inline constexpr std::string_view order_too_large = "ORDER_TOO_LARGE";
-inline constexpr std::string_view stops_unsupported = "STOPS_UNSUPPORTED";
+inline constexpr std::string_view broker_unavailable = text_of(Code::BROKER_UNAVAILABLE);
+inline constexpr std::string_view rate_limited = text_of(Code::RATE_LIMITED);
+inline constexpr std::string_view market_closed = text_of(Code::MARKET_CLOSED);
+inline constexpr std::string_view not_at_venue = text_of(Code::NOT_AT_VENUE);
+inline constexpr std::string_view insufficient_funds = text_of(Code::INSUFFICIENT_FUNDS);
+inline constexpr std::string_view order_too_large = text_of(Code::ORDER_TOO_LARGE);
+inline constexpr std::string_view stops_unsupported = text_of(Code::STOPS_UNSUPPORTED);
 
 // A cause is written as its first code.
 inline constexpr auto codes = std::to_array<std::pair<OrderCause, std::string_view>>({
     {OrderCause::broker_unavailable, broker_unavailable},
-    {OrderCause::broker_unavailable, "NOT_CONNECTED"},
+    {OrderCause::broker_unavailable, text_of(Code::NOT_CONNECTED)},
     {OrderCause::rate_limited, rate_limited},
     {OrderCause::market_closed, market_closed},
-    {OrderCause::market_closed, "NOT_TRADING"},
+    {OrderCause::market_closed, text_of(Code::NOT_TRADING)},
     {OrderCause::not_at_venue, not_at_venue},
     {OrderCause::insufficient_funds, insufficient_funds},
     {OrderCause::order_too_large, order_too_large},
@@ -52,7 +53,7 @@ constexpr OrderCause cause_in(std::string_view report) {
 // Decodes the text of an OrderSendReported. Only a dry run, or a venue without protective stops, refuses an order for good.
 constexpr OrderCause cause_of_unsent(std::string_view report) {
   if (report.find(stops_unsupported) != std::string_view::npos) return OrderCause::stops_unsupported;
-  return report.find("DRY_RUN") == std::string_view::npos ? OrderCause::broker_unavailable : OrderCause::other;
+  return report.find(text_of(Code::DRY_RUN)) == std::string_view::npos ? OrderCause::broker_unavailable : OrderCause::other;
 }
 
 inline constexpr const char* accepted_order_missing = "the broker accepted the order but no longer lists it";
@@ -68,14 +69,15 @@ inline std::string text(OrderCause cause, std::string_view words) {
 // The obstacle of an event that states no cause, as in a journal from before rules 8. Empty if the refusal is final.
 inline RuleId of(const RuleId& rule, std::string_view reason) {
   std::string_view code = rule.text();
-  while (code == "ORDER_REJECTED" || code == "ORDER_DENIED" || code == "ORDER_CANCELED" || code == "VENUE_REJECTED") {
+  while (code == Code::ORDER_REJECTED || code == Code::ORDER_DENIED || code == Code::ORDER_CANCELED ||
+         code == Code::VENUE_REJECTED) {
     const std::size_t end = reason.find(": ");
     code = reason.substr(0, end);
     reason = end == std::string_view::npos ? std::string_view() : reason.substr(end + 2);
   }
-  if (code == "SEND_REFUSED") return cause_of_unsent(reason) == OrderCause::other ? RuleId() : RuleId(broker_unavailable);
-  if (code == "NOT_CONNECTED") return RuleId(broker_unavailable);
-  if (code == "NOT_TRADING") return RuleId(market_closed);
+  if (code == Code::SEND_REFUSED) return cause_of_unsent(reason) == OrderCause::other ? RuleId() : RuleId(broker_unavailable);
+  if (code == Code::NOT_CONNECTED) return RuleId(broker_unavailable);
+  if (code == Code::NOT_TRADING) return RuleId(market_closed);
   if (code == not_at_venue) return reason == accepted_order_missing ? RuleId() : RuleId(code);
   return code == broker_unavailable || code == rate_limited || code == market_closed ? RuleId(code) : RuleId();
 }

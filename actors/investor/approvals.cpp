@@ -32,7 +32,7 @@ bool deny_unapproved_leverage(const Investor::State& state, const IdempotencyKey
                               Out<Investor::Events>& out) {
   const Ratio approved = std::max(current, approved_leverage(state));
   if (state.transfer_control != TransferControl::second_approval || leverage <= approved) return false;
-  deny(key, "APPROVAL_REQUIRED",
+  deny(key, Code::APPROVAL_REQUIRED,
        "leverage above " + approved.text() +
            " needs a second operator. Raise the ceiling with `tally investor ceiling`, have it approved, then retry",
        out);

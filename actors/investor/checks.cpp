@@ -6,11 +6,12 @@
 #include "actors/investor/legacy_wording.hpp"
 #include "actors/investor/settings.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::investor_checks {
 
 void deny(const IdempotencyKey& key, Denial denial, Outlet& out) {
-  out(CommandDenied{key, RuleId(denial.rule), std::move(denial.reason)});
+  out(CommandDenied{key, *denial.rule, std::move(denial.reason)});
 }
 
 bool repeats(const State& state, const IdempotencyKey& key, const Content& content, const Moment& moment, Outlet& out) {
@@ -25,24 +26,24 @@ bool repeats(const State& state, const IdempotencyKey& key, const Content& conte
     known = KeyMatch::other;
   if (known == KeyMatch::other)
     deny(key,
-         {"KEY_REUSED",
+         {Code::KEY_REUSED,
           worded(moment.rules, legacy::investor_key_reused, "this idempotency key was already used for a different command")},
          out);
   return known != KeyMatch::no;
 }
 
 Denial judge_amount(Money amount, Money unit, const Moment& moment) {
-  if (amount <= Money{}) return {"AMOUNT_NOT_POSITIVE", "the amount must be above zero"};
+  if (amount <= Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the amount must be above zero"};
   if (amount > Investor::amount_max)
-    return {"AMOUNT_TOO_LARGE",
+    return {Code::AMOUNT_TOO_LARGE,
             worded(moment.rules, legacy::amount_too_large, "the amount must not exceed 1,000,000,000,000,000")};
   if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
-    return {"AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units"};
+    return {Code::AMOUNT_NOT_WHOLE_UNITS, "the amount is not a whole number of the currency's minimum units"};
   return {};
 }
 
 Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
-  const auto refuse = [](const char* reason) { return Denial{"TERMS_OUT_OF_RANGE", reason}; };
+  const auto refuse = [](const char* reason) { return Denial{Code::TERMS_OUT_OF_RANGE, reason}; };
   if (terms.risk_fraction <= Ratio{} || terms.risk_fraction > Ratio::whole(1))
     return refuse(worded(moment.rules, legacy::risk_fraction_range, "risk_fraction must be above 0 and at most 1"));
   if (terms.leverage_max <= Ratio{} || terms.leverage_max > Investor::leverage_max)
@@ -55,7 +56,7 @@ Denial judge_terms(const SubscriptionTerms& terms, const Moment& moment) {
 }
 
 Denial judge_entry(const std::optional<EntryTerms>& entry, const Moment& moment) {
-  const auto refuse = [](const char* reason) { return Denial{"ENTRY_OUT_OF_RANGE", reason}; };
+  const auto refuse = [](const char* reason) { return Denial{Code::ENTRY_OUT_OF_RANGE, reason}; };
   if (!entry) return {};
   const auto far = [](std::int64_t ticks) { return std::abs(ticks) > Investor::entry_ticks_max; };
   if (far(entry->ticks) || far(entry->limit_ticks))
@@ -75,7 +76,8 @@ Denial investor_cash_short(const State& state, const Moment& moment, LegacyText 
                            Money available) {
   if (state.holdings.empty() && state.unallotted == Money{})
     pattern = "the account holds no money for investor '{0}'. Check the name, or deposit first with `tally investor deposit`";
-  return {"INSUFFICIENT_CASH", worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
+  return {Code::INSUFFICIENT_CASH,
+          worded(moment.rules, legacy_text, pattern, moment.self, requested, std::max(available, Money{}))};
 }
 
 Money debt_of(const State& state, const Investor::Holding& holding) {
@@ -103,7 +105,7 @@ void warn_of_duplicate_deposit(const State& state, Money amount, const Moment& m
   if (!warns_of_duplicate_deposits(moment.rules) || std::ranges::none_of(state.confirmed, matches)) return;
   const std::string name(moment.self.text());
   out(AlertTriggered{
-      RuleId("DEPOSIT_DUPLICATE"), Severity::warning, name,
+      Code::DEPOSIT_DUPLICATE, Severity::warning, name,
       "The deposit of " + recorded_money_text(amount) + " by " + name +
           " resembles a transfer that is confirmed already. If they are one payment, reverse one with `tally undo`.",
       moment.now});
@@ -123,25 +125,27 @@ Denial judge_debts(const State& state, SubscriptionId target, Money amount) {
   }
   if (amount == repaid) return {};
   if (state.insolvent)
-    return {"SHORTFALL_OPEN", "the investor's equity is negative. Deposit enough to cover the shortfall first"};
+    return {Code::SHORTFALL_OPEN, "the investor's equity is negative. Deposit enough to cover the shortfall first"};
   if (amount - repaid <= allottable(state) - debts) return {};
-  return {"INSUFFICIENT_CASH", recorded_money_text(debts) +
-                                   " of the free cash covers subscriptions with negative equity, and cannot be used for another. "
-                                   "Allot less, or deposit more"};
+  return {Code::INSUFFICIENT_CASH,
+          recorded_money_text(debts) +
+              " of the free cash covers subscriptions with negative equity, and cannot be used for another. "
+              "Allot less, or deposit more"};
 }
 
 // Cash that a withdrawal collects is not allotted away meanwhile.
 Denial judge_allotment(const State& state, SubscriptionId target, Money amount, const Moment& moment) {
   if (amount > Money{} && (state.withdrawal || state.closing))
-    return {"WITHDRAWAL_IN_PROGRESS",
+    return {Code::WITHDRAWAL_IN_PROGRESS,
             worded(moment.rules, legacy::cash_reserved, "the free cash is reserved for a withdrawal. Retry after it is paid")};
   const Money unfunded = amount > Money{} ? unfunded_deliveries(state) : Money{};
   if (unfunded > Money{} && amount <= allottable(state) + unfunded) {
     const auto holding = state.holdings.find(target);
     if (holding != state.holdings.end() && amount <= unfunded_delivery(state, holding->second)) return {};
     if (amount > allottable(state))
-      return {"INSUFFICIENT_CASH", "delivered shares still need " + recorded_money_text(unfunded) +
-                                       " of the free cash. Allot it to their subscription, or close them with `tally flatten`"};
+      return {Code::INSUFFICIENT_CASH,
+              "delivered shares still need " + recorded_money_text(unfunded) +
+                  " of the free cash. Allot it to their subscription, or close them with `tally flatten`"};
   }
   if (amount > (amount > Money{} ? allottable(state) : state.unallotted))
     return investor_cash_short(state, moment, legacy::unallotted_cash_short,
@@ -154,9 +158,9 @@ Denial judge_allotment(const State& state, SubscriptionId target, Money amount, 
 // A level above the equity would close the subscription at once, which is more likely a typing error.
 Denial judge_loss_limit(const std::optional<Money>& level, Money equity) {
   if (!level || (*level > Money{} && *level <= equity)) return {};
-  return {"LOSS_LIMIT_OUT_OF_RANGE", "the loss limit must be above zero and at most the subscription's equity of " +
-                                         recorded_money_text(equity) +
-                                         ". It is the equity at which the subscription is closed, not the size of the loss"};
+  return {Code::LOSS_LIMIT_OUT_OF_RANGE, "the loss limit must be above zero and at most the subscription's equity of " +
+                                             recorded_money_text(equity) +
+                                             ". It is the equity at which the subscription is closed, not the size of the loss"};
 }
 
 Denial judge_by_ceiling(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling) {

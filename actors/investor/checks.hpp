@@ -3,6 +3,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::investor_checks {
 
@@ -11,9 +12,9 @@ using Content = Investor::Content;
 using Outlet = Out<Investor::Events>;
 
 struct Denial {
-  const char* rule = nullptr;
+  std::optional<Code> rule{};
   std::string reason{};
-  explicit operator bool() const { return rule != nullptr; }
+  explicit operator bool() const { return rule.has_value(); }
 };
 
 void deny(const IdempotencyKey& key, Denial denial, Outlet& out);

@@ -10,6 +10,7 @@
 #include "actors/investor/checks.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -56,7 +57,7 @@ void finish_closing(const Investor::State& state, const Moment& moment, Out<Inve
   out(InvestorClosed{closing.key, InvestorId(moment.self), *closing.paid, remaining, moment.now});
   const std::string name(moment.self.text());
   const bool settled = abs(remaining) < closing.minimum_unit;
-  out(AlertTriggered{RuleId("INVESTOR_CLOSED"), settled ? Severity::info : Severity::warning, name,
+  out(AlertTriggered{Code::INVESTOR_CLOSED, settled ? Severity::info : Severity::warning, name,
                      "Investor " + name + " is closed, with a payout of " + recorded_money_text(*closing.paid) + '.' +
                          (settled ? "" : " An equity of " + recorded_money_text(remaining) + " remains (see `tally statement`)."),
                      moment.now});
@@ -72,16 +73,14 @@ void exit_pooled_fractions(const Investor::State& state, const Moment& moment, O
 }
 
 void Investor::decide(const State& state, const CloseInvestor& command, const Moment& moment, Out<Events>& out) {
-  const auto refuse = [&](const char* rule, std::string reason) {
-    out(CommandDenied{command.key, RuleId(rule), std::move(reason)});
-  };
+  const auto refuse = [&](Code rule, std::string reason) { out(CommandDenied{command.key, RuleId(rule), std::move(reason)}); };
   if (investor_checks::repeats(state, command.key, closing_content(), moment, out)) return;
-  if (command.by.empty()) return refuse("OPERATOR_MISSING", "the command names no operator");
+  if (command.by.empty()) return refuse(Code::OPERATOR_MISSING, "the command names no operator");
   if (state.holdings.empty() && state.unallotted == Money{} && state.receivable == Money{})
-    return refuse("UNKNOWN_INVESTOR",
+    return refuse(Code::UNKNOWN_INVESTOR,
                   "the account holds nothing for investor '" + std::string(command.investor.text()) + "'. Check the name");
   if (state.withdrawal)
-    return refuse("WITHDRAWAL_IN_PROGRESS",
+    return refuse(Code::WITHDRAWAL_IN_PROGRESS,
                   "a withdrawal is under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`");
 
   InvestorClosingStarted started{command.key, command.by, command.investor, {}, command.minimum_unit, moment.now};

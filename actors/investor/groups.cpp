@@ -7,6 +7,7 @@
 #include "actors/investor/approvals.hpp"
 #include "actors/investor/checks.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -43,7 +44,7 @@ std::uint64_t group_digest(const ChangeGroup& command) {
   return group_digest(command.capital.text() + ' ' + slots + ' ' + active + same_open, command.group, command.products);
 }
 
-Denial group_out_of_range(std::string reason) { return {"GROUP_OUT_OF_RANGE", std::move(reason)}; }
+Denial group_out_of_range(std::string reason) { return {Code::GROUP_OUT_OF_RANGE, std::move(reason)}; }
 
 Denial judge_new_members(const Investor::State& state, GroupId group, const std::vector<ProductId>& products, bool name_taken,
                          const Moment& moment) {
@@ -58,14 +59,14 @@ Denial judge_new_members(const Investor::State& state, GroupId group, const std:
   }
   for (const ProductId product : products) {
     const std::string name = std::string(group.text()) + '.' + std::string(product.text());
-    if (product.empty()) return {"NAME_MISSING", "a product's name is empty"};
+    if (product.empty()) return {Code::NAME_MISSING, "a product's name is empty"};
     if (!seen.insert(product).second) return group_out_of_range("the group would have " + std::string(product.text()) + " twice");
     if (name.size() > Symbol::length_max)
       return group_out_of_range("the subscription name " + name + " is too long. Choose a shorter name for the group");
     if (state.holdings.contains(member_of_group(group, product)))
-      return {"SUBSCRIPTION_EXISTS", "the subscription " + name + " already exists. Choose another name for the group"};
+      return {Code::SUBSCRIPTION_EXISTS, "the subscription " + name + " already exists. Choose another name for the group"};
   }
-  if (name_taken) return {"SUBSCRIPTION_TAKEN", "another investor uses this name. Choose another name for the group"};
+  if (name_taken) return {Code::SUBSCRIPTION_TAKEN, "another investor uses this name. Choose another name for the group"};
   return {};
 }
 
@@ -79,14 +80,14 @@ Denial judge_pool_change(const Investor::State& state, Money change, Money pool,
   if (Denial denial = judge_amount(abs(change), unit, moment)) return denial;
   if (change > Money{}) return judge_allotment(state, {}, change, moment);
   if (-change <= pool) return {};
-  return {"INSUFFICIENT_FREE_CASH", "the group has only " + recorded_money_text(pool) +
-                                        " in cash. The rest is in its positions, and returns when they are closed"};
+  return {Code::INSUFFICIENT_FREE_CASH, "the group has only " + recorded_money_text(pool) +
+                                            " in cash. The rest is in its positions, and returns when they are closed"};
 }
 
 Denial judge_new_group(const Investor::State& state, const AddGroup& command, const Moment& moment) {
   if (command.group.empty() || command.source.empty() || command.products.empty())
-    return {"NAME_MISSING", "a group requires a name, a signal source and at least one product"};
-  if (state.groups.contains(command.group)) return {"GROUP_EXISTS", "a group with this name already exists"};
+    return {Code::NAME_MISSING, "a group requires a name, a signal source and at least one product"};
+  if (state.groups.contains(command.group)) return {Code::GROUP_EXISTS, "a group with this name already exists"};
   if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
   if (Denial denial = judge_slots(command.slots, moment)) return denial;
   for (const std::int64_t ms : {command.timing.window_ms, command.timing.exit_wait_ms})
@@ -96,21 +97,21 @@ Denial judge_new_group(const Investor::State& state, const AddGroup& command, co
   if (command.by_investor)
     if (Denial denial = judge_by_ceiling(command.terms, ceiling_of_new(state))) return denial;
   if (Denial denial = judge_entry(command.entry, moment)) return denial;
-  if (command.capital < Money{}) return {"AMOUNT_NOT_POSITIVE", "the capital must not be negative"};
-  if (command.minimum_unit <= Money{}) return {"AMOUNT_NOT_WHOLE_UNITS", "the currency's minimum unit must be above zero"};
+  if (command.capital < Money{}) return {Code::AMOUNT_NOT_POSITIVE, "the capital must not be negative"};
+  if (command.minimum_unit <= Money{}) return {Code::AMOUNT_NOT_WHOLE_UNITS, "the currency's minimum unit must be above zero"};
   return judge_pool_change(state, command.capital, {}, command.minimum_unit, moment);
 }
 
 Denial judge_group_change(const Investor::State& state, const ChangeGroup& command, const Moment& moment) {
   const auto group = state.groups.find(command.group);
-  if (group == state.groups.end()) return {"UNKNOWN_GROUP", "this investor has no group of this name"};
+  if (group == state.groups.end()) return {Code::UNKNOWN_GROUP, "this investor has no group of this name"};
   if (command.capital == Money{} && !command.slots && !command.active && command.products.empty() && !command.same_open)
     return group_out_of_range("specify the capital, the slots, the activity or products to add");
   if (Denial denial = judge_new_members(state, command.group, command.products, command.name_taken, moment)) return denial;
   if (Denial denial = judge_slots(command.slots.value_or(group->second.slots), moment)) return denial;
   for (const auto& [subscription, holding] : state.holdings)
     if (holding.is_member_of(command.group) && command.by_investor && command.active == true && !holding.ceiling.active)
-      return {"OPERATOR_REQUIRED", "an operator deactivated this group, so only an operator can activate it"};
+      return {Code::OPERATOR_REQUIRED, "an operator deactivated this group, so only an operator can activate it"};
   return judge_pool_change(state, command.capital, group->second.pool, command.minimum_unit, moment);
 }
 

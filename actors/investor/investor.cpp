@@ -12,6 +12,7 @@
 #include "actors/investor/settings.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/unattended_withdrawals.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -93,10 +94,10 @@ void Investor::decide(const State& state, const DepositFunds& ask, const Moment&
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (credits_existing_investor(state, ask, moment.rules))
-    return deny(ask.key, {"INVESTOR_EXISTS", investor_exists_text(ask.investor)}, out);
+    return deny(ask.key, {Code::INVESTOR_EXISTS, investor_exists_text(ask.investor)}, out);
   if (state.unallotted > amount_max - ask.amount)
     return deny(ask.key,
-                {"AMOUNT_TOO_LARGE", worded(moment.rules, legacy::unallotted_cash_too_large,
+                {Code::AMOUNT_TOO_LARGE, worded(moment.rules, legacy::unallotted_cash_too_large,
                                             "the investor's free cash would exceed 1,000,000,000,000,000")},
                 out);
 
@@ -112,13 +113,13 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   }
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
-  if (state.withdrawal) return deny(ask.key, {"WITHDRAWAL_IN_PROGRESS", "another withdrawal is under way"}, out);
+  if (state.withdrawal) return deny(ask.key, {Code::WITHDRAWAL_IN_PROGRESS, "another withdrawal is under way"}, out);
   const Money payable = withdrawable(state, ask.minimum_unit, virtual_capital(state), ask.immediate);
   if (const Money unfunded = unfunded_deliveries(state); ask.amount > payable && !ask.immediate && unfunded > Money{})
     return deny(ask.key,
-                {"INSUFFICIENT_CASH", "delivered shares still need " + recorded_money_text(unfunded) + " of the free cash, so only " +
-                                          recorded_money_text(std::max(payable, Money{})) +
-                                          " can be withdrawn. Close them with `tally flatten`, or pass --immediate"},
+                {Code::INSUFFICIENT_CASH, "delivered shares still need " + recorded_money_text(unfunded) +
+                                              " of the free cash, so only " + recorded_money_text(std::max(payable, Money{})) +
+                                              " can be withdrawn. Close them with `tally flatten`, or pass --immediate"},
                 out);
   if (ask.amount > payable && !ask.immediate)
     return deny(ask.key,
@@ -136,13 +137,13 @@ void Investor::decide(const State& state, const WithdrawFunds& ask, const Moment
   if (const Money covered = withdrawable(state, ask.minimum_unit, virtual_capital(state) - currency_reserve(state));
       guards_currency_debts(moment.rules) && !ask.immediate && ask.amount > covered)
     return deny(ask.key,
-                {"CURRENCY_DEBT", "the remaining equity must cover a debt in another currency, so only " +
+                {Code::CURRENCY_DEBT, "the remaining equity must cover a debt in another currency, so only " +
                                       recorded_money_text(covered) +
                                       " can be withdrawn. Repay it with `tally subscription convert`, or pass --immediate"},
                 out);
   std::vector<WithdrawalRow> rows;
   if (ask.amount > payable) rows = plan_withdrawal(state, ask.amount - payable, ask.minimum_unit);
-  if (rows.empty() && payable <= Money{}) return deny(ask.key, {"INSUFFICIENT_CASH", "nothing is left to withdraw"}, out);
+  if (rows.empty() && payable <= Money{}) return deny(ask.key, {Code::INSUFFICIENT_CASH, "nothing is left to withdraw"}, out);
 
   if (state.transfer_control != TransferControl::off || (tracks_unattended_withdrawals(moment.rules) && is_own_withdrawal(ask)))
     return out(ApprovalRequested{ask.key, ask.by, {.withdrawal = ask}, moment.now});
@@ -156,16 +157,16 @@ void Investor::decide(const State& state, const AddSubscription& ask, const Mome
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (ask.subscription.empty() || ask.source.empty() || ask.product.empty())
     return deny(ask.key,
-                {"NAME_MISSING", worded(moment.rules, legacy::subscription_incomplete,
+                {Code::NAME_MISSING, worded(moment.rules, legacy::subscription_incomplete,
                                         "a subscription requires a name, a signal source and a product")},
                 out);
   if (state.holdings.contains(ask.subscription))
     return deny(ask.key,
-                {"SUBSCRIPTION_EXISTS",
+                {Code::SUBSCRIPTION_EXISTS,
                  worded(moment.rules, legacy::subscription_exists, "a subscription with this name already exists")},
                 out);
   if (ask.name_taken)
-    return deny(ask.key, {"SUBSCRIPTION_TAKEN", "a subscription of this name belongs to another investor"}, out);
+    return deny(ask.key, {Code::SUBSCRIPTION_TAKEN, "a subscription of this name belongs to another investor"}, out);
   if (const Denial denial = judge_terms(ask.terms, moment)) return deny(ask.key, denial, out);
   if (deny_unapproved_leverage(state, ask.key, ask.terms.leverage_max, {}, out)) return;
   const SubscriptionTerms ceiling = ask.by_investor ? ceiling_of_new(state) : ask.terms;
@@ -189,7 +190,7 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   const auto holding = state.holdings.find(ask.subscription);
   if (holding == state.holdings.end())
-    return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
+    return deny(ask.key, {Code::UNKNOWN_SUBSCRIPTION, "this investor has no subscription of this name"}, out);
   const Holding& held = holding->second;
   const SubscriptionTerms terms = merged_terms(held.terms, ask);
   const SubscriptionTerms ceiling = ask.by_investor ? held.ceiling : merged_terms(held.ceiling, ask);
@@ -198,23 +199,24 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
   if (deny_unapproved_leverage(state, ask.key, terms.leverage_max, held.ceiling.leverage_max, out)) return;
   if (const Denial denial = judge_by_ceiling(terms, ceiling)) return deny(ask.key, denial, out);
   if (held.group && ask.loss_limit)
-    return deny(ask.key, {"GROUP_MEMBER", "a group's member has no capital of its own, so it cannot have a loss limit"}, out);
+    return deny(ask.key, {Code::GROUP_MEMBER, "a group's member has no capital of its own, so it cannot have a loss limit"}, out);
   if (const Denial denial = judge_entry(entry, moment)) return deny(ask.key, denial, out);
   if (ask.loss_limit && changes_field(ask, SubscriptionField::loss_limit))
     if (const Denial denial = judge_loss_limit(ask.loss_limit, equity(held.stake, mark_of(state, held.product)) + held.buffer))
       return deny(ask.key, denial, out);
   if (ask.product && ask.by_investor)
-    return deny(ask.key, {"OPERATOR_REQUIRED", "only an operator can change a subscription's product"}, out);
+    return deny(ask.key, {Code::OPERATOR_REQUIRED, "only an operator can change a subscription's product"}, out);
   if (ask.product == held.product)
-    return deny(ask.key,
-                {"PRODUCT_SAME", worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
-                out);
+    return deny(
+        ask.key,
+        {Code::PRODUCT_SAME, worded(moment.rules, legacy::product_unchanged, "the subscription already trades this product")},
+        out);
   if (ask.product && follows_product_changes(moment.rules) && moment.since < moment.now)
-    return deny(ask.key, {"STALE", "the command was delayed, and a position may have been opened since. Send it again"}, out);
+    return deny(ask.key, {Code::STALE, "the command was delayed, and a position may have been opened since. Send it again"}, out);
   if (ask.product && held.stake.position != Quantity{})
     return deny(
         ask.key,
-        {"POSITION_OPEN", worded(moment.rules, legacy::position_still_open,
+        {Code::POSITION_OPEN, worded(moment.rules, legacy::position_still_open,
                                  "the subscription has an open position, which must be closed before its product can change")},
         out);
 
@@ -230,9 +232,9 @@ void Investor::decide(const State& state, const ChangeSubscription& ask, const M
 
 void Investor::decide(const State& state, const SetInvestorCeiling& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (ask.by.empty()) return deny(ask.key, {"OPERATOR_MISSING", "the command names no operator"}, out);
+  if (ask.by.empty()) return deny(ask.key, {Code::OPERATOR_MISSING, "the command names no operator"}, out);
   if (!ask.leverage_max && !ask.risk_fraction)
-    return deny(ask.key, {"TERMS_OUT_OF_RANGE", "specify a ceiling for leverage_max, risk_fraction or both"}, out);
+    return deny(ask.key, {Code::TERMS_OUT_OF_RANGE, "specify a ceiling for leverage_max, risk_fraction or both"}, out);
   const auto with_ceiling = [&](SubscriptionTerms terms) {
     terms.leverage_max = ask.leverage_max.value_or(terms.leverage_max);
     terms.risk_fraction = ask.risk_fraction.value_or(terms.risk_fraction);
@@ -241,7 +243,7 @@ void Investor::decide(const State& state, const SetInvestorCeiling& ask, const M
   if (const Denial denial = judge_terms(with_ceiling(ceiling_of_new(state)), moment)) return deny(ask.key, denial, out);
   if (state.holdings.empty() && state.unallotted == Money{})
     return deny(ask.key,
-                {"UNKNOWN_INVESTOR", "the account holds no money for investor '" + std::string(ask.investor.text()) +
+                {Code::UNKNOWN_INVESTOR, "the account holds no money for investor '" + std::string(ask.investor.text()) +
                                          "'. Check the name, or deposit first with `tally investor deposit`"},
                 out);
 
@@ -284,10 +286,10 @@ void Investor::decide(const State& state, const MarginUpdated& margin, const Mom
 
 void Investor::decide(const State& state, const CancelWithdrawal& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
-  if (!state.withdrawal) return deny(ask.key, {"NO_WITHDRAWAL", "the investor has no open withdrawal"}, out);
+  if (!state.withdrawal) return deny(ask.key, {Code::NO_WITHDRAWAL, "the investor has no open withdrawal"}, out);
   if (!state.withdrawal->clearing)
     return deny(ask.key,
-                {"WITHDRAWAL_IN_PROGRESS", "the withdrawal is reducing positions. Only a payout that waits can be cancelled"},
+                {Code::WITHDRAWAL_IN_PROGRESS, "the withdrawal is reducing positions. Only a payout that waits can be cancelled"},
                 out);
 
   out(WithdrawalCancelled{ask.key, ask.investor, state.withdrawal->key, moment.now});
@@ -297,9 +299,10 @@ void Investor::decide(const State& state, const CancelWithdrawal& ask, const Mom
 void Investor::decide(const State& state, const AllotCapital& ask, const Moment& moment, Out<Events>& out) {
   if (repeats(state, ask.key, content_of(ask), moment, out)) return;
   if (!state.holdings.contains(ask.subscription))
-    return deny(ask.key, {"UNKNOWN_SUBSCRIPTION", "this investor has no subscription of this name"}, out);
+    return deny(ask.key, {Code::UNKNOWN_SUBSCRIPTION, "this investor has no subscription of this name"}, out);
   if (state.holdings.at(ask.subscription).group)
-    return deny(ask.key, {"GROUP_MEMBER", "the subscription's capital comes from its group. Change the group's capital"}, out);
+    return deny(ask.key, {Code::GROUP_MEMBER, "the subscription's capital comes from its group. Change the group's capital"},
+                out);
   if (const Denial denial = judge_amount(ask.amount, ask.minimum_unit, moment)) return deny(ask.key, denial, out);
   if (const Denial denial = judge_allotment(state, ask.subscription, ask.amount, moment)) return deny(ask.key, denial, out);
 

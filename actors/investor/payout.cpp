@@ -7,6 +7,7 @@
 #include "actors/rule_changes.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace payout {
@@ -87,7 +88,7 @@ void announce_untracked(const Investor::State& state, const Investor::Withdrawal
   const bool is_tracked = state.transfer_control != TransferControl::off || state.closing || is_loss_limit_withdrawal(due.key);
   if (!tracks_delayed_withdrawals(moment.rules) || !due.waited || is_tracked || paid == Money{}) return;
   const std::string name(moment.self.text());
-  out(AlertTriggered{RuleId("WITHDRAWAL_BOOKED"), Severity::info, name,
+  out(AlertTriggered{Code::WITHDRAWAL_BOOKED, Severity::info, name,
                      "A withdrawal of " + recorded_money_text(paid) + " by " + name + " is booked (key " +
                          std::string(due.key.text()) + "). Send the money, unless you already have.",
                      moment.now});

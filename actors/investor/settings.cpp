@@ -5,6 +5,7 @@
 
 #include "actors/investor/investor.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -22,7 +23,8 @@ EntryTerms merged_entry_fields(EntryTerms entry, const ChangeSubscription& chang
 }
 
 CeilingBreach above_ceiling(const char* setting, const std::string& ceiling) {
-  return {"CEILING_EXCEEDED", std::string(setting) + " must be at most " + ceiling + ". Only an operator can raise this ceiling"};
+  return {Code::CEILING_EXCEEDED,
+          std::string(setting) + " must be at most " + ceiling + ". Only an operator can raise this ceiling"};
 }
 
 bool exceeds_cap(const std::optional<Money>& chosen, Money cap) { return !chosen || *chosen > cap; }
@@ -74,7 +76,8 @@ std::uint64_t change_digest(const ChangeSubscription& change) {
 
 std::optional<CeilingBreach> ceiling_breach(const SubscriptionTerms& terms, const SubscriptionTerms& ceiling) {
   if (terms.active && !ceiling.active)
-    return CeilingBreach{"OPERATOR_REQUIRED", "an operator deactivated this subscription, so only an operator can activate it"};
+    return CeilingBreach{Code::OPERATOR_REQUIRED,
+                         "an operator deactivated this subscription, so only an operator can activate it"};
   if (terms.leverage_max > ceiling.leverage_max) return above_ceiling("leverage_max", ceiling.leverage_max.text());
   if (terms.risk_fraction > ceiling.risk_fraction) return above_ceiling("risk_fraction", ceiling.risk_fraction.text());
   if (ceiling.loss_max && exceeds_cap(terms.loss_max, *ceiling.loss_max))

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "messages/codes.hpp"
 #include "messages/ledger.hpp"
 
 namespace tally {
@@ -19,7 +20,7 @@ std::optional<LossLimit> merged_loss_limit(const std::optional<LossLimit>& limit
 std::uint64_t change_digest(const ChangeSubscription& change);
 
 struct CeilingBreach {
-  const char* rule;
+  Code rule;
   std::string reason;
 };
 // Why an investor may not choose these terms; none if they may.

@@ -12,6 +12,7 @@
 #include "actors/investor/groups.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/stake_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -112,7 +113,7 @@ bool has_only_ended_slots(const Investor::State& state, const Investor::Group& g
 }
 
 AlertTriggered unfilled_exit_alert(GroupId name, ProductId product, bool entries_wait, const Moment& moment) {
-  return {RuleId("GROUP_EXIT_UNFILLED"), Severity::critical, std::string(moment.self.text()),
+  return {Code::GROUP_EXIT_UNFILLED, Severity::critical, std::string(moment.self.text()),
           "the exit from " + std::string(product.text()) + " is not filled, so the entries of group " + std::string(name.text()) +
               (entries_wait ? " wait for" : " go on without") +
               " its slot and cash. If the product no longer trades, book its merger or delisting with `tally fact`",

@@ -4,13 +4,14 @@
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 namespace {
 
 using State = NettingBook::State;
 
-const RuleId entry_given_up{"ENTRY_GIVEN_UP"};
+const RuleId entry_given_up{Code::ENTRY_GIVEN_UP};
 
 std::optional<EntryTerms> common_entry(const State& state, const Batch& batch, Side side) {
   std::uint32_t common = 0;

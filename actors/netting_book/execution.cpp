@@ -10,13 +10,14 @@
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/settlement.hpp"
 #include "actors/netting_book/venue_bounds.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 namespace {
 
 using State = NettingBook::State;
 
-const RuleId mid_unavailable("MID_UNAVAILABLE");
+const RuleId mid_unavailable(Code::MID_UNAVAILABLE);
 
 std::string why_unusable(const State& state, const Moment& moment) {
   if (!state.mid) return worded(moment.rules, legacy::no_order_book, "no order book is available");

@@ -2,12 +2,13 @@
 #pragma once
 
 #include "actors/netting_book/returns.hpp"
+#include "messages/codes.hpp"
 #include "messages/formats.hpp"
 
 namespace tally::netting {
 
-inline const RuleId drift_open{"DRIFT_OPEN"};
-inline const RuleId below_min_lot{"BELOW_MIN_LOT"};
+inline const RuleId drift_open{Code::DRIFT_OPEN};
+inline const RuleId below_min_lot{Code::BELOW_MIN_LOT};
 
 // Whether the book of the product can be crossed at now.
 bool mid_usable(const NettingBook::State& state, Time now);

@@ -6,12 +6,13 @@
 
 #include "actors/netting_book/returns.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 
 using tally::holds_back_exits;
 
-inline const RuleId exit_held{"EXIT_HELD"};
+inline const RuleId exit_held{Code::EXIT_HELD};
 
 struct HeldExit {
   SubscriptionId subscription{};

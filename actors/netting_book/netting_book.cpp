@@ -29,15 +29,15 @@ using State = NettingBook::State;
 using Lane = NettingBook::Lane;
 
 namespace rule {
-const RuleId order_canceled("ORDER_CANCELED");
-const RuleId order_expired("ORDER_EXPIRED");
-const RuleId late_fill("LATE_FILL");
-const RuleId entry_expired("ENTRY_EXPIRED");
-const RuleId set_aside("SET_ASIDE");
-const RuleId contract_left("CONTRACT_LEFT");
-const RuleId product_converted("PRODUCT_CONVERTED");
-const RuleId product_ended("PRODUCT_ENDED");
-const RuleId venue_rejected("VENUE_REJECTED");  // of an OrderRejected: the venue's word
+const RuleId order_canceled(Code::ORDER_CANCELED);
+const RuleId order_expired(Code::ORDER_EXPIRED);
+const RuleId late_fill(Code::LATE_FILL);
+const RuleId entry_expired(Code::ENTRY_EXPIRED);
+const RuleId set_aside(Code::SET_ASIDE);
+const RuleId contract_left(Code::CONTRACT_LEFT);
+const RuleId product_converted(Code::PRODUCT_CONVERTED);
+const RuleId product_ended(Code::PRODUCT_ENDED);
+const RuleId venue_rejected(Code::VENUE_REJECTED);  // of an OrderRejected: the venue's word
 }  // namespace rule
 
 const Lane& lane_of(const State& state, BatchKind kind) { return kind == BatchKind::shared ? state.shared : state.withdrawals; }
@@ -185,7 +185,7 @@ void give_back_outdated(const State& state, bool only_reversals, const Moment& m
            (!only_reversals || member.wish.close != Quantity{});
   });
   if (rows.empty()) return;
-  back(no_batch(moment, BatchKind::shared), RuleId(quote_missing_code), "the entry waited behind a stalled order", std::move(rows));
+  back(no_batch(moment, BatchKind::shared), Code::QUOTE_MISSING, "the entry waited behind a stalled order", std::move(rows));
 }
 
 // The oldest exit decides the side.
@@ -293,7 +293,7 @@ void allocate_stop_fill(const State& state, const OrderFilled& fill, const Momen
 // The venue's bust is a fact, so it cannot be denied. The mismatch starts a reconciliation, which finds the position as drift.
 void decline_bust(const CorrectFill& command, const RuleId& why, std::string reason, const Moment& moment, Output& out) {
   if (command.by != venue_as_operator) return deny(command.key, why.text(), std::move(reason), out);
-  out(ReportMismatched{command.order, command.execution, RuleId("CONTRADICTS_ORDER"),
+  out(ReportMismatched{command.order, command.execution, Code::CONTRADICTS_ORDER,
                        why == rule::contract_left ? "the broker busted a fill after a roll"
                                                   : "the broker busted a fill after a conversion or settlement",
                        command.fill.batch.product});
@@ -320,17 +320,17 @@ std::string mid_deadline(const BatchId& batch) { return "mid:" + text_of(batch);
 std::string patience_deadline(const BatchId& batch) { return "patience:" + text_of(batch); }
 
 const RuleId& cancelled_rule() {
-  static const RuleId cancelled("CANCELLED");
+  static const RuleId cancelled(Code::CANCELLED);
   return cancelled;
 }
 
 const RuleId& order_rejected_rule() {
-  static const RuleId rejected("ORDER_REJECTED");
+  static const RuleId rejected(Code::ORDER_REJECTED);
   return rejected;
 }
 
 const RuleId& order_denied_rule() {
-  static const RuleId denied("ORDER_DENIED");
+  static const RuleId denied(Code::ORDER_DENIED);
   return denied;
 }
 
@@ -466,25 +466,25 @@ void NettingBook::decide(const State& state, const CorrectFill& command, const M
   const auto before = std::ranges::find(said, command.key, &Correction::key);
   if (before != said.end() && before->price == command.price) return;  // a retry changes nothing, however late it comes
   if (before != said.end())
-    return deny(command.key, "KEY_REUSED",
+    return deny(command.key, Code::KEY_REUSED,
                 worded(moment.rules, legacy::correction_key_reused,
                        "This idempotency key was already used for a different correction of this fill."),
                 out);
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "The command names no operator.", out);
+  if (command.by.empty()) return deny(command.key, Code::OPERATOR_MISSING, "The command names no operator.", out);
   if (command.reason.empty())
-    return deny(command.key, "REASON_MISSING",
+    return deny(command.key, Code::REASON_MISSING,
                 worded(moment.rules, legacy::correction_reason_missing, "Specify a reason for correcting the fill."), out);
   if (command.price && *command.price == Price{})
     return deny(
-        command.key, "PRICE_MISSING",
+        command.key, Code::PRICE_MISSING,
         worded(moment.rules, legacy::correction_price_zero, "The corrected price cannot be 0. To bust the fill, omit the price."),
         out);
   const bool left_as_drift = state.busts_as_drift.contains({command.order, command.execution});
   if (left_as_drift && command.by == venue_as_operator) return;  // brokers repeat their revisions
   if (left_as_drift || (!said.empty() && !said.back().price))
-    return deny(command.key, "FILL_BUSTED", "This fill is busted already.", out);
+    return deny(command.key, Code::FILL_BUSTED, "This fill is busted already.", out);
   const Price was = said.empty() ? command.fill.price : *said.back().price;
-  if (command.price == was) return deny(command.key, "PRICE_UNCHANGED", "This fill is booked at that price.", out);
+  if (command.price == was) return deny(command.key, Code::PRICE_UNCHANGED, "This fill is booked at that price.", out);
   if (const auto departed = first_departed(state, command.fill.rows); departed && !command.price)
     return decline_bust(command, rule::contract_left, bust_after_departure_reason(*departed, command.fill, was), moment, out);
   if (!command.price && (state.product_ended || command.fill.at < state.converted_at))

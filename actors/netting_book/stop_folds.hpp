@@ -2,14 +2,15 @@
 #pragma once
 
 #include "actors/netting_book/netting_book.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 
 // The deadline at which the stops are checked. With ":SOURCE" it ends that source's back-off.
 inline constexpr std::string_view stop_deadline = "stops";
-inline const RuleId stop_refused{"STOP_REFUSED"};
+inline const RuleId stop_refused{Code::STOP_REFUSED};
 // The part of an intent that a stop covers, while the stop's cancel is in doubt.
-inline const RuleId stop_cancel_pending{"STOP_CANCEL_PENDING"};
+inline const RuleId stop_cancel_pending{Code::STOP_CANCEL_PENDING};
 
 // Null if the order is forgotten. It needs no `state.protection`.
 Batch* stop_batch(NettingBook::State& state, const BatchId& id);

@@ -6,6 +6,7 @@
 #include "actors/netting_book/stop_folds.hpp"
 #include "actors/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 namespace {
@@ -108,10 +109,10 @@ void StopGate::return_part(BatchKind lane, std::vector<Member>& members, const R
 void StopGate::return_refused(BatchKind lane, std::vector<Member>& members) {
   return_part(lane, members, given_back::ask_again, "a protective stop has reduced the position", {},
               [&](const Member& member) { return exceeds_position(member) ? member.wanted() : Quantity{}; });
-  return_part(lane, members, RuleId(stop_level_crossed_code), "the price is beyond the level of the protective stop", {},
+  return_part(lane, members, Code::STOP_LEVEL_CROSSED, "the price is beyond the level of the protective stop", {},
               [&](const Member& member) { return is_beyond_level(member) ? member.wish.open : Quantity{}; });
   OpenIntents patient = admitted_;
-  return_part(lane, members, RuleId(stop_conflict_code),
+  return_part(lane, members, Code::STOP_CONFLICT,
               "a protective stop would have to be cancelled while this limit or stop entry waits. Use market entries", {},
               [&](const Member& member) {
                 if (member.entry == 0 || member.wish.close != Quantity{}) return Quantity{};

@@ -5,6 +5,7 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/netting_book/stop_folds.hpp"
 #include "market/market_data/market_hours.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace netting {
@@ -38,7 +39,7 @@ void emit_trigger(const NettingBook::State& state, StopTriggered trigger, std::u
   for (const auto& [subscription, holder] : book.holders)
     if (holder.source == trigger.source && !state.departed.contains(subscription)) trigger.subscriptions.push_back(subscription);
   if (const SourceStop* stop = find_stop(book, trigger.source, trigger.direction); stop && !stop->triggered)
-    out(AlertTriggered{RuleId("STOP_TRIGGERED"), Severity::info, stop_subject(book, trigger.source),
+    out(AlertTriggered{Code::STOP_TRIGGERED, Severity::info, stop_subject(book, trigger.source),
                        "The protective stop at " + trigger.level.text() + ", instructed by " + std::string(trigger.by.text()) +
                            ", was triggered at " + trigger.price.text() +
                            ". Its subscriptions stay flat until the next entry signal.",

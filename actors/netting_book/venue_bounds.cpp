@@ -5,12 +5,13 @@
 #include "actors/given_back.hpp"
 #include "actors/netting_book/legacy_wording.hpp"
 #include "actors/netting_book/stalled_orders.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::netting {
 namespace {
 
-const RuleId not_trading{"NOT_TRADING"};
-const RuleId lot_not_of_venue{"LOT_NOT_OF_VENUE"};
+const RuleId not_trading{Code::NOT_TRADING};
+const RuleId lot_not_of_venue{Code::LOT_NOT_OF_VENUE};
 
 constexpr std::int64_t order_cap_ns = 3'600 * ns_per_s;
 constexpr std::int64_t halved_parts_max = 16;  // of an entry

@@ -7,6 +7,7 @@
 #include "actors/reconciliation/requests.hpp"
 #include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace reconciling {
@@ -44,7 +45,7 @@ bool owes_balance(const ReconciliationState& state) {
 
 void alert_drift(const ReconciliationState& state, ProductId product, const ComparedPosition& position, Time now, Output& out) {
   out(AlertTriggered{
-      RuleId("POSITION_DRIFT"), Severity::critical, std::string(product.text()),
+      Code::POSITION_DRIFT, Severity::critical, std::string(product.text()),
       worded(state.rules, legacy::position_drift_alert, "The broker reports a position of {}, but the recorded position is {}.",
              position.reported, position.ours),
       now});
@@ -52,7 +53,7 @@ void alert_drift(const ReconciliationState& state, ProductId product, const Comp
 
 // Moved under every attempt: nobody can say yet whether it is a drift.
 void alert_unsettled(const ReconciliationState& state, ProductId product, Time now, Output& out) {
-  out(AlertTriggered{RuleId("RECONCILIATION_UNSETTLED"), Severity::warning, std::string(product.text()),
+  out(AlertTriggered{Code::RECONCILIATION_UNSETTLED, Severity::warning, std::string(product.text()),
                      worded(state.rules, legacy::reconciliation_unsettled,
                             "Fills kept arriving during reconciliation, so the result for this product is inconclusive."),
                      now});
@@ -82,7 +83,7 @@ void compare_foreign_balances(const ReconciliationState& state, std::uint64_t& n
     take_cash(state, {}, found, currency, "the venue's balance is " + balance.reported->text() + " " + currency,
               {{}, {}, {}, found}, numbered_up, now, out);
     if (found < Money{})
-      out(AlertTriggered{RuleId("FOREIGN_CASH_MISSING"), Severity::critical, currency,
+      out(AlertTriggered{Code::FOREIGN_CASH_MISSING, Severity::critical, currency,
                          "The broker's cash balance is " + recorded_money_text(-found) + " " + currency +
                              " lower than the books. See docs/operations.md#cash-drift",
                          now});
@@ -111,7 +112,7 @@ std::optional<CashCheck> compare_balance(const ReconciliationState& state, std::
   CashCheck check = check_cash(state.transit, unexplained, cash_tolerance(state), state.transit_ms, now);
   if (proves_cash(state.rules)) await_hidden_deposits(state, *difference, now, check);
   if (check.missing > state.transit.missing)
-    out(AlertTriggered{RuleId("CASH_MISSING"), Severity::critical, state.currency,
+    out(AlertTriggered{Code::CASH_MISSING, Severity::critical, state.currency,
                        "The broker's cash balance is " + recorded_money_text(check.missing) +
                            " lower than the books, after allowing for deposits in transit. No withdrawal is paid until the "
                            "difference is explained. See docs/operations.md#missing-cash",

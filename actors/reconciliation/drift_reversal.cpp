@@ -1,5 +1,6 @@
 // The reversal of a drift's assignment: each taker is assigned the opposite, and the drift is open again under a new number.
 #include "actors/reconciliation/requests.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace reconciling {
@@ -61,7 +62,7 @@ void Reconciliation::decide(const State& state, const BookingReversed& reversed,
     reconciling::take_back_shares(state, reversed, moment.now, out);
     reconciling::reopen_drift(state, *reversed.drift, moment.now, out);
     if (reversed.drift->kind == DriftKind::position)
-      out(AlertTriggered{RuleId("POSITION_DRIFT"), Severity::critical, std::string(reversed.drift->product.text()),
+      out(AlertTriggered{Code::POSITION_DRIFT, Severity::critical, std::string(reversed.drift->product.text()),
                          "The assignment of a position was reversed. Assign it again (see `tally drift list`).", moment.now});
   }
   // The mistake may have caused a difference in the balance, which only a comparison ends.

@@ -9,6 +9,7 @@
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/transfer_keys.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -346,7 +347,7 @@ void Reconciliation::evolve(State& state, const ReconciliationCompleted& complet
 void Reconciliation::evolve(State&, const CommandDenied&) {}
 
 void Reconciliation::evolve(State& state, const AlertTriggered& alert) {
-  if (alert.rule.text() == "VENUE_UNREACHABLE") state.request.reset();
+  if (alert.rule == Code::VENUE_UNREACHABLE) state.request.reset();
   if (alert.rule == reconciling::fee_outside_books) state.outside_fees[alert.subject].notified_at = alert.at;
   if (alert.rule == venue_fact) state.facts.remember({{}, IdempotencyKey(alert.subject)}, alert.at, {});
 }

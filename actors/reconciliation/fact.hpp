@@ -2,10 +2,11 @@
 #pragma once
 
 #include "actors/drift_facts.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
-inline const RuleId venue_fact("VENUE_FACT");  // the alert that records it
+inline const RuleId venue_fact(Code::VENUE_FACT);  // the alert that records it
 
 // The provider's id of it; of one that has none, its moment.
 inline IdempotencyKey fact_key(const VenueFactReported& fact) {

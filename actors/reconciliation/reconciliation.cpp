@@ -9,6 +9,7 @@
 #include "actors/reconciliation/remainders.hpp"
 #include "actors/reconciliation/requests.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -139,7 +140,7 @@ void Reconciliation::decide(const State& state, const ReportMismatched& report, 
   const NumberedDrift* drift = drift_of(state, DriftKind::position, report.product);
   const bool explained = drift && drift->second.difference == -report.quantity;
   // The remainder of a lot is booked with a later fill, at that fill's price: it is no round trip.
-  const bool completes_lot = explained && (report.rule.text() == "NOT_WHOLE_LOTS" || report.rule.text() == "FEE_IN_KIND");
+  const bool completes_lot = explained && (report.rule == Code::NOT_WHOLE_LOTS || report.rule == Code::FEE_IN_KIND);
   const DriftFact trade = trade_fact(state, report.product, report.quantity, completes_lot ? Price{} : report.price, report.at);
   const std::string named = report.currency.empty() ? currency_of(state, report.product) : report.currency;
   const std::string currency = named == state.currency ? "" : named;

@@ -4,10 +4,11 @@
 #pragma once
 
 #include "actors/reconciliation/drifts.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::reconciling {
 
-inline const RuleId fee_outside_books("FEE_OUTSIDE_BOOKS");
+inline const RuleId fee_outside_books(Code::FEE_OUTSIDE_BOOKS);
 
 // The difference in the account's own cash balance (comparison.cpp).
 struct CashDifference {

@@ -4,6 +4,7 @@
 
 #include "actors/reconciliation/legacy_wording.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::reconciling {
 namespace {
@@ -67,7 +68,7 @@ void ask_later(const ReconciliationState& state, const Moment& moment, Output& o
   const VenueRequest& request = *state.request;
   if (request.attempt < Reconciliation::attempts_max)
     return set_deadline(numbered("retry", request.number), Reconciliation::backoff_ms << (request.attempt - 1), moment, out);
-  out(AlertTriggered{RuleId("VENUE_UNREACHABLE"), Severity::critical, std::string(moment.self.text()),
+  out(AlertTriggered{Code::VENUE_UNREACHABLE, Severity::critical, std::string(moment.self.text()),
                      worded(state.rules, legacy::venue_unreachable,
                             "The broker returned no complete account state in {} attempts, so its positions are unknown. "
                             "Reconcile again when the broker is reachable.",

@@ -168,22 +168,22 @@ void resolve(const ReconciliationState& state, const ResolveDrift& command, bool
   const std::uint64_t* said = state.answered.find({{}, command.key});
   if (said && *said == command.drift) return;  // a retry changes nothing
   if (said)
-    return deny(command.key, "KEY_REUSED",
+    return deny(command.key, Code::KEY_REUSED,
                 worded(state.rules, legacy::drift_key_reused, "This idempotency key was already used to resolve another drift."),
                 out);
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "The command names no operator.", out);
+  if (command.by.empty()) return deny(command.key, Code::OPERATOR_MISSING, "The command names no operator.", out);
   if (command.reason.empty())
-    return deny(command.key, "REASON_MISSING",
+    return deny(command.key, Code::REASON_MISSING,
                 worded(state.rules, legacy::drift_reason_missing, "Specify a reason for resolving the drift."), out);
   const auto drift = state.drifts.find(command.drift);
   if (drift == state.drifts.end())
-    return deny(command.key, "DRIFT_UNKNOWN",
+    return deny(command.key, Code::DRIFT_UNKNOWN,
                 worded(state.rules, legacy::drift_not_open, "Drift {} is not open. It may already be resolved.", command.drift),
                 out);
   if (std::string why = withdrawal_doubt(state, drift->second); !why.empty())
-    return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
+    return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
   if (std::string why = (is_shared(command) ? misfit_of_several : misfit)(state, drift->second, command); !why.empty())
-    return deny(command.key, "RESOLUTION_REFUSED", std::move(why), out);
+    return deny(command.key, Code::RESOLUTION_REFUSED, std::move(why), out);
 
   if (drift->second.kind == DriftKind::target_residual) return out(acknowledged(*drift, command, moment.now));
   if (!approved) return out(ApprovalRequested{command.key, command.by, {.drift = command}, moment.now});

@@ -14,6 +14,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 #include "actors/risk_authority/scopes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -50,7 +51,7 @@ constexpr std::int64_t day_begin_within_ns = 60 * ns_per_s;
 void begin_day(RiskState& state, Time at) {
   if (state.marked_at - at > day_begin_within_ns) return open_day(state, at);
   // A loss at the day's last prices must halt first. The next mark or batch then opens the day at the same equity.
-  const bool halted = state.pause || state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"));
+  const bool halted = state.pause || state.halts.contains(Code::DAILY_LOSS_EXCEEDED);
   if (checks_loss_at_day_end(state.rules) && state.day == utc_day_number(at) - 1 && !halted && daily_loss_exceeded(state)) return;
   start_trading_day(state, std::max(state.day, utc_day_number(at)));
   raise_peak(state);
@@ -497,7 +498,7 @@ void RiskAuthority::evolve(State& state, const TradingHalted& halted) {
     state.halts[halted.rule] = halt;
   else
     state.scoped_halts[halted.scope] = halt;
-  if (state.previous_day && halted.rule.text() == "DAILY_LOSS_EXCEEDED") state.previous_day->loss_max.reset();
+  if (state.previous_day && halted.rule == Code::DAILY_LOSS_EXCEEDED) state.previous_day->loss_max.reset();
   state.rearm_pending = false;
 }
 
@@ -528,8 +529,8 @@ void RiskAuthority::evolve(State& state, const TradingRearmed& rearmed) {
 }
 
 void RiskAuthority::evolve(State& state, const AlertTriggered& alert) {
-  if (alert.rule.text() == "REJECT_RATE") state.reject_alert_at = alert.at;
-  if (alert.rule.text() != price_unconfirmed_code) return;
+  if (alert.rule == Code::REJECT_RATE) state.reject_alert_at = alert.at;
+  if (alert.rule != Code::PRICE_UNCONFIRMED) return;
   if (const auto jump = state.jumps.find(ProductId(alert.subject)); jump != state.jumps.end()) jump->second.reported_at = alert.at;
 }
 

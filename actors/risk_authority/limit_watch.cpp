@@ -8,14 +8,15 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/trading_day.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
 
-const RuleId drawdown_rule("DRAWDOWN_EXCEEDED");
-const RuleId daily_loss_rule("DAILY_LOSS_EXCEEDED");
-const RuleId gross_rule("GROSS_NOTIONAL_EXCEEDED");
-const RuleId leverage_rule("LEVERAGE_EXCEEDED");
+const RuleId drawdown_rule(Code::DRAWDOWN_EXCEEDED);
+const RuleId daily_loss_rule(Code::DAILY_LOSS_EXCEEDED);
+const RuleId gross_rule(Code::GROSS_NOTIONAL_EXCEEDED);
+const RuleId leverage_rule(Code::LEVERAGE_EXCEEDED);
 
 // Of the highest equity: by so much it may be passed before a mark is recorded.
 constexpr std::int64_t peak_parts = 1'000;
@@ -55,7 +56,7 @@ Violation daily_loss_violation(const RiskState& state, std::int64_t day, Money l
                    "Equity fell by {} within one UTC day, above the daily loss limit of {}. Entries are halted.", loss, limit)};
   std::string reason = "Equity fell by " + recorded_money_text(loss) + " within one UTC day, above the daily loss limit of " +
                        recorded_money_text(limit) + ". Entries wait until that day has ended. No action is needed.";
-  return {daily_loss_pause_code, true, loss, limit, std::move(reason), Time{(day + 1) * ns_per_day}};
+  return {text_of(Code::DAILY_LOSS_PAUSE), true, loss, limit, std::move(reason), Time{(day + 1) * ns_per_day}};
 }
 
 bool awaits_second_price(const RiskState& state) {

@@ -5,6 +5,7 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/rule_changes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -21,12 +22,10 @@ RetriedProduct& note_retries(RiskState& state, ProductId product, Time until) {
   return retried;
 }
 
-constexpr std::string_view withdrawal_rule = "WITHDRAWAL";
-
 // An immediate withdrawal cancels entries once, when the treasury accepts it. It may then be held for long.
 void cancel_for_withdrawal(const RiskState& state, InvestorId investor, Out<RiskAuthority::Events>& out) {
   if (const auto found = state.withdrawing.find(investor); found != state.withdrawing.end())
-    cancel_pending_entries(state, found->second, RuleId(withdrawal_rule), {ScopeKind::investor, investor.symbol()}, out);
+    cancel_pending_entries(state, found->second, Code::WITHDRAWAL, {ScopeKind::investor, investor.symbol()}, out);
 }
 
 }  // namespace
@@ -47,7 +46,7 @@ void unblock_paused_entries(const RiskState& state, Out<RiskAuthority::Events>& 
 }
 
 bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, std::string_view reason, OrderCause cause) {
-  if (rule.text() == daily_loss_pause_code) return true;
+  if (rule == Code::DAILY_LOSS_PAUSE) return true;
   const auto retried = state.retried.find(product);
   return retried != state.retried.end() && state.seen_at <= retried->second.until && temporary_obstacle(rule, reason, cause);
 }
@@ -71,8 +70,7 @@ void RiskAuthority::evolve(State& state, const PayoutRequested& request) {
 }
 
 void RiskAuthority::evolve(State& state, const EntriesCancelled& cancelled) {
-  if (cancelled.rule.text() == withdrawal_rule)
-    state.withdrawing.erase(state.subscribers.at(cancelled.subscriptions.front()).investor);
+  if (cancelled.rule == Code::WITHDRAWAL) state.withdrawing.erase(state.subscribers.at(cancelled.subscriptions.front()).investor);
 }
 
 void RiskAuthority::evolve(State& state, const SignalReceived& signal) {
@@ -86,7 +84,7 @@ void RiskAuthority::evolve(State& state, const EntryDeferred& deferred) {
   const EntryObstacle* obstacle = temporary_obstacle(deferred.obstacle);
   if (obstacle && obstacle->awaits == EntryObstacle::Awaits::price) retried.awaits_price = true;
   if (obstacle && obstacle->awaits == EntryObstacle::Awaits::reconciliation) retried.awaits_reconciliation = true;
-  if (deferred.obstacle.text() != daily_loss_pause_code) return;
+  if (deferred.obstacle != Code::DAILY_LOSS_PAUSE) return;
   retried.awaits_pause_end = true;
   // A clock of bars knows no market hours. If no bar comes until the retry, the market was closed, and the price is not stale.
   if (ProductRisk& product = state.products[deferred.product]; !state.prices.live && product.closure.opens_at < deferred.retry_at)

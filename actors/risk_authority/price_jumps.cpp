@@ -6,6 +6,7 @@
 #include "actors/price_jump.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/trading_day.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -142,7 +143,7 @@ void report_price_jumps(const RiskState& state, const Moment& moment, Out<RiskAu
   for (const auto& [product, jump] : state.jumps) {
     const std::string name(product.text());
     if (!jump.reported_at)
-      out(AlertTriggered{RuleId(price_unconfirmed_code), Severity::warning, name, price_jump_text(product, jump), moment.now});
+      out(AlertTriggered{Code::PRICE_UNCONFIRMED, Severity::warning, name, price_jump_text(product, jump), moment.now});
     if (jump.price_agrees || jump.check_at > moment.now) continue;
     const std::int64_t age = moment.now - jump.reported_at.value_or(moment.now);
     out(DeadlineSet{{RiskAuthority::kind, moment.self},

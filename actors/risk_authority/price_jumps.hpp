@@ -9,8 +9,6 @@
 
 namespace tally {
 
-inline constexpr std::string_view price_unconfirmed_code = "PRICE_UNCONFIRMED";
-
 // Call it before the price becomes the product's mark.
 void check_new_mark(RiskState& state, ProductId product, Price price, Time at);
 // Call it after the fill is booked. A wrong price may have caused the entry, and then only the fill contradicts it.

@@ -149,7 +149,7 @@ void cancel_openings(const RiskState& state, const IdempotencyKey& key, const Tr
     return;
   }
   for (const auto& [product, risk] : state.products) out(OpeningsCancelRequested{key, product, scope});
-  cancel_pending_entries(state, key, RuleId("OPENINGS_STOPPED"), scope, out);
+  cancel_pending_entries(state, key, Code::OPENINGS_STOPPED, scope, out);
 }
 
 void halt_for(const RiskState& state, std::string_view rule, std::string reason, std::uint64_t count, const Moment& moment,
@@ -193,7 +193,7 @@ void watch_rejections(const RiskState& state, std::int64_t unrecorded, const Mom
   if (state.reject_alert_at != Time{} && moment.now - state.reject_alert_at < window) return;
   const auto recent = std::ranges::count_if(state.rejections, [&](Time at) { return moment.now - at < window; });
   if (recent + unrecorded < state.limits.reject_alert_count) return;
-  out(AlertTriggered{RuleId("REJECT_RATE"), Severity::warning, std::string(moment.self.text()),
+  out(AlertTriggered{Code::REJECT_RATE, Severity::warning, std::string(moment.self.text()),
                      worded(state.rules, legacy::reject_rate, "There were {} risk denials or broker rejections within {} ms.",
                             recent + unrecorded, state.limits.reject_alert_window_ms),
                      moment.now});
@@ -225,14 +225,14 @@ void change_limits(const RiskState& state, LimitsChanged changed, Output& out) {
     return unblock_entries_without_price(state, out);
   }
   if (!last || !stands(state, changed))
-    deny(changed.key, "KEY_REUSED",
+    deny(changed.key, Code::KEY_REUSED,
          worded(state.rules, legacy::limits_key_reused,
                 "This idempotency key was already used for another change of limits or budgets. Nothing was changed."),
          out);
 }
 
 void refuse_anonymous(const IdempotencyKey& key, Output& out) {
-  deny(key, "OPERATOR_MISSING", "The command names no operator.", out);
+  deny(key, Code::OPERATOR_MISSING, "The command names no operator.", out);
 }
 
 // Names the limit that is exceeded: the drawdown limit, if both are.
@@ -256,7 +256,7 @@ bool loss_prevents_resume(const RiskState& state) {
 // Null if the request may reset the peak.
 const char* obstacle_to_peak_reset(const RiskState& state, const RequestRearm& request) {
   if (request.scope.kind != ScopeKind::account) return "The peak belongs to the whole account. Omit the scope to reset it.";
-  if (!state.halts.contains(RuleId("DRAWDOWN_EXCEEDED"))) return "There is no drawdown halt. Resume without resetting the peak.";
+  if (!state.halts.contains(Code::DRAWDOWN_EXCEEDED)) return "There is no drawdown halt. Resume without resetting the peak.";
   if (request.reason.find_first_not_of(" \t\r\n") == std::string::npos) return "A reset of the peak needs a reason. Pass --reason.";
   return nullptr;
 }
@@ -311,7 +311,7 @@ void RiskAuthority::decide(const State& state, const PriceReached&, const Moment
 void RiskAuthority::decide(const State& state, const ShardStarted& started, const Moment& moment, Out<Events>& out) {
   if (state.totals.open > 0) await_day(state, moment, out);
   if (started.set_back_ns > 0)
-    out(AlertTriggered{RuleId("CLOCK_SET_BACK"), Severity::info, started.node,
+    out(AlertTriggered{Code::CLOCK_SET_BACK, Severity::info, started.node,
                        "The account's time was " + std::to_string(started.set_back_ns / ns_per_s) + " s ahead, and was set back.",
                        moment.now});
 }
@@ -337,14 +337,14 @@ void RiskAuthority::decide(const State& state, const DeadlineReached& reached, c
     for (const Reservation& reservation : product.reservations) {
       if (!reservation.opens || reservation.commanded) continue;
       if (reservation.expires_at <= moment.now)
-        out(ReservationReleased{reservation.batch, RuleId("EXPIRED"), abs(reservation.buy - reservation.sell)});
+        out(ReservationReleased{reservation.batch, Code::EXPIRED, abs(reservation.buy - reservation.sell)});
       else if (next == Time{} || reservation.expires_at < next) next = reservation.expires_at;
     }
   if (next != Time{}) out(sweep_deadline(moment, next));
 }
 
 void RiskAuthority::decide(const State& state, const EntityStopped& stopped, const Moment& moment, Out<Events>& out) {
-  out(AlertTriggered{RuleId("ENTITY_STOPPED"), Severity::critical, text_of(stopped.entity),
+  out(AlertTriggered{Code::ENTITY_STOPPED, Severity::critical, text_of(stopped.entity),
                      worded(state.rules, legacy::entity_stopped,
                             "The entity failed {} times on journal entry {} and is stopped until an operator resumes it: {}",
                             stopped.attempt, stopped.input, stopped.cause),
@@ -357,7 +357,7 @@ RiskState RiskAuthority::shown(State state) {
 }
 
 void RiskAuthority::decide(const State& state, const InputQuarantined& aside, const Moment& moment, Out<Events>& out) {
-  static const RuleId rule("INPUT_QUARANTINED");
+  static const RuleId rule(Code::INPUT_QUARANTINED);
   if (state.halts.contains(rule)) return;
   halt_for(state, rule.text(),
            worded(state.rules, legacy::input_quarantined,
@@ -371,11 +371,12 @@ void RiskAuthority::decide(const State& state, const ChangeLimits& change, const
   if (!remembers_risk_keys(state.rules) && is_last_change(state, change.key)) return;
   if (change.by.empty()) return refuse_anonymous(change.key, out);
   if (const auto name = unknown_limit_field(change))
-    return deny(change.key, "LIMIT_INVALID", "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.", out);
+    return deny(change.key, Code::LIMIT_INVALID, "'" + name->substr(0, 64) + "' is no limit. See tally schema ChangeLimits.",
+                out);
   const RiskLimits limits = merged_limits(state.limits, change);
   const EquityLimits equity_limits = merged_equity_limits(state.equity_limits, change);
   for (const auto& wrong : {invalid_limit(limits), invalid_equity_limit(equity_limits)})
-    if (wrong) return deny(change.key, "LIMIT_INVALID", std::string(wrong->field) + " " + wrong->why + ".", out);
+    if (wrong) return deny(change.key, Code::LIMIT_INVALID, std::string(wrong->field) + " " + wrong->why + ".", out);
   LimitsChanged changed{change.key, change.by, state.limits_version + 1, limits};
   changed.equity_limits = equity_limits;
   changed.picker_key = change.picker_key.value_or(state.picker_key);
@@ -394,7 +395,7 @@ void RiskAuthority::decide(const State& state, const ChangeBudgets& change, cons
   try {
     changed.budgets = changed_budgets(state, change);
   } catch (const std::invalid_argument& why) {
-    return deny(change.key, "BUDGET_INVALID", std::string(why.what()) + ".", out);
+    return deny(change.key, Code::BUDGET_INVALID, std::string(why.what()) + ".", out);
   }
   change_limits(state, std::move(changed), out);
 }
@@ -405,16 +406,16 @@ void RiskAuthority::decide(const State& state, const HaltTrading& halt, const Mo
   if (halt.by.empty()) return refuse_anonymous(halt.key, out);
   if (halt.scope.kind != ScopeKind::account && subscriptions_in(state, halt.scope).empty())
     return deny(
-        halt.key, "SCOPE_UNKNOWN",
+        halt.key, Code::SCOPE_UNKNOWN,
         worded(state.rules, legacy::scope_unknown, "No subscription matches {}. Nothing was halted.", text_of(halt.scope)), out);
   if (standing)
-    deny(halt.key, "ALREADY_HALTED",
+    deny(halt.key, Code::ALREADY_HALTED,
          worded(state.rules, legacy::already_halted, "Entry orders are already halted by {}: {}", standing->by, standing->reason),
          out);
   else
-    out(TradingHalted{halt.key, halt.by, RuleId("TRADING_HALTED"), halt.reason, halt.scope});
+    out(TradingHalted{halt.key, halt.by, Code::TRADING_HALTED, halt.reason, halt.scope});
   if (!standing && alerts_on_manual_halt(state.rules))
-    out(AlertTriggered{RuleId("TRADING_HALTED"), Severity::warning,
+    out(AlertTriggered{Code::TRADING_HALTED, Severity::warning,
                        std::string((halt.scope.kind == ScopeKind::account ? moment.self : halt.scope.name).text()),
                        std::string(halt.by.text()) + " halted new entries for " + text_of(halt.scope) + ": " + halt.reason,
                        moment.now});
@@ -445,7 +446,7 @@ void RiskAuthority::decide(const State& state, const PositionsConverted& convert
   if (converted.kind != FactKind::split || converted.new_shares == converted.old_shares) return;
   if (!state.limits.position_max || !state.limits.order_quantity_max) return;
   if (unit_limits_are_moot(state, state.products.at(converted.product))) return;
-  out(AlertTriggered{RuleId("LIMITS_NOT_SPLIT"), Severity::info, std::string(converted.product.text()),
+  out(AlertTriggered{Code::LIMITS_NOT_SPLIT, Severity::info, std::string(converted.product.text()),
                      fill_placeholders("The product split {} for {}. The limits in shares are unchanged: positionMax is {} and "
                                        "orderQuantityMax is {}. Check that they still fit.",
                                        {std::to_string(converted.new_shares), std::to_string(converted.old_shares),
@@ -457,11 +458,11 @@ void RiskAuthority::decide(const State& state, const RequestRearm& request, cons
   if ((state.rearm_pending && request.key == state.rearm_key) || is_known(state, request.key)) return;
   if (request.by.empty()) return refuse_anonymous(request.key, out);
   if (const char* obstacle = request.reset_peak ? obstacle_to_peak_reset(state, request) : nullptr)
-    return deny(request.key, "PEAK_RESET_INVALID", obstacle, out);
+    return deny(request.key, Code::PEAK_RESET_INVALID, obstacle, out);
   const bool halted =
       request.scope.kind == ScopeKind::account ? !state.halts.empty() || state.pause : halt_of(state, request.scope) != nullptr;
   if (!halted)
-    return deny(request.key, "NOT_HALTED",
+    return deny(request.key, Code::NOT_HALTED,
                 request.scope.kind == ScopeKind::account
                     ? worded(state.rules, legacy::account_not_halted,
                              "The account as a whole is not halted. To resume a source, investor or subscription, specify it.")
@@ -474,18 +475,18 @@ void RiskAuthority::decide(const State& state, const ConfirmRearm& confirm, cons
   if (!confirm.key.empty() && ((!state.rearm_pending && confirm.key == state.rearm_key) || is_known(state, confirm.key))) return;
   if (confirm.by.empty()) return refuse_anonymous(confirm.key, out);
   if (!state.rearm_pending)
-    return deny(confirm.key, "REARM_NOT_REQUESTED",
+    return deny(confirm.key, Code::REARM_NOT_REQUESTED,
                 worded(state.rules, legacy::resume_not_requested,
                        "No resume request is pending. Run `tally risk resume` first, then confirm the request."),
                 out);
   if (confirm.request != state.rearm_count)
-    return deny(confirm.key, "REARM_REQUEST_DIFFERS",
+    return deny(confirm.key, Code::REARM_REQUEST_DIFFERS,
                 worded(state.rules, legacy::resume_request_differs, "The pending resume request is number {}, not {}.",
                        state.rearm_count, confirm.request),
                 out);
   const bool of_account = state.rearm_scope.kind == ScopeKind::account;
   if (of_account && loss_prevents_resume(state))
-    return deny(confirm.key, "LOSS_STILL_EXCEEDED", loss_still_exceeded_reason(state), out);
+    return deny(confirm.key, Code::LOSS_STILL_EXCEEDED, loss_still_exceeded_reason(state), out);
   TradingRearmed rearmed{confirm.key, confirm.by, confirm.request, state.rearm_scope};
   if (state.rearm_resets_peak) rearmed.peak = equity_without_unconfirmed_gains(state);
   out(std::move(rearmed));

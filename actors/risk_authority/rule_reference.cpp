@@ -2,43 +2,52 @@
 #include <array>
 
 #include "actors/risk_authority/rules.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
 
 constexpr auto command_denials = std::to_array<NamedRule>({
-    {"OPERATOR_MISSING", "The command does not specify an operator."},
-    {"LIMIT_INVALID", "A limit is negative, or a duration or count is out of range. The reason names the limit."},
-    {"BUDGET_INVALID", "A budget is negative, a source is missing or listed twice, or there would be more than 1,000 budgets."},
-    {"ALREADY_HALTED", "An operator has already halted this scope. Open entry orders are still cancelled."},
-    {"SCOPE_UNKNOWN", "No subscription matches the source, investor or subscription to halt."},
-    {"NOT_HALTED", "The scope to resume is not halted."},
-    {"REARM_NOT_REQUESTED", "No resume request is pending, or a later halt cancelled it."},
-    {"REARM_REQUEST_DIFFERS", "The confirmed number is not that of the pending resume request."},
-    {"LOSS_STILL_EXCEEDED", "The drawdown or daily loss still exceeds its limit. Reset the peak, raise the limit or wait."},
-    {"PEAK_RESET_INVALID", "A reset of the peak gives no reason, names a scope, or finds no drawdown halt."},
+    {text_of(Code::OPERATOR_MISSING), "The command does not specify an operator."},
+    {text_of(Code::LIMIT_INVALID), "A limit is negative, or a duration or count is out of range. The reason names the limit."},
+    {text_of(Code::BUDGET_INVALID),
+     "A budget is negative, a source is missing or listed twice, or there would be more than 1,000 budgets."},
+    {text_of(Code::ALREADY_HALTED), "An operator has already halted this scope. Open entry orders are still cancelled."},
+    {text_of(Code::SCOPE_UNKNOWN), "No subscription matches the source, investor or subscription to halt."},
+    {text_of(Code::NOT_HALTED), "The scope to resume is not halted."},
+    {text_of(Code::REARM_NOT_REQUESTED), "No resume request is pending, or a later halt cancelled it."},
+    {text_of(Code::REARM_REQUEST_DIFFERS), "The confirmed number is not that of the pending resume request."},
+    {text_of(Code::LOSS_STILL_EXCEEDED),
+     "The drawdown or daily loss still exceeds its limit. Reset the peak, raise the limit or wait."},
+    {text_of(Code::PEAK_RESET_INVALID), "A reset of the peak gives no reason, names a scope, or finds no drawdown halt."},
 });
 
 constexpr auto scoped_halts = std::to_array<NamedRule>({
-    {"SOURCE_HALTED", "An operator halted entries for the signal source."},
-    {"INVESTOR_HALTED", "An operator halted entries for the investor."},
-    {"SUBSCRIPTION_HALTED", "An operator halted entries for the subscription."},
-    {"STRATEGY_OFF", "The strategy is switched off."},
+    {text_of(Code::SOURCE_HALTED), "An operator halted entries for the signal source."},
+    {text_of(Code::INVESTOR_HALTED), "An operator halted entries for the investor."},
+    {text_of(Code::SUBSCRIPTION_HALTED), "An operator halted entries for the subscription."},
+    {text_of(Code::STRATEGY_OFF), "The strategy is switched off."},
 });
 
 constexpr auto risk_alerts = std::to_array<NamedRule>({
-    {"DRAWDOWN_EXCEEDED", "The drawdown limit was breached. Entries are halted. Raised once per breach."},
-    {"DAILY_LOSS_EXCEEDED", "The daily loss limit was breached. Entries are halted. Raised once per breach."},
-    {daily_loss_pause_code, "The daily loss limit was breached, and entries wait until the UTC day ends. It needs no operator."},
-    {"CLOCK_SET_BACK", "The account's time was ahead, and was set back. The day's loss still counts. It needs no operator."},
-    {"PRICE_UNCONFIRMED", "On the live clock, the price of a held product jumped. It does not count for the peak equity yet."},
-    {"GROSS_NOTIONAL_EXCEEDED",
+    {text_of(Code::DRAWDOWN_EXCEEDED), "The drawdown limit was breached. Entries are halted. Raised once per breach."},
+    {text_of(Code::DAILY_LOSS_EXCEEDED), "The daily loss limit was breached. Entries are halted. Raised once per breach."},
+    {text_of(Code::DAILY_LOSS_PAUSE),
+     "The daily loss limit was breached, and entries wait until the UTC day ends. It needs no operator."},
+    {text_of(Code::CLOCK_SET_BACK),
+     "The account's time was ahead, and was set back. The day's loss still counts. It needs no operator."},
+    {text_of(Code::PRICE_UNCONFIRMED),
+     "On the live clock, the price of a held product jumped. It does not count for the peak equity yet."},
+    {text_of(Code::GROSS_NOTIONAL_EXCEEDED),
      "Price moves took gross exposure above its limit. Raised once per UTC day. Nothing is halted or closed."},
-    {"LEVERAGE_EXCEEDED", "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
-    {"INPUT_QUARANTINED", "An operator quarantined an input. Entries are halted."},
-    {"ENTITY_STOPPED", "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
-    {"LIMITS_NOT_SPLIT", "A product split. `position_max` and `order_quantity_max` are in shares and are not converted."},
-    {"REJECT_RATE",
+    {text_of(Code::LEVERAGE_EXCEEDED),
+     "Price moves took leverage above its limit. Raised once per UTC day. Nothing is halted or closed."},
+    {text_of(Code::INPUT_QUARANTINED), "An operator quarantined an input. Entries are halted."},
+    {text_of(Code::ENTITY_STOPPED),
+     "An entity failed repeatedly on one input. Its inputs are queued until an operator resumes it."},
+    {text_of(Code::LIMITS_NOT_SPLIT),
+     "A product split. `position_max` and `order_quantity_max` are in shares and are not converted."},
+    {text_of(Code::REJECT_RATE),
      "There were `reject_alert_count` denials or broker rejections within `reject_alert_window_ms`. Raised once per window."},
 });
 

@@ -7,6 +7,7 @@
 #include "actors/risk_authority/price_jumps.hpp"
 #include "actors/rule_changes.hpp"
 #include "market/market_data/market_hours.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -46,9 +47,9 @@ string disarmed_reason(const BatchCase& asked) {
 Sides clock_unchecked(const BatchCase& asked) { return if_so(asked.state.prices.clock.checking); }
 string clock_unchecked_reason(const BatchCase&) { return "Entry orders wait for the check of the clock, at most 30 seconds."; }
 
-const RuleId operator_halt{"TRADING_HALTED"};
-const RuleId drawdown_halt{"DRAWDOWN_EXCEEDED"};
-const RuleId daily_loss_halt{"DAILY_LOSS_EXCEEDED"};
+const RuleId operator_halt{Code::TRADING_HALTED};
+const RuleId drawdown_halt{Code::DRAWDOWN_EXCEEDED};
+const RuleId daily_loss_halt{Code::DAILY_LOSS_EXCEEDED};
 
 Sides halted(const BatchCase& asked) { return if_so(asked.state.halts.contains(operator_halt)); }
 string halted_reason(const BatchCase& asked) {
@@ -56,7 +57,7 @@ string halted_reason(const BatchCase& asked) {
   return worded(asked.state.rules, legacy::halted_by_operator, "Entry orders are halted by {}: {}", halt.by, halt.reason);
 }
 
-const RuleId quarantine_halt{"INPUT_QUARANTINED"};
+const RuleId quarantine_halt{Code::INPUT_QUARANTINED};
 
 Sides quarantined(const BatchCase& asked) { return if_so(asked.state.halts.contains(quarantine_halt)); }
 string quarantined_reason(const BatchCase& asked) {
@@ -358,60 +359,72 @@ string overflow_reason(const BatchCase& asked) {
 }
 
 constexpr auto table = std::to_array<OpeningRule>({
-    {"NOT_RECONCILED", "There has been no clean reconciliation with the broker since startup.", disarmed, disarmed_reason},
-    {"TRADING_HALTED", "An operator halted entries for the account.", halted, halted_reason},
-    {"INPUT_QUARANTINED", "An operator quarantined an input of this account, and trading has not been resumed since.",
+    {text_of(Code::NOT_RECONCILED),
+     "There has been no clean reconciliation with the broker since startup.", disarmed, disarmed_reason},
+    {text_of(Code::TRADING_HALTED), "An operator halted entries for the account.", halted, halted_reason},
+    {text_of(Code::INPUT_QUARANTINED),
+     "An operator quarantined an input of this account, and trading has not been resumed since.",
      quarantined, quarantined_reason},
-    {"DRIFT_OPEN", "A position drift is open: the broker's position in the product differs from the recorded position.", drifting,
+    {text_of(Code::DRIFT_OPEN),
+     "A position drift is open: the broker's position in the product differs from the recorded position.", drifting,
      drifting_reason},
-    {"CLOCK_UNCHECKED", "The node is checking its clock after a start, a jump or a sleep.", clock_unchecked, clock_unchecked_reason},
-    {"LIMIT_MISSING", "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
-    {"MARK_MISSING", "No mark price is available for the product.", mark_missing, mark_missing_reason},
-    {"MARK_STALE", "The mark price is older than `mark_age_ms_max`. Hours in which the market is closed do not count.",
+    {text_of(Code::CLOCK_UNCHECKED),
+     "The node is checking its clock after a start, a jump or a sleep.", clock_unchecked, clock_unchecked_reason},
+    {text_of(Code::LIMIT_MISSING), "A risk limit is not set. The reason names the limit.", limit_missing, limit_missing_reason},
+    {text_of(Code::MARK_MISSING), "No mark price is available for the product.", mark_missing, mark_missing_reason},
+    {text_of(Code::MARK_STALE),
+     "The mark price is older than `mark_age_ms_max`. Hours in which the market is closed do not count.",
      mark_stale, mark_stale_reason},
-    {"RATE_MISSING", "The product is in a foreign currency, and no exchange rate is available.", rate_missing,
+    {text_of(Code::RATE_MISSING), "The product is in a foreign currency, and no exchange rate is available.", rate_missing,
      rate_missing_reason},
-    {"RATE_STALE", "The exchange rate of the product's currency is older than `rate_age_ms_max`.", rate_stale, rate_stale_reason},
-    {"STALE", "The batch was delayed for more than 5,000 ms because an entity was stopped.", stale, stale_reason},
-    {"BUDGET_MISSING", "Budgets are enabled and the signal source has none. Only that source's entries are denied.", never,
+    {text_of(Code::RATE_STALE),
+     "The exchange rate of the product's currency is older than `rate_age_ms_max`.", rate_stale, rate_stale_reason},
+    {text_of(Code::STALE), "The batch was delayed for more than 5,000 ms because an entity was stopped.", stale, stale_reason},
+    {text_of(Code::BUDGET_MISSING),
+     "Budgets are enabled and the signal source has none. Only that source's entries are denied.", never,
      never_reason, budget_missing, budget_missing_reason},
-    {"BUDGET_EXCEEDED",
+    {text_of(Code::BUDGET_EXCEEDED),
      "The source's gross exposure would exceed its budget (weight x `gross_notional_max`). Only that source's entries are "
      "denied.",
      never, never_reason, budget_exceeded, budget_reason},
-    {"ORDER_QUANTITY_EXCEEDED", "The quantity of the net order exceeds `order_quantity_max`.", quantity_beyond, quantity_reason},
-    {"ORDER_NOTIONAL_EXCEEDED", "The notional of the net order at the mark price exceeds `order_notional_max`.", notional_beyond,
+    {text_of(Code::ORDER_QUANTITY_EXCEEDED),
+     "The quantity of the net order exceeds `order_quantity_max`.", quantity_beyond, quantity_reason},
+    {text_of(Code::ORDER_NOTIONAL_EXCEEDED),
+     "The notional of the net order at the mark price exceeds `order_notional_max`.", notional_beyond,
      notional_reason},
-    {"POSITION_LIMIT_EXCEEDED", "The account's position would exceed `position_max` in the direction of the net order.",
+    {text_of(Code::POSITION_LIMIT_EXCEEDED),
+     "The account's position would exceed `position_max` in the direction of the net order.",
      position_beyond, position_reason},
-    {"GROSS_NOTIONAL_EXCEEDED", "The net order would raise the account's gross exposure above `gross_notional_max`.",
+    {text_of(Code::GROSS_NOTIONAL_EXCEEDED), "The net order would raise the account's gross exposure above `gross_notional_max`.",
      gross_beyond, gross_reason},
-    {"LEVERAGE_EXCEEDED", "The net order would raise gross exposure above `leverage_max` x equity, or equity is not positive.",
+    {text_of(Code::LEVERAGE_EXCEEDED),
+     "The net order would raise gross exposure above `leverage_max` x equity, or equity is not positive.",
      leverage_beyond, leverage_reason},
-    {"DRAWDOWN_EXCEEDED", "The drawdown exceeds `drawdown_max` x peak equity. This also halts entries until `tally risk resume`.",
+    {text_of(Code::DRAWDOWN_EXCEEDED),
+     "The drawdown exceeds `drawdown_max` x peak equity. This also halts entries until `tally risk resume`.",
      drawdown_beyond, drawdown_reason},
-    {"DAILY_LOSS_EXCEEDED",
+    {text_of(Code::DAILY_LOSS_EXCEEDED),
      "The loss since 00:00 UTC exceeds `daily_loss_max`. This also halts entries until `tally risk resume`.", daily_loss_beyond,
      daily_loss_reason},
-    {"OPEN_LIMIT_EXCEEDED",
+    {text_of(Code::OPEN_LIMIT_EXCEEDED),
      "The product has no position, and `open_positions_max` other products have an open or pending one. If `picker_key` is "
      "`account_and_source`, the rule applies to each source separately.",
      open_limit, open_limit_reason, open_limit_by, open_limit_reason_of},
-    {"NO_OPEN_POSITION",
+    {text_of(Code::NO_OPEN_POSITION),
      "Short selling is not allowed, and a sell entry has no open position (no long position, if `sell_requires_long` is set). If "
      "`picker_key` is `account_and_source`, the rule applies to each source separately.",
      no_open_position, no_open_position_reason, no_open_position_by, no_open_position_reason_of},
-    {"SHORT_NOT_ALLOWED",
+    {text_of(Code::SHORT_NOT_ALLOWED),
      "`allow_short` is false, and a subscription would go short while a position is open: its own long, which is still closed, "
      "or that of another subscription.",
      short_entry, short_entry_reason},
-    {daily_loss_pause_code,
+    {text_of(Code::DAILY_LOSS_PAUSE),
      "The daily loss limit was exceeded today, and `daily_loss_halt_ends` is set. The entry is tried again at 00:00 UTC.", paused,
      paused_reason},
-    {price_unconfirmed_code,
+    {text_of(Code::PRICE_UNCONFIRMED),
      "`daily_loss_halt_ends` is set, and only an unconfirmed price jump takes the drawdown above its limit. The entry is retried.",
      drawdown_in_doubt, drawdown_in_doubt_reason},
-    {"MEASURE_OVERFLOW", "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
+    {text_of(Code::MEASURE_OVERFLOW), "An exposure is too large to compute exactly.", never, overflow_reason, measured, nullptr},
 });
 
 }  // namespace

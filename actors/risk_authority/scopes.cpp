@@ -4,6 +4,7 @@
 #include <array>
 
 #include "actors/risk_authority/legacy_wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -26,22 +27,22 @@ bool in_scope(const Subscriber& subscriber, SubscriptionId id, const TradingScop
 }
 
 struct Reason {
-  std::string_view rule;
+  RuleId rule;
   std::string text;
 };
 
 // Why an intent may not open; without a rule where it may.
 Reason stopped_by(const RiskState& state, const BatchRow& row) {
-  const std::array<std::pair<std::string_view, TradingScope>, 3> scopes{
-      {{"SOURCE_HALTED", {ScopeKind::source, row.source.symbol()}},
-       {"INVESTOR_HALTED", {ScopeKind::investor, row.investor.symbol()}},
-       {"SUBSCRIPTION_HALTED", {ScopeKind::subscription, row.intent.subscription.symbol()}}}};
+  const std::array<std::pair<Code, TradingScope>, 3> scopes{
+      {{Code::SOURCE_HALTED, {ScopeKind::source, row.source.symbol()}},
+       {Code::INVESTOR_HALTED, {ScopeKind::investor, row.investor.symbol()}},
+       {Code::SUBSCRIPTION_HALTED, {ScopeKind::subscription, row.intent.subscription.symbol()}}}};
   for (const auto& [rule, scope] : scopes)
     if (const auto halt = state.scoped_halts.find(scope); halt != state.scoped_halts.end())
       return {rule, worded(state.rules, legacy::scope_halted, "Entry orders for {} are halted by {}: {}", text_of(scope),
                            halt->second.by, halt->second.reason)};
   if (state.switched_off.contains(row.source))
-    return {"STRATEGY_OFF", "Strategy " + text(row.source.symbol()) + " is switched off."};
+    return {Code::STRATEGY_OFF, "Strategy " + text(row.source.symbol()) + " is switched off."};
   return {};
 }
 
@@ -54,7 +55,7 @@ std::string text_of(const TradingScope& scope) {
 
 const Halt* halt_of(const RiskState& state, const TradingScope& scope) {
   if (scope.kind == ScopeKind::account) {
-    const auto halt = state.halts.find(RuleId("TRADING_HALTED"));
+    const auto halt = state.halts.find(Code::TRADING_HALTED);
     return halt == state.halts.end() ? nullptr : &halt->second;
   }
   const auto halt = state.scoped_halts.find(scope);

@@ -6,6 +6,7 @@
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/price_jumps.hpp"
 #include "messages/accounting.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -93,7 +94,7 @@ void take_late_close(RiskState& state, ProductId product, Price price, Time at) 
     previous.loss_max.reset();
   }
   if (day == previous.day) previous.loss -= gain;
-  if (state.halts.contains(RuleId("DAILY_LOSS_EXCEEDED"))) previous.loss_max.reset();
+  if (state.halts.contains(Code::DAILY_LOSS_EXCEEDED)) previous.loss_max.reset();
 }
 
 // From the split on, the host converts the prices from before it.

@@ -6,6 +6,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -36,7 +37,7 @@ AlertTriggered expiry_alert(const Signal::Retries& retries, const Moment& moment
   if (retries.expired.size() > expired_names_max)
     names += " and " + std::to_string(retries.expired.size() - expired_names_max) + " more";
   const std::string product(moment.self.text());
-  return {RuleId("ENTRY_EXPIRED"), Severity::warning, product,
+  return {Code::ENTRY_EXPIRED, Severity::warning, product,
           "An entry in " + product + " expired for " + names +
               ". See the reason with `tally subscription mismatches`, and enter late with `tally subscription enter`.",
           moment.now};

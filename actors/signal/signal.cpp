@@ -73,19 +73,19 @@ void Signal::decide(const State& state, const SubscriptionUpdated& subscription,
 }
 
 void Signal::decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out) {
-  const auto deny = [&](const char* rule, const char* reason) { out(CommandDenied{ask.key, RuleId(rule), reason}); };
+  const auto deny = [&](Code rule, const char* reason) { out(CommandDenied{ask.key, rule, reason}); };
   const Said* said = state.answered.find(key_of(ask.source, ask.key));
   if (said && *said == Said{ask.direction, ask.stop_loss_ratio}) return;  // a retry changes nothing
   if (said)
-    return deny("KEY_REUSED",
+    return deny(Code::KEY_REUSED,
                 worded(moment.rules, legacy::signal_key_reused, "this idempotency key was already used for a different signal"));
-  if (state.lot == Quantity{}) return deny("UNKNOWN_PRODUCT", "the product is not defined in this account");
+  if (state.lot == Quantity{}) return deny(Code::UNKNOWN_PRODUCT, "the product is not defined in this account");
   if (state.is_pair)
-    return deny("CURRENCY_PAIR", "the product only converts cash. To trade it by signals, define it without a base currency");
+    return deny(Code::CURRENCY_PAIR, "the product only converts cash. To trade it by signals, define it without a base currency");
   if (!is_direction(ask.direction))
-    return deny("DIRECTION_OUT_OF_RANGE", worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
+    return deny(Code::DIRECTION_OUT_OF_RANGE, worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
   if (!is_stop_loss_ratio(ask.stop_loss_ratio))
-    return deny("STOP_LOSS_RATIO_OUT_OF_RANGE",
+    return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE,
                 worded(moment.rules, legacy::stop_loss_ratio_range, "stop_loss_ratio must be above 0 and at most 1"));
 
   SignalReceived received = priced_signal(state, ask, moment);
@@ -100,13 +100,14 @@ void Signal::decide(const State& state, const LateEntryRequested& request, const
   const std::string source(request.source.text());
   const auto last = state.directions.find(request.source);
   if (moment.since < moment.now)
-    return deny(request.key, "STALE", "the command waited for a stopped entity. Send it again if you still want the entry", out);
+    return deny(request.key, Code::STALE, "the command waited for a stopped entity. Send it again if you still want the entry",
+                out);
   if (last == state.directions.end())
-    return deny(request.key, "SOURCE_FLAT",
+    return deny(request.key, Code::SOURCE_FLAT,
                 source + " is flat in " + std::string(request.product.text()) + ". The subscription enters with its next signal", out);
   const auto& [direction, stop_loss_ratio] = last->second;
   if (direction == request.holds)
-    return deny(request.key, "ALREADY_ENTERED",
+    return deny(request.key, Code::ALREADY_ENTERED,
                 "the subscription already has a position or an open order in the direction of " + source, out);
 
   const Time opens_at = std::max(moment.now, state.retries.opens_at.value_or(moment.now));  // the wait begins then

@@ -6,6 +6,7 @@
 
 #include "actors/entry_obstacles.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally::wishes {
@@ -103,8 +104,8 @@ std::optional<QuoteWait> quote_wait(const State& state, const IntentCreated& int
   if (state.stage == Subscription::Stage::converted) return std::nullopt;  // it waited before the conversion
   if (abs(entry) <= payable_size(state, intent, largest_gap, state.auto_convert)) return std::nullopt;
 
-  const RuleId obstacle(quote_missing_code);
-  const std::uint32_t failures = failures_of(state, quote_missing_code);
+  const RuleId obstacle(Code::QUOTE_MISSING);
+  const std::uint32_t failures = failures_of(state, text_of(Code::QUOTE_MISSING));
   if (state.quoted_at != moment.now && failures < quote_waits_max)  // the retry brings a new one
     return QuoteWait{obstacle, moment.now, std::max(signal.expires_at.value_or(moment.now), moment.now + short_wait_ns)};
   if (quote.status == QuoteStatus::current) return std::nullopt;
@@ -123,7 +124,7 @@ void Subscription::evolve(State& state, const QuoteApplied& applied) {
   state.quote = applied.quote;
   state.quoted_at = applied.at;
   state.tick = applied.tick;
-  if (applied.quote.status != QuoteStatus::missing) state.failures.erase(RuleId(quote_missing_code));
+  if (applied.quote.status != QuoteStatus::missing) state.failures.erase(Code::QUOTE_MISSING);
 }
 
 }  // namespace tally

@@ -83,12 +83,12 @@ void after_conversion(const State& state, const IntentsReturned& returned, Quant
 }  // namespace wishes
 
 void Subscription::decide(const State& state, const ConvertCash& command, const Moment& moment, Out<Events>& out) {
-  if (state.investor.empty()) return deny(command.key, "UNKNOWN_SUBSCRIPTION", "there is no subscription of this name", out);
+  if (state.investor.empty()) return deny(command.key, Code::UNKNOWN_SUBSCRIPTION, "there is no subscription of this name", out);
   if (command.investor != state.investor)
-    return deny(command.key, "OTHER_INVESTOR", "the subscription belongs to another investor", out);
+    return deny(command.key, Code::OTHER_INVESTOR, "the subscription belongs to another investor", out);
   const KeyMatch known = state.answered.look(wishes::conversion_key(command.key), command.amount.value_or(Money{}));
   if (known == KeyMatch::other && command.amount)
-    return deny(command.key, "KEY_REUSED", "this idempotency key was already used with a different amount", out);
+    return deny(command.key, Code::KEY_REUSED, "this idempotency key was already used with a different amount", out);
   if (known != KeyMatch::no) return;  // a retry changes nothing
   if (auto denial = wishes::conversion_denial(state, command)) return out(std::move(*denial));
 

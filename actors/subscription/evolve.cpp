@@ -8,6 +8,7 @@
 #include "actors/subscription/rules.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace wishes {
@@ -107,7 +108,7 @@ bool needs_entry(const State& state, Direction direction) {
 std::optional<Time> entry_expiry(const State& state, const SignalReceived& signal) {
   if (signal.direction.value == 0) return std::nullopt;
   if (signal.roll && state.rolled_expiry) return state.rolled_expiry;
-  const bool is_paused = state.pending && state.pending->obstacle.text() == daily_loss_pause_code;
+  const bool is_paused = state.pending && state.pending->obstacle == Code::DAILY_LOSS_PAUSE;
   if (is_paused && signal.direction == state.heard->direction) return state.heard->expires_at;
   if (state.slot) return (signal.window ? signal.window->from : signal.received_at) + GroupTiming{}.exit_wait_ms * ns_per_ms;
   return signal.window ? std::optional(signal.window->until) : std::nullopt;
@@ -128,7 +129,7 @@ void begin_conversion(State& state, const IntentCreated& created) {
 }
 
 void leave_contract(State& state) {
-  if (state.pending) wishes::end_pending_entry(state, RuleId("CONTRACT_LEFT"), "it was moved to another product");
+  if (state.pending) wishes::end_pending_entry(state, Code::CONTRACT_LEFT, "it was moved to another product");
   forget_terms(state);
   state.ended = false;
   state.currency_differs = !state.currency.empty();  // until the terms of the new one arrive
@@ -225,7 +226,7 @@ void Subscription::evolve(State& state, const SignalReceived& signal) {
 }
 
 void Subscription::evolve(State& state, const FlattenPositions& command) {
-  if (!state.investor.empty()) hold_flat(state, command.key, {RuleId("FLATTENED"), "an operator flattened it"});
+  if (!state.investor.empty()) hold_flat(state, command.key, {Code::FLATTENED, "an operator flattened it"});
 }
 
 void Subscription::evolve(State& state, const VenuePermissionsApplied& venue) {
@@ -418,14 +419,14 @@ void Subscription::evolve(State& state, const LossLimitClosed&) { state.loss_exi
 void Subscription::evolve(State& state, const InvestorClosingStarted& closing) {
   if (closing.investor != state.investor) return;
   state.loss_exit = LossExit{closing.key, closing.minimum_unit, true};
-  hold_flat(state, closing.key, {RuleId("INVESTOR_CLOSED"), "its investor was closed"});
+  hold_flat(state, closing.key, {Code::INVESTOR_CLOSED, "its investor was closed"});
 }
 
 void Subscription::evolve(State& state, const MarginUpdated& margin) {
   if (state.loss_exit) return;
   state.terms.active = false;
   state.loss_exit = LossExit{margin.key, {}, true, margin.by};
-  hold_flat(state, margin.key, {RuleId("CLOSED_OUT"), "it was closed out by the instruction of " + std::string(margin.by.text())});
+  hold_flat(state, margin.key, {Code::CLOSED_OUT, "it was closed out by the instruction of " + std::string(margin.by.text())});
 }
 
 void Subscription::evolve(State& state, const SubscriptionExited& exited) {

@@ -5,6 +5,7 @@
 #include "actors/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "market/lots/conversion.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace wishes {
@@ -90,7 +91,7 @@ void exit_rest_after(const std::string& cause, const State& state, const Moment&
   out(AlertTriggered{rules::forced_flat_unfilled, Severity::critical, std::string(moment.self.text()),
                      cause + " has left a position of " + state.position.text() + " after the exit. It is closed now",
                      moment.now});
-  defer_exit(state, RuleId("PRODUCT_CONVERTED"), moment.now + Subscription::flat_retry_min_ns, moment, out);
+  defer_exit(state, Code::PRODUCT_CONVERTED, moment.now + Subscription::flat_retry_min_ns, moment, out);
 }
 
 // The position that a loss limit waited for may be gone.

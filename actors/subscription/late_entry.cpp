@@ -14,11 +14,12 @@ void accept_missed_entry(const Subscription::State& state, const EnterLate& comm
   if (has_missed_reversal(state) && !state.entry_accepted)  // the exit stays a problem
     return out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
   if (unwanted(state) && wishes::closable(state, held(state)))
-    return deny(command.key, "EXIT_INCOMPLETE", "a missed exit cannot be accepted. See its cause with `tally status`", out);
+    return deny(command.key, Code::EXIT_INCOMPLETE, "a missed exit cannot be accepted. See its cause with `tally status`", out);
   if (wishes::works(state))
-    return deny(command.key, "ORDER_OPEN", "the subscription has an open order. Retry when it has ended", out);
+    return deny(command.key, Code::ORDER_OPEN, "the subscription has an open order. Retry when it has ended", out);
   if (!state.heard || held_flat(state) || (held(state) != Quantity{} && !unwanted(state) && !is_incomplete_entry(state)))
-    return deny(command.key, "NOTHING_MISSED", "the subscription has missed no entry. See `tally subscription mismatches`", out);
+    return deny(command.key, Code::NOTHING_MISSED, "the subscription has missed no entry. See `tally subscription mismatches`",
+                out);
   out(MissedEntryAccepted{command.key, command.by, command.subscription, moment.now});
 }
 
@@ -36,19 +37,22 @@ bool has_missed_reversal(const Subscription::State& state) {
 
 void Subscription::decide(const State& state, const EnterLate& command, const Moment& moment, Out<Events>& out) {
   if (state.answered.look(late_entry_key(command.key), Money{}) != KeyMatch::no) return;  // a retry changes nothing
-  if (command.by.empty()) return deny(command.key, "OPERATOR_MISSING", "the command names no operator", out);
+  if (command.by.empty()) return deny(command.key, Code::OPERATOR_MISSING, "the command names no operator", out);
   if (state.investor.empty())
-    return deny(command.key, "UNKNOWN_SUBSCRIPTION", "there is no subscription of this name. See `tally subscription list`", out);
+    return deny(command.key, Code::UNKNOWN_SUBSCRIPTION, "there is no subscription of this name. See `tally subscription list`",
+                out);
   if (command.accept) return accept_missed_entry(state, command, moment, out);
   if (command.wait_ms < 0 || command.wait_ms > entry_wait_ms_max)
-    return deny(command.key, "WAIT_OUT_OF_RANGE", "the wait must be between 0 and 30 days", out);
+    return deny(command.key, Code::WAIT_OUT_OF_RANGE, "the wait must be between 0 and 30 days", out);
   if (!state.terms.active)
-    return deny(command.key, "INACTIVE", "the subscription is inactive. Activate it with `tally subscription change` first", out);
+    return deny(command.key, Code::INACTIVE, "the subscription is inactive. Activate it with `tally subscription change` first",
+                out);
   if (state.withdrawal || state.loss_exit)
-    return deny(command.key, "WITHDRAWAL_IN_PROGRESS",
+    return deny(command.key, Code::WITHDRAWAL_IN_PROGRESS,
                 "a withdrawal is releasing this subscription's cash. Retry when it is paid", out);
   if (moment.since < moment.now)
-    return deny(command.key, "STALE", "the command waited for a stopped entity. Send it again if you still want the entry", out);
+    return deny(command.key, Code::STALE, "the command waited for a stopped entity. Send it again if you still want the entry",
+                out);
 
   Quantity expected = wishes::works(state) ? state.position + outstanding(state) : held(state);
   if (can_complete_entry(state, moment)) expected = {};
@@ -72,7 +76,7 @@ void Subscription::evolve(State& state, const LateEntryGranted& granted) {
 }
 
 void Subscription::evolve(State& state, const MissedEntryAccepted& accepted) {
-  const MissedEntry why{RuleId("ACCEPTED"), "an operator accepted the missed entry"};
+  const MissedEntry why{Code::ACCEPTED, "an operator accepted the missed entry"};
   state.answered.remember(late_entry_key(accepted.key), accepted.at, Money{});
   wishes::end_pending_entry(state, why.rule, {});
   state.stage = Stage::none;

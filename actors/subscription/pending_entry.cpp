@@ -11,6 +11,7 @@
 #include "actors/resolved_order.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -47,14 +48,14 @@ void note_deferred_size(State& state, const EntryDeferred& deferred) {
   const bool awaits_open =
       code == order_obstacle::market_closed && state.quote && state.intent && state.intent->open == Quantity{};
   if (awaits_open && state.quote->status == QuoteStatus::queueing) signal.awaited_open = deferred.retry_at;
-  if (awaits_open || code == quote_missing_code) signal.uncapped_size = abs(deferred.target);
+  if (awaits_open || code == Code::QUOTE_MISSING) signal.uncapped_size = abs(deferred.target);
   // The book has returned it from behind a stalled order. It may have no cash cap, so only a new size keeps its leverage.
-  if (code == quote_missing_code && state.intent && state.intent->open != Quantity{}) signal.uncapped_size = {};
+  if (code == Code::QUOTE_MISSING && state.intent && state.intent->open != Quantity{}) signal.uncapped_size = {};
   if (code == order_obstacle::insufficient_funds) signal.funded_size = abs(deferred.target);
-  if (code == daily_loss_pause_code || temporary_obstacle(deferred.obstacle)->awaits == EntryObstacle::Awaits::price)
+  if (code == Code::DAILY_LOSS_PAUSE || temporary_obstacle(deferred.obstacle)->awaits == EntryObstacle::Awaits::price)
     signal.uncapped_size = {};
-  if (code != quote_missing_code && failures_of(state, quote_missing_code) >= quote_waits_max)
-    state.failures[RuleId(quote_missing_code)] = quote_waits_max - 1;  // each attempt requests a quote at least once
+  if (code != Code::QUOTE_MISSING && failures_of(state, text_of(Code::QUOTE_MISSING)) >= quote_waits_max)
+    state.failures[Code::QUOTE_MISSING] = quote_waits_max - 1;  // each attempt requests a quote at least once
 }
 
 // follow_up() reports it.
@@ -96,17 +97,17 @@ bool defer_entry(const State& state, const RuleId& rule, std::string_view reason
   const EntryObstacle* obstacle = temporary_obstacle(rule, reason, cause);
   if (!obstacle) return false;
   const RuleId code(obstacle->code);
-  Time retry_at = moment.now + obstacle->delay_ns(failures_of(state, obstacle->code));
+  Time retry_at = moment.now + obstacle->delay_ns(failures_of(state, text_of(obstacle->code)));
   std::optional<Time> expires_at = state.heard->expires_at;
-  if (obstacle->code == daily_loss_pause_code) {  // the market may be closed when the pause ends
+  if (obstacle->code == Code::DAILY_LOSS_PAUSE) {  // the market may be closed when the pause ends
     retry_at = Time{(utc_day_number(moment.now) + 1) * ns_per_day};
     expires_at = std::max(expires_at, std::optional(retry_at + longest_closure_ns));
-  } else if (obstacle->code == order_obstacle::insufficient_funds) {
+  } else if (obstacle->code == Code::INSUFFICIENT_FUNDS) {
     const std::optional<Quantity> smaller = smaller_target(state, target);
     if (!smaller) return false;
     target = *smaller;
   }
-  if (obstacle->code == order_obstacle::insufficient_funds || obstacle->code == quote_missing_code)
+  if (obstacle->code == Code::INSUFFICIENT_FUNDS || obstacle->code == Code::QUOTE_MISSING)
     expires_at = std::max(expires_at, std::optional(moment.now + short_wait_ns));
   if (!expires_at) return false;
   if (moment.now >= *expires_at) {
@@ -126,7 +127,7 @@ void defer_released_entry(const State& state, const RuleId& rule, std::string_vi
   if (rule == rules::entry_expired && !intent.newer_signal) return expire_entry(state, {}, moment, out);
   const Quantity rest = intent.new_shares == 0 ? outstanding(state) : rest_after_conversion(state);
   if (paused)
-    defer_entry(state, RuleId(daily_loss_pause_code), {}, state.position + rest, moment, out);
+    defer_entry(state, Code::DAILY_LOSS_PAUSE, {}, state.position + rest, moment, out);
   else
     defer_entry(state, rule, reason, state.position + rest, moment, out, cause);
 }
@@ -146,7 +147,7 @@ void withdraw_intent(const State& state, const Moment& moment, Outlet& out) {
 
 bool resume_after_exit(const State& state, const Moment& moment, Outlet& out) {
   const Subscription::PendingEntry& pending = *state.pending;
-  if (pending.obstacle.text() != exit_open_code || pending.retry_at <= moment.now || must_wait_for_exit(state)) return false;
+  if (pending.obstacle != Code::EXIT_OPEN || pending.retry_at <= moment.now || must_wait_for_exit(state)) return false;
   emit_deferral(state, pending.obstacle, pending.target, moment.now, *state.heard->expires_at, moment, out);
   return true;
 }
@@ -173,13 +174,13 @@ void roll_pending_entry(State& state) {
 
 void note_released_entry(State& state, const IntentReleased& released) {
   if (released.reason.starts_with(resolved_order_prefix) || state.rejection.starts_with(resolved_order_prefix)) {
-    state.missed = {RuleId("ORDER_RESOLVED"), "an operator ended its order. `tally subscription enter` sends a new one"};
+    state.missed = {Code::ORDER_RESOLVED, "an operator ended its order. `tally subscription enter` sends a new one"};
     return;
   }
   if (state.intent->cancelling || !state.heard->has_window) return;
   if (state.intent->new_shares != 0 && !state.intent->newer_signal)
     state.heard->split_size = abs(state.position + rest_after_conversion(state));
-  else if (released.rule.text() == order_cancelled_code)
+  else if (released.rule == Code::ORDER_CANCELED)
     state.heard->split_size = abs(state.position + outstanding(state));
 }
 
@@ -202,15 +203,15 @@ void convert_waiting_entry(State& state, const PositionsConverted& split) {
 }
 
 void renew_entry_after_split(const State& state, const Moment& moment, Outlet& out) {
-  if (state.pending || !state.missed || state.missed->rule.text() != order_cancelled_code) return;
+  if (state.pending || !state.missed || state.missed->rule != Code::ORDER_CANCELED) return;
   const Subscription::Heard& signal = *state.heard;
   const bool has_entered = sign(state.position + outstanding(state)) == signal.direction.value && !unwanted(state);
   if (signal.split_size == Quantity{} || has_entered || state.stage != Subscription::Stage::none || !signal.expires_at) return;
   const Quantity target = signal.direction.value > 0 ? signal.split_size : -signal.split_size;
   if (moment.now < *signal.expires_at) {
-    defer_entry(state, RuleId(split_code), {}, target, moment, out);
+    defer_entry(state, Code::STOCK_SPLIT, {}, target, moment, out);
   } else if (const Time until = signal.at + longest_closure_ns; moment.now + ns_per_s < until && !state.ended) {
-    emit_deferral(state, RuleId(split_code), target, moment.now + ns_per_s, until, moment, out);
+    emit_deferral(state, Code::STOCK_SPLIT, target, moment.now + ns_per_s, until, moment, out);
   }
 }
 
@@ -225,7 +226,7 @@ void Subscription::decide(const State& state, const EntriesDue& due, const Momen
     if (enforce_loss_limit(state, moment, out)) return;
     if (!must_wait_for_exit(state)) return retry_entry(state, state.pending->target, moment, out);
     // The book then reports the end of the exit.
-    if (defer_entry(state, RuleId(exit_open_code), {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
+    if (defer_entry(state, Code::EXIT_OPEN, {}, state.pending->target, moment, out)) supersede_intent(state, moment, out);
   }
   if (state.flat_retries > 0) retry_exit(state, moment, out);
 }
@@ -259,12 +260,12 @@ void Subscription::evolve(State& state, const EntryDeferred& deferred) {
     if (state.flat_retries == 0 && deferred.obstacle.text() == order_obstacle::market_closed)
       ++state.failures[rules::forced_flat_unfilled];  // see exit_awaits_open()
     if (state.flat_retries == 0)
-      state.exit_delayed = is_brief_obstacle(deferred.obstacle.text()) || deferred.obstacle.text() == order_cancelled_code;
+      state.exit_delayed = is_brief_obstacle(deferred.obstacle.text()) || deferred.obstacle == Code::ORDER_CANCELED;
     return;
   }
   state.pending = PendingEntry{deferred.obstacle, deferred.target, deferred.retry_at};
   // A later extension, such as the wait for a quote, replaces the renewal.
-  if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle.text() == split_code;
+  if (state.heard->expires_at < deferred.expires_at) state.heard->renewed = deferred.obstacle == Code::STOCK_SPLIT;
   wishes::note_deferred_size(state, deferred);
   state.heard->expires_at = deferred.expires_at;
   state.stage = Stage::none;
@@ -283,7 +284,7 @@ void Subscription::evolve(State& state, const EntryExpired& expired) {
 }
 
 void Subscription::evolve(State& state, const EntriesCancelled& cancelled) {
-  if (cancelled.rule.text() == daily_loss_pause_code) {
+  if (cancelled.rule == Code::DAILY_LOSS_PAUSE) {
     const bool rests = state.entry && state.entry->type != OrderType::market;
     if (rests && wishes::works(state) && wishes::opens(*state.intent) && !state.intent->cancelling) state.intent->paused = true;
     return;

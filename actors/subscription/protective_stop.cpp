@@ -4,14 +4,14 @@
 // After an outage, an entry signal and an earlier or later fill of the stop may arrive in either order. Only their times decide.
 #include "actors/stop_level.hpp"
 #include "actors/subscription/wishes.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace wishes {
 
 void hold_flat_after_stop(State& state) {
   const Subscription::Stopped& stopped = *state.stop->stopped;
-  hold_flat(state, stopped.key,
-            {RuleId(protective_stop_code), "its protective stop at " + stopped.level.text() + " was triggered"});
+  hold_flat(state, stopped.key, {Code::PROTECTIVE_STOP, "its protective stop at " + stopped.level.text() + " was triggered"});
 }
 
 bool is_stopped_out(const State& state) {

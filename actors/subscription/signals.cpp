@@ -8,6 +8,7 @@
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "messages/assert.hpp"
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -39,14 +40,14 @@ void alert_unfilled_exit(const State& state, bool market_closed, const Moment& m
 
 // For a withdrawal, the book puts its rule before the reason.
 bool was_order_cancelled(const RuleId& why, std::string_view reason) {
-  return (why == given_back::order_unfilled ? reason.substr(0, reason.find(':')) : why.text()) == order_cancelled_code;
+  return (why == given_back::order_unfilled ? reason.substr(0, reason.find(':')) : why.text()) == Code::ORDER_CANCELED;
 }
 
 // Such a refusal raises no alert yet. A broker cancels open orders for a stock split, but only once.
 bool is_routine_refusal(const State& state, const RuleId& why, std::string_view reason, OrderCause cause, const Moment& moment) {
   if (!retries_exits_quietly(moment.rules)) return false;
   if (const EntryObstacle* obstacle = temporary_obstacle(why, reason, cause))
-    return is_brief_obstacle(obstacle->code) && state.flat_retries < Subscription::quiet_exit_retries;
+    return is_brief_obstacle(text_of(obstacle->code)) && state.flat_retries < Subscription::quiet_exit_retries;
   return state.flat_retries == 0 && was_order_cancelled(why, reason);
 }
 
@@ -56,14 +57,14 @@ void retry_flat_later(const State& state, const RuleId& why, std::string_view re
   // After a start or a wake, the broker is not connected yet. The status reports an exit that stays open.
   const bool still_waits = is_routine_refusal(state, why, reason, cause, moment) ||
                            (retries_exits_quietly(moment.rules) && obstacle &&
-                            obstacle->code != order_obstacle::insufficient_funds && exit_awaits_open(state));
+                            obstacle->code != Code::INSUFFICIENT_FUNDS && exit_awaits_open(state));
   if (!still_waits && cause != OrderCause::unassigned_trade)  // the book raises its own alert for that
-    alert_unfilled_exit(state, obstacle && obstacle->code == order_obstacle::market_closed, moment, out);
-  const bool open_is_reported = obstacle && why.text() == "NOT_TRADING";
+    alert_unfilled_exit(state, obstacle && obstacle->code == Code::MARKET_CLOSED, moment, out);
+  const bool open_is_reported = obstacle && why == Code::NOT_TRADING;
   const Time at = moment.now + (open_is_reported ? obstacle->delay_ns(state.flat_retries) : flat_retry_ns(state.flat_retries));
-  if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, RuleId(obstacle->code), at, moment, out);
+  if (obstacle && obstacle->awaits != EntryObstacle::Awaits::price) return defer_exit(state, obstacle->code, at, moment, out);
   if (retries_exits(moment.rules) && was_order_cancelled(why, retries_exits_quietly(moment.rules) ? reason : ""))
-    return defer_exit(state, RuleId(order_cancelled_code), at, moment, out);  // nobody goes first
+    return defer_exit(state, Code::ORDER_CANCELED, at, moment, out);  // nobody goes first
   out(DeadlineSet{{Subscription::kind, moment.self}, flat_retry_name(state), at});
 }
 
@@ -108,7 +109,8 @@ bool has_queued_entry(const State& state, const Moment& moment) {
   if (!state.intent->newer_signal) return false;
   if (!drops_ended_queued_entries(moment.rules) || !state.heard->is_final || !state.missed) return true;
   // A signal without a window ends only if its entry was pending.
-  return !state.heard->has_window && state.missed->rule != rules::entry_expired && failures_of(state, quote_missing_code) == 0;
+  return !state.heard->has_window && state.missed->rule != rules::entry_expired &&
+         failures_of(state, text_of(Code::QUOTE_MISSING)) == 0;
 }
 
 // Wants again what an order would have brought that was cancelled for others, as far as its terms still allow.
@@ -225,7 +227,7 @@ void after_intent(const State& state, const RuleId& why, std::string_view text, 
   const bool unsellable =
       given_back::is_dust(why) || (sends_product_terms(moment.rules) && why == rules::below_min_lot && state.lot == Quantity{});
   if (state.pending && over.new_shares != 0 && !state.withdrawal && unwanted(state))  // both parts of the reversal share one order
-    return defer_exit(state, RuleId(split_code), moment.now, moment, out);
+    return defer_exit(state, Code::STOCK_SPLIT, moment.now, moment, out);
   if (!unsellable && closable(state, held(state)) && (held_flat(state) || (turns && unwanted(state)))) {
     const bool refused = by_market && over.open == Quantity{} && over.filled == Quantity{} && !over.cancelling;
     const IntentReason reason = !held_flat(state)                 ? IntentReason::signal

@@ -6,6 +6,7 @@
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -145,9 +146,10 @@ void Transfers::decide(const State& state, const WithdrawalSettled& settled, con
   if (!requested || was_left) transfer.approval_reason = withdrawal_approval_reason(state, transfer);
   steps.record(transfer);
   if (transfer.awaits_approval())
-    return steps.alert("APPROVAL_NEEDED", Severity::warning, transfer,
+    return steps.alert(Code::APPROVAL_NEEDED, Severity::warning, transfer,
                        "is collected and needs approval before it is sent: " + transfer.approval_reason);
-  steps.alert("WITHDRAWAL_COLLECTED", unattended ? Severity::warning : Severity::info, transfer, "is collected and can be sent");
+  steps.alert(Code::WITHDRAWAL_COLLECTED, unattended ? Severity::warning : Severity::info, transfer,
+              "is collected and can be sent");
 }
 
 // An investor who did not know the policy yet could not enforce it.
@@ -169,7 +171,7 @@ void Transfers::decide(const State& state, const DeadlineReached& deadline, cons
   if (found == state.open.end() || found->second.status != TransferStatus::requested) return;
   TransferSteps steps(state, moment, out);
   steps.close(found->second, TransferStatus::expired, "no second operator approved it in time");
-  steps.alert("APPROVAL_EXPIRED", Severity::warning, found->second, "has expired without approval");
+  steps.alert(Code::APPROVAL_EXPIRED, Severity::warning, found->second, "has expired without approval");
 }
 
 // The treasury answers retries, and bounds the number of these requests.
@@ -216,7 +218,7 @@ void Transfers::decide(const State& state, const BookingReversed& reversed, cons
     return steps.record(moved);
   }
   if (transfer->status != (transfer->kind == TransferKind::deposit ? TransferStatus::confirmed : TransferStatus::collected))
-    steps.alert("REVERSAL_CONFLICT", Severity::critical, *transfer,
+    steps.alert(Code::REVERSAL_CONFLICT, Severity::critical, *transfer,
                 "changed while it was being reversed. Compare it with the broker's statement");
   steps.close(*transfer, TransferStatus::reversed, reversed.reason);
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -34,17 +35,15 @@ bool TransferSteps::begin(InvestorId scope, const IdempotencyKey& key, OperatorI
   digest_ = fingerprint_of(content);
   if (const auto known = state_.answered.find(transfer_key_fingerprint(scope, key))) {
     if (*known != static_cast<std::uint32_t>(digest_))
-      deny("KEY_REUSED", "this idempotency key was already used for a different command");
+      deny(Code::KEY_REUSED, "this idempotency key was already used for a different command");
     return false;
   }
   if (!by.empty() || !needs_operator) return true;
-  deny("OPERATOR_MISSING", "the command names no operator");
+  deny(Code::OPERATOR_MISSING, "the command names no operator");
   return false;
 }
 
-void TransferSteps::deny(std::string_view rule, std::string reason) {
-  out_(CommandDenied{key_, RuleId(rule), std::move(reason)});
-}
+void TransferSteps::deny(Code rule, std::string reason) { out_(CommandDenied{key_, rule, std::move(reason)}); }
 
 bool TransferSteps::has_room(InvestorId investor) {
   const auto waits = [investor](const auto& open) {
@@ -52,7 +51,7 @@ bool TransferSteps::has_room(InvestorId investor) {
   };
   const auto waiting = static_cast<std::size_t>(std::ranges::count_if(state_.open, waits));
   if (state_.open.size() < Transfers::open_max && waiting < Transfers::waiting_per_investor_max) return true;
-  deny("TOO_MANY_TRANSFERS", "too many transfers are open. Confirm or cancel some first (see `tally transfer list`)");
+  deny(Code::TOO_MANY_TRANSFERS, "too many transfers are open. Confirm or cancel some first (see `tally transfer list`)");
   return false;
 }
 
@@ -81,12 +80,12 @@ void TransferSteps::close(Transfer transfer, TransferStatus status, std::string 
 void TransferSteps::submit(Transfer transfer) {
   if (!transfer.awaits_approval()) return release(std::move(transfer));
   if (transfer.requested_by.empty())
-    return deny("OPERATOR_MISSING", "the request needs a second operator, so it must name the first one");
+    return deny(Code::OPERATOR_MISSING, "the request needs a second operator, so it must name the first one");
   transfer.status = TransferStatus::requested;
   transfer.expires_at = moment_.now + state_.policy.approval_expiry_ms * ns_per_ms;
   record(transfer);
   out_(DeadlineSet{{Transfers::kind, moment_.self}, "expiry:" + std::to_string(transfer.number), *transfer.expires_at});
-  alert("APPROVAL_NEEDED", Severity::warning, transfer,
+  alert(Code::APPROVAL_NEEDED, Severity::warning, transfer,
         "was requested by " + std::string(transfer.requested_by.text()) +
             " and needs a second operator: " + transfer.approval_reason);
 }
@@ -102,10 +101,10 @@ void TransferSteps::release(Transfer transfer) {
   out_(CommandApproved{transfer.number, transfer.investor, std::move(transfer.command), moment_.now});
 }
 
-void TransferSteps::alert(std::string_view rule, Severity severity, const Transfer& transfer, const std::string& text) {
+void TransferSteps::alert(Code rule, Severity severity, const Transfer& transfer, const std::string& text) {
   const std::string name = "Transfer " + std::to_string(transfer.number);
   out_(AlertTriggered{
-      RuleId(rule), severity,
+      rule, severity,
       transfer.investor.empty() ? "transfer-" + std::to_string(transfer.number) : std::string(transfer.investor.text()),
       name + ", " + transfer_text(transfer) + ", " + text + ".", moment_.now});
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/transfers/transfers.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -14,7 +15,7 @@ class TransferSteps {
   // Names the command that causes the next step. Returns false if it is a retry, or is denied for its key or its missing
   // operator.
   bool begin(InvestorId scope, const IdempotencyKey& key, OperatorId by, const std::string& content, bool needs_operator = true);
-  void deny(std::string_view rule, std::string reason);
+  void deny(Code rule, std::string reason);
   // Denies the command and returns false if the account or the investor has too many open transfers.
   bool has_room(InvestorId investor);
 
@@ -25,7 +26,7 @@ class TransferSteps {
   void submit(Transfer transfer);
   // Records it as approved, and passes its command to the entity that executes it.
   void release(Transfer transfer);
-  void alert(std::string_view rule, Severity severity, const Transfer& transfer, const std::string& text);
+  void alert(Code rule, Severity severity, const Transfer& transfer, const std::string& text);
 
  private:
   const TransfersState& state_;

@@ -8,6 +8,7 @@
 #include "actors/transfers/transfer_steps.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 #include "messages/shape.hpp"
 
 namespace tally {
@@ -20,11 +21,11 @@ std::string transfer_state_text(const Transfer& transfer) {
 
 bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
   if (amount <= Money{})
-    steps.deny("AMOUNT_NOT_POSITIVE", "the amount must be above zero");
+    steps.deny(Code::AMOUNT_NOT_POSITIVE, "the amount must be above zero");
   else if (amount > boundary::amount_max)
-    steps.deny("AMOUNT_TOO_LARGE", "the amount must not exceed 1,000,000,000,000,000");
+    steps.deny(Code::AMOUNT_TOO_LARGE, "the amount must not exceed 1,000,000,000,000,000");
   else if (unit <= Money{} || whole_units(amount, unit).residual != Money{})
-    steps.deny("AMOUNT_NOT_WHOLE_UNITS", "the amount is not a whole number of the currency's minimum units");
+    steps.deny(Code::AMOUNT_NOT_WHOLE_UNITS, "the amount is not a whole number of the currency's minimum units");
   else
     return true;
   return false;
@@ -34,14 +35,14 @@ bool accepts_amount(Money amount, Money unit, TransferSteps& steps) {
 bool accepts_policy(const TransfersState& state, const TransferPolicy& policy, TransferSteps& steps) {
   const auto moves_money = [](const auto& open) { return open.second.kind <= TransferKind::withdrawal; };
   if (policy.enabled || !state.policy.enabled || std::ranges::none_of(state.open, moves_money)) return true;
-  steps.deny("TRANSFERS_OPEN", "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
+  steps.deny(Code::TRANSFERS_OPEN, "deposits or withdrawals are open. Confirm or cancel them first (see `tally transfer list`)");
   return false;
 }
 
 const Transfer* known_transfer(const TransfersState& state, std::uint64_t number, InvestorId only, TransferSteps& steps) {
   const Transfer* transfer = state.find(number);
   if (transfer && (only.empty() || (transfer->investor == only && transfer->kind <= TransferKind::withdrawal))) return transfer;
-  steps.deny("TRANSFER_UNKNOWN", "there is no transfer " + std::to_string(number) + ". See `tally transfer list --all`");
+  steps.deny(Code::TRANSFER_UNKNOWN, "there is no transfer " + std::to_string(number) + ". See `tally transfer list --all`");
   return nullptr;
 }
 
@@ -51,25 +52,25 @@ void book_deposit(Transfer transfer, const DepositFunds& deposit, OperatorId by,
   transfer.status = reverses ? TransferStatus::reversed : TransferStatus::confirmed;
   steps.record(transfer);
   out(CommandApproved{transfer.number, transfer.investor, {.deposit = deposit}, moment.now});
-  if (reverses) steps.alert("DEPOSIT_REVERSED", Severity::warning, transfer, "was reversed by " + std::string(by.text()));
+  if (reverses) steps.alert(Code::DEPOSIT_REVERSED, Severity::warning, transfer, "was reversed by " + std::string(by.text()));
 }
 
 void approve_transfer(const TransfersState& state, Transfer transfer, const AdvanceTransfer& command, const Moment& moment,
                       TransferSteps& steps, Out<Transfers::Events>& out) {
   if (!transfer.is_open() || !transfer.awaits_approval())
-    return steps.deny("TRANSFER_STATE", transfer_state_text(transfer) + ", and does not wait for approval");
+    return steps.deny(Code::TRANSFER_STATE, transfer_state_text(transfer) + ", and does not wait for approval");
   if (transfer.expires_at && moment.now >= *transfer.expires_at)
-    return steps.deny("APPROVAL_EXPIRED", "the request has expired. Request it again");
+    return steps.deny(Code::APPROVAL_EXPIRED, "the request has expired. Request it again");
   if (command.by == transfer.requested_by)
-    return steps.deny("SAME_OPERATOR",
+    return steps.deny(Code::SAME_OPERATOR,
                       std::string(command.by.text()) + " made this request, so another operator must approve it");
   if (transfer.kind == TransferKind::withdrawal && (command.amount != transfer.amount || command.payee != transfer.payee))
-    return steps.deny("APPROVAL_MISMATCH", "the approval must state the amount and payee of " + transfer_text(transfer));
+    return steps.deny(Code::APPROVAL_MISMATCH, "the approval must state the amount and payee of " + transfer_text(transfer));
   if (transfer.command.policy && !accepts_policy(state, transfer.command.policy->policy, steps)) return;
   if (const auto& reversal = transfer.command.deposit) {
     const Transfer* deposit = state.find(transfer_of_deposit_key(reversal->key));
     if (!deposit || deposit->status != TransferStatus::confirmed)
-      return steps.deny("TRANSFER_STATE", "the deposit can no longer be reversed. Cancel this request");
+      return steps.deny(Code::TRANSFER_STATE, "the deposit can no longer be reversed. Cancel this request");
     book_deposit(*deposit, *reversal, transfer.requested_by, moment, steps, out);
   }
 
@@ -81,18 +82,18 @@ void approve_transfer(const TransfersState& state, Transfer transfer, const Adva
 void advance_withdrawal(Transfer transfer, const AdvanceTransfer& command, const Moment& moment, TransferSteps& steps) {
   const bool sends = command.action == TransferAction::send;
   if (transfer.status != TransferStatus::collected && (sends || transfer.status != TransferStatus::sent))
-    return steps.deny("TRANSFER_STATE",
+    return steps.deny(Code::TRANSFER_STATE,
                       transfer_state_text(transfer) + ". Only a collected withdrawal can be " + (sends ? "sent" : "confirmed"));
   if (transfer.awaits_approval())
-    return steps.deny("APPROVAL_REQUIRED", "the withdrawal must be approved first: " + transfer.approval_reason);
+    return steps.deny(Code::APPROVAL_REQUIRED, "the withdrawal must be approved first: " + transfer.approval_reason);
   // A loss limit's withdrawal has no requester, so its sender is the second operator.
   if (separates_approver_and_sender(moment.rules) && transfer.status == TransferStatus::collected &&
       transfer.requested_by.empty() && command.by == transfer.approved_by)
-    return steps.deny("SAME_OPERATOR", "no operator requested this withdrawal, and " + std::string(command.by.text()) +
-                                           " approved it, so another operator must send it");
+    return steps.deny(Code::SAME_OPERATOR, "no operator requested this withdrawal, and " + std::string(command.by.text()) +
+                                               " approved it, so another operator must send it");
   if (command.amount && *command.amount != transfer.amount)
-    return steps.deny("AMOUNT_MISMATCH", "the withdrawal is for " + recorded_money_text(transfer.amount) +
-                                             ". Book a bank charge with `tally fact charge --investor`");
+    return steps.deny(Code::AMOUNT_MISMATCH, "the withdrawal is for " + recorded_money_text(transfer.amount) +
+                                                 ". Book a bank charge with `tally fact charge --investor`");
   transfer.status = sends ? TransferStatus::sent : TransferStatus::confirmed;
   steps.record(transfer);
 }
@@ -102,10 +103,10 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
                      TransferSteps& steps, Out<Transfers::Events>& out) {
   const bool reverses = command.action == TransferAction::reverse;
   if (transfer.status != (reverses ? TransferStatus::confirmed : TransferStatus::announced))
-    return steps.deny("TRANSFER_STATE",
+    return steps.deny(Code::TRANSFER_STATE,
                       transfer_state_text(transfer) + (reverses ? ". Only a confirmed deposit can be reversed"
                                                                 : ". Only an announced deposit can be confirmed"));
-  if (reverses && command.note.empty()) return steps.deny("REASON_MISSING", "specify why the deposit is reversed");
+  if (reverses && command.note.empty()) return steps.deny(Code::REASON_MISSING, "specify why the deposit is reversed");
   const RecentDeposit* recorded = state.recorded_as(transfer);
   if (!reverses) transfer.amount = command.amount.value_or(transfer.amount);
   if (!accepts_amount(transfer.amount, command.minimum_unit, steps)) return;
@@ -113,12 +114,12 @@ void advance_deposit(const TransfersState& state, Transfer transfer, const Advan
   const bool may_be_duplicate = recorded && !reverses && warns_of_duplicate_deposits(moment.rules);
   // Under a policy, operators confirm what they see at the broker, and may record an equal payment beside it.
   if (may_be_duplicate && !state.policy.enabled)
-    return steps.deny("DEPOSIT_DUPLICATE", "a deposit of " + recorded_money_text(recorded->amount) + " by " +
-                                               std::string(transfer.investor.text()) +
-                                               " is recorded already, so cancel this transfer. If it is another payment, cancel "
-                                               "it too, and record the payment as a deposit");
+    return steps.deny(Code::DEPOSIT_DUPLICATE,
+                      "a deposit of " + recorded_money_text(recorded->amount) + " by " + std::string(transfer.investor.text()) +
+                          " is recorded already, so cancel this transfer. If it is another payment, cancel "
+                          "it too, and record the payment as a deposit");
   if (may_be_duplicate)
-    steps.alert("DEPOSIT_DUPLICATE", Severity::warning, transfer,
+    steps.alert(Code::DEPOSIT_DUPLICATE, Severity::warning, transfer,
                 "resembles a deposit that is recorded already. If they are one payment, reverse one with `tally undo`");
 
   const DepositFunds deposit{deposit_key_of(transfer.number, reverses), transfer.investor,
@@ -141,9 +142,10 @@ void Transfers::decide(const State& state, const SetTransferPolicy& command, con
   const TransferPolicy& policy = command.policy;
   if (!steps.begin({}, command.key, command.by, policy_text(policy))) return;
   if (policy.approval_above && (*policy.approval_above < Money{} || !policy.enabled))
-    return steps.deny("POLICY_OUT_OF_RANGE", "the approval limit must be at least zero, and needs the workflows to be enabled");
+    return steps.deny(Code::POLICY_OUT_OF_RANGE,
+                      "the approval limit must be at least zero, and needs the workflows to be enabled");
   if (policy.approval_expiry_ms < 1'000 || policy.approval_expiry_ms > expiry_ms_max)
-    return steps.deny("POLICY_OUT_OF_RANGE", "a request must expire after one second to 30 days");
+    return steps.deny(Code::POLICY_OUT_OF_RANGE, "a request must expire after one second to 30 days");
   if (!accepts_policy(state, policy, steps)) return;
 
   Transfer transfer = steps.create(TransferKind::policy, {});
@@ -162,17 +164,17 @@ void Transfers::decide(const State& state, const AnnounceDeposit& command, const
   // nobody else knows of it
   const bool is_own = tracks_announced_deposits(moment.rules) && command.by.text() == command.investor.text();
   if (!state.policy.enabled && !is_own)
-    return steps.deny("TRANSFERS_OFF",
+    return steps.deny(Code::TRANSFERS_OFF,
                       "transfer workflows are off. Turn them on with `tally transfer policy --on`, or book "
                       "the deposit at once with `tally investor deposit`");
-  if (command.investor.empty()) return steps.deny("NAME_MISSING", "a deposit requires an investor");
+  if (command.investor.empty()) return steps.deny(Code::NAME_MISSING, "a deposit requires an investor");
   if (!accepts_amount(command.amount, command.minimum_unit, steps) || !steps.has_room(command.investor)) return;
 
   Transfer transfer = steps.create(TransferKind::deposit, command.investor);
   transfer.amount = command.amount;
   transfer.reference = command.reference;
   steps.record(transfer);
-  steps.alert("DEPOSIT_ANNOUNCED", Severity::info, transfer, "is announced. Confirm it when the broker shows it");
+  steps.alert(Code::DEPOSIT_ANNOUNCED, Severity::info, transfer, "is announced. Confirm it when the broker shows it");
 }
 
 void Transfers::decide(const State& state, const AdvanceTransfer& command, const Moment& moment, Out<Events>& out) {
@@ -189,7 +191,7 @@ void Transfers::decide(const State& state, const AdvanceTransfer& command, const
     return advance_withdrawal(std::move(transfer), command, moment, steps);
   if (transfer.kind == TransferKind::deposit && command.action != TransferAction::send)
     return advance_deposit(state, std::move(transfer), command, moment, steps, out);
-  steps.deny("TRANSFER_STATE", "'" + action + "' does not apply to " + transfer_text(transfer));
+  steps.deny(Code::TRANSFER_STATE, "'" + action + "' does not apply to " + transfer_text(transfer));
 }
 
 void Transfers::decide(const State& state, const CancelTransfer& command, const Moment& moment, Out<Events>& out) {
@@ -199,9 +201,9 @@ void Transfers::decide(const State& state, const CancelTransfer& command, const 
   if (!transfer) return;
   if (transfer->status > TransferStatus::requested) {
     const bool collecting = transfer->is_open() && transfer->status == TransferStatus::approved;
-    return steps.deny("TRANSFER_STATE", transfer_state_text(*transfer) +
-                                            (collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits"
-                                                        : ", and can no longer be cancelled"));
+    return steps.deny(Code::TRANSFER_STATE, transfer_state_text(*transfer) +
+                                                (collecting ? ". Use `tally investor cancel-withdrawal` while its payout waits"
+                                                            : ", and can no longer be cancelled"));
   }
   steps.close(*transfer, TransferStatus::cancelled, command.note);
 }

@@ -14,6 +14,7 @@
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
 #include "market/calendar/zone.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -28,8 +29,8 @@ std::optional<FactRefusal> check_value_date(const TreasuryState& state, const Bo
   if (const auto dropped = state.fees.history.dropped) earliest = std::max(earliest, end_of_day(state, *dropped));
   if (event.kind != BookingKind::fee) earliest = std::max(earliest, accruals_fixed_until(state, event.at).value_or(earliest));
   if (*event.value_at >= earliest) return std::nullopt;
-  return FactRefusal{RuleId("BOOKING_TOO_OLD"), "interest and fees from before " + local_date_text(state, earliest) +
-                                                    " cannot be computed again. Give that date or a later one"};
+  return FactRefusal{Code::BOOKING_TOO_OLD, "interest and fees from before " + local_date_text(state, earliest) +
+                                                " cannot be computed again. Give that date or a later one"};
 }
 
 // Missing cash is no obstacle, because the withdrawal may explain it. Income that it leaves in doubt is held back.
@@ -47,7 +48,7 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
   const std::string name(event.investor.text());
   const auto index = state.account_index.find(event.investor);
   if (index == state.account_index.end())
-    return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "there is no investor '" + name + "'. Check the name"};
+    return FactRefusal{Code::UNKNOWN_INVESTOR, "there is no investor '" + name + "'. Check the name"};
   if (auto refused = event.rebooked ? std::nullopt : check_as_payout(state, index->second, event.at)) return refused;
   Money refund = own, later;
   const RestatedFees fees = fees_with_withdrawal(state, event.investor, *event.value_at, -event.amount - own);
@@ -72,7 +73,7 @@ std::optional<FactRefusal> check_withdrawal_is_covered(const TreasuryState& stat
                        recorded_money_text(solvency.held_back()) + " of " + name +
                            "'s equity is held back. See `tally statement` for the cause, and `tally investor release-reserve`"};
   return FactRefusal{
-      RuleId("INSUFFICIENT_CASH"),
+      Code::INSUFFICIENT_CASH,
       name + " can cover only " + recorded_money_text(std::max(free, Money{})) + " of the " + recorded_money_text(-event.amount) +
           " from free cash that they owned on that date. Check the date, or release the rest with `tally subscription release`"};
 }
@@ -81,7 +82,7 @@ std::optional<FactRefusal> check_dated_flow(const TreasuryState& state, const Bo
   if (event.investor.empty()) return invalid_amendment("the command names no investor");
   if (auto refused = check_value_date(state, event)) return refused;
   if (state.payouts.contains(event.investor))
-    return FactRefusal{RuleId("WITHDRAWAL_IN_PROGRESS"),
+    return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS,
                        std::string(event.investor.text()) +
                            " has a withdrawal under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`"};
   if (event.kind == BookingKind::withdrawal) return check_withdrawal_is_covered(state, event, own);
@@ -106,7 +107,7 @@ std::optional<FactRefusal> plan_dated_flow(const TreasuryState& state, const Ame
     return invalid_amendment("the amount must be above zero, and a whole number of the currency's minimum units");
   for (const auto& [serial, booking] : state.bookings.kept)
     if (booking.key == command.key && is_flow(booking.id.kind) && booking.rows.contains({command.investor, {}}))
-      return FactRefusal{RuleId("KEY_REUSED"), "this idempotency key has already booked " + booking_name(booking.id)};
+      return FactRefusal{Code::KEY_REUSED, "this idempotency key has already booked " + booking_name(booking.id)};
   const bool is_deposit = command.kind == BookingKind::deposit;
   plan.event.amount = is_deposit ? amount : -amount;
   plan.event.title = (is_deposit ? "the deposit of " : "the paid withdrawal of ") + recorded_money_text(amount) + " by " +
@@ -161,7 +162,7 @@ std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const Amen
                 {},
                 value_time_of(state, command)};
   if (command.reason.empty() && (command.number != 0 || command.kind == BookingKind::opening))
-    return FactRefusal{RuleId("REASON_MISSING"), "a correction needs a reason"};
+    return FactRefusal{Code::REASON_MISSING, "a correction needs a reason"};
   if (command.kind == BookingKind::deposit || command.kind == BookingKind::withdrawal)
     return (command.number == 0 ? plan_dated_flow : plan_rebooking)(state, command, plan);
   if (command.number != 0 || command.kind == BookingKind::fact || command.kind == BookingKind::drift)
@@ -173,7 +174,7 @@ std::optional<FactRefusal> plan_amendment(const TreasuryState& state, const Amen
 
 }  // namespace
 
-FactRefusal invalid_amendment(std::string reason) { return {RuleId("AMENDMENT_INVALID"), std::move(reason)}; }
+FactRefusal invalid_amendment(std::string reason) { return {Code::AMENDMENT_INVALID, std::move(reason)}; }
 
 std::optional<Time> value_time_of(const TreasuryState& state, const AmendBooks& command) try {
   const std::int64_t day = day_of(command.date);

@@ -18,6 +18,7 @@
 #include "actors/wording.hpp"
 #include "market/calendar/civil_day.hpp"
 #include "market/calendar/zone.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -115,7 +116,7 @@ bool book_scheduled(const TreasuryState& state, std::uint64_t number, TreasuryDr
   if (!refused) return true;
   change.after.status = FactStatus::reversed;
   book_change(state, change, draft);
-  draft.alert("FACT_NOT_BOOKED", Severity::critical, change.after.fact.product.text(),
+  draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, change.after.fact.product.text(),
               "Scheduled fact " + std::to_string(number) + " was cancelled: " + refused->reason + ".");
   return false;
 }
@@ -146,9 +147,9 @@ void expire_contract(ProductId product, Time expires_at, TreasuryDraft& draft) {
                           {FactKind::expiry, expires_at, product, market.terms.currency}};
   const std::string name(product.text());
   if (const auto refused = book_due_fact(state, {number, std::nullopt, record}, draft))
-    return draft.alert("FACT_NOT_BOOKED", Severity::critical, name, name + " has expired, but " + refused->reason + ".");
+    return draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, name, name + " has expired, but " + refused->reason + ".");
   if (market.open > 0)
-    draft.alert("CONTRACT_EXPIRED", Severity::warning, name,
+    draft.alert(Code::CONTRACT_EXPIRED, Severity::warning, name,
                 name +
                     " has expired, and was settled by the last known prices. If the broker's price or fee differs, book it with "
                     "`tally fact expiry`.");
@@ -166,7 +167,7 @@ void warn_of_delivery(const TreasuryState& state, const HeldMarket& market, Trea
   for (const auto& [investor, cost] : costs) {
     const Money value = market.terms.currency.empty() ? cost : in_account_currency(cost, rate_of(state, market.terms.currency));
     if (value <= equity_of(state, state.account_index.at(investor))) continue;
-    draft.alert("DELIVERY_UNAFFORDABLE", Severity::critical, investor.text(),
+    draft.alert(Code::DELIVERY_UNAFFORDABLE, Severity::critical, investor.text(),
                 "The expiry of " + std::string(outcome.product.text()) + " would deliver shares for " +
                     recorded_money_text(value) + " to " + std::string(investor.text()) +
                     ", which is more than their equity. Close the position before then.");
@@ -183,7 +184,7 @@ void reach_contract(const TreasuryState& state, const DeadlineReached& reached, 
                                      : draft.set_deadline(reached.name, expires_at);
   if (market.open == 0 || expires_at <= draft.now()) return;
   draft.alert(
-      "EXPIRY_APPROACHING", Severity::warning, name,
+      Code::EXPIRY_APPROACHING, Severity::warning, name,
       name + " expires on " + date_text(expires_at.ns / ns_per_day) + ". Positions that are still open then will be settled.");
   warn_of_delivery(state, market, draft);
 }

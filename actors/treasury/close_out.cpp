@@ -5,6 +5,7 @@
 #include "actors/treasury/price_doubt.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -199,7 +200,7 @@ void review_margins(const TreasuryState& state, const Moment& moment, Out<Treasu
     }
     out(std::move(updated));
     if (margin.status == MarginStatus::sufficient) continue;
-    const RuleId rule(closes ? "CLOSED_OUT" : waits ? "CLOSE_OUT_WAITING" : "EQUITY_LOW");
+    const RuleId rule(closes ? Code::CLOSED_OUT : waits ? Code::CLOSE_OUT_WAITING : Code::EQUITY_LOW);
     out(AlertTriggered{rule, closes || waits ? Severity::critical : Severity::warning, std::string(margin.investor.text()),
                        margin_text(margin, instruction), moment.now});
   }

@@ -53,9 +53,9 @@ bool must_wait(const TreasuryState& state, TreasuryCommand command) {
 }
 
 FactRefusal stopped_entity_refusal(const EntityRef& entity) {
-  return {RuleId("ENTITY_STOPPED"), text_of(entity) +
-                                        " is stopped and may hold a trade, a transfer or a fact on which this "
-                                        "command depends. Resume it first (see `tally tree`)"};
+  return {Code::ENTITY_STOPPED, text_of(entity) +
+                                    " is stopped and may hold a trade, a transfer or a fact on which this "
+                                    "command depends. Resume it first (see `tally tree`)"};
 }
 
 std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const TreasuryDraft& draft) {
@@ -63,17 +63,17 @@ std::optional<FactRefusal> check_stopped_entities(TreasuryCommand command, const
   for (const EntityRef& entity : draft.base().stopped)
     if (must_wait_for(command, entity.kind)) return stopped_entity_refusal(entity);
   if (draft.moment().since < draft.now() && must_wait_for(command, Treasury::kind))
-    return FactRefusal{RuleId("ENTITY_STOPPED"), "the books may have changed while the treasury was stopped. Repeat the command"};
+    return FactRefusal{Code::ENTITY_STOPPED, "the books may have changed while the treasury was stopped. Repeat the command"};
   return std::nullopt;
 }
 
 bool passes_gate(TreasuryCommand command, KeyStanding standing, const IdempotencyKey& key, OperatorId by, TreasuryDraft& draft,
                  std::string_view earlier_use) {
   if (standing == KeyStanding::reused)
-    deny(key, "KEY_REUSED", "this idempotency key was already used " + std::string(earlier_use), draft);
+    deny(key, Code::KEY_REUSED, "this idempotency key was already used " + std::string(earlier_use), draft);
   if (standing != KeyStanding::fresh) return false;
-  const auto refused = by.empty() ? FactRefusal{RuleId("OPERATOR_MISSING"), "the command names no operator"}
-                                  : check_stopped_entities(command, draft);
+  const auto refused =
+      by.empty() ? FactRefusal{Code::OPERATOR_MISSING, "the command names no operator"} : check_stopped_entities(command, draft);
   if (refused) draft(CommandDenied{key, refused->rule, refused->reason});
   return !refused;
 }

@@ -8,6 +8,7 @@
 
 #include "actors/accounting/dated_changes.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -44,8 +45,8 @@ class TreasuryDraft {
     }
     unfolded_.emplace_back([emitted = std::move(event)](TreasuryState& folded) { Treasury::evolve(folded, emitted); });
   }
-  void alert(std::string_view rule, Severity severity, std::string_view subject, std::string text) {
-    out_(AlertTriggered{RuleId(rule), severity, std::string(subject), std::move(text), now()});
+  void alert(Code rule, Severity severity, std::string_view subject, std::string text) {
+    out_(AlertTriggered{rule, severity, std::string(subject), std::move(text), now()});
   }
   void set_deadline(std::string name, Time at) {
     (*this)(DeadlineSet{{EntityKind::treasury, moment_.self}, std::move(name), at});

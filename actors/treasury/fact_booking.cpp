@@ -6,6 +6,7 @@
 #include "actors/treasury/postings.hpp"
 #include "actors/treasury/restatement.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -76,11 +77,11 @@ std::optional<FactRefusal> check_effect(const TreasuryState& state, const FactCh
   if (!change.denies_mismatch || !is_booked(record)) return std::nullopt;
   const AccountFact& fact = record.fact;
   if (has_mismatch(effect))
-    return FactRefusal{RuleId("FACT_MISMATCH"), mismatch_text(record, effect) + ". Check the rate, the amount and the date"};
+    return FactRefusal{Code::FACT_MISMATCH, mismatch_text(record, effect) + ". Check the rate, the amount and the date"};
   Money gross;
   for (const CashRow& row : effect.cash) gross += row.amount() - row.tax;
   if (fact.broker_tax && *fact.broker_tax > std::max(gross, Money{}))
-    return FactRefusal{RuleId("FACT_MISMATCH"), "the tax on the " + fact_title(fact) + " exceeds what the broker pays"};
+    return FactRefusal{Code::FACT_MISMATCH, "the tax on the " + fact_title(fact) + " exceeds what the broker pays"};
   return std::nullopt;
 }
 
@@ -118,7 +119,7 @@ void emit_mismatch(const FactChange& change, const FactEffect& before, const Fac
   draft(FactMismatched{change.key.empty() ? change.after.key : change.key, product, quantity, amount,
                        cash_currency(draft.base(), fact), fact_title(fact), fact.effective_at});
   if (has_mismatch(after))
-    draft.alert("FACT_MISMATCH", Severity::critical, fact.product.text(),
+    draft.alert(Code::FACT_MISMATCH, Severity::critical, fact.product.text(),
                 "The books and the broker disagree: " + mismatch_text(change.after, after) +
                     ". The difference is a drift (see `tally drift list`).");
 }
@@ -168,7 +169,7 @@ void emit_cash(const TreasuryState& state, std::uint64_t number, const AccountFa
     if (amount < Money{} && (!fact.currency.empty() || equity_of(state, index->second) < -amount))
       draft.may_cause_shortfall = true;
     if (number != 0 && amount != Money{} && has_left(state, index->second))
-      draft.alert("FORMER_INVESTOR", Severity::warning, investor.text(),
+      draft.alert(Code::FORMER_INVESTOR, Severity::warning, investor.text(),
                   std::string(investor.text()) + " has withdrawn everything, and now " +
                       (amount > Money{} ? "receives " : "owes ") + abs(amount).text() + " from the " + fact_title(fact) + ".");
   }
@@ -182,8 +183,7 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
     before = effect_before(state, change);
     after = effect_of(state, change.after, change.after.paid);
   } catch (const DecimalError&) {
-    return FactRefusal{RuleId("FACT_INVALID"),
-                       "the " + fact_title(fact) + " gives amounts that are out of range. Check its numbers"};
+    return FactRefusal{Code::FACT_INVALID, "the " + fact_title(fact) + " gives amounts that are out of range. Check its numbers"};
   }
   const std::uint64_t number = change.number != 0 ? change.number : draft.next_fact();
   const bool is_first = is_booked(change.after) && !(change.before && is_booked(*change.before));
@@ -200,7 +200,7 @@ std::optional<FactRefusal> book_change(const TreasuryState& state, const FactCha
   }
   emit_mismatch(change, before, after, draft);
   if (is_first && change.after.period && change.after.period->assumed)
-    draft.alert("PERIOD_ASSUMED", Severity::info, "fact " + std::to_string(number),
+    draft.alert(Code::PERIOD_ASSUMED, Severity::info, "fact " + std::to_string(number),
                 "The " + fact_title(fact) + " names no period, so it is shared by the daily balances since " +
                     local_date_text(state, *fact.period_from) + ". If that is wrong, reverse it and book it again with --from.");
   return std::nullopt;
@@ -214,7 +214,7 @@ std::optional<FactRefusal> book_due_fact(const TreasuryState& state, FactChange 
   try {
     if (auto refused = complete_fact(state, record)) return refused;
   } catch (const DecimalError&) {
-    return FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(record.fact) + " gives a price that is out of range"};
+    return FactRefusal{Code::FACT_INVALID, "the " + fact_title(record.fact) + " gives a price that is out of range"};
   }
   if (!is_period_cost(record.fact)) record.period.reset();  // it only brought a past mark
   record.status = FactStatus::booked;
@@ -232,7 +232,7 @@ void reallocate_after_fill(ProductId product, Time filled_at, const std::vector<
     auto refused = validate_holders(state, record.fact, *change.after.holders);
     if (!refused) refused = book_change(state, change, draft);
     if (refused)
-      draft.alert("FACT_NOT_BOOKED", Severity::critical, product.text(),
+      draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, product.text(),
                   "Fact " + std::to_string(number) + " could not be allocated again after a late fill: " + refused->reason + ".");
   }
 }
@@ -252,7 +252,7 @@ void book_fee_asset(const FillSplit& fill, std::vector<FactHolder> owners, Treas
   if (!refused) refused = book_due_fact(state, {0, std::nullopt, record}, draft);
   if (!refused) return;
   draft(FactMismatched{record.key, fill.fee_product, -fill.fee_quantity, {}, {}, "fee in a third asset", fill.at});
-  draft.alert("FACT_NOT_BOOKED", Severity::critical, fill.fee_product.text(),
+  draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, fill.fee_product.text(),
               "A fee became a drift (see `tally drift list`): " + refused->reason + ".");
 }
 

@@ -8,6 +8,7 @@
 #include "actors/treasury/cost_shares.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/lending.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -16,8 +17,8 @@ constexpr Price exercise_threshold = Price::from_units(10'000'000);  // 0.01 in 
 constexpr std::int64_t jump_age_max_ns = 7 * ns_per_day;
 
 FactRefusal price_missing(const AccountFact& fact, ProductId product) {
-  return {RuleId("PRICE_MISSING"), "the " + fact_title(fact) + " needs a price of " + std::string(product.text()) +
-                                       ", and none is known. Give it with the fact"};
+  return {Code::PRICE_MISSING, "the " + fact_title(fact) + " needs a price of " + std::string(product.text()) +
+                                   ", and none is known. Give it with the fact"};
 }
 
 std::optional<Price> known_price(const TreasuryState& state, ProductId product) {
@@ -115,10 +116,9 @@ std::optional<FactRefusal> complete_split(const HeldMarket& market, std::optiona
   if (market.last_jump->at > fact.effective_at) return std::nullopt;
   const auto traded_since = [&](const auto& holder) { return holder.second.traded_at >= market.last_jump->at; };
   if (market.last_jump->at < fact.effective_at && std::ranges::any_of(market.holders, traded_since))
-    return FactRefusal{RuleId("SPLIT_DATED_LATE"),
-                       "the price of " + std::string(fact.product.text()) +
-                           " moved by this ratio before the split's date, and it was traded since. Give "
-                           "the split's ex-date"};
+    return FactRefusal{Code::SPLIT_DATED_LATE, "the price of " + std::string(fact.product.text()) +
+                                                   " moved by this ratio before the split's date, and it was traded since. Give "
+                                                   "the split's ex-date"};
   fact.effective_at = market.last_jump->at + -1;
   return std::nullopt;
 }
@@ -147,9 +147,9 @@ std::optional<FactRefusal> complete_ratio(const TreasuryState& state, FactRecord
 
 std::optional<FactRefusal> check_cash_part(const AccountFact& fact) {
   if (!fact.per_unit || !fact.price || accounting::cash_per_share(fact) < *fact.price) return std::nullopt;
-  return FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(fact) + " pays " + fact.per_unit->text() +
-                                                 " per share, which leaves nothing of the price " + fact.price->text() +
-                                                 ". Give the value of the whole offer as its price"};
+  return FactRefusal{Code::FACT_INVALID, "the " + fact_title(fact) + " pays " + fact.per_unit->text() +
+                                             " per share, which leaves nothing of the price " + fact.price->text() +
+                                             ". Give the value of the whole offer as its price"};
 }
 
 std::optional<FactRefusal> check_offered_quantity(const TreasuryState& state, const FactRecord& record) {
@@ -160,9 +160,9 @@ std::optional<FactRefusal> check_offered_quantity(const TreasuryState& state, co
     if (holder.position > Quantity{}) held += Quantity::from_units(holder.position.units() / step * step);
   held = std::min(held, accounting::net_position(*record.holders));
   if (*fact.quantity <= held) return std::nullopt;
-  return FactRefusal{RuleId("FACT_MISMATCH"), "the " + fact_title(fact) + " is for " + fact.quantity->text() +
-                                                  " shares, but the account can deliver only " + held.text() +
-                                                  ". Check the quantity and the date"};
+  return FactRefusal{Code::FACT_MISMATCH, "the " + fact_title(fact) + " is for " + fact.quantity->text() +
+                                              " shares, but the account can deliver only " + held.text() +
+                                              ". Check the quantity and the date"};
 }
 
 bool can_deliver(const TreasuryState& state, const HeldMarket& option) {
@@ -176,13 +176,13 @@ std::optional<FactRefusal> complete_exercise(const TreasuryState& state, Account
   const HeldMarket& market = state.markets.at(fact.product);
   const ContractTerms& contract = *market.terms.contract;
   if (!can_deliver(state, market))
-    return FactRefusal{RuleId("UNKNOWN_PRODUCT"), "the " + fact_title(fact) + " delivers '" +
-                                                      std::string(contract.underlying.text()) +
-                                                      "'. Add it to the profile, in the same currency and with multiplier 1"};
+    return FactRefusal{Code::UNKNOWN_PRODUCT, "the " + fact_title(fact) + " delivers '" +
+                                                  std::string(contract.underlying.text()) +
+                                                  "'. Add it to the profile, in the same currency and with multiplier 1"};
   const Quantity net = accounting::net_position(holders);
   if (fact.quantity && *fact.quantity > (fact.kind == FactKind::assignment ? -net : net))
-    return FactRefusal{RuleId("FACT_MISMATCH"), "the " + fact_title(fact) + " is for " + fact.quantity->text() +
-                                                    " contracts, but the account's position is " + net.text()};
+    return FactRefusal{Code::FACT_MISMATCH, "the " + fact_title(fact) + " is for " + fact.quantity->text() +
+                                                " contracts, but the account's position is " + net.text()};
   if (!fact.price) fact.price = known_price(state, contract.underlying).value_or(contract.strike);
   return std::nullopt;
 }
@@ -195,8 +195,8 @@ std::optional<FactRefusal> complete_fee_asset(const TreasuryState& state, Accoun
   for (const FactHolder& holder : present_holders(state, fact.into))
     if (holder.position > Quantity{} && fact.investor.value_or(holder.investor) == holder.investor) held += holder.position;
   if (held < *fact.quantity)
-    return FactRefusal{RuleId("FACT_MISMATCH"), "the " + fact_title(fact) + " was paid with " + fact.quantity->text() + " of " +
-                                                    std::string(fact.into.text()) + ", but its owners hold only " + held.text()};
+    return FactRefusal{Code::FACT_MISMATCH, "the " + fact_title(fact) + " was paid with " + fact.quantity->text() + " of " +
+                                                std::string(fact.into.text()) + ", but its owners hold only " + held.text()};
   fact.broker_amount = -notional(*fact.price, *fact.quantity, asset.multiplier);
   return std::nullopt;
 }
@@ -265,8 +265,7 @@ std::optional<FactRefusal> complete_fact(const TreasuryState& state, FactRecord&
   }
   const HeldMarket& market = state.markets.at(fact.product);
   if (market.ended && !is_cash_fact(fact.kind))
-    return FactRefusal{RuleId("PRODUCT_ENDED"),
-                       "the " + fact_title(fact) + " is not possible, because the product has been settled"};
+    return FactRefusal{Code::PRODUCT_ENDED, "the " + fact_title(fact) + " is not possible, because the product has been settled"};
   decide_exercise(state, fact);
   record.holders = product_holders(state, record);
   if (accounting::is_partial_offer(fact))

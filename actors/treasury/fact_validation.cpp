@@ -6,6 +6,7 @@
 #include "actors/accounting/exchange_terms.hpp"
 #include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -18,7 +19,7 @@ constexpr Time fact_time_max{7'000'000'000 * ns_per_s};
 constexpr std::size_t fact_text_bytes_max = 200;
 
 FactRefusal invalid_fact(const AccountFact& fact, const std::string& problem) {
-  return {RuleId("FACT_INVALID"), "the " + fact_title(fact) + ' ' + problem};
+  return {Code::FACT_INVALID, "the " + fact_title(fact) + ' ' + problem};
 }
 
 const HeldMarket* defined_market(const TreasuryState& state, ProductId product) {
@@ -27,7 +28,7 @@ const HeldMarket* defined_market(const TreasuryState& state, ProductId product) 
 }
 
 FactRefusal unknown_product(ProductId product) {
-  return {RuleId("UNKNOWN_PRODUCT"),
+  return {Code::UNKNOWN_PRODUCT,
           "the account has no product '" + std::string(product.text()) + "'. Check its name, or add it to the profile first"};
 }
 
@@ -85,15 +86,15 @@ Refused check_currency(const TreasuryState& state, AccountFact& fact) {
       return std::nullopt;
     }
     if (!may_have_other_currency(state, fact))
-      return FactRefusal{RuleId("CURRENCY_MISMATCH"), "the " + fact_title(fact) + " is in " + fact.currency +
-                                                          ", but the product is in " + own + ". Give the amounts in " + own};
+      return FactRefusal{Code::CURRENCY_MISMATCH, "the " + fact_title(fact) + " is in " + fact.currency +
+                                                      ", but the product is in " + own + ". Give the amounts in " + own};
   } else if (fact.currency == state.currency) {
     fact.currency.clear();
   }
   if (fact.currency.empty() || fact.currency == state.currency || std::ranges::any_of(state.markets, uses_it))
     return std::nullopt;
-  return FactRefusal{RuleId("CURRENCY_MISMATCH"), "no product of the account is in " + fact.currency + ". Give the " +
-                                                      fact_title(fact) + " in " + state.currency};
+  return FactRefusal{Code::CURRENCY_MISMATCH, "no product of the account is in " + fact.currency + ". Give the " +
+                                                  fact_title(fact) + " in " + state.currency};
 }
 
 Refused check_products(const TreasuryState& state, AccountFact& fact) {
@@ -201,16 +202,16 @@ std::optional<FactRefusal> validate_fact(const TreasuryState& state, AccountFact
   if (fact.kind == FactKind::conversion || is_fee(fact.kind))
     return invalid_fact(fact, "cannot be booked as a fact. Use `tally fee` for fees, and an order for a conversion");
   if (fact.kind == FactKind::write_off)
-    return FactRefusal{RuleId("FACT_INVALID"), "a write-off is no fact. Use `tally investor write-off`"};
+    return FactRefusal{Code::FACT_INVALID, "a write-off is no fact. Use `tally investor write-off`"};
   if (fact.kind == FactKind::opening_balance)
     return invalid_fact(fact, "cannot be booked as a fact. Use `tally investor import`");
   if (auto refused = check_ranges(fact)) return refused;
   if (auto refused = check_products(state, fact)) return refused;
   if (fact.investor && is_holding_income(fact.kind)) return invalid_fact(fact, "belongs to the holders. Leave out the investor");
   if (fact.investor && !state.account_index.contains(*fact.investor))
-    return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "the account has no investor '" + std::string(fact.investor->text()) + "'"};
+    return FactRefusal{Code::UNKNOWN_INVESTOR, "the account has no investor '" + std::string(fact.investor->text()) + "'"};
   if (state.second_approval && fact.investor && fact.broker_amount > Money{})
-    return FactRefusal{RuleId("APPROVAL_REQUIRED"),
+    return FactRefusal{Code::APPROVAL_REQUIRED,
                        "a credit to one investor needs a second operator. Reverse the charge with `tally fact "
                        "reverse`, or assign the broker's refund with `tally drift resolve`"};
   if (fact.kind == FactKind::exercise || fact.kind == FactKind::assignment || fact.kind == FactKind::expiry)
@@ -239,8 +240,8 @@ std::optional<FactRefusal> validate_holders(const TreasuryState& state, const Ac
         (book == state.subscription_index.end() ? holder.subscription.empty() && fact.product.empty()
                                                 : state.subscriptions[book->second].investor == investor->second);
     if (!is_owner)
-      return FactRefusal{RuleId("UNKNOWN_HOLDER"), "the " + fact_title(fact) + " names a holder of investor '" +
-                                                       std::string(holder.investor.text()) + "' that the account does not have"};
+      return FactRefusal{Code::UNKNOWN_HOLDER, "the " + fact_title(fact) + " names a holder of investor '" +
+                                                   std::string(holder.investor.text()) + "' that the account does not have"};
     if (merged.empty() || merged.back().investor != holder.investor || merged.back().subscription != holder.subscription)
       merged.push_back({holder.investor, holder.subscription, {}});
     merged.back().position += holder.position;

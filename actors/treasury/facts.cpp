@@ -29,7 +29,7 @@ FactRefusal fact_conflict(std::uint64_t number, const AccountFact& known, const 
   const std::string remedy = is_cash_fact(known.kind) || reverses_any_booking(rules)
                                  ? "Reverse it first with `tally fact reverse " + std::to_string(number) + "`"
                                  : "Positions cannot be converted back. Resolve any difference as a drift";
-  return {RuleId("FACT_CONFLICT"),
+  return {Code::FACT_CONFLICT,
           "the " + fact_title(known) + " is already booked as fact " + std::to_string(number) + " with " + what + ". " + remedy};
 }
 
@@ -182,7 +182,7 @@ std::optional<FactRefusal> check_fees_can_be_restated(const TreasuryState& state
   if (command.holders ? std::ranges::none_of(*command.holders, pays_fees, &FactHolder::investor)
                       : fact.investor && !pays_fees(*fact.investor))
     return std::nullopt;
-  return FactRefusal{RuleId("FACT_TOO_OLD"),
+  return FactRefusal{Code::FACT_TOO_OLD,
                      "the " + fact_title(fact) + " would change the fees up to " + local_date_text(state, *dropped) +
                          ", which are too old to be restated or reversed. If its holders were still the same, date it after that "
                          "day. Otherwise assign it to them as a drift (see `tally drift list`)"};
@@ -193,11 +193,11 @@ std::optional<FactRefusal> book_new_fact(const TreasuryState& state, const BookF
   FactRecord& record = change.after;
   const AccountFact& fact = record.fact;
   if (const auto number = dropped_fact(state.facts, fact))
-    return FactRefusal{RuleId("FACT_TOO_OLD"), "the " + fact_title(fact) + " was booked as fact " + std::to_string(*number) +
-                                                   ", which is too old to be corrected. Assign any difference as a drift"};
+    return FactRefusal{Code::FACT_TOO_OLD, "the " + fact_title(fact) + " was booked as fact " + std::to_string(*number) +
+                                               ", which is too old to be corrected. Assign any difference as a drift"};
   if (newest_of(fact.pay_at.value_or(Time{}), fact.effective_at) > draft.now() && state.facts.open.size() >= facts_open_max)
-    return FactRefusal{RuleId("TOO_MANY_FACTS"), std::to_string(facts_open_max) +
-                                                     " facts are already scheduled or unpaid. Book this one nearer to its date"};
+    return FactRefusal{Code::TOO_MANY_FACTS, std::to_string(facts_open_max) +
+                                                 " facts are already scheduled or unpaid. Book this one nearer to its date"};
   if (restates_facts(draft.moment().rules))
     if (auto refused = check_fees_can_be_restated(state, command, fact)) return refused;
   record.period = command.period;
@@ -228,7 +228,7 @@ std::optional<FactRefusal> book_report(const TreasuryState& state, const BookFac
   else if (fact.kind == FactKind::cash_in_lieu)
     amendment = fraction_of_split(state, fact);
   if (!amendment && fact.kind == FactKind::cash_in_lieu)
-    return FactRefusal{RuleId("UNKNOWN_FACT"), "the " + fact_title(fact) + " belongs to no booked split. Book the split first"};
+    return FactRefusal{Code::UNKNOWN_FACT, "the " + fact_title(fact) + " belongs to no booked split. Book the split first"};
 
   FactChange change{0, std::nullopt, {command.key, fact}, command.key, command.by, digest, !command.from_broker};
   if (!amendment) return book_new_fact(state, command, std::move(change), draft);
@@ -251,7 +251,7 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
   const auto bounded = [](const std::optional<Money>& amount) {
     return std::clamp(amount.value_or(Money{}), -boundary::amount_max, boundary::amount_max);
   };
-  const bool is_booked = refusal.rule == RuleId("FACT_TOO_OLD") || refusal.rule == RuleId("FACT_CONFLICT");
+  const bool is_booked = refusal.rule == Code::FACT_TOO_OLD || refusal.rule == Code::FACT_CONFLICT;
   const Money amount = is_booked ? Money{} : bounded(fact.broker_amount) - bounded(fact.broker_tax) - bounded(fact.broker_fee);
   if (amount != Money{})
     draft(FactMismatched{command.key,
@@ -261,7 +261,7 @@ void reject_broker_report(const TreasuryState& state, const BookFact& command, c
                          fact.currency == state.currency ? "" : fact.currency,
                          fact_title(fact),
                          std::clamp(fact.effective_at, Time{}, draft.now())});
-  draft.alert("FACT_NOT_BOOKED", Severity::critical, fact.product.text(),
+  draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, fact.product.text(),
               "A report from the broker was not booked: " + refusal.reason +
                   (amount == Money{} ? "." : ". Its amount is a drift (see `tally drift list`)."));
 }
@@ -283,7 +283,7 @@ void Treasury::decide(const State& state, const BookFact& command, const Moment&
   try {
     refused = book_report(state, command, digest, draft);
   } catch (const DecimalError&) {  // from matching the report, before any event
-    refused = FactRefusal{RuleId("FACT_INVALID"), "the " + fact_title(*command.fact) + " gives amounts that are out of range"};
+    refused = FactRefusal{Code::FACT_INVALID, "the " + fact_title(*command.fact) + " gives amounts that are out of range"};
   }
   if (!refused) return draft.review();
   if (command.from_broker) return reject_broker_report(state, command, *refused, draft);

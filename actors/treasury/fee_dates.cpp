@@ -8,6 +8,7 @@
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_history.hpp"
 #include "actors/treasury/fee_restatement.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -29,8 +30,8 @@ std::optional<FactRefusal> check_past_assessments(const TreasuryState& state, co
     const FeeBasisRecorded& basis = kept->second;
     if (basis.effective_at < from) continue;
     if (is_thinned(basis))
-      return FactRefusal{RuleId("BOOKING_TOO_OLD"), "the daily fees up to " + local_date_text(state, basis.effective_at) +
-                                                        " are no longer kept. Give a later date"};
+      return FactRefusal{Code::BOOKING_TOO_OLD, "the daily fees up to " + local_date_text(state, basis.effective_at) +
+                                                    " are no longer kept. Give a later date"};
     for (const FeeBasis& row : basis.rows)
       if (row.kind == terms.kind && row.source == terms.source && row.rate > Ratio{} && row.recipient != terms.recipient &&
           basis.effective_at > from && is_under_terms(state, terms, row.investor, basis.effective_at))
@@ -42,7 +43,7 @@ std::optional<FactRefusal> check_past_assessments(const TreasuryState& state, co
         balance && balance->due > Money{} && balance->recipient != terms.recipient &&
         is_under_terms(state, terms, investor, Time{INT64_MAX}))
       return FactRefusal{
-          RuleId("FEES_OUTSTANDING"),
+          Code::FEES_OUTSTANDING,
           std::string(investor.text()) + " owes a fee to its present recipient. The recipient can change once that is paid"};
   return std::nullopt;
 }
@@ -62,9 +63,8 @@ std::optional<FactRefusal> check_past_price(const TreasuryState& state, const Am
       const DatedTerms* earlier = fee_terms_at(state.fees, {holder.investor, terms.kind, {}}, end);
       if (terms.kind == FactKind::performance_fee && terms.rate > Ratio{} && !earlier &&
           is_under_terms(state, terms, holder.investor, end))
-        return FactRefusal{RuleId("MARK_STALE"), "no price of " + std::string(mark.product.text()) +
-                                                     " was recorded shortly before " + local_date_text(state, end) +
-                                                     ". Give a later date"};
+        return FactRefusal{Code::MARK_STALE, "no price of " + std::string(mark.product.text()) + " was recorded shortly before " +
+                                                 local_date_text(state, end) + ". Give a later date"};
     }
   return std::nullopt;
 }
@@ -136,7 +136,7 @@ std::optional<FactRefusal> plan_dated_terms(const TreasuryState& state, const Am
     plan.event.title += dated_terms_title(terms);
   }
   if (!command.period || payers.size() * command.period->days > fee_history_rows_max / 4)
-    return FactRefusal{RuleId("BOOKING_TOO_OLD"), "too many bookings and fees have followed that date. Give a later one"};
+    return FactRefusal{Code::BOOKING_TOO_OLD, "too many bookings and fees have followed that date. Give a later one"};
   PastDays past = past_days(state, command, from, plan.event.at);
   if (past.unpriced) return past.unpriced;
   plan.event.title += "value date " + command.date;

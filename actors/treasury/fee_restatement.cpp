@@ -7,6 +7,7 @@
 #include "actors/treasury/calendar.hpp"
 #include "actors/treasury/fee_assessment.hpp"
 #include "actors/treasury/fee_revisions.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -110,7 +111,7 @@ void restate_fees(FeeNews news, const std::optional<InvestorLedgerUpdated>& flow
   if (news.changes.empty() && !reversed && news.revision.payers.empty()) return;
   const std::optional<Time> dropped = state.fees.history.dropped;
   if (dropped && std::ranges::any_of(news.changes, [&](const auto& change) { return change.at < *dropped; }))
-    draft.alert("FEES_NOT_RESTATED", Severity::warning, "fees",
+    draft.alert(Code::FEES_NOT_RESTATED, Severity::warning, "fees",
                 "A booking is older than the fee history, so the fees up to " + local_date_text(state, *dropped) +
                     " stay as they were charged. It counts as a gain or a loss of the fee period after that date.");
   book_restated_fees(replay_fees(state, news), reversed, draft);

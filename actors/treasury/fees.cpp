@@ -14,11 +14,10 @@ namespace {
 
 constexpr Ratio management_rate_max = Ratio::from_units(200'000'000);  // 20 % a year; more is a mistaken percentage
 
-FactRefusal invalid_terms(std::string reason) { return {RuleId("FEE_TERMS_INVALID"), std::move(reason)}; }
+FactRefusal invalid_terms(std::string reason) { return {Code::FEE_TERMS_INVALID, std::move(reason)}; }
 
 FactRefusal unknown_fee_payer(InvestorId investor) {
-  return {RuleId("UNKNOWN_INVESTOR"),
-          "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
+  return {Code::UNKNOWN_INVESTOR, "the account has no investor '" + std::string(investor.text()) + "'. Book their deposit first"};
 }
 
 // `named` is a known investor, or empty for all.
@@ -86,10 +85,9 @@ std::optional<FactRefusal> check_recipients(const TreasuryState& state, const Se
   for (const auto& [scope, balance] : balances) {
     const FeeTerms* next = replacement_for(state, command, balance);
     if (balance.due == Money{} || !next || next->recipient == balance.recipient) continue;
-    return FactRefusal{RuleId("FEES_OUTSTANDING"), std::string(scope.investor.text()) + " owes " +
-                                                       recorded_money_text(balance.due) + " to " +
-                                                       std::string(balance.recipient.text()) +
-                                                       " and has no free cash. The recipient can change once that is paid"};
+    return FactRefusal{Code::FEES_OUTSTANDING, std::string(scope.investor.text()) + " owes " + recorded_money_text(balance.due) +
+                                                   " to " + std::string(balance.recipient.text()) +
+                                                   " and has no free cash. The recipient can change once that is paid"};
   }
   return std::nullopt;
 }
@@ -130,7 +128,7 @@ std::map<InvestorId, FactRefusal> doubted_payers(const TreasuryState& books, Tim
   for (const auto& [investor, index] : books.account_index) {
     if (!ends_month && !books.fees.delayed.contains(investor)) continue;
     if (lacks_marks && !(books.accounts[index].positions.empty() && books.accounts[index].foreign.empty()))
-      doubts[investor] = {RuleId("MARK_STALE"), "the day's closing marks are missing"};
+      doubts[investor] = {Code::MARK_STALE, "the day's closing marks are missing"};
     else if (auto doubt = valuation_doubt(books, index, day_end))
       doubts[investor] = *std::move(doubt);
   }
@@ -197,7 +195,8 @@ void assess_fees_at_day_end(const TreasuryState& state, Time day_end, TreasuryDr
   FeesAssessed assessed;
   assessed.deferred = doubt.has_value();
   assessment.emit(draft, assessed, ends_month || is_first_day);
-  if (doubt) draft.alert("FEES_DEFERRED", Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
+  if (doubt)
+    draft.alert(Code::FEES_DEFERRED, Severity::warning, "fees", "Fees are not charged yet, because " + doubt->reason + ".");
 }
 
 void assess_fees_after_flow(InvestorId investor, bool collects, TreasuryDraft& draft) {
@@ -223,7 +222,7 @@ void Treasury::decide(const State& state, const ChargeFees& command, const Momen
   const KeyStanding standing = standing_in(state.fees.keys, command.key, fee_charge_digest(command.investor));
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, "for another fee command")) return;
   if (state.fees.terms.empty())
-    return deny(command.key, "NO_FEE_TERMS", "the account has no fees. Set them with `tally fee set`", out);
+    return deny(command.key, Code::NO_FEE_TERMS, "the account has no fees. Set them with `tally fee set`", out);
   const bool is_unknown = !command.investor.empty() && !state.account_index.contains(command.investor);
   if (const auto refused =
           is_unknown ? unknown_fee_payer(command.investor) : doubt_about_payer(state, command.investor, moment.now))

@@ -88,7 +88,7 @@ std::optional<FactRefusal> book_import_or_reversal(const BookingHeld& held, Trea
 
 void hold_booking(const TreasuryState& state, BookingHeld held, TreasuryDraft& draft) {
   if (state.bookings.held.size() >= bookings_held_max)
-    return deny(held.key, "TOO_MANY_TRANSFERS",
+    return deny(held.key, Code::TOO_MANY_TRANSFERS,
                 "too many requests wait for approval. Approve or cancel some first (see `tally transfer list`)", draft);
   draft(std::move(held));
 }

@@ -89,7 +89,7 @@ std::string apply_instructions(const TreasuryState& state, const SetInstructions
       state.instructions.applied + 1, with_change(state.instructions.in_force, command), {}, command.key, command.by,
       instruction_digest(command)};
   if (std::string error = instruction_error(applied.instructions); !error.empty()) {
-    deny(command.key, "INSTRUCTION_OUT_OF_RANGE", error, out);
+    deny(command.key, Code::INSTRUCTION_OUT_OF_RANGE, error, out);
     return error;
   }
   if (applied.instructions.stops != state.instructions.in_force.stops) {
@@ -115,8 +115,8 @@ void Treasury::decide(const State& state, const SetInstructions& command, const 
   const KeyStanding standing = standing_in(state.bookings.keys, command.key, instruction_digest(command));
   if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!accepts_instructions(moment.rules))
-    return deny(command.key, "UPGRADE_PENDING", "the account still follows an older release's rules. Upgrade every node first",
-                out);
+    return deny(command.key, Code::UPGRADE_PENDING,
+                "the account still follows an older release's rules. Upgrade every node first", out);
 
   const StandingInstructions after = with_change(state.instructions.in_force, command);
   if (!state.second_approval || !weakens_protection(state.instructions.in_force, after) || !instruction_error(after).empty())

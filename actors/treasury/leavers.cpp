@@ -8,6 +8,7 @@
 #include "actors/treasury/solvency.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -117,7 +118,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
   const InvestorId investor(subject);
   if (const auto payout = state.payouts.find(investor); payout != state.payouts.end()) {
     if (payout->second.hold == payout_rule::reconciliation_pending)
-      draft.alert("WITHDRAWAL_WAITING", Severity::warning, subject,
+      draft.alert(Code::WITHDRAWAL_WAITING, Severity::warning, subject,
                   "A withdrawal of " + recorded_money_text(payout->second.request.amount) +
                       " is waiting, because the broker has not confirmed the account's cash. Check the connection, and run "
                       "`tally reconcile`. It is then booked automatically, and you must send the money.");
@@ -129,7 +130,7 @@ void reach_payout_deadline(std::string_view name, TreasuryDraft& draft) {
   if (!name.starts_with(reserve_deadline_prefix) || !state.leavers.contains(investor)) return;
   const InvestorIndex index = state.account_index.at(investor);
   if (const Money amount = payable_to_leaver(state, index, solvency_of(state, draft.now())[index].held_back()); amount > Money{})
-    draft.alert("RESERVE_RELEASED", Severity::info, subject,
+    draft.alert(Code::RESERVE_RELEASED, Severity::info, subject,
                 "The reserve of " + subject + " is released. To pay out " + recorded_money_text(amount) +
                     ", run `tally investor close " + subject + "`.");
 }

@@ -7,6 +7,7 @@
 #include "actors/rule_changes.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 #include "messages/holdings.hpp"
 
 namespace tally {
@@ -32,7 +33,7 @@ class OpeningPlanner {
       for (auto& [investor, balance] : balances_)
         if (!incomplete_.contains(investor)) refuse_if(investor, value(balance));
     } catch (const DecimalError&) {
-      refuse({RuleId("OPENING_INVALID"), "an amount is out of range. Check the cash, the quantities and the costs"});
+      refuse({Code::OPENING_INVALID, "an amount is out of range. Check the cash, the quantities and the costs"});
     }
     OpeningPlan result{{}, refusal_};
     if (!refusal_)
@@ -54,7 +55,7 @@ class OpeningPlanner {
   void refuse_if(InvestorId investor, const std::string& reason) {
     if (reason.empty()) return;
     incomplete_.insert(investor);
-    refuse({RuleId("OPENING_INVALID"), "investor '" + std::string(investor.text()) + "': " + reason});
+    refuse({Code::OPENING_INVALID, "investor '" + std::string(investor.text()) + "': " + reason});
   }
 
   // A second spelling would give a part of the investor's money to somebody else, and the totals would still match the broker's.
@@ -67,7 +68,7 @@ class OpeningPlanner {
                                     "'. Use one spelling, or a distinct name for another investor");
     for (const OpeningRow& row : rows)
       if (owns_anything(row.investor))
-        refuse({RuleId("INVESTOR_EXISTS"),
+        refuse({Code::INVESTOR_EXISTS,
                 "investor '" + std::string(row.investor.text()) + "' already has money in the account. Remove their rows"});
   }
 
@@ -243,9 +244,8 @@ class OpeningPlanner {
 
 OpeningPlan plan_opening(const TreasuryState& state, const std::vector<OpeningRow>& rows, Time now) {
   if (rows.empty() || rows.size() > opening_rows_max)
-    return {
-        {},
-        FactRefusal{RuleId("OPENING_INVALID"), "a table must have between 1 and " + std::to_string(opening_rows_max) + " rows"}};
+    return {{},
+            FactRefusal{Code::OPENING_INVALID, "a table must have between 1 and " + std::to_string(opening_rows_max) + " rows"}};
   return OpeningPlanner(state, now).plan(rows);
 }
 

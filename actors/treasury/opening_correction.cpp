@@ -8,6 +8,7 @@
 #include "actors/treasury/fee_restatement.hpp"
 #include "actors/wording.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -32,7 +33,7 @@ std::optional<FactRefusal> plan_opening_mark(const TreasuryState& state, const B
   if (mark < Money{} || mark > boundary::amount_max)
     return invalid_amendment("the high-water mark is out of range. Give the highest equity on which a fee was paid");
   if (state.fees.history.dropped > opening.at)
-    return FactRefusal{RuleId("BOOKING_TOO_OLD"),
+    return FactRefusal{Code::BOOKING_TOO_OLD,
                        "the fees since the import are too old to be computed again. Book the difference as a charge"};
   mark = std::max(mark, opening.rows.begin()->second.amount);
   if (mark == opening.high_water_mark)
@@ -93,7 +94,7 @@ std::optional<FactRefusal> plan_opening_cost(const TreasuryState& state, const B
   });
   if (later != 0)
     return FactRefusal{
-        RuleId("LATER_BOOKING"),
+        Code::LATER_BOOKING,
         "fact " + std::to_string(later) + " has changed the lot's cost since. Reverse it first, and book it again afterwards"};
   plan.event.title += "cost of " + lot_text(imported.lot) + " from " + recorded_money_text(abs(imported.lot.cost)) + " to " +
                       recorded_money_text(abs(cost()));
@@ -107,8 +108,7 @@ std::optional<FactRefusal> plan_opening_correction(const TreasuryState& state, c
   const std::string name(command.investor.text());
   const Booking* opening = standing_opening(state.bookings, command.investor);
   if (!opening)
-    return FactRefusal{RuleId("UNKNOWN_BOOKING"),
-                       "'" + name + "' has no recent opening balance. `tally undo opening` lists them"};
+    return FactRefusal{Code::UNKNOWN_BOOKING, "'" + name + "' has no recent opening balance. `tally undo opening` lists them"};
   if (command.high_water_mark.has_value() == command.cost.has_value() || command.product.empty() == command.cost.has_value())
     return invalid_amendment("give either a high-water mark, or a product and its cost");
   plan.event.value_at.reset();

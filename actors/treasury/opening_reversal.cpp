@@ -7,6 +7,7 @@
 #include "actors/treasury/postings.hpp"
 #include "actors/treasury/reversal.hpp"
 #include "market/lots/lots.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -29,8 +30,8 @@ std::optional<FactRefusal> check_opening_reversal(const TreasuryState& state, co
   };
   if (abs(cash) >= state.minimum_unit ||
       std::ranges::any_of(state.accounts[state.account_index.at(investor)].subscriptions, has_entered))
-    return FactRefusal{RuleId("TRADED_SINCE"), name + " has traded or earned money since " + booking_name(opening.id) +
-                                                   ". Book the difference as a deposit or a withdrawal, or assign it as a drift"};
+    return FactRefusal{Code::TRADED_SINCE, name + " has traded or earned money since " + booking_name(opening.id) +
+                                               ". Book the difference as a deposit or a withdrawal, or assign it as a drift"};
   return std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include "actors/accounting/cash_allocation.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -48,17 +49,17 @@ std::optional<FactRefusal> check_payment_currency(const TreasuryState& state, co
                                      ? find_fact(state.facts, fact.product, is_twin)
                                      : 0;
       twin != 0)
-    return FactRefusal{RuleId("FACT_CONFLICT"),
+    return FactRefusal{Code::FACT_CONFLICT,
                        "the " + fact_title(fact) +
                            " is already booked in another currency. If that is wrong, reverse it first with `tally undo fact " +
                            std::to_string(twin) + "`"};
   if (!record.holders || !has_third_currency(state, fact)) return std::nullopt;
   for (const FactHolder& holder : *record.holders)
     if (subscription_in_currency(state, holder.investor, fact.currency).empty())
-      return FactRefusal{RuleId("CURRENCY_MISMATCH"), "the " + fact_title(fact) + " is in " + fact.currency + ", which " +
-                                                          std::string(holder.investor.text()) +
-                                                          " cannot hold. Add a subscription for them to a product in " +
-                                                          fact.currency + ". Its capital may be 0"};
+      return FactRefusal{Code::CURRENCY_MISMATCH, "the " + fact_title(fact) + " is in " + fact.currency + ", which " +
+                                                      std::string(holder.investor.text()) +
+                                                      " cannot hold. Add a subscription for them to a product in " +
+                                                      fact.currency + ". Its capital may be 0"};
   return std::nullopt;
 }
 

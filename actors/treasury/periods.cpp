@@ -48,38 +48,39 @@ void Treasury::decide(const State& state, const ClosePeriod& command, const Mome
   const SealCheck check = command.check ? *command.check : SealCheck{};
   const std::string remark = seal_remark(state, check);
   if (!is_well_formed(command))
-    return deny(command.key, "PERIOD_INVALID", "the period's seal is malformed. Create it with `tally period close`", out);
+    return deny(command.key, Code::PERIOD_INVALID, "the period's seal is malformed. Create it with `tally period close`", out);
   if (!is_display_text(seal.note, period_note_bytes_max + (remark.empty() ? 0 : remark.size() + 1)))
-    return deny(command.key, "TEXT_INVALID", display_text_rule("the note", period_note_bytes_max), out);
-  if (moment.now < seal.to) return deny(command.key, "PERIOD_NOT_ENDED", "the period " + seal.period + " has not ended yet", out);
+    return deny(command.key, Code::TEXT_INVALID, display_text_rule("the note", period_note_bytes_max), out);
+  if (moment.now < seal.to)
+    return deny(command.key, Code::PERIOD_NOT_ENDED, "the period " + seal.period + " has not ended yet", out);
   if (!periods.last_period.empty() && seal.from != periods.closed_until)
-    return deny(command.key, "PERIOD_OUT_OF_ORDER",
+    return deny(command.key, Code::PERIOD_OUT_OF_ORDER,
                 "the last closed period is " + periods.last_period + ". Only the period that follows it can be closed", out);
   if (!state.waiting.ends.empty() && *state.waiting.ends.begin() <= seal.to)
-    return deny(command.key, "CLOSING_MARKS_PENDING",
+    return deny(command.key, Code::CLOSING_MARKS_PENDING,
                 "the period's last interest and fees wait for their closing marks. Retry when the node has caught up with the "
                 "broker (see `tally status`)",
                 out);
   const auto is_position = [](const auto& drift) { return drift.second.kind == DriftKind::position; };
   if (const auto drift = std::ranges::find_if(state.drifts, is_position);
       drift != state.drifts.end() && !checks_period_seals(moment.rules))
-    return deny(command.key, "DRIFT_OPEN",
+    return deny(command.key, Code::DRIFT_OPEN,
                 "position drift " + std::to_string(drift->first) + " is open, so equity is uncertain. Resolve it first", out);
   if (const auto refused = check_seal(state, check)) return out(CommandDenied{command.key, refused->rule, refused->reason});
   if (!seal.note.ends_with(remark))
-    return deny(command.key, "RECONCILIATION_PENDING",
+    return deny(command.key, Code::RECONCILIATION_PENDING,
                 "a break changed while the statements were computed. Close the period again", out);
   for (const auto& [product, jump] : state.jumps)
     if (jump.at <= seal.to)
       return deny(
-          command.key, "PRICE_JUMP",
+          command.key, Code::PRICE_JUMP,
           "a jump in the price of " + std::string(product.text()) + " may be a stock split. Book the split or confirm the price",
           out);
 
   out(PeriodClosed{command.key, command.by, seal, moment.now});
   // The notifier sends this alert to every investor.
   out(AlertTriggered{
-      RuleId("PERIOD_CLOSED"), Severity::info, seal.period,
+      Code::PERIOD_CLOSED, Severity::info, seal.period,
       "The period " + seal.period + " is closed. Its root hash is " + seal.root + (remark.empty() ? "" : ". " + remark),
       moment.now});
 }
@@ -89,10 +90,10 @@ void Treasury::decide(const State& state, const NameInvestor& command, const Mom
   const KeyStanding standing = standing_in(state.periods.keys, command.key, name_content(command.investor, command.name));
   if (!passes_gate(TreasuryCommand::setting, standing, command.key, command.by, draft)) return;
   if (!state.account_index.contains(command.investor) && !is_manager(state, command.investor, moment))
-    return deny(command.key, "UNKNOWN_INVESTOR",
+    return deny(command.key, Code::UNKNOWN_INVESTOR,
                 "there is no investor '" + std::string(command.investor.text()) + "'. Record their first deposit first", out);
   if (!is_display_text(command.name, display_name_bytes_max))
-    return deny(command.key, "TEXT_INVALID", display_text_rule("a display name", display_name_bytes_max), out);
+    return deny(command.key, Code::TEXT_INVALID, display_text_rule("a display name", display_name_bytes_max), out);
 
   out(InvestorNamed{command.key, command.by, command.investor, command.name, moment.now});
 }

@@ -7,6 +7,7 @@
 #include "actors/treasury/booking_folds.hpp"
 #include "actors/treasury/command_gate.hpp"
 #include "actors/treasury/fact_validation.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -29,7 +30,7 @@ bool builds_on(const Booking& later, const Booking& booking) {
 
 FactRefusal reverse_first(BookingId later, const std::string& why) {
   const std::string name = booking_name(later);
-  return {RuleId("LATER_BOOKING"), name + ' ' + why + ". Reverse it first with `tally undo " + name + '`'};
+  return {Code::LATER_BOOKING, name + ' ' + why + ". Reverse it first with `tally undo " + name + '`'};
 }
 
 std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state, const Booking& booking) {
@@ -42,17 +43,16 @@ std::optional<FactRefusal> check_positions_unchanged(const TreasuryState& state,
     const std::string name(place.second.text());
     const HeldMarket& market = state.markets.at(row.product);
     if (state.book_of(place.second).product != row.product && market.terms.base_currency.empty())
-      return FactRefusal{RuleId("TRADED_SINCE"), "subscription " + name + " has moved to another product since " +
-                                                     booking_name(booking.id) +
-                                                     ". Correct a settlement price by booking it again"};
+      return FactRefusal{Code::TRADED_SINCE, "subscription " + name + " has moved to another product since " +
+                                                 booking_name(booking.id) + ". Correct a settlement price by booking it again"};
     const ProductHolder& holder = market.holders.at(place.second);
     if (holder.position != row.position_after || holder.traded_at != row.traded_after)
-      return FactRefusal{RuleId("TRADED_SINCE"), "subscription " + name + " has traded " + std::string(row.product.text()) +
-                                                     " since " + booking_name(booking.id) +
-                                                     ", so its position cannot be restored. Assign any "
-                                                     "difference to the broker as a drift (see `tally drift list`)"};
+      return FactRefusal{Code::TRADED_SINCE, "subscription " + name + " has traded " + std::string(row.product.text()) +
+                                                 " since " + booking_name(booking.id) +
+                                                 ", so its position cannot be restored. Assign any "
+                                                 "difference to the broker as a drift (see `tally drift list`)"};
     if (!gates_treasury_commands(state.rules) && must_wait(state, TreasuryCommand::payout))  // later rules check this at the gate
-      return FactRefusal{RuleId("ENTITY_STOPPED"), "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
+      return FactRefusal{Code::ENTITY_STOPPED, "a stopped entity may hold a later fill. Resume it first (see `tally tree`)"};
   }
   return std::nullopt;
 }
@@ -61,11 +61,10 @@ std::optional<FactRefusal> check_position_reversal(const TreasuryState& state, s
   const Booking* booking = find_booking(state.bookings, {BookingKind::fact, number});
   const AccountFact& fact = state.facts.records.at(number).fact;
   if (fact.kind == FactKind::broker_fee && (!booking || fact.into == fact.product))
-    return FactRefusal{
-        RuleId("FACT_IRREVERSIBLE"),
-        "fact " + std::to_string(number) + " is a fee that the broker took in kind. Assign any difference as a drift"};
+    return FactRefusal{Code::FACT_IRREVERSIBLE, "fact " + std::to_string(number) +
+                                                    " is a fee that the broker took in kind. Assign any difference as a drift"};
   if (!booking)
-    return FactRefusal{RuleId("FACT_TOO_OLD"),
+    return FactRefusal{Code::FACT_TOO_OLD,
                        "fact " + std::to_string(number) + " is too old to be reversed. Assign any difference as a drift"};
   return check_positions_unchanged(state, *booking);
 }

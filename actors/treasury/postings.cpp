@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/treasury/calendar.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -130,7 +131,7 @@ void book_span_again(const TreasuryState& state, const DayOwners& owners, const 
     change.after.paid = change.after.holders->empty() || !state.awaits_postings;
   }
   if (const auto refused = book_carrier(state, change, draft))
-    draft.alert("FACT_NOT_BOOKED", Severity::critical, "fact " + std::to_string(span.fact),
+    draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, "fact " + std::to_string(span.fact),
                 "Fact " + std::to_string(span.fact) + " could not be allocated again: " + refused->reason +
                     ". Reverse it and book it again.");
 }

@@ -8,6 +8,7 @@
 #include "actors/accounting/shares.hpp"
 #include "actors/treasury/books.hpp"
 #include "actors/treasury/fact_booking.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -99,7 +100,7 @@ void book_remainder(const Remainder& remainder, TreasuryDraft& draft) {
   if (!refused) refused = book_due_fact(state, {0, std::nullopt, record, {}, {}, 0, true}, draft);
   if (refused) {
     draft(FactMismatched{record.key, remainder.product, remainder.quantity, remainder.amount, {}, "remainder", draft.now()});
-    return draft.alert("FACT_NOT_BOOKED", Severity::critical, remainder.product.text(),
+    return draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, remainder.product.text(),
                        "A small difference from the broker became a drift (see `tally drift list`): " + refused->reason + ".");
   }
   if (remainder.fills_from || remainder.quantity < Quantity{}) return;
@@ -108,7 +109,7 @@ void book_remainder(const Remainder& remainder, TreasuryDraft& draft) {
                                  ? " If it was a deposit, reverse fact " + std::to_string(state.facts.count + 1) +
                                        " (see `tally fact reverse`) and record the deposit."
                                  : "";
-  draft.alert("REWARD_BOOKED", Severity::info, asset,
+  draft.alert(Code::REWARD_BOOKED, Severity::info, asset,
               "The broker holds " + (remainder.product.empty() ? remainder.amount.text() : remainder.quantity.text()) + ' ' +
                   asset + " more than its reports explain. This was booked to the holders as a reward." + remedy);
 }

@@ -226,7 +226,7 @@ void Treasury::decide(const State& state, const ReleaseReserve& command, const M
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft)) return;
   const Money reserve = reserves_of(state, moment.now)[command.investor];
   if (reserve == Money{})
-    return deny(command.key, "NO_RESERVE",
+    return deny(command.key, Code::NO_RESERVE,
                 "nothing is reserved for '" + std::string(command.investor.text()) +
                     "'. Check the name. `tally status` names the reserves that delay a closing",
                 out);

@@ -9,6 +9,7 @@
 #include "actors/treasury/fee_revisions.hpp"
 #include "actors/treasury/postings.hpp"
 #include "actors/treasury/reserves.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -82,7 +83,7 @@ std::optional<FactRefusal> restate_period(const TreasuryState& state, std::uint6
   if (added.changes.empty() && (!period.assumed || record.fact.period_from == period_start(state, record.fact, period)))
     return std::nullopt;
   if (period.changes.size() + added.changes.size() > 2 * period_changes_max)
-    return FactRefusal{RuleId("FACT_TOO_OLD"), "its period has had too many late changes"};
+    return FactRefusal{Code::FACT_TOO_OLD, "its period has had too many late changes"};
   if (!added.changes.empty()) draft(PeriodLedgerRecorded{number, added, draft.now()});
   if (!is_booked(record)) return std::nullopt;
 
@@ -104,10 +105,10 @@ void restate_or_alert(std::uint64_t number, TreasuryDraft& draft, Restate restat
   try {
     refused = restate();
   } catch (const DecimalError&) {
-    refused = FactRefusal{RuleId("FACT_INVALID"), "its amounts are out of range"};
+    refused = FactRefusal{Code::FACT_INVALID, "its amounts are out of range"};
   }
   if (refused)
-    draft.alert("FACT_NOT_BOOKED", Severity::critical, "fact " + std::to_string(number),
+    draft.alert(Code::FACT_NOT_BOOKED, Severity::critical, "fact " + std::to_string(number),
                 "Fact " + std::to_string(number) + " could not be allocated again after a late change: " + refused->reason +
                     ". Reverse it and book it again.");
 }
@@ -259,7 +260,7 @@ void take_back_future_days(TreasuryDraft& draft) {
   if (!is_ahead || !is_kept) {
     draft.set_deadline(std::string(treasury_deadline::day_end), *state.day_end);
     if (*state.day_end - now > 2 * ns_per_day)
-      draft.alert("ACCRUED_AHEAD", Severity::critical, "",
+      draft.alert(Code::ACCRUED_AHEAD, Severity::critical, "",
                   "The clock was set back further than accruals can be reversed. No day is accrued twice, so fees and interest "
                   "pause until " +
                       local_date_text(state, *state.day_end) + ". Check the date, and review the fees that were charged.");
@@ -269,7 +270,7 @@ void take_back_future_days(TreasuryDraft& draft) {
   draft(AccrualsRecorded{.at = now, .drops_future_fees = true});
   draft.set_deadline(std::string(treasury_deadline::day_end), today_end);
   draft.alert(
-      "ACCRUALS_REVERSED", Severity::warning, "",
+      Code::ACCRUALS_REVERSED, Severity::warning, "",
       "The clock was set back, so the interest and fees up to " + local_date_text(state, *state.day_end + -ns_per_day) +
           " were reversed. Those days accrue again when they end. Check `tally fact list` for facts that were booked early.");
 }
@@ -303,7 +304,8 @@ std::optional<FactRefusal> check_no_later_conversion(const TreasuryState& state,
     std::string reason = "the " + fact_title(fact) + " is dated before the " + fact_title(later) +
                          ", which has changed the same positions. Reverse ";
     reason.append(name).append(" with `tally undo ").append(name).append("`, then book both in the order of their dates");
-    return FactRefusal{RuleId(state.markets.at(fact.product).ended ? "PRODUCT_ENDED" : "LATER_BOOKING"), std::move(reason)};
+    return FactRefusal{RuleId(state.markets.at(fact.product).ended ? Code::PRODUCT_ENDED : Code::LATER_BOOKING),
+                       std::move(reason)};
   }
   return std::nullopt;
 }

@@ -69,7 +69,7 @@ bool accepts_reversal(const TreasuryState& state, const ReverseBooking& command,
   if (of_fact) standing = standing_in(state.facts.keys, command.key, fact_reversal_digest(command.number));
   const char* earlier_use = of_fact ? "for another fact" : "for another booking";
   if (!passes_gate(TreasuryCommand::other, standing, command.key, command.by, draft, earlier_use)) return false;
-  if (command.reason.empty()) deny(command.key, "REASON_MISSING", "a reversal needs a reason", draft);
+  if (command.reason.empty()) deny(command.key, Code::REASON_MISSING, "a reversal needs a reason", draft);
   return !command.reason.empty();
 }
 
@@ -201,7 +201,7 @@ void Treasury::decide(const State& state, const ReverseFact& command, const Mome
   TreasuryDraft draft(state, moment, out);
   if (!accepts_reversal(state, reversal, draft)) return;
   if (moved_positions)
-    refused = FactRefusal{RuleId("FACT_IRREVERSIBLE"),
+    refused = FactRefusal{Code::FACT_IRREVERSIBLE,
                           "fact " + std::to_string(command.fact) +
                               " changed positions, and cannot be reversed. Correct a split with the inverse split, and a "
                               "settlement price by booking it again with the right one"};

@@ -10,6 +10,7 @@
 #include "actors/treasury/reversal.hpp"
 #include "actors/unknown_result.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -37,9 +38,9 @@ bool has_left_broker(const TreasuryState& state, const Booking& withdrawal) {
 
 FactRefusal blocked_by(const TreasuryState& state, const Booking& later, const std::string& why) {
   if (later.id.kind != BookingKind::withdrawal || !has_left_broker(state, later)) return reverse_first(later.id, why);
-  return {RuleId("PAID_OUT"), booking_name(later.id) + ' ' + why +
-                                  ", and has been paid out. Settle the difference with the investor, "
-                                  "and book it as a deposit, a withdrawal or a charge"};
+  return {Code::PAID_OUT, booking_name(later.id) + ' ' + why +
+                              ", and has been paid out. Settle the difference with the investor, "
+                              "and book it as a deposit, a withdrawal or a charge"};
 }
 
 // A reversed fee accrues again under the present terms, so no change of the terms may have charged it since.
@@ -62,7 +63,7 @@ std::optional<FactRefusal> check_payouts(const TreasuryState& state, const Booki
     if (booking.currency.empty()) cash[row.investor] += row.amount;
     const auto payout = state.payouts.find(row.investor);
     if (payout != state.payouts.end() && (is_flow(booking.id.kind) || !payout->second.due))
-      return FactRefusal{RuleId("WITHDRAWAL_IN_PROGRESS"),
+      return FactRefusal{Code::WITHDRAWAL_IN_PROGRESS,
                          std::string(row.investor.text()) +
                              " has a withdrawal under way. Wait for it, or cancel it with `tally investor cancel-withdrawal`"};
   }
@@ -100,7 +101,7 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
       const FeeBalance& balance = line.balance;
       if (balance.kind != scope.kind || balance.source != scope.source) continue;
       if (balance.recipient != fee.recipient || (fee.charged > Money{} && balance.rate > fee.rate))
-        return FactRefusal{RuleId("FEE_TERMS_CHANGED"),
+        return FactRefusal{Code::FEE_TERMS_CHANGED,
                            "a fee of " + std::string(scope.investor.text()) +
                                " has another recipient or a higher rate by now. Restore its terms with `tally fee set` first"};
     }
@@ -112,10 +113,9 @@ std::optional<FactRefusal> check_refunds(const TreasuryState& state, const Booki
     if (amount == Money{} || !may_have_spent(state, recipient, booking)) continue;
     const Money free = state.payouts.contains(recipient) ? Money{} : unallotted_cash(state, account_named(state, recipient));
     if (amount > free)
-      return FactRefusal{RuleId("PAID_OUT"), std::string(recipient.text()) + " must repay fees of " +
-                                                 recorded_money_text(amount) + ", but has only " +
-                                                 recorded_money_text(std::max(free, Money{})) +
-                                                 " of free cash. Deposit or release the rest first"};
+      return FactRefusal{Code::PAID_OUT, std::string(recipient.text()) + " must repay fees of " + recorded_money_text(amount) +
+                                             ", but has only " + recorded_money_text(std::max(free, Money{})) +
+                                             " of free cash. Deposit or release the rest first"};
   }
   return std::nullopt;
 }
@@ -131,19 +131,19 @@ std::optional<FactRefusal> check_deposit_is_free(const TreasuryState& state, con
     if (const auto paid = later->fees_paid.find(place); paid != later->fees_paid.end()) free += paid->second;
   }
   if (free >= row.amount) return std::nullopt;
-  return FactRefusal{RuleId("INSUFFICIENT_CASH"), std::string(row.investor.text()) + " has only " +
-                                                      recorded_money_text(std::max(free, Money{})) + " of the " +
-                                                      recorded_money_text(row.amount) +
-                                                      " as free cash. Release the rest with `tally subscription release` first"};
+  return FactRefusal{Code::INSUFFICIENT_CASH, std::string(row.investor.text()) + " has only " +
+                                                  recorded_money_text(std::max(free, Money{})) + " of the " +
+                                                  recorded_money_text(row.amount) +
+                                                  " as free cash. Release the rest with `tally subscription release` first"};
 }
 
 FactRefusal unknown_booking(const TreasuryState& state, BookingId id) {
   const auto newest = state.bookings.newest.find(id.kind);
   if (id.kind == BookingKind::drift)
-    return {RuleId("UNKNOWN_BOOKING"), booking_name(id) + " is not among the recent assignments. `tally undo` lists them"};
+    return {Code::UNKNOWN_BOOKING, booking_name(id) + " is not among the recent assignments. `tally undo` lists them"};
   if (id.number == 0 || newest == state.bookings.newest.end() || id.number > newest->second)
-    return {RuleId("UNKNOWN_BOOKING"), "there is no " + booking_name(id) + ". `tally undo` lists the bookings"};
-  return {RuleId("BOOKING_TOO_OLD"),
+    return {Code::UNKNOWN_BOOKING, "there is no " + booking_name(id) + ". `tally undo` lists the bookings"};
+  return {Code::BOOKING_TOO_OLD,
           booking_name(id) + " is too old to be reversed. Book the difference as a deposit, a withdrawal or a charge"};
 }
 
@@ -158,16 +158,16 @@ bool has_moved_positions(const FactRecord& record) {
 std::optional<FactRefusal> check_fact_record(const TreasuryState& state, std::uint64_t number) {
   const std::string name = "fact " + std::to_string(number);
   if (number == 0 || number > state.facts.count)
-    return FactRefusal{RuleId("UNKNOWN_FACT"), "there is no " + name + " (see `tally fact list`)"};
-  if (state.facts.reversed.find(number)) return FactRefusal{RuleId("FACT_REVERSED"), name + " is already reversed"};
+    return FactRefusal{Code::UNKNOWN_FACT, "there is no " + name + " (see `tally fact list`)"};
+  if (state.facts.reversed.find(number)) return FactRefusal{Code::FACT_REVERSED, name + " is already reversed"};
   const auto record = state.facts.records.find(number);
   if (record == state.facts.records.end())
-    return FactRefusal{RuleId("FACT_TOO_OLD"), name + " is too old to be reversed. Assign any difference as a drift"};
+    return FactRefusal{Code::FACT_TOO_OLD, name + " is too old to be reversed. Assign any difference as a drift"};
   const std::uint64_t tax = find_fact(state.facts, record->second.fact.product, [&](const FactRecord& other) {
     return other.fact.kind == FactKind::withholding_tax && taxed_dividend(state, other.fact) == number;
   });
   if (tax == 0) return std::nullopt;
-  return FactRefusal{RuleId("FACT_CONFLICT"), name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
+  return FactRefusal{Code::FACT_CONFLICT, name + " has a tax correction. Reverse fact " + std::to_string(tax) + " first"};
 }
 
 std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, BookingId id, InvestorId rebooked_to) {
@@ -179,14 +179,14 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
     if (!booking) return std::nullopt;
   }
   if (!booking) return unknown_booking(state, id);
-  if (booking->reversed_by) return FactRefusal{RuleId("BOOKING_REVERSED"), booking_name(id) + " is already reversed"};
+  if (booking->reversed_by) return FactRefusal{Code::BOOKING_REVERSED, booking_name(id) + " is already reversed"};
   if (booking->assessment != 0 && state.fees.history.dropped &&
       (state.fees.history.kept.empty() || booking->assessment < state.fees.history.kept.begin()->first))
     return unknown_booking(state, id);
   if (!rebooked_to.empty() && booking->rows.contains({rebooked_to, {}})) return std::nullopt;  // only its date changes
   if (id.kind == BookingKind::withdrawal && rebooked_to.empty() && has_left_broker(state, *booking))
     return FactRefusal{
-        RuleId("PAID_OUT"),
+        Code::PAID_OUT,
         booking_name(id) + " has been sent. If the money comes back, book it as a deposit" +
             (rebooks_sent_withdrawals(state.rules) ? ". If it went to another investor, add --to with their name" : "")};
   if (id.kind == BookingKind::opening) {
@@ -195,7 +195,7 @@ std::optional<FactRefusal> check_booking_reversal(const TreasuryState& state, Bo
   }
   if (const auto& drift = booking->drift;
       drift && drift->kind == DriftKind::cash && has_unknown_result(drift->origin, drift->currency, state.rules))
-    return FactRefusal{RuleId("AMENDMENT_INVALID"),
+    return FactRefusal{Code::AMENDMENT_INVALID,
                        booking_name(id) +
                            " ended the hold on an unknown P&L, which cannot be restored. Correct the amounts with `tally fact "
                            "charge AMOUNT --investor INVESTOR` (a refund is negative)"};

@@ -6,6 +6,7 @@
 #include "actors/treasury/cash_proof.hpp"
 #include "actors/treasury/display_text.hpp"
 #include "actors/wording.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -43,13 +44,13 @@ std::string open_breaks_text(const TreasuryState& state) {
 std::optional<FactRefusal> check_seal(const TreasuryState& state, const SealCheck& check) {
   if (!checks_period_seals(state.rules)) return std::nullopt;
   if (!is_display_text(check.reason, period_note_bytes_max))
-    return FactRefusal{RuleId("TEXT_INVALID"), display_text_rule("the reason", period_note_bytes_max)};
+    return FactRefusal{Code::TEXT_INVALID, display_text_rule("the reason", period_note_bytes_max)};
   if (!check.unreachable && awaited_cash_check(state, check.requested_after))
-    return FactRefusal{RuleId("RECONCILIATION_PENDING"),
+    return FactRefusal{Code::RECONCILIATION_PENDING,
                        "the books changed while they were compared with the broker's cash. Close the period again"};
   const std::string breaks = open_breaks_text(state);
   if (breaks.empty() || check.reason.find_first_not_of(' ') != std::string::npos) return std::nullopt;
-  return FactRefusal{RuleId(missing_cash(state) + hidden_deficit(state) > Money{} ? "CASH_MISSING" : "DRIFT_OPEN"),
+  return FactRefusal{RuleId(missing_cash(state) + hidden_deficit(state) > Money{} ? Code::CASH_MISSING : Code::DRIFT_OPEN),
                      breaks +
                          ". Resolve this first (see `tally drift list`), or give a reason with --reason. Every statement then "
                          "shows the break and your reason"};

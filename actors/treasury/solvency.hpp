@@ -7,19 +7,20 @@
 #pragma once
 
 #include "actors/treasury/valuation.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
 namespace payout_rule {
-inline const RuleId entity_stopped{"ENTITY_STOPPED"};
-inline const RuleId cash_missing{"CASH_MISSING"};
-inline const RuleId drift_open{"DRIFT_OPEN"};
-inline const RuleId cost_unpriced{"COST_UNPRICED"};
-inline const RuleId price_jump{"PRICE_JUMP"};
-inline const RuleId rate_stale{"RATE_STALE"};
-inline const RuleId fees_accrued{"FEES_ACCRUED"};
-inline const RuleId reconciliation_pending{"RECONCILIATION_PENDING"};
-inline const RuleId funds_held_back{"FUNDS_HELD_BACK"};
+inline const RuleId entity_stopped{Code::ENTITY_STOPPED};
+inline const RuleId cash_missing{Code::CASH_MISSING};
+inline const RuleId drift_open{Code::DRIFT_OPEN};
+inline const RuleId cost_unpriced{Code::COST_UNPRICED};
+inline const RuleId price_jump{Code::PRICE_JUMP};
+inline const RuleId rate_stale{Code::RATE_STALE};
+inline const RuleId fees_accrued{Code::FEES_ACCRUED};
+inline const RuleId reconciliation_pending{Code::RECONCILIATION_PENDING};
+inline const RuleId funds_held_back{Code::FUNDS_HELD_BACK};
 }  // namespace payout_rule
 
 // A reason why an investor cannot be paid anything now. Investors read it, so it names no other investor and no account total.

@@ -32,9 +32,9 @@ void review_equity(const TreasuryState& state, InvestorIndex investor, const Mom
   const std::string name(account.investor.text());
   out(ShortfallUpdated{account.investor, shortfall, account.subscriptions, moment.now});
   if (shortfall == Money{})
-    return out(AlertTriggered{RuleId("SHORTFALL_COVERED"), Severity::info, name,
-                              "The equity of " + name + " is no longer negative.", moment.now});
-  out(AlertTriggered{RuleId("NEGATIVE_EQUITY"), Severity::critical, name,
+    return out(AlertTriggered{Code::SHORTFALL_COVERED, Severity::info, name, "The equity of " + name + " is no longer negative.",
+                              moment.now});
+  out(AlertTriggered{Code::NEGATIVE_EQUITY, Severity::critical, name,
                      "The equity of " + name + " is " + recorded_money_text(-shortfall) +
                          ". Until a deposit covers it, the shortfall is held back from other investors' withdrawals." +
                          (state.instructions.in_force.close_out.enabled ? "" : " Open positions are not closed automatically."),
@@ -57,7 +57,7 @@ void hold_payout(const OpenPayout& payout, const PayoutHold& hold, bool may_quer
     out.set_deadline(std::string(payout_deadline_prefix) + std::string(request.investor.text()),
                      moment.now + payout_alert_delay_ns);
   if (is_new && hold.rule != payout_rule::reconciliation_pending)
-    out(AlertTriggered{RuleId("WITHDRAWAL_WAITING"), Severity::warning, std::string(request.investor.text()),
+    out(AlertTriggered{Code::WITHDRAWAL_WAITING, Severity::warning, std::string(request.investor.text()),
                        "A withdrawal of " + recorded_money_text(request.amount) + " is waiting: " + hold.reason + ".",
                        moment.now});
 }
@@ -108,7 +108,7 @@ void clear_payout(const TreasuryState& state, const OpenPayout& payout, const In
       cleared.marks.push_back({product, *market.price, rate_of(state, market.terms.currency)});
   }
   if (const Money hidden = hidden_deficit(state); hidden > Money{} && !cleared.sales_only)
-    out(AlertTriggered{RuleId("CASH_MISSING"), Severity::warning, state.currency,
+    out(AlertTriggered{Code::CASH_MISSING, Severity::warning, state.currency,
                        "The transfers in transit do not match the broker's balance, so " + recorded_money_text(hidden) +
                            " is held back from every investor. See `tally status`.",
                        out.now()});
@@ -311,7 +311,7 @@ void Treasury::decide(const State& state, const ConfirmPrice& command, const Mom
   const bool delays_close_out = state.instructions.in_force.close_out.enabled &&
                                 std::ranges::count(investor_margins(state), command.product, &InvestorMargin::doubted) > 0;
   if (!state.jumps.contains(command.product) && !delays_fees && !delays_close_out)
-    return deny(command.key, "NO_PRICE_JUMP",
+    return deny(command.key, Code::NO_PRICE_JUMP,
                 "there is no unconfirmed jump in the price of '" + std::string(command.product.text()) + "'", out);
 
   draft(PriceConfirmed{command.key, command.by, command.product, state.markets.at(command.product).price.value_or(Price{}),

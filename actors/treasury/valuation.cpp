@@ -6,6 +6,7 @@
 #include "actors/treasury/delayed_fees.hpp"
 #include "actors/treasury/price_doubt.hpp"
 #include "market/market_data/market_hours.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -43,25 +44,23 @@ std::optional<FactRefusal> doubt_about(const TreasuryState& state, std::optional
   const auto concerns = [&](ProductId product, Time since) { return !only || has_held_since(state, *only, product, since); };
   for (const auto& [number, drift] : state.drifts)
     if (drift.kind == DriftKind::position && concerns(drift.product, drift.origin.first_at))
-      return FactRefusal{RuleId("DRIFT_OPEN"), "the broker's position in " + std::string(drift.product.text()) +
-                                                   " differs from the books. Resolve the drift first (see `tally drift list`)"};
+      return FactRefusal{Code::DRIFT_OPEN, "the broker's position in " + std::string(drift.product.text()) +
+                                               " differs from the books. Resolve the drift first (see `tally drift list`)"};
   for (const auto& [product, market] : state.markets) {
     if (market.open == 0) continue;
     const std::string name(product.text());
     if (is_mark_stale(state, product, now) && concerns(product, Time{INT64_MAX}))
       return FactRefusal{
-          RuleId("MARK_STALE"),
+          Code::MARK_STALE,
           "the price of " + name + " is stale. Check its market data, or confirm the price with `tally price confirm`"};
     if (may_have_split(state, product, now) && concerns(product, market.last_jump->at))
-      return FactRefusal{RuleId("PRICE_JUMP"),
-                         "the price of " + name +
-                             " jumped as it would in a stock split. Book the split, or confirm the price with "
-                             "`tally price confirm`"};
+      return FactRefusal{Code::PRICE_JUMP, "the price of " + name +
+                                               " jumped as it would in a stock split. Book the split, or confirm the price with "
+                                               "`tally price confirm`"};
   }
   for (InvestorIndex investor = only.value_or(0); investor < (only ? *only + 1 : state.accounts.size()); ++investor)
     if (const auto currency = stale_currency(state, investor, now))
-      return FactRefusal{RuleId("RATE_STALE"),
-                         "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
+      return FactRefusal{Code::RATE_STALE, "the exchange rate of " + *currency + " is missing or stale. Check its market data"};
   return std::nullopt;
 }
 

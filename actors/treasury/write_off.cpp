@@ -38,24 +38,23 @@ WriteOff write_off_of(const TreasuryState& state, InvestorId debtor, Time now) {
 std::optional<FactRefusal> plan_write_off(const TreasuryState& state, const WriteOffShortfall& command, Time now,
                                           WriteOff& plan) {
   const std::string name(command.investor.text());
-  if (command.reason.empty()) return FactRefusal{RuleId("REASON_MISSING"), "a write-off needs a reason"};
+  if (command.reason.empty()) return FactRefusal{Code::REASON_MISSING, "a write-off needs a reason"};
   const auto index = state.account_index.find(command.investor);
   if (index == state.account_index.end())
-    return FactRefusal{RuleId("UNKNOWN_INVESTOR"), "there is no investor '" + name + "'. Check the name"};
+    return FactRefusal{Code::UNKNOWN_INVESTOR, "there is no investor '" + name + "'. Check the name"};
   if (command.undo) {
     const auto last = state.shortfalls.last_write_offs.find(command.investor);
     if (last == state.shortfalls.last_write_offs.end())
-      return FactRefusal{RuleId("UNKNOWN_BOOKING"), name + " has no write-off to undo. Check the name"};
+      return FactRefusal{Code::UNKNOWN_BOOKING, name + " has no write-off to undo. Check the name"};
     plan = last->second;
     return std::nullopt;
   }
   plan = write_off_of(state, command.investor, now);
   if (plan.amount == Money{})
-    return FactRefusal{RuleId("NO_SHORTFALL"),
-                       name + " has no negative equity that other investors can bear. See `tally statement`"};
+    return FactRefusal{Code::NO_SHORTFALL, name + " has no negative equity that other investors can bear. See `tally statement`"};
   const auto is_tradable = [&](const auto& held) { return abs(held.second) >= state.markets.at(held.first).terms.lot; };
   if (std::ranges::any_of(state.accounts[index->second].positions, is_tradable))
-    return FactRefusal{RuleId("POSITIONS_OPEN"),
+    return FactRefusal{Code::POSITIONS_OPEN,
                        name + " still has positions, so the loss is not final. Run `tally investor close " + name + "` first"};
   return valuation_doubt(state, index->second, now);
 }
@@ -86,7 +85,7 @@ std::optional<FactRefusal> book_approved_write_off(const BookingHeld& held, Trea
   WriteOff plan;
   if (auto refused = plan_write_off(draft.state(), *held.write_off, draft.now(), plan)) return refused;
   if (plan.amount > held.amount + Money::from_units(held.amount.units() / 100))  // interest accrues while the request waits
-    return FactRefusal{RuleId("APPROVAL_MISMATCH"),
+    return FactRefusal{Code::APPROVAL_MISMATCH,
                        "the amount has grown to " + recorded_money_text(plan.amount) + ". Request the write-off again"};
   book_write_off(*held.write_off, plan, draft);
   return std::nullopt;

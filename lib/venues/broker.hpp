@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "messages/codes.hpp"
 #include "messages/message.hpp"
 #include "messages/stop_order_id.hpp"
 #include "venues/market_queries.hpp"
@@ -127,6 +128,9 @@ class BrokerDesk {
 
   // For an operator: into the record and the log.
   virtual void note(std::string_view rule, Severity severity, std::string subject, std::string text) = 0;
+  void note(Code code, Severity severity, std::string subject, std::string text) {
+    note(text_of(code), severity, std::move(subject), std::move(text));
+  }
 
   virtual void show(std::vector<BarObserved> bars) = 0;  // closed ones
   virtual void report_bars(const BarProgress&) {}        // covers the bars shown so far

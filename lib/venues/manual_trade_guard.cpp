@@ -1,5 +1,6 @@
 #include "venues/manual_trade_guard.hpp"
 
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally {
@@ -52,7 +53,7 @@ std::optional<std::string> ManualTradeGuard::refusal(const OrderCommanded& order
     return order_obstacle::text(order_obstacle::broker_unavailable, "the broker's latest trades have to be booked first");
   }
   if (reduces_position)
-    desk.note("EXIT_UNCHECKED", Severity::critical, std::string(order.batch.product.text()),
+    desk.note(Code::EXIT_UNCHECKED, Severity::critical, std::string(order.batch.product.text()),
               "an exit is sent although the broker's latest trades could not be read. If you already made this exit by hand, it "
               "is made twice. Check the position at the broker, then run `tally reconcile`");
   return std::nullopt;

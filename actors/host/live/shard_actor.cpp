@@ -8,6 +8,7 @@
 #include "market/boundary/possible.hpp"
 #include "actors/host/live/kind_supervisor.hpp"
 #include "actors/host/shard/standby.hpp"
+#include "messages/codes.hpp"
 #include "persistence/leadership_lost.hpp"
 
 namespace tally::live {
@@ -158,7 +159,7 @@ bool ShardActor::lacks_room(const Submit& input) const {
 void ShardActor::offer(Submit input) {
   const auto ticket = input.ticket;
   if (lacks_room(input)) return;
-  if (!inlet_.offer(std::move(input))) return ticket->answer({false, "INLET_FULL", 0, {}});
+  if (!inlet_.offer(std::move(input))) return ticket->answer({false, std::string(text_of(Code::INLET_FULL)), 0, {}});
   pump();
 }
 

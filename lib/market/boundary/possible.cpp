@@ -2,15 +2,17 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
+
 namespace tally::boundary {
 namespace {
 
-const RuleId impossible_time{"IMPOSSIBLE_TIME"};
-const RuleId impossible_price{"IMPOSSIBLE_PRICE"};
-const RuleId impossible_bar{"IMPOSSIBLE_BAR"};
-const RuleId impossible_quantity{"IMPOSSIBLE_QUANTITY"};
-const RuleId impossible_amount{"IMPOSSIBLE_AMOUNT"};
-const RuleId impossible_report{"IMPOSSIBLE_REPORT"};
+const RuleId impossible_time{Code::IMPOSSIBLE_TIME};
+const RuleId impossible_price{Code::IMPOSSIBLE_PRICE};
+const RuleId impossible_bar{Code::IMPOSSIBLE_BAR};
+const RuleId impossible_quantity{Code::IMPOSSIBLE_QUANTITY};
+const RuleId impossible_amount{Code::IMPOSSIBLE_AMOUNT};
+const RuleId impossible_report{Code::IMPOSSIBLE_REPORT};
 
 std::string how_late(Time at, Time machine) {
   const std::int64_t seconds = (at - machine) / ns_per_s;

@@ -6,6 +6,7 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/subscription/rules.hpp"
+#include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 #include "node/account/source_directions.hpp"
 
@@ -29,34 +30,33 @@ bool has_entered_since(const Subscription::State& state, const Subscription::Mis
 
 void explain_mismatch(const Subscription::State& state, PositionMismatch& row) {
   using enum MismatchStatus;
-  const auto set = [&](MismatchStatus status, std::string_view rule, std::string_view reason) {
+  const auto set = [&](MismatchStatus status, RuleId rule, std::string_view reason) {
     row.status = status;
-    row.rule = RuleId(rule);
+    row.rule = rule;
     row.reason = reason;
   };
   if (state.pending) {
     row.expires_at = state.heard->expires_at;
     const EntryObstacle* obstacle = temporary_obstacle(state.pending->obstacle);
-    return set(pending, state.pending->obstacle.text(), obstacle ? obstacle->text : "");
+    return set(pending, state.pending->obstacle, obstacle ? obstacle->text : "");
   }
-  if (outstanding(state) != Quantity{}) return set(working, "ORDER_OPEN", "its order is not filled yet");
+  if (outstanding(state) != Quantity{}) return set(working, Code::ORDER_OPEN, "its order is not filled yet");
   if (unwanted(state) && state.flat_retries > 0)
-    return set(working, "EXIT_UNFILLED",
+    return set(working, Code::EXIT_UNFILLED,
                state.failures.contains(rules::forced_flat_unfilled) ? "its exit waits for the market to open"
                                                                     : "its exit was not filled and is retried");
   if (state.slot && state.slot->status == SlotStatus::requested)
-    return set(pending, "SLOT_AWAITED", "it waits for a slot in its group");
-  if (state.stage != Subscription::Stage::none)
-    return set(pending, exit_open_code, temporary_obstacle(RuleId(exit_open_code))->text);
-  if (state.ended) return set(missed, "PRODUCT_ENDED", "the product has expired or was delisted");
+    return set(pending, Code::SLOT_AWAITED, "it waits for a slot in its group");
+  if (state.stage != Subscription::Stage::none) return set(pending, Code::EXIT_OPEN, temporary_obstacle(Code::EXIT_OPEN)->text);
+  if (state.ended) return set(missed, Code::PRODUCT_ENDED, "the product has expired or was delisted");
   if (state.missed && !has_entered_since(state, *state.missed))
-    return set(missed, state.missed->rule.text(), reason_for_missed_entry(state, row.subscription));
+    return set(missed, state.missed->rule, reason_for_missed_entry(state, row.subscription));
   if (is_partial_entry(state) && state.heard->funded_size != Quantity{})
-    return set(missed, "INSUFFICIENT_FUNDS", "the broker rejected a larger order for insufficient funds");
-  if (!state.terms.active) return set(missed, "INACTIVE", "the subscription is inactive");
+    return set(missed, Code::INSUFFICIENT_FUNDS, "the broker rejected a larger order for insufficient funds");
+  if (!state.terms.active) return set(missed, Code::INACTIVE, "the subscription is inactive");
   if (!state.heard || state.heard->direction != row.source_direction)
-    return set(missed, "JOINED_LATE", "it began to follow the source after the source had entered");
-  set(missed, "POSITION_CHANGED", "a late fill, a correction or a corporate action changed the position");
+    return set(missed, Code::JOINED_LATE, "it began to follow the source after the source had entered");
+  set(missed, Code::POSITION_CHANGED, "a late fill, a correction or a corporate action changed the position");
 }
 
 }  // namespace

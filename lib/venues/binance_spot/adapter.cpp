@@ -4,6 +4,7 @@
 #include <set>
 #include <stdexcept>
 
+#include "messages/codes.hpp"
 #include "venues/binance_spot/checks.hpp"
 #include "venues/binance_spot/connection.hpp"
 #include "venues/binance_spot/session.hpp"
@@ -65,7 +66,7 @@ std::optional<std::string> BinanceSpot::place(const OrderCommanded& order) {
   if (!product_of(order.batch.product))
     return "the broker settings have no symbol for " + std::string(order.batch.product.text());
   if (std::string why = cannot_place(order); !why.empty()) return why;
-  if (!running_) return "NOT_CONNECTED";
+  if (!running_) return std::string(text_of(Code::NOT_CONNECTED));
   running_->connection.post([&session = running_->session, order](Time now) { session.place(order, now); });
   return std::nullopt;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 
 namespace tally::binance_spot {
@@ -81,7 +82,7 @@ void Session::place(const OrderCommanded& order, Time now) {
   else if (pace_.orders_paused(now))
     why = order_obstacle::text(order_obstacle::rate_limited, "new orders are paused by the venue's order rate limit");
   else if (links_.serving() == 0 || !connected_)
-    why = "NOT_CONNECTED";
+    why = text_of(Code::NOT_CONNECTED);
   else
     why = exit_refusal(order, now).value_or("");
   if (!why.empty()) {  // it has not left, and never will
@@ -127,7 +128,7 @@ void Session::carry_out(Told told, Time now) {
   for (const auto& [order, name] : told.names) desk_.name(order, name);
   say(std::move(told.say));
   for (const Trouble& trouble : told.troubles)
-    desk_.note("ORDER_UNANSWERED", Severity::critical, std::string(trouble.order.text()), trouble.text);
+    desk_.note(Code::ORDER_UNANSWERED, Severity::critical, std::string(trouble.order.text()), trouble.text);
   for (const Step& step : told.steps) carry_out(step, now);
 }
 
@@ -295,7 +296,7 @@ void Session::text(unsigned link, std::string_view said, Time now) {
   try {
     word = read_frame(said);
   } catch (const std::exception& error) {
-    desk_.note("VENUE_UNREADABLE", Severity::warning, "binance",
+    desk_.note(Code::VENUE_UNREADABLE, Severity::warning, "binance",
                std::string("cannot parse a message from the venue: ") + error.what());
     orders_.look_at_all(now);  // it may have been about any
     return;
@@ -326,7 +327,7 @@ void Session::fetched(std::uint64_t id, const HttpAnswer& answer, Time now) {
 // ---- answers ----
 void Session::take(const Question& question, Reply reply, Time now) {
   if (pace_.heard(reply, now))
-    desk_.note("VENUE_PAUSE", Severity::warning, "binance",
+    desk_.note(Code::VENUE_PAUSE, Severity::warning, "binance",
                "rate limited by the venue, pausing requests for " + std::to_string((pace_.paused_until() - now) / ns_per_s) +
                    " s: " + reply.text);
   if (reply.code == out_of_window) clock_at_ = {};  // the clocks have parted: measured again at once
@@ -434,7 +435,7 @@ void Session::take_bad(const Question& question, const Reply& reply, Time now) {
   } else if (question.of_survey && survey_) {
     survey_->failed = true;
     if (question.about == About::balances)
-      desk_.note("VENUE_UNREADABLE", Severity::warning, "binance",
+      desk_.note(Code::VENUE_UNREADABLE, Severity::warning, "binance",
                  "cannot read the balances, so the account is not reconciled: " + reply.text);
   }
   if (question.about == About::owner && question.tries + 1 >= tries_max)
@@ -459,7 +460,7 @@ void Session::greet(const Question& question, const Reply& reply, Time now) {
     actions_.emplace_back(LinkOrder{LinkOrder::Kind::close, link, reply.text});
     const bool key_is_wrong = reply.status >= 400 && reply.status < 500 && reply.code <= -1022;
     if (key_is_wrong && std::exchange(trouble_, reply.text) != reply.text)
-      desk_.note("KEY_REFUSED", Severity::critical, "binance", "the venue rejected the API key: " + reply.text);
+      desk_.note(Code::KEY_REFUSED, Severity::critical, "binance", "the venue rejected the API key: " + reply.text);
     return;
   }
   const std::uint64_t id = ++ids_;

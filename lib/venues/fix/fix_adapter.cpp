@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdlib>
 
+#include "messages/codes.hpp"
 #include "messages/order_obstacle.hpp"
 #include "venues/doubtful_fills.hpp"
 
@@ -177,7 +178,8 @@ void FixAdapter::hear(const FixMessage& message, bool copied) {
     if (message.type == "8") reports.push_back(read_fix_report(message, settings_));
     if (message.type == "AE") reports = read_captured_trade(message, settings_);
   } catch (const std::runtime_error& error) {  // it would be no clearer the next time
-    desk_->note("REPORT_UNREADABLE", Severity::critical, message.text(11), std::string(error.what()) + ": " + readable(message));
+    desk_->note(Code::REPORT_UNREADABLE, Severity::critical, message.text(11),
+                std::string(error.what()) + ": " + readable(message));
     return hearing_->doubt();
   }
   for (const FixReport& report : reports) hear_report(report, copied);
@@ -211,7 +213,7 @@ void FixAdapter::hear_refusal(const FixMessage& message) {
     if (position_request_ && request.type == "AN") position_request_->refuse(reason);
     return wake_.notify_all();
   }
-  desk_->note("MESSAGE_REFUSED", Severity::critical, request.text(11), reason);
+  desk_->note(Code::MESSAGE_REFUSED, Severity::critical, request.text(11), reason);
   const bool about_order = request.type == "D" || request.type == "F" || request.type == "G";
   if (!about_order || !hearing_->request_refused(request, reason)) hearing_->doubt();
 }
@@ -406,17 +408,17 @@ void FixAdapter::conclude(Found found) {
   const bool settled = (asked_.empty() && found.absent.empty()) || settle_positions(positions);
   for (const DeskOrder& order : found.absent) keep_in_doubt(order, desk_->now() + unlisted_order_pause_ns);
   if (settled) end_absent_orders(found, positions);
-  const auto tell = [&](const std::vector<DeskOrder>& orders, std::string_view rule, const std::string& text) {
+  const auto tell = [&](const std::vector<DeskOrder>& orders, Code rule, const std::string& text) {
     for (const DeskOrder& order : orders)
       if (told_missing_.insert(order.command.order).second)
         desk_->note(rule, Severity::critical, std::string(order.command.order.text()), text);
   };
-  tell(found.missing, "EXECUTIONS_MISSING",
+  tell(found.missing, Code::EXECUTIONS_MISSING,
        "the broker's filled quantity for this order exceeds the fills it reported, and it does not resend them. Get the missing "
        "fills from the broker and enter them manually");
-  tell(found.doubtful, "ORDER_FORGOTTEN",
+  tell(found.doubtful, Code::ORDER_FORGOTTEN,
        "the broker accepted this order but no longer has a record of it. Ask the broker for its final status and any fills");
-  tell(found.unproven, "ORDER_UNKNOWN",
+  tell(found.unproven, Code::ORDER_UNKNOWN,
        "the broker does not report this order, but it may have been sent. Make sure that no earlier broker process is running. "
        "Check the order at the broker, then run `tally broker resolve`");
   if (found.missing.empty() && found.doubtful.empty() && found.unproven.empty()) told_missing_.clear();
@@ -458,7 +460,7 @@ bool FixAdapter::settle_positions(std::optional<std::vector<VenuePosition>>& pos
     }
   }
   if (std::exchange(unverified_reason_, reason) != reason)
-    desk_->note("POSITIONS_UNVERIFIED", Severity::warning, "orders",
+    desk_->note(Code::POSITIONS_UNVERIFIED, Severity::warning, "orders",
                 "reconciliation cannot verify positions: " + reason + ". Use `tally reconcile --statement FILE`");
   return true;
 }
@@ -493,7 +495,7 @@ void FixAdapter::answer(const VenueStateRequested& question, bool complete,
 // ---- prices ----
 void FixAdapter::hear_prices(const FixMessage& message) {
   if (message.type == "Y" || message.type == "j" || message.type == "3")
-    return desk_->note("MARKET_DATA_REFUSED", Severity::warning, message.text(262), message.text(58));
+    return desk_->note(Code::MARKET_DATA_REFUSED, Severity::warning, message.text(262), message.text(58));
   if (message.type != "W" && message.type != "X") return;
   const std::lock_guard lock(mutex_);
   try {
@@ -521,10 +523,10 @@ void FixAdapter::tell_complaints(FixLine& line, const std::string& session) {
   if (complaint.empty()) return;
   const bool numbers = complaint.find("too low") != std::string::npos || complaint.find("SeqNum") != std::string::npos;
   if (numbers)
-    desk_->note("SEQUENCE_NUMBERS", Severity::critical, session,
+    desk_->note(Code::SEQUENCE_NUMBERS, Severity::critical, session,
                 complaint + ". Agree on the next sequence numbers with the broker and set them. Nothing is sent until then");
   else
-    desk_->note("SESSION_ENDED", Severity::warning, session, complaint);
+    desk_->note(Code::SESSION_ENDED, Severity::warning, session, complaint);
 }
 
 // ---- numbers ----
@@ -551,7 +553,7 @@ std::optional<std::string> FixAdapter::repair(const SequenceRepair& repair, Brok
   const auto text = [](FixNumbers numbers) {
     return std::to_string(numbers.in) + " in, " + std::to_string(numbers.out) + " out";
   };
-  desk.note("SEQUENCE_REPAIRED", Severity::warning, repair.drop_copy ? "drop copy" : "orders",
+  desk.note(Code::SEQUENCE_REPAIRED, Severity::warning, repair.drop_copy ? "drop copy" : "orders",
             repair.by + " set the next sequence numbers to " + text(after) + " (previously " + text(before) + "): " + repair.why);
   line->session().set_numbers(after);
   return std::nullopt;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
 #include "venues/fix/fix_values.hpp"
 
 namespace tally {
@@ -101,7 +102,7 @@ void FixReportHandler::rejected(const FixReport& report, const DeskOrder& order)
 
 void FixReportHandler::restated(const FixReport& report, const DeskOrder& order) {
   if (report.ended()) return ended(report, order);
-  desk_.note("ORDER_RESTATED", Severity::warning, std::string(order.command.order.text()),
+  desk_.note(Code::ORDER_RESTATED, Severity::warning, std::string(order.command.order.text()),
              "the broker restated the order: " + report.text);
   doubt();
 }
@@ -247,9 +248,9 @@ void FixReportHandler::stranger(const FixReport& report) {
   }
   if (unclear)
     return desk_.note(
-        "TRADE_OF_OTHERS", Severity::warning, report.venue_order,
+        Code::TRADE_OF_OTHERS, Severity::warning, report.venue_order,
         "an external trade or trade correction in " + report.symbol + " was not booked. Execution ID: " + report.execution);
-  desk_.note("ORDER_OF_OTHERS", Severity::info, report.venue_order,
+  desk_.note(Code::ORDER_OF_OTHERS, Severity::info, report.venue_order,
              "ignoring an order that this node did not place (" + report.id + ", " + report.symbol + ")");
 }
 

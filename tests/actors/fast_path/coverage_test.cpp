@@ -29,7 +29,9 @@ TEST_CASE("The fast path lists exactly the entry rules and alerts of the risk au
   for (const OpeningRule& rule : opening_rules()) rules.insert(rule.id);
   for (const NamedRule& rule : alert_rules()) rules.insert(rule.id);
   INFO("Backtests are slow until fast_path/coverage.cpp lists the new rule. See docs/internals/contributing.md.");
-  CHECK(std::set(fast_path::covered_rules().begin(), fast_path::covered_rules().end()) == rules);
+  std::set<std::string_view> covered;
+  for (const Code code : fast_path::covered_rules()) covered.insert(text_of(code));
+  CHECK(covered == rules);
   CHECK(fast_path::covered_rules_version == newest_rules);
 }
 

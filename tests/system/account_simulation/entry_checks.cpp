@@ -5,6 +5,7 @@
 #include "actors/entry_obstacles.hpp"
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/codes.hpp"
 #include "node/views/position_mismatches.hpp"
 
 namespace tally::account_simulation {
@@ -70,7 +71,7 @@ void EntryChecks::take_signal(const SignalReceived& signal, SubscriptionId subsc
   follower.ended.insert(std::exchange(follower.signal, signal.key));
   if (signal.window) follower.may_wait[signal.key] = signal.window->until;
   if (follower.terms.group) follower.may_wait[signal.key] = signal.received_at + 4 * ns_per_day;
-  if (follower.deferred && follower.deferred->obstacle.text() == daily_loss_pause_code)  // a repeated signal inherits the wait
+  if (follower.deferred && follower.deferred->obstacle == Code::DAILY_LOSS_PAUSE)  // a repeated signal inherits the wait
     follower.may_wait[signal.key] = std::max(follower.may_wait[signal.key], follower.deferred->expires_at);
 }
 
@@ -85,10 +86,10 @@ void EntryChecks::take_halts(const Message& event, Time at) {
   } else if (const auto* resumed = std::get_if<TradingRearmed>(&event)) {
     if (resumed->scope.kind != ScopeKind::account || std::exchange(account_halted_, false)) end_entries(resumed->scope);
     if (resumed->peak) log_.coverage.count("peak reset");
-  } else if (const auto* denied = std::get_if<RiskRejected>(&event); denied && denied->rule.text() == daily_loss_pause_code) {
+  } else if (const auto* denied = std::get_if<RiskRejected>(&event); denied && denied->rule == Code::DAILY_LOSS_PAUSE) {
     if (at >= paused_until_) violate("a pause ends with its day", denied->batch.product);
   } else if (const auto* cancelled = std::get_if<PendingEntryCancelled>(&event)) {
-    if (cancelled->rule.text() == daily_loss_pause_code) violate("a pause ends no entry", cancelled->subscription);
+    if (cancelled->rule == Code::DAILY_LOSS_PAUSE) violate("a pause ends no entry", cancelled->subscription);
   }
 }
 
@@ -111,7 +112,7 @@ void EntryChecks::extend_wait(const EntryDeferred& deferred) {
     follower.may_wait[deferred.signal] = std::max(follower.may_wait[deferred.signal], until);
     log_.coverage.count("entry waits: " + obstacle);
   };
-  if (obstacle == daily_loss_pause_code) allow(deferred.at + 8 * ns_per_day);
+  if (obstacle == Code::DAILY_LOSS_PAUSE) allow(deferred.at + 8 * ns_per_day);
   if (obstacle == "QUOTE_MISSING" || obstacle == "INSUFFICIENT_FUNDS") allow(deferred.at + 60 * ns_per_s);
   if (obstacle == "MARKET_CLOSED" && follower.quote.status == QuoteStatus::queueing) allow(follower.quote.opens_at + ns_per_day);
 }
@@ -132,7 +133,7 @@ void EntryChecks::check_deferral(const EntryDeferred& deferred) {
   extend_wait(deferred);
   Follower& follower = followers_.at(deferred.subscription);
   const auto allowed = follower.may_wait.find(deferred.signal);
-  if (allowed != follower.may_wait.end() && deferred.obstacle.text() == split_code && deferred.at >= allowed->second) {
+  if (allowed != follower.may_wait.end() && deferred.obstacle == Code::STOCK_SPLIT && deferred.at >= allowed->second) {
     follower.renewed.insert(deferred.signal);
     log_.coverage.count("expired entry renewed by a split");
   }

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "actors/risk_authority/rules.hpp"
+#include "messages/codes.hpp"
 #include "messages/shape.hpp"
 
 namespace tally::backtest::fast_path {
@@ -85,7 +86,7 @@ inline bool covers(const BarObserved& bar) { return sets_only<"product open high
 inline bool covers(const BarQuoted& quotes) { return sets_only<"product bid ask closed_at">(quotes); }
 
 // The ids of the risk authority's entry rules and alerts that the fast path either checks or rules out by a precondition.
-std::span<const std::string_view> covered_rules();
+std::span<const Code> covered_rules();
 
 // The first of these rules that the fast path does not cover; empty if it covers all.
 std::string_view first_uncovered(std::span<const OpeningRule> entry_rules, std::span<const NamedRule> alerts);

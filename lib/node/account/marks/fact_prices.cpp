@@ -3,6 +3,7 @@
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/fact_validation.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "messages/codes.hpp"
 #include "node/account/marks/broker_prices.hpp"
 #include "node/account/marks/past_close.hpp"
 #include "node/storage/shard_reading.hpp"
@@ -39,7 +40,7 @@ void fetch_closes_before(const MarkPorts& ports, const TreasuryState& treasury, 
     const auto market = treasury.markets.find(fact.product);
     const bool is_held = market != treasury.markets.end() && !market->second.holders.empty();
     if (close.status != QueryStatus::try_again || fact.price || !is_held) continue;
-    ports.record(AlertTriggered{RuleId("FACT_PRICE_UNKNOWN"), Severity::warning, std::string(product.text()),
+    ports.record(AlertTriggered{Code::FACT_PRICE_UNKNOWN, Severity::warning, std::string(product.text()),
                                 "cannot fetch the last close before the " + fact_title(fact) + " (" + close.error +
                                     "). Fractions of a share may be settled at an older price. Check it with `tally fact show`",
                                 ports.now()},

@@ -11,6 +11,7 @@
 #include "actors/treasury/fact_booking.hpp"
 #include "actors/treasury/valuation.hpp"
 #include "actors/venue_operator.hpp"
+#include "messages/codes.hpp"
 #include "messages/never_refused.hpp"
 #include "node/core/fresh_key.hpp"
 #include "node/account/marks/fact_prices.hpp"
@@ -23,7 +24,7 @@ constexpr std::chrono::milliseconds entry_price_timeout{2'000}, valuation_price_
 constexpr std::int64_t valuation_poll_ns = 30 * ns_per_s;
 
 bool is_price_obstacle(const RuleId& rule) {
-  return rule.text().starts_with("MARK_") || rule.text() == "RATE_MISSING" || rule.text() == "RATE_STALE";
+  return rule.text().starts_with("MARK_") || rule == Code::RATE_MISSING || rule == Code::RATE_STALE;
 }
 
 std::set<ProductId> marked_products(const TreasuryState& treasury) {
@@ -158,8 +159,8 @@ void LiveMarks::take_event(const Message& event) {
     return;
   }
   if (const auto* alert = std::get_if<AlertTriggered>(&event);
-      alert && (alert->rule.text() == price_unconfirmed_code || alert->rule.text() == "CLOSE_OUT_WAITING" ||
-                (alert->rule.text() == "EQUITY_LOW" && alert->severity != Severity::info)))
+      alert && (alert->rule == Code::PRICE_UNCONFIRMED || alert->rule == Code::CLOSE_OUT_WAITING ||
+                (alert->rule == Code::EQUITY_LOW && alert->severity != Severity::info)))
     return ports_.record(RequestReconciliation{fresh_key(), price_jump_cause}, nullptr);
   const ProductId traded = product_traded_in(event);
   const auto* slot = std::get_if<SlotUpdated>(&event);
