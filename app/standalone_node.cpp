@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "app/gateway/metrics/retrying_metrics_server.hpp"
+#include "messages/codes.hpp"
 #include "node/account/access/standalone_ports.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/service_hooks.hpp"
@@ -81,7 +82,7 @@ AccountNode& StandaloneNode::build(Profile profile) {
     scrubber_.emplace(journal_, [this](const JournalDamaged& damage) {
       try {
         with_account([&](Running& now) {
-          now.node->record("LOG_DAMAGED", Severity::critical, std::string(damage.shard.text()), damage.what());
+          now.node->record(Code::LOG_DAMAGED, Severity::critical, std::string(damage.shard.text()), damage.what());
         });
       } catch (const TryAgain&) {
         spdlog::critical("{}", damage.what());
@@ -106,7 +107,7 @@ void StandaloneNode::serve_metrics(Running& running) const {
   sources.emplace_back([this] { return scrubber_->metrics(); });
   running.metrics = std::make_unique<RetryingMetricsServer>(
       settings.listen, std::move(sources),
-      [&](const std::string& why) { node.record("METRICS_MISSING", Severity::warning, settings.listen, why); },
+      [&](const std::string& why) { node.record(Code::METRICS_MISSING, Severity::warning, settings.listen, why); },
       [&running] { return health_in(running.operations.at("health")({})); });
 }
 

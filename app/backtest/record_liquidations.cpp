@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "app/backtest/record.hpp"
+#include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally::backtest {
@@ -85,7 +86,7 @@ std::vector<TradingStop> Recorder::stops() const {
     std::erase_if(stops, [&](const TradingStop& stop) { return stop.at > liquidations_.front().at && stop.by.empty(); });
   for (const Liquidation& one : liquidations_)
     stops.push_back({one.at,
-                     RuleId("LIQUIDATED"),
+                     Code::LIQUIDATED,
                      "Equity fell below the liquidation threshold, so the venue " + one.what +
                          ". Remaining equity: " + money_text(one.left, config_.profile.account.minimum_unit) + '.',
                      {},

@@ -5,6 +5,7 @@
 #include "app/backtest/broker_model.hpp"
 #include "app/backtest/run_warnings.hpp"
 #include "app/noun_count.hpp"
+#include "messages/codes.hpp"
 #include "messages/formats.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/admission/admit.hpp"
@@ -98,7 +99,7 @@ std::vector<std::string> Run::warnings() const {
   std::vector<std::string> all = stranded_contract_warnings(config_, record_, bar_of, engine_.now());
   std::ranges::move(stranded_member_warnings(config_, record_, bar_of, engine_.now()), std::back_inserter(all));
   all.insert(all.end(), config_.notes.begin(), config_.notes.end());
-  const auto needs_operator = [](const TradingStop& stop) { return !stop.until && stop.rule == RuleId("DRAWDOWN_EXCEEDED"); };
+  const auto needs_operator = [](const TradingStop& stop) { return !stop.until && stop.rule == Code::DRAWDOWN_EXCEEDED; };
   if (config_.account && !config_.resume_after_ns && std::ranges::any_of(record_.denials().stops(), needs_operator))
     all.emplace_back("A drawdown halt lasts until an operator resumes. To simulate one, add --resume-after 0.");
   all.insert(all.end(), price_warnings_.begin(), price_warnings_.end());

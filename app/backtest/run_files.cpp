@@ -13,6 +13,7 @@
 #include "files/csv_text.hpp"
 #include "files/lots/fraction_text.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/hex.hpp"
 #include "messages/json_codec.hpp"
 #include "persistence/sha256.hpp"
@@ -297,8 +298,8 @@ static void advise_for_backtest(const RuleId& rule, std::string& reason) {
     const std::size_t begin = before == std::string::npos ? 0 : before + 1;
     reason.erase(begin, stop == std::string::npos ? stop : stop + 1 - begin);
   }
-  const std::string limit = rule.text() == "DRAWDOWN_EXCEEDED"     ? "limits.drawdownMax"
-                            : rule.text() == "DAILY_LOSS_EXCEEDED" ? "limits.dailyLossMax"
+  const std::string limit = rule == Code::DRAWDOWN_EXCEEDED     ? "limits.drawdownMax"
+                            : rule == Code::DAILY_LOSS_EXCEEDED ? "limits.dailyLossMax"
                                                                    : "the risk limit";
   reason += " A backtest never resumes after a halt. To avoid the halt, raise " + limit + " in the backtest's configuration.";
 }

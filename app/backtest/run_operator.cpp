@@ -4,6 +4,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "app/backtest/run.hpp"
+#include "messages/codes.hpp"
 
 namespace tally::backtest {
 
@@ -32,7 +33,7 @@ void Run::visit(Time now) {
 void Run::resume(Time now) {
   DeterministicHost& account = engine_.pair().account();
   const auto risk = [&]() -> const RiskState& { return account.state<RiskAuthority>(config_.profile.account.account.text()); };
-  const RuleId drawdown("DRAWDOWN_EXCEEDED"), daily_loss("DAILY_LOSS_EXCEEDED");
+  const RuleId drawdown(Code::DRAWDOWN_EXCEEDED), daily_loss(Code::DAILY_LOSS_EXCEEDED);
   const bool resets_peak = risk().halts.contains(drawdown);
   if ((!resets_peak && !risk().halts.contains(daily_loss)) || record_.happened().liquidations > 0) return;
   halted_since_ = halted_since_.value_or(now);
@@ -48,8 +49,8 @@ void Run::resume(Time now) {
   std::vector<SubscriptionId> missed;
   for (const auto& subscriber : risk().subscribers)
     if (const auto& entry = account.state<Subscription>(subscriber.first.text()).missed)
-      if (entry->rule == drawdown || entry->rule == daily_loss || entry->rule == RuleId("TRADING_HALTED") ||
-          entry->rule == RuleId("OPENINGS_STOPPED"))
+      if (entry->rule == drawdown || entry->rule == daily_loss || entry->rule == Code::TRADING_HALTED ||
+          entry->rule == Code::OPENINGS_STOPPED)
         missed.push_back(subscriber.first);
   for (const SubscriptionId subscription : missed) engine_.pair().submit(EnterLate{key(), by, subscription}, now, "backtest");
 }

@@ -11,6 +11,7 @@
 #include "app/noun_count.hpp"
 #include "files/table.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 
 namespace tally::backtest {
@@ -228,7 +229,7 @@ std::vector<Figure> with_drawdown_dates(std::vector<Figure> figures, const Equit
 std::vector<RunNotice> notices_of(const Summary& summary) {
   using enum RunNotice::Severity;
   std::vector<RunNotice> all;
-  const RuleId pause(daily_loss_pause_code);
+  const RuleId pause(Code::DAILY_LOSS_PAUSE);
   for (const TradingStop& stop : summary.stops)
     if (stop.rule != pause) all.push_back({blocked, "Halt", "trading halted " + text_of(stop)});
   for (const DenialsOfRule& denied : summary.denials)

@@ -62,7 +62,7 @@ NodeHealth health_if_running(const Where& where) {
 // The journal cannot record this alert while it lasts.
 AlertTriggered no_leader_alert(const AccountHealth& status) {
   const Time since = status.leader_lost_at != 0 ? Time{status.leader_lost_at} : wall_time();
-  return {RuleId("NO_LEADER"), Severity::critical, status.account, no_leader_text(status), since};
+  return {Code::NO_LEADER, Severity::critical, status.account, no_leader_text(status), since};
 }
 
 void list_alerts(const CommandLine& line, const AlertArguments& arguments) {

@@ -5,6 +5,7 @@
 #include "app/commands/listing.hpp"
 #include "app/commands/submit.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/shape.hpp"
 #include "messages/order_obstacle.hpp"
 #include "node/core/failure.hpp"
@@ -63,7 +64,7 @@ using LateEntryKeys = std::map<SubscriptionId, IdempotencyKey>;
 std::vector<PositionMismatch> incomplete_entries(NodeAccess& node, const LateEntryKeys& keys) {
   const auto is_undecided = [](const PositionMismatch& row) {
     return row.status != MismatchStatus::missed && row.rule.text() != order_obstacle::market_closed &&
-           row.rule.text() != daily_loss_pause_code;
+           row.rule != Code::DAILY_LOSS_PAUSE;
   };
   const auto deadline = std::chrono::steady_clock::now() + late_entry_timeout;
   for (;; std::this_thread::sleep_for(late_entry_poll_interval)) {

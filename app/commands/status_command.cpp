@@ -115,7 +115,7 @@ std::vector<HealthProblem> tasks_beside_problems(const HostedHealth& hosted) {
   std::vector<HealthProblem> tasks = hosted.tasks;
   for (const HealthProblem& problem : hosted.problems)
     std::erase_if(tasks, [&](const HealthProblem& task) {
-      return task.code == "POSITIONS_DIFFER" && std::ranges::count(problem.subscriptions, task.subject) > 0;
+      return task.code == Code::POSITIONS_DIFFER && std::ranges::count(problem.subscriptions, task.subject) > 0;
     });
   return tasks;
 }
@@ -128,7 +128,7 @@ bool has_something_wrong(const AccountHealth& account) {
 void complete_remedies(std::vector<HealthProblem>& problems, const RemedyOptions& options) {
   for (HealthProblem& problem : problems) {
     problem.text = with_options(problem.text, options);
-    problem.remedy = with_options(problem.remedy, options);
+    problem.remedy = completed_remedy(problem.code, problem.remedy, options);
     problem.commands = remedy_commands(problem.remedy);
   }
 }

@@ -4,6 +4,7 @@
 
 #include "actors/subscription/subscription.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/account/access/node_access.hpp"
 #include "node/config/cluster_settings.hpp"
@@ -133,7 +134,7 @@ void AlertReader::save(Offset before_open, const std::vector<Offset>& delivered)
 }
 
 std::optional<AlertTriggered> AlertReader::for_investor(InvestorId investor, AlertTriggered alert) const {
-  if (alert.rule.text() == "PERIOD_CLOSED") return alert;  // every investor needs the published hash
+  if (alert.rule == Code::PERIOD_CLOSED) return alert;  // every investor needs the published hash
   const auto owner = owners_.find(alert.subject);
   if (owner != owners_.end() ? owner->second != investor : alert.subject != investor.text()) return std::nullopt;
   Principal reader;

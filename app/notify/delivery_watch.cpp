@@ -8,6 +8,7 @@
 #include "actors/subscription/subscription.hpp"
 #include "actors/subscription/wishes.hpp"
 #include "app/notify/settings.hpp"
+#include "messages/codes.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/storage/shard_reading.hpp"
 
@@ -80,11 +81,12 @@ std::vector<HealthProblem> DeliveryWatch::problems(Symbol account) const {
     const std::string target = is_switch                 ? "the dead man's switch"
                                : row.destination.empty() ? "any destination"
                                                          : "'" + row.destination + "'";
-    problems.push_back({is_switch ? "SWITCH_FAILING" : "ALERTS_UNDELIVERED", "warning",
-                        fmt::format("The notifier of {} cannot reach {}: {}.", row.account, target, row.failure), "", 0,
-                        fmt::format("Check the network and the notifier's log on that machine. `tally notify setup` there tests "
-                                    "{} and asks for a missing secret.",
-                                    target)});
+    problems.push_back(
+        problem_of(is_switch ? ProblemCode(Code::SWITCH_FAILING) : ProblemCode(Code::ALERTS_UNDELIVERED),
+                   fmt::format("The notifier of {} cannot reach {}: {}.", row.account, target, row.failure), "",
+                   fmt::format("Check the network and the notifier's log on that machine. `tally notify setup` there tests "
+                               "{} and asks for a missing secret.",
+                               target)));
   }
   return problems;
 }
@@ -99,9 +101,9 @@ void DeliveryWatch::report_to(NodeHealth& health) const {
     };
     if ((account.hosted.mode == "real" || account.hosted.mode == "dry_run") && std::ranges::none_of(reports_, tells))
       account.hosted.tasks.push_back(
-          {"NO_NOTIFIER", "info",
-           "Nobody is told if trading stops, because the account has neither a notifier nor a dead man's switch.", "", 0,
-           "Run `tally notify setup` in a terminal."});
+          problem_of(Code::NO_NOTIFIER,
+                     "Nobody is told if trading stops, because the account has neither a notifier nor a dead man's switch.", "",
+                     "Run `tally notify setup` in a terminal."));
   }
 }
 
@@ -123,13 +125,10 @@ void DeliveryWatch::announce_shutdown(const Journal& journal, const std::string&
 }
 
 HealthProblem disk_low_problem(bool leads) {
-  return {"DISK_LOW",
-          leads ? "critical" : "warning",
-          "Its free disk space is below storage.diskReserveMb. As a leader it refuses entries and most commands, and it stops "
-          "when the disk is full.",
-          "",
-          0,
-          "Free some disk space on that machine."};
+  return problem_of(
+      Code::DISK_LOW, critical_if(leads),
+      "Its free disk space is below storage.diskReserveMb. As a leader it refuses entries and most commands, and it stops "
+      "when the disk is full.");
 }
 
 }  // namespace tally

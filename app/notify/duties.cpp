@@ -2,20 +2,14 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 namespace {
 
-constexpr std::string_view critical_with_exits[] = {"ALERTS_UNDELIVERED", "DISK_LOW", "MARGIN_LOW", "TRADING_HALTED"};
-constexpr std::string_view warnings_without_exits[] = {"ACCOUNT_CATCHING_UP", "DRY_RUN"};
-
-bool may_prevent_exits(const HealthProblem& problem) {
-  return problem.is_critical() ? std::ranges::count(critical_with_exits, problem.code) == 0
-                               : std::ranges::count(warnings_without_exits, problem.code) > 0;
-}
-
 // Some brokers end their session each night.
 bool is_usual_while_closed(std::string_view code, const AccountHealth* status) {
-  if (code != "BROKER_DISCONNECTED" || !status || !status->current() || status->hosted.prices.empty()) return false;
+  if (code != Code::BROKER_DISCONNECTED || !status || !status->current() || status->hosted.prices.empty()) return false;
   return std::ranges::all_of(status->hosted.prices, [](const PriceHealth& price) { return price.state == "closed"; });
 }
 
@@ -25,12 +19,12 @@ std::string exit_obstacle(const NodeHealth& health, const std::string& account) 
   if (std::string why = why_not_ready(health, account); !why.empty() && !is_usual_while_closed(why, health.find(account)))
     return why;
   const AccountHealth& status = *health.find(account);
-  if (status.leader != health.node) return "NOT_LEADER";
-  if (status.hosted.checked_at == 0) return "STATUS_UNKNOWN";
+  if (status.leader != health.node) return std::string(text_of(Code::NOT_LEADER));
+  if (status.hosted.checked_at == 0) return std::string(text_of(Code::STATUS_UNKNOWN));
   for (const HealthProblem& problem : problems_of(status))
-    if (may_prevent_exits(problem) && !is_usual_while_closed(problem.code, &status)) return problem.code;
+    if (problem.blocks_exits() && !is_usual_while_closed(problem.code, &status)) return problem.code;
   for (const HealthProblem& problem : health.problems)
-    if ((health.cluster.empty() || problem.subject == health.node) && may_prevent_exits(problem)) return problem.code;
+    if ((health.cluster.empty() || problem.subject == health.node) && problem.blocks_exits()) return problem.code;
   return "";
 }
 

@@ -6,7 +6,7 @@
 namespace tally {
 
 // The code of the reason why an exit might not work, or why this node cannot know. Empty if the dead man's switch may be
-// requested. Every critical problem counts, unless it is known to stop only entries.
+// requested.
 std::string exit_obstacle(const NodeHealth& health, const std::string& account);
 
 // Whether this standby must deliver to a destination, because the leader and every standby before it by name fail to.

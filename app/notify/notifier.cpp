@@ -11,6 +11,7 @@
 #include "app/notify/duties.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
+#include "messages/codes.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
 #include "node/account/access/node_access.hpp"
@@ -161,12 +162,13 @@ class Notifier {
     if (channel.due || steady_time() < next_switch_check_) return;
     lock.unlock();
     const NodeHealth health = standing == NodeStanding::leader ? reader.health() : NodeHealth{};
-    std::string obstacle = standing == NodeStanding::leader ? exit_obstacle(health, reader.account()) : "NOT_LEADER";
+    std::string obstacle =
+        standing == NodeStanding::leader ? exit_obstacle(health, reader.account()) : std::string(text_of(Code::NOT_LEADER));
     const Time now = steady_time();
     if (obstacle.empty()) {
       const std::int64_t checked_at = health.find(reader.account())->hosted.checked_at;
       if (std::exchange(checked_at_, checked_at) != checked_at) check_seen_at_ = now;
-      if (now - check_seen_at_ > health_check_age_ns_max) obstacle = "STATUS_UNKNOWN";
+      if (now - check_seen_at_ > health_check_age_ns_max) obstacle = text_of(Code::STATUS_UNKNOWN);
     }
     if (std::exchange(switch_obstacle_, obstacle) != obstacle)
       log_notifier(obstacle.empty() ? "requesting the dead man's switch" : "not requesting the dead man's switch: " + obstacle);
@@ -263,7 +265,8 @@ class Notifier {
     const std::string account = account_;
     lock.unlock();
     if (channel.is_for_operator())
-      for (AlertGroup& group : due.alerts) group.newest.text = with_options(group.newest.text, options_);
+      for (AlertGroup& group : due.alerts)
+        group.newest.text = completed_remedy(group.newest.rule.text(), group.newest.text, options_);
     const Time began = steady_time();
     const std::int64_t timeout = settings_.intervals.timeout_seconds;
     const DeliveryFailure failure = channel.is_switch() ? request_switch(settings_.dead_mans_switch, timeout)

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "messages/codes.hpp"
 #include "node/core/piped_process.hpp"
 #include "node/strategies/strategy_file.hpp"
 #include "persistence/atomic_file.hpp"
@@ -39,13 +40,14 @@ void ServiceReport::add(std::string_view account, const std::string& name, const
     workers.push_back(std::move(worker));
   }
   if (process.is_silent)
-    problems.push_back({"PROCESS_DOWN", "warning", "The " + name + " process has stopped responding.", "", 0,
-                        "tallyd restarts the " + name + " process. If this recurs, check that machine's memory and load."});
+    problems.push_back(
+        problem_of(Code::PROCESS_DOWN, "The " + name + " process has stopped responding.", "",
+                   "tallyd restarts the " + name + " process. If this recurs, check that machine's memory and load."));
   if (!process.is_failing()) return;
   const std::string log =
       account.empty() ? "the output of tallyd" : fmt::format("log/{}.{}.log in that node's data directory", account, name);
-  problems.push_back({"PROCESS_DOWN", "warning", "The " + name + " process has failed repeatedly: " + process.last_failure, "", 0,
-                      "Read " + log + ", and fix the cause. tallyd restarts the process at least every 30 s."});
+  problems.push_back(problem_of(Code::PROCESS_DOWN, "The " + name + " process has failed repeatedly: " + process.last_failure, "",
+                                "Read " + log + ", and fix the cause. tallyd restarts the process at least every 30 s."));
 }
 
 void AccountService::configure(const Profile& profile) {
@@ -96,18 +98,17 @@ ServiceReport AccountService::update(const Journal& journal, const std::function
   if (runs_broker_) report_broker(broker, report);
   for (const auto& [name, process] : others_) report.add(account_.text(), name, process.status());
   if (!report.unready.empty())
-    report.problems.push_back({"NODE_NOT_READY", broker.leads ? "critical" : "warning",
-                               fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "", 0,
-                               broker.is_cut_off || report.unready == tested->keys
-                                   ? "Run `tally broker check` on that machine, and check its network and keys."
-                                   : "Supply what is missing on that machine. tallyd needs no restart."});
+    report.problems.push_back(problem_of(Code::NODE_NOT_READY, critical_if(broker.leads),
+                                         fmt::format("It is not ready to trade {}: {}", account_.text(), report.unready), "",
+                                         broker.is_cut_off || report.unready == tested->keys
+                                             ? "Run `tally broker check` on that machine, and check its network and keys."
+                                             : "Supply what is missing on that machine. tallyd needs no restart."));
   if (!broker.outdated_adapter.empty())
-    report.problems.push_back(
-        {"ADAPTER_OUTDATED", "warning",
-         "The " + broker.outdated_adapter + " adapter is from another release, so it may lack safeguards for orders in doubt.",
-         "", 0,
-         "Run `tally broker install " + broker.outdated_adapter +
-             "` on that machine, as the user of tallyd. The broker process then restarts."});
+    report.problems.push_back(problem_of(
+        Code::ADAPTER_OUTDATED,
+        "The " + broker.outdated_adapter + " adapter is from another release, so it may lack safeguards for orders in doubt.", "",
+        "Run `tally broker install " + broker.outdated_adapter +
+            "` on that machine, as the user of tallyd. The broker process then restarts."));
   if (broker.is_elsewhere) report.unready = broker.placement;
   return report;
 }
@@ -121,13 +122,13 @@ void AccountService::report_broker(const BrokerSupervisor::Condition& broker, Se
   if (!broker.leads || broker.obstacle.empty()) return;
   const std::string text = fmt::format("No broker process runs for {}: {}.", account_.text(), broker.obstacle);
   if (!broker.needs_confirmation)
-    return report.problems.push_back({"PROCESS_DOWN", "critical", text, "", 0, "Upgrade all nodes."});
-  report.problems.push_back(
-      {"CONFIRMATION_NEEDED", "critical", text, "", 0,
-       broker.is_elsewhere
-           ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason 'node lost'`, and set the "
-             "sequence numbers as in `tally broker repair --help`."
-           : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason 'original stopped'`."});
+    return report.problems.push_back(problem_of(Code::PROCESS_DOWN, Severity::critical, text, "", "Upgrade all nodes."));
+  report.problems.push_back(problem_of(
+      Code::CONFIRMATION_NEEDED, text, "",
+      broker.is_elsewhere
+          ? "Start that node. If it is lost, run `tally broker confirm --by NAME --reason 'node lost'`, and set the "
+            "sequence numbers as in `tally broker repair --help`."
+          : "Stop the original on every machine, then run `tally broker confirm --by NAME --reason 'original stopped'`."));
 }
 
 }  // namespace tally

@@ -262,7 +262,7 @@ std::map<Symbol, ServiceReport> Service::current_reports() const {
     }
     for (HealthProblem& problem : report.problems) {
       problem.subject = node;
-      problem.remedy = with_own_directory(problem.remedy, std::filesystem::absolute(data_.path).string());
+      problem.remedy = with_own_directory(problem.code, problem.remedy, std::filesystem::absolute(data_.path).string());
       problem.text = "Node " + node + ": " + problem.text;
     }
   }

@@ -3,6 +3,7 @@
 #include <boost/json.hpp>
 
 #include "app/broker/record_amendment.hpp"
+#include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 #include "node/account/account_node.hpp"
 #include "node/core/command_intake.hpp"
@@ -34,7 +35,7 @@ void add_service_operations(ControlServer::Operations& operations, AccountNode& 
     const bool live = request.at("live").as_bool(), changed = broker.set_live(live, by, reason);
     if (changed)
       node.record(
-          live ? "LIVE_APPROVED" : "LIVE_REVOKED", live ? Severity::warning : Severity::critical, std::string(by.text()),
+          live ? Code::LIVE_APPROVED : Code::LIVE_REVOKED, live ? Severity::warning : Severity::critical, std::string(by.text()),
           (live ? "Orders are now sent to the broker: " : "The account is in a dry run, so not even exits are sent: ") + reason);
     return object{{"changed", changed}};
   };

@@ -14,6 +14,7 @@
 #include "app/gateway/status/console_status.hpp"
 #include "app/gateway/status/readiness.hpp"
 #include "app/gateway/wire/problem.hpp"
+#include "messages/codes.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
 
@@ -67,7 +68,7 @@ Problem problem_here(const std::exception& error) {
 // Unlike the plain probe, it ignores the broker. One parked account does not take the others out of service.
 std::string why_not_for_proxy(const Mirrors& mirrors) {
   const ConsoleStatus status = console_status(mirrors, Principal{});
-  return std::ranges::any_of(status.accounts, &AccountStatus::current) ? "" : "NO_LEADER";
+  return std::ranges::any_of(status.accounts, &AccountStatus::current) ? "" : std::string(text_of(Code::NO_LEADER));
 }
 
 }  // namespace

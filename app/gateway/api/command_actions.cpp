@@ -12,6 +12,7 @@
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
 #include "app/gateway/reads/idle_cash.hpp"
+#include "messages/codes.hpp"
 #include "node/account/admission/command_parties.hpp"
 #include "node/operations/answers/account_trial.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
@@ -266,7 +267,7 @@ HttpAnswer announce_deposit(RequestContext& context) {
     if (!std::string_view(denial.what()).starts_with("denied TRANSFERS_OFF")) throw;
   }
   context.mirrors.journal().ask({{"op", "note"},
-                                 {"rule", "DEPOSIT_ANNOUNCED"},
+                                 {"rule", text_of(Code::DEPOSIT_ANNOUNCED)},
                                  {"severity", "info"},
                                  {"subject", context.who.of},
                                  {"text", "Investor " + context.who.of + " announced a deposit of " + announced.amount +

@@ -12,6 +12,7 @@
 #include "app/gateway/api/signal_deliveries.hpp"
 #include "app/gateway/api/user_policy.hpp"
 #include "app/gateway/users/console_certificate.hpp"
+#include "messages/codes.hpp"
 #include "node/core/control/line_socket.hpp"
 #include "persistence/atomic_file.hpp"
 #include "persistence/private_directory.hpp"
@@ -103,7 +104,7 @@ class Console::Components {
     const std::string problem = proxy_.update(*users_.directory(), *server_), origin = proxy_.origin();
     mirrors_.node().announce_console(origin.empty() ? own_url_ : origin + '/');
     if (!problem.empty() && problem != proxy_problem_)
-      record({RuleId("PROXY_LOST"),
+      record({Code::PROXY_LOST,
               Severity::warning,
               node_.empty() ? "console" : node_,
               fmt::format("{} does not lead to {}, so webhooks may be lost. {}", origin,

@@ -199,8 +199,8 @@ Keyed<OpenAlertRow> unacknowledged_alerts(QueryContext& query) {
   // The journal cannot record this alert while it lasts.
   const AccountHealth* health = query.now && query.health ? query.health->find(query.account.account().text()) : nullptr;
   if (health && health->leader.empty())
-    rows.push_back({"NO_LEADER",
-                    {RuleId("NO_LEADER"), health->account, no_leader_text(*health),
+    rows.push_back({std::string(text_of(Code::NO_LEADER)),
+                    {Code::NO_LEADER, health->account, no_leader_text(*health),
                      health->leader_lost_at != 0 ? Time{health->leader_lost_at} : query.account.at(), 1}});
   for (const auto& [key, group] : query.account.happenings().open_alerts().groups()) {
     const AlertTriggered& alert = group.newest;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/risk_authority/scopes.hpp"
+#include "messages/codes.hpp"
 #include "node/core/remedies.hpp"
 
 namespace tally {
@@ -24,15 +25,6 @@ std::optional<std::uint32_t> data_age_ms(const NodeStatus& node, const AccountHe
   return static_cast<std::uint32_t>(std::min<std::int64_t>(age, UINT32_MAX));
 }
 
-// Empty if only operators and auditors see the problem.
-std::string public_problem_text(const std::string& code) {
-  if (code == "BROKER_DISCONNECTED") return "The broker is disconnected, so no order is sent and recent fills may be missing.";
-  if (code == "PRICES_STALE") return "Some prices are not current, so equity may be out of date.";
-  if (code == "DRY_RUN") return "The account is in a dry run, so no order is sent.";
-  if (code == "STRATEGY_WARMING_UP" || code == "KEY_EXPIRING" || code == "ENTRY_MISSED") return {};
-  return "Some entries and exits of this account may be delayed.";
-}
-
 StatusProblem detailed_problem(const HealthProblem& problem) {
   const Severity severity = problem.is_critical()        ? Severity::critical
                             : problem.severity == "info" ? Severity::info
@@ -48,6 +40,11 @@ StatusProblem detailed_problem(const HealthProblem& problem) {
           problem.subscriptions.empty() ? std::nullopt : std::optional(problem.subscriptions)};
 }
 
+// A problem that the console finds itself.
+StatusProblem console_problem(ProblemCode code, std::string text, std::optional<Time> since = {}) {
+  return {std::string(text_of(code.code)), row_of_code(code.code).problem.severity, std::move(text), since};
+}
+
 // The leader's remedy names the halt's scope or the stopped actor.
 std::string hosted_remedy(const AccountHealth* health, const std::string& code) {
   if (health)
@@ -58,7 +55,7 @@ std::string hosted_remedy(const AccountHealth* health, const std::string& code) 
 
 void add_remedy_options(std::vector<StatusProblem>& problems, const RemedyOptions& options) {
   for (StatusProblem& problem : problems)
-    if (problem.remedy) problem.remedy = with_options(*problem.remedy, options);
+    if (problem.remedy) problem.remedy = completed_remedy(problem.code, *problem.remedy, options);
 }
 
 void add_node_problems_and_remedies(AccountStatus& status, const NodeStatus& node) {
@@ -73,9 +70,11 @@ void add_hosted_problems(AccountStatus& status, const AccountHealth& health, boo
   status.clock = health.hosted.clock;
   for (const HealthProblem& problem : problems_of(health)) {
     // add_trading_problems() takes these from the mirror, which also knows whom they concern.
-    if (problem.code == "TRADING_HALTED" || problem.code == "ACTOR_STOPPED" || problem.code == "NOT_RECONCILED") continue;
+    if (problem.code == Code::TRADING_HALTED || problem.code == Code::ACTOR_STOPPED || problem.code == Code::NOT_RECONCILED)
+      continue;
     StatusProblem shown = detailed_problem(problem);
-    if (!detailed) shown = {shown.code, shown.severity, public_problem_text(problem.code), shown.since};
+    if (!detailed)
+      shown = {shown.code, shown.severity, std::string(public_text_of(problem.row(), problem.is_critical())), shown.since};
     if (!shown.text.empty() && std::ranges::count(status.problems, shown.text, &StatusProblem::text) == 0)
       status.problems.push_back(std::move(shown));
   }
@@ -110,14 +109,14 @@ void add_trading_problems(AccountStatus& status, const TradingState& trading, co
     status.halted = true;
     std::string text = halt_text(*halt, who);
     if (sees_everything(who) && trading.halts.size() > 1) text += " (and " + std::to_string(trading.halts.size() - 1) + " more)";
-    status.problems.push_back({"TRADING_HALTED", Severity::critical, std::move(text)});
+    status.problems.push_back(console_problem(Code::TRADING_HALTED, std::move(text)));
   }
   if (trading.stopped_actors > 0 && sees_everything(who))
-    status.problems.push_back({"ACTOR_STOPPED", Severity::critical, stopped_actors_text(trading.stopped_actors)});
+    status.problems.push_back(console_problem(Code::ACTOR_STOPPED, stopped_actors_text(trading.stopped_actors)));
   else if (trading.shared_actor_stopped || (who.role == Role::investor && trading.stopped_investors.contains(who.of)))
-    status.problems.push_back({"ACTOR_STOPPED", Severity::critical,
-                               "A component of the server has stopped. Requests may be queued until an operator resumes it."});
-  if (!trading.reconciled) status.problems.push_back({"NOT_RECONCILED", Severity::warning, std::string(not_reconciled_text)});
+    status.problems.push_back(console_problem(
+        Code::ACTOR_STOPPED, "A component of the server has stopped. Requests may be queued until an operator resumes it."));
+  if (!trading.reconciled) status.problems.push_back(console_problem(Code::NOT_RECONCILED, std::string(not_reconciled_text)));
 }
 
 AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Symbol account, const Principal& who) {
@@ -127,19 +126,20 @@ AccountStatus account_status(const Mirrors& mirrors, const NodeStatus& node, Sym
   status.age_ms = data_age_ms(node, health, mirror);
   if (health && !health->hosted.mode.empty()) status.mode = health->hosted.mode;
   if (!node.reachable || !mirrors.connected()) {
-    status.problems.push_back({"NODE_UNREACHABLE", Severity::critical,
-                               "The console cannot reach its node. The figures are the last known ones, and commands fail."});
+    status.problems.push_back(console_problem(
+        Code::NODE_UNREACHABLE, "The console cannot reach its node. The figures are the last known ones, and commands fail."));
   } else if (health && health->leader.empty()) {
-    status.problems.push_back({"NO_LEADER", Severity::critical,
-                               sees_everything(who) ? no_leader_text(*health)
-                                                    : "The account has no leader, so nothing is traded and no request is "
-                                                      "accepted. The figures are the last known ones.",
-                               time_if_known(health->leader_lost_at)});
+    status.problems.push_back(console_problem(Code::NO_LEADER,
+                                              sees_everything(who)
+                                                  ? no_leader_text(*health)
+                                                  : "The account has no leader, so nothing is traded and no request is "
+                                                    "accepted. The figures are the last known ones.",
+                                              time_if_known(health->leader_lost_at)));
   } else {
     status.current = health && health->current() && !mirror.behind && status.age_ms && *status.age_ms <= mirror_lag_ms_max;
     if (!status.current)
       status.problems.push_back(
-          {"CATCHING_UP", Severity::critical, "This console is catching up with the journal. Its figures are not current yet."});
+          console_problem(Code::CATCHING_UP, "This console is catching up with the journal. Its figures are not current yet."));
     if (health) status.leader = health->leader;
     if (health) add_hosted_problems(status, *health, sees_everything(who));
     if (health && sees_everything(who)) add_operator_tasks(status, *node.health, *health);
@@ -173,13 +173,14 @@ ConsoleStatus console_status(const Mirrors& mirrors, const Principal& who) {
 
 std::string console_not_ready(const Mirrors& mirrors, std::string_view account) {
   const NodeStatus node = mirrors.node().latest();
-  if (!node.reachable) return "NODE_UNREACHABLE";
+  if (!node.reachable) return std::string(text_of(Code::NODE_UNREACHABLE));
   if (std::string why = why_not_ready(*node.health, account); !why.empty()) return why;
   const std::vector<Symbol> mirrored = mirrors.accounts();
   for (const AccountHealth& one : node.health->accounts) {
     if (!account.empty() && one.account != account) continue;
     const auto name = std::ranges::find(mirrored, one.account, &Symbol::text);
-    if (name == mirrored.end() || !account_status(mirrors, node, *name, Principal{}).current) return "CATCHING_UP";
+    if (name == mirrored.end() || !account_status(mirrors, node, *name, Principal{}).current)
+      return std::string(text_of(Code::CATCHING_UP));
   }
   return "";
 }

@@ -4,6 +4,7 @@
 // code, and the user needs both.
 #include <algorithm>
 
+#include "messages/codes.hpp"
 #include "node/storage/users/secret.hpp"
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/user_rules.hpp"
@@ -213,7 +214,7 @@ Users::ChangeResult Users::submit(const AccessChange& change, const Requester& b
   for (const UserRecord* record : users->ordered()) {  // the log has chosen the request's id
     if (!record->extension.request || record->extension.request->link_hash != link_hash) continue;
     result.request = record->id;
-    queue_alert("APPROVAL_NEEDED", change.user, record->text + " Another operator must approve it on the Users screen");
+    queue_alert(Code::APPROVAL_NEEDED, change.user, record->text + " Another operator must approve it on the Users screen");
   }
   return result;
 }

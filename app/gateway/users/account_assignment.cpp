@@ -3,6 +3,7 @@
 
 #include "app/gateway/users/user_rules.hpp"
 #include "app/gateway/users/users.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -47,7 +48,7 @@ void Users::assign_accounts() {
   }
   if (ambiguous > ambiguous_logins_named_max) names += " and others";
   if (ambiguous > 0)
-    queue_alert("ACCOUNT_NEEDED", "people",
+    queue_alert(Code::ACCOUNT_NEEDED, "people",
                 "these logins have no access, because their investor or signal source exists in several accounts: " + names +
                     ". Choose the account on the Users screen, or with `tally user assign`");
 }

@@ -1,6 +1,7 @@
 #include "app/gateway/users/failed_logins.hpp"
 
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -22,7 +23,7 @@ std::optional<AlertTriggered> FailedLogins::due(Time now) {
   const Severity severity = count_ < 10 ? Severity::info : Severity::warning;
   *this = {};
   next_ = now + every_ns;
-  return AlertTriggered{RuleId("LOGIN_FAILED"), severity, "people", text, now};
+  return AlertTriggered{Code::LOGIN_FAILED, severity, "people", text, now};
 }
 
 }  // namespace tally

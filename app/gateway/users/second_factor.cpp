@@ -5,6 +5,7 @@
 #include "app/gateway/users/totp.hpp"
 #include "app/gateway/users/user_rules.hpp"
 #include "app/gateway/users/users.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -50,7 +51,7 @@ std::optional<std::string> Users::check_code(const std::string& name, std::strin
   });
   if (failures == 0) return id;
   if (failures >= code_attempts_before_pause)
-    queue_alert("CODE_FAILED", name,
+    queue_alert(Code::CODE_FAILED, name,
                 std::to_string(failures) + " logins of user " + name +
                     " had the right password and an incorrect code. If that was someone else, reset the password and revoke the "
                     "user's API tokens");

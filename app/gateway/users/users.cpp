@@ -138,9 +138,9 @@ void Users::record_failed_logins() {
   });
 }
 
-void Users::queue_alert(const char* rule, const std::string& subject, std::string text) {
+void Users::queue_alert(Code rule, const std::string& subject, std::string text) {
   const std::scoped_lock lock(mutex_);
-  alerts_.insert_or_assign(rule, AlertTriggered{RuleId(rule), Severity::warning, subject, std::move(text), now()});
+  alerts_.insert_or_assign(std::string(text_of(rule)), AlertTriggered{rule, Severity::warning, subject, std::move(text), now()});
 }
 
 void Users::raise_alerts() {

@@ -21,6 +21,7 @@
 #include "app/gateway/users/login_pauses.hpp"
 #include "app/gateway/users/password.hpp"
 #include "app/gateway/users/principal.hpp"
+#include "messages/codes.hpp"
 #include "node/storage/users/user_directory.hpp"
 #include "node/core/failure.hpp"
 #include "node/core/worker.hpp"
@@ -233,7 +234,7 @@ class Users {
                       const std::optional<std::string>& checked_factor = {});
   void record_session_use(std::int64_t unrecorded_ns);
   void record_failed_logins();
-  void queue_alert(const char* rule, const std::string& subject, std::string text);
+  void queue_alert(Code rule, const std::string& subject, std::string text);
   void raise_alerts();
   void maintain();
 

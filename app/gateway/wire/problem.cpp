@@ -4,6 +4,7 @@
 
 #include "app/gateway/users/users.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "messages/utf8.hpp"
 #include "node/core/failure.hpp"
@@ -30,7 +31,7 @@ Problem problem_of(const std::exception& error) {
   const std::string why = error.what();
   if (const auto* pause = dynamic_cast<const TooManyLogins*>(&error))
     return {429, "Too many login attempts", why, {}, "again", static_cast<int>(pause->pause_s)};
-  if (is<CodeRequired>(error)) return {401, "Code required", why, "CODE_REQUIRED"};
+  if (is<CodeRequired>(error)) return {401, "Code required", why, std::string(text_of(Code::CODE_REQUIRED))};
   if (is<NotLetIn>(error)) return {401, "Unauthorized", why};
   if (is<BadRequest, JsonError, NameError, TimeError>(error)) return {400, "Bad request", why};
   if (is<NotFound>(error)) return {404, "Not found", why};

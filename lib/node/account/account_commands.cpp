@@ -1,5 +1,6 @@
 // How commands and the venue's reports enter a running account. The rules are in node/account/admission.
 #include "actors/unattended_withdrawals.hpp"
+#include "messages/codes.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/source_directions.hpp"
 #include "node/account/typo_warnings.hpp"
@@ -92,18 +93,18 @@ bool AccountNode::admit(Message& said) {
 
 bool AccountNode::admit_revision(Message& said) {
   const TradeRevisionReported revision = std::get<TradeRevisionReported>(said);
-  const auto alert = [&](std::string_view rule, Severity severity, const std::string& text) {
-    node_->submit(account(), {AlertTriggered{RuleId(rule), severity, std::string(revision.execution.text()), text, time_->now()}},
-                  name_);
+  const auto alert = [&](Code rule, Severity severity, const std::string& text) {
+    node_->submit(account(), {AlertTriggered{rule, severity, std::string(revision.execution.text()), text, time_->now()}}, name_);
   };
   AdmissionContext context = admission();
   if (!admit_report(said, context)) {
     if (!refusals_.is_first(revision.revision)) return false;
-    alert("FILL_UNKNOWN", Severity::critical, "the venue revised a trade that matches no fill of this account: " + revision.text);
+    alert(Code::FILL_UNKNOWN, Severity::critical,
+          "the venue revised a trade that matches no fill of this account: " + revision.text);
     node_->submit(account(), {RequestReconciliation{fresh_key(), "the venue revised an unknown trade"}}, name_);
     return false;
   }
-  for (const std::string& note : context.notes) alert("CORRECTED_IN_PART", Severity::warning, note);
+  for (const std::string& note : context.notes) alert(Code::CORRECTED_IN_PART, Severity::warning, note);
   const auto why = boundary::refusal(said, context.boundary_context());  // only the fill names the product
   if (why) refuse(*why);
   return !why;

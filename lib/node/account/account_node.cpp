@@ -7,6 +7,7 @@
 #include "actors/programs.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/catalog.hpp"
+#include "messages/codes.hpp"
 #include "messages/formats.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/fresh_key.hpp"
@@ -207,7 +208,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.worth = [this](const OrderCommanded& order) { return worth_of(order); };
   options.admit = [this](Message& said) { return admit(said); };
   options.not_understood = [this](const std::string& why) {
-    AlertTriggered alert{RuleId("VENUE_NOT_UNDERSTOOD"), Severity::critical, profile_.venue_reach.address,
+    AlertTriggered alert{Code::VENUE_NOT_UNDERSTOOD, Severity::critical, profile_.venue_reach.address,
                          "the venue is reachable, but this node cannot parse its messages. "
                          "No orders are sent until this is fixed: " + why, time_->now()};
     node_->submit(account(), {std::move(alert)}, name_);
@@ -229,7 +230,7 @@ std::unique_ptr<RemoteVenueLink> AccountNode::remote_link(const ActingRight& rig
   options.objection = [this](const VenueTraits& traits) { return venue_guard_->objection(traits); };
   options.accepted = [this](const VenueTraits& traits) { record_connection(traits); };
   options.refused = [this](const std::string& why) {
-    AlertTriggered alert{RuleId("VENUE_REFUSED"), Severity::critical, profile_.venue_reach.address,
+    AlertTriggered alert{Code::VENUE_REFUSED, Severity::critical, profile_.venue_reach.address,
                          "The account is not connected to its venue, and no orders are sent: " + why, time_->now()};
     node_->submit(account(), {std::move(alert)}, name_);
   };

@@ -17,6 +17,7 @@
 #include <mutex>
 #include <span>
 
+#include "messages/codes.hpp"
 #include "node/account/denial_log.hpp"
 #include "node/storage/accounting_outlook.hpp"
 #include "node/storage/heard_sources.hpp"
@@ -109,6 +110,9 @@ class AccountNode {
   bool venue_connected() const { return link_->tells_prices(); }  // an embedded venue always is
   // On record, by no entity: what a node or a drill has to say about the account. Answered when it is durable.
   Outcome record(std::string_view rule, Severity severity, std::string subject, std::string text);
+  Outcome record(Code code, Severity severity, std::string subject, std::string text) {
+    return record(text_of(code), severity, std::move(subject), std::move(text));
+  }
   const std::string& name() const { return name_; }
   BarTape& tape() { return *tape_; }                            // of the venue's bars, wherever it is
   std::uint16_t format() const { return format_ ? format_() : newest_format; }  // the newest that all nodes read

@@ -5,16 +5,17 @@
 
 #include "actors/subscription/rules.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
 
 // What the venue would refuse, and a book does not order (docs/reference/orders.md).
-constexpr std::array<std::string_view, 5> not_ordered{"NOT_TRADING", "LOT_NOT_OF_VENUE", "QUANTITY_BELOW_MINIMUM",
-                                                      "NOTIONAL_BELOW_MINIMUM", "ORDER_DENIED"};
+constexpr std::array<Code, 5> not_ordered{Code::NOT_TRADING, Code::LOT_NOT_OF_VENUE, Code::QUANTITY_BELOW_MINIMUM,
+                                          Code::NOTIONAL_BELOW_MINIMUM, Code::ORDER_DENIED};
 
 bool never_left(RuleId rule) {
-  return rules::leaves_unsized(rule) || std::ranges::find(not_ordered, rule.text()) != not_ordered.end();
+  return rules::leaves_unsized(rule) || std::ranges::any_of(not_ordered, [&](Code code) { return rule == code; });
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/host/live/shifted_clock.hpp"
+#include "messages/codes.hpp"
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/shard_names.hpp"
 
@@ -85,7 +86,7 @@ std::vector<Message> VenueGuard::connect(const VenueTraits& traits, Time now) {
     records.emplace_back(allowed);
   const bool mixed = origins_.simulated && has_real_trades_for(traits);
   if (!std::exchange(connected_, true) && mixed)
-    records.emplace_back(AlertTriggered{RuleId("SIMULATED_AND_REAL_TRADES"), Severity::critical, std::string(venue_.text()),
+    records.emplace_back(AlertTriggered{Code::SIMULATED_AND_REAL_TRADES, Severity::critical, std::string(venue_.text()),
                                         "This account has both simulated and real trades, so its books may include simulated "
                                         "P&L. Compare each investor's statement with the broker's before you pay a withdrawal. "
                                         "See docs/live-trading.md#simulated-and-real-trades",

@@ -10,6 +10,7 @@
 #include "files/time_text.hpp"
 #include "files/yaml_section.hpp"
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
 #include "messages/order_obstacle.hpp"
 #include "node/core/failure.hpp"
@@ -31,7 +32,7 @@ void guarded(BrokerDesk& desk, const std::string& subject, Call call) {
   try {
     call();
   } catch (const std::exception& error) {
-    desk.note("ADAPTER_FAILED", Severity::critical, subject, error.what());
+    desk.note(Code::ADAPTER_FAILED, Severity::critical, subject, error.what());
   }
 }
 
@@ -240,7 +241,7 @@ Outcome BrokerNode::answer(const Asked& asked) {
   if (const auto* question = std::get_if<VenueStateRequested>(&asked.message)) return answer(*question, asked.producer);
   if (const auto* decided = std::get_if<PlacementDecided>(&asked.message)) return answer(*decided, asked.producer);
   if (const auto* page = std::get_if<JournalExtracted>(&asked.message)) return answer(*page, asked.producer);
-  return {false, "NOT_A_COMMAND", 0, {}};
+  return {false, std::string(text_of(Code::NOT_A_COMMAND)), 0, {}};
 }
 
 // Under mutex_.
@@ -369,7 +370,8 @@ Outcome BrokerNode::answer(PlacementDecided decided, const std::string& producer
 }
 
 Outcome BrokerNode::answer(const JournalExtracted& page, const std::string& producer) {
-  if (page.at == extract_.at && extract_.orders.size() > extracted_orders_max) return {false, "EXTRACT_TOO_LARGE", 0, {}};
+  if (page.at == extract_.at && extract_.orders.size() > extracted_orders_max)
+    return {false, std::string(text_of(Code::EXTRACT_TOO_LARGE)), 0, {}};
   append_page(extract_, page);
   if (!page.last) return {true, {}, 0, {}};
   const JournalExtracted extract = std::exchange(extract_, {});
@@ -450,8 +452,7 @@ void BrokerNode::say(std::vector<Message> reports) {
   {
     std::lock_guard lock(mutex_);
     if (strange > 0)
-      record_note(RuleId("ADAPTER_FAILED"), Severity::critical, broker_,
-                  "the adapter emitted a message that is not a broker report");
+      record_note(Code::ADAPTER_FAILED, Severity::critical, broker_, "the adapter emitted a message that is not a broker report");
     for (const Message& report : reports)
       if (const auto* state = std::get_if<VenueStateReported>(&report); state && state->complete)
         listed_orders_ = state->open_orders;
@@ -535,9 +536,9 @@ RecordCoverage BrokerNode::coverage() const {
 
 void BrokerNode::note(std::string_view rule, Severity severity, std::string subject, std::string text) {
   std::lock_guard lock(mutex_);
-  if (rule == "KEY_EXPIRES") return void(key_expires_ = text);  // only the status needs it
-  if (rule == "MARGIN_LOW") low_margin_ = text;
-  if (rule == "MARGIN_RESTORED") low_margin_.clear();
+  if (rule == Code::KEY_EXPIRES) return void(key_expires_ = text);  // only the status needs it
+  if (rule == Code::MARGIN_LOW) low_margin_ = text;
+  if (rule == Code::MARGIN_RESTORED) low_margin_.clear();
   record_note(RuleId(rule), severity, std::move(subject), std::move(text));
 }
 

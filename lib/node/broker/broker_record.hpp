@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "actors/dedupe_window.hpp"
+#include "messages/codes.hpp"
 #include "venues/broker.hpp"
 #include "persistence/journal.hpp"
 
@@ -27,14 +28,14 @@ namespace tally {
 
 // The codes of the notes that a broker process records as AlertTriggered.
 namespace desk_note {
-inline const RuleId order_named{"ORDER_NAMED"};        // subject: the order; text: a client id
-inline const RuleId order_refused{"ORDER_REFUSED"};    // subject: the order; text: why it was not sent
-inline const RuleId dry_run{"DRY_RUN"};                // subject: the order; text: the request that was not sent
-inline const RuleId go_live{"GO_LIVE"};                // subject: the operator; text: the reason
-inline const RuleId account_bound{"ACCOUNT_BOUND"};    // subject: when the account was created
-inline const RuleId order_resolved{"ORDER_RESOLVED"};  // subject: the order; text: the operator and the reason
-inline const RuleId connected{"BROKER_CONNECTED"};
-inline const RuleId lost{"BROKER_LOST"};
+inline const RuleId order_named{Code::ORDER_NAMED};        // subject: the order; text: a client id
+inline const RuleId order_refused{Code::ORDER_REFUSED};    // subject: the order; text: why it was not sent
+inline const RuleId dry_run{Code::DRY_RUN};                // subject: the order; text: the request that was not sent
+inline const RuleId go_live{Code::GO_LIVE};                // subject: the operator; text: the reason
+inline const RuleId account_bound{Code::ACCOUNT_BOUND};    // subject: when the account was created
+inline const RuleId order_resolved{Code::ORDER_RESOLVED};  // subject: the order; text: the operator and the reason
+inline const RuleId connected{Code::BROKER_CONNECTED};
+inline const RuleId lost{Code::BROKER_LOST};
 }  // namespace desk_note
 
 class BrokerRecord {

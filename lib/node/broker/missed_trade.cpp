@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 
 std::optional<std::string> enter_missed_trade(const MissedTrade& trade, BrokerDesk& desk) {
@@ -29,7 +31,7 @@ std::optional<std::string> enter_missed_trade(const MissedTrade& trade, BrokerDe
   report.text = "entered by " + trade.by + ": " + trade.reason;
   report.at = trade.at == Time{} ? desk.now() : trade.at;
   report.account = order->command.account;
-  desk.note("TRADE_ENTERED", Severity::warning, std::string(report.order.text()),
+  desk.note(Code::TRADE_ENTERED, Severity::warning, std::string(report.order.text()),
             trade.by + " entered " + trade.quantity.text() + " at " + trade.price.text() + ": " + trade.reason);
   desk.say({Message(std::move(report))});
   return std::nullopt;

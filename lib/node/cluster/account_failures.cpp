@@ -4,6 +4,7 @@
 
 #include <boost/json.hpp>
 
+#include "messages/codes.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "node/cluster/hosting.hpp"
 
@@ -71,7 +72,8 @@ void HostedAccount::record_failures(const Hosting& hosting) {
     rows = failures_told_.all();
     parked_.clear();
   }
-  for (const auto& [node, signature] : rows) hosting.node->record("HOSTING_FAILED", Severity::critical, id_text(node), signature);
+  for (const auto& [node, signature] : rows)
+    hosting.node->record(Code::HOSTING_FAILED, Severity::critical, id_text(node), signature);
 }
 
 // Hosted, and still so after a while.

@@ -7,6 +7,7 @@
 #include <array>
 #include <thread>
 
+#include "messages/codes.hpp"
 #include "node/cluster/cluster_address.hpp"
 #include "node/cluster/node_calls.hpp"
 #include "node/cluster/node_defaults.hpp"
@@ -41,10 +42,7 @@ std::optional<std::string> looked_up_host(const std::string& name) {
   return std::nullopt;
 }
 
-HealthProblem no_network_problem() {
-  return {"NO_NETWORK", "warning", "It has no network, and waits for one.",
-          "",           0,         "Connect that machine. tallyd needs no restart."};
-}
+HealthProblem no_network_problem() { return problem_of(Code::NO_NETWORK, "It has no network, and waits for one."); }
 
 }  // namespace
 
@@ -105,9 +103,9 @@ std::vector<HealthProblem> AddressWatch::listen() {
     cause = "the machine does not have this address";
   }
   if (hosts_.empty()) return {no_network_problem()};
-  return {{"ADDRESS_MISSING", "warning", "Other nodes cannot connect to it at " + text_of(listen_) + ": " + cause + '.', "", 0,
-           "Restore that address. Or stop that tallyd, run `tally cluster set-address " + book_.name() +
-               " auto` there to listen on every interface, and start it again."}};
+  return {problem_of(Code::ADDRESS_MISSING, "Other nodes cannot connect to it at " + text_of(listen_) + ": " + cause + '.', "",
+                     "Restore that address. Or stop that tallyd, run `tally cluster set-address " + book_.name() +
+                         " auto` there to listen on every interface, and start it again.")};
 }
 
 // A listener outlasts its address, and works again if the address returns.

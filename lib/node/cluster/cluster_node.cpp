@@ -7,6 +7,7 @@
 #include <thread>
 #include <boost/json.hpp>
 
+#include "messages/codes.hpp"
 #include "messages/json.hpp"
 #include "node/cluster/broker_files.hpp"
 #include "node/account/bundle/account_configuration.hpp"
@@ -84,8 +85,7 @@ NodeHealth as_removed(NodeHealth health) {
   for (AccountHealth& account : health.accounts) {
     account.leader.clear();
     account.leader_detail = "Node " + health.node + " was removed from the cluster, and the other nodes may still be trading.";
-    account.hosted.problems = {{"REMOVED", "critical", account.leader_detail, health.node, 0,
-                                "Stop tallyd here. To add this machine again, join with an empty data directory."}};
+    account.hosted.problems = {problem_of(Code::REMOVED, account.leader_detail, health.node)};
   }
   return health;
 }
@@ -314,13 +314,13 @@ void ClusterNode::watch_certificates() {
 void ClusterNode::watch_members() {
   NodeAlerts::View view{book_.self(), book_.members(), calls_.reachable(), journal_->replicas()};
   std::erase_if(view.accounts, [](const auto& replica) { return !is_account_shard(replica.shard); });
-  const auto record = [this](Symbol account, const char* rule, const std::string& node, const std::string& text) {
+  const auto record = [this](Symbol account, Code rule, const std::string& node, const std::string& text) {
     try {
-      leaders_.run_once(account, "node_alert", {{"op", "node_alert"}, {"rule", rule}, {"node", node}, {"text", text}});
+      leaders_.run_once(account, "node_alert", {{"op", "node_alert"}, {"rule", text_of(rule)}, {"node", node}, {"text", text}});
     } catch (const Refused&) {
       return false;
     } catch (const Failure& failure) {   // it may have been recorded
-      spdlog::warn("{}: the alert {} is not confirmed: {}", account.text(), rule, failure.what());
+      spdlog::warn("{}: the alert {} is not confirmed: {}", account.text(), text_of(rule), failure.what());
     }
     return true;
   };
@@ -350,11 +350,9 @@ std::vector<HealthProblem> ClusterNode::problems() const {
   std::vector<HealthProblem> problems = *failover_problems_.get();
   for (HealthProblem& problem : addresses_.problems()) problems.push_back(std::move(problem));
   if (clocks_.apart())
-    problems.push_back({"CLOCK_APART", "warning", "Its " + clocks_.text() + ", so it leads only if no other node can.", "", 0,
-                        "Turn on time synchronization on that machine, with timedatectl set-ntp true."});
+    problems.push_back(problem_of(Code::CLOCK_APART, "Its " + clocks_.text() + ", so it leads only if no other node can."));
   if (journal_->accepts_commands() && !journal_->has_room_to_lead())   // below the reserve, every kind of node reports it
-    problems.push_back({"DISK_LOW", "warning", "Its disk is nearly full, so it declines the leadership.", "", 0,
-                        "Free some space on that disk."});
+    problems.push_back(problem_of(Code::DISK_LOW, "Its disk is nearly full, so it declines the leadership."));
   return problems;
 }
 
@@ -537,7 +535,7 @@ ControlServer::Operations ClusterNode::operations() {
     NodeHealth nodes = members_.is_removed(book_.self()) ? NodeHealth{} : health_.report();
     nodes.problems = problems_of(nodes);
     for (const HealthProblem& task : nodes.tasks)
-      if (task.code == "NO_FAILOVER") nodes.problems.push_back(task);
+      if (task.code == Code::NO_FAILOVER) nodes.problems.push_back(task);
     status["problems"] = health_json(nodes).at("problems");
     return status;
   };

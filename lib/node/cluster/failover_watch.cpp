@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 namespace {
 
@@ -16,16 +18,17 @@ void add_link_problems(const NodeAlerts::View& view, const FailoverWatch::Links&
   for (const ClusterMember& member : view.members) {
     if (member.gone || member.id == view.self) continue;
     if (!view.reachable.contains(member.id) && links.reached_by_peers.contains(member.id))
-      problems.push_back({"LINK_DOWN", "warning",
-                          fmt::format("It cannot reach node {} at {}, although another node can. A failover may not work.",
-                                      member.name, member.address),
-                          member.name, 0, "Check the address of node " + member.name + ", and the firewalls in between."});
+      problems.push_back(
+          problem_of(Code::LINK_DOWN,
+                     fmt::format("It cannot reach node {} at {}, although another node can. A failover may not work.",
+                                 member.name, member.address),
+                     member.name, "Check the address of node " + member.name + ", and the firewalls in between."));
     if (const auto trip = links.round_trips.find(member.id);
         trip != links.round_trips.end() && trip->second / ns_per_ms > limit_ms)
-      problems.push_back(
-          {"LINK_SLOW", "warning",
-           fmt::format("The round trip to node {} exceeds {} ms, so orders may not be sent.", member.name, limit_ms), member.name,
-           0, links.holds_understood ? "Use a faster network." : "Upgrade all nodes, or use a faster network."});
+      problems.push_back(problem_of(
+          Code::LINK_SLOW,
+          fmt::format("The round trip to node {} exceeds {} ms, so orders may not be sent.", member.name, limit_ms), member.name,
+          links.holds_understood ? "Use a faster network." : "Upgrade all nodes, or use a faster network."));
   }
 }
 
@@ -48,14 +51,11 @@ std::optional<HealthProblem> failover_problem(const NodeAlerts::View& view, cons
   }
   if (replica.members.size() == 1 || (has_successor && able > voters / 2)) return std::nullopt;
   if (replica.members.size() == 2)  // the operator's choice, and a lasting warning would hide real problems
-    return HealthProblem{"NO_FAILOVER",
-                         "info",
-                         "The cluster has two nodes, so trading stops if either one is down.",
-                         std::string(replica.shard.text()),
-                         0,
-                         "Add a node with `tally cluster invite`."};
-  HealthProblem problem{"NO_FAILOVER", "warning", fmt::format("If it fails, no node can take over {}. ", replica.shard.text()),
-                        std::string(replica.shard.text())};
+    return problem_of(Code::NO_FAILOVER, Severity::info, "The cluster has two nodes, so trading stops if either one is down.",
+                      std::string(replica.shard.text()), "Add a node with `tally cluster invite`.");
+  HealthProblem problem =
+      problem_of(Code::NO_FAILOVER, fmt::format("If it fails, no node can take over {}. ", replica.shard.text()),
+                 std::string(replica.shard.text()));
   problem.text += behind.empty() ? "The others are witnesses." : "Not caught up: " + behind + '.';
   problem.remedy = behind.empty() ? "Add a node with `tally cluster invite`."
                                   : "Wait. If the lag does not shrink, check that node's log, disk and network.";
@@ -72,13 +72,12 @@ std::vector<HealthProblem> FailoverWatch::look(Clock::time_point now, const Node
     CommitMarks& marks = marks_[replica.shard];
     if (now >= marks.next_at) marks = {marks.next, replica.committed, now + lag_max};
     if (replica.role == consensus::Role::stopped)
-      problems.push_back({"NO_FAILOVER", "warning", "It has stopped replicating " + account + ", so it cannot take over.",
-                          account, 0, "Read the cause in that node's log, and replace the node."});
+      problems.push_back(problem_of(Code::NO_FAILOVER, "It has stopped replicating " + account + ", so it cannot take over.",
+                                    account, "Read the cause in that node's log, and replace the node."));
     if (replica.role != consensus::Role::leader) continue;
     if (!replica.lease)
-      problems.push_back({"NO_LEASE", "critical",
-                          "It leads " + account + " but sends no order, because the others respond too late.", account, 0,
-                          "Check the network, and the load of the other nodes. Upgrade any older node."});
+      problems.push_back(problem_of(
+          Code::NO_LEASE, "It leads " + account + " but sends no order, because the others respond too late.", account));
     if (auto problem = failover_problem(view, replica, marks.expected)) problems.push_back(*std::move(problem));
   }
   auto before = std::exchange(sightings_, {});

@@ -1,3 +1,4 @@
+#include "messages/codes.hpp"
 #include "node/cluster/hosting.hpp"
 
 #include <spdlog/spdlog.h>
@@ -203,11 +204,11 @@ AccountNode& HostedAccount::build(Profile profile) {
   hosting->operations["feeds"] = [&feeds = hosting->feeds](const json::object&) { return feeds_json(feeds); };
   hosting->operations["certificate_alert"] = [&node = *hosting->node](const json::object& request) {
     const Severity severity = request.at("critical").as_bool() ? Severity::critical : Severity::warning;
-    throw_if_not_recorded(node.record("CERTIFICATE_EXPIRING", severity, text_at(request, "node"), text_at(request, "text")));
+    throw_if_not_recorded(node.record(Code::CERTIFICATE_EXPIRING, severity, text_at(request, "node"), text_at(request, "text")));
     return json::object{};
   };
   hosting->operations["outage_alert"] = [&node = *hosting->node](const json::object& request) {
-    throw_if_not_recorded(node.record("NO_LEADER", Severity::warning, text_at(request, "node"), text_at(request, "text")));
+    throw_if_not_recorded(node.record(Code::NO_LEADER, Severity::warning, text_at(request, "node"), text_at(request, "text")));
     return json::object{};
   };
   hosting->operations["node_alert"] = [&node = *hosting->node](const json::object& request) {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 namespace {
 
@@ -50,7 +52,7 @@ void NodeAlerts::watch_failovers(const View& view, const Record& record) {
   std::erase_if(failed, [&](const auto& entry) {
     const auto leader = std::ranges::find(view.members, entry.second, &ClusterMember::id);
     if (leader == view.members.end() || self == view.members.end()) return true;
-    return record(entry.first, "FAILOVER", leader->name,
+    return record(entry.first, Code::FAILOVER, leader->name,
                   fmt::format("Node {} stopped leading the account without a handover, and node {} took over. Check "
                               "`tally status`.",
                               leader->name, self->name));
@@ -71,7 +73,7 @@ void NodeAlerts::watch_absences(Clock::time_point now, const View& view, const R
       const bool votes =
           has_duty_in(replica, member.id, consensus::Duty::voter) || has_duty_in(replica, member.id, consensus::Duty::witness);
       if (replica.leader != view.self || !votes || absence.alerted.contains(replica.shard)) continue;
-      if (record(replica.shard, "NODE_LOST", member.name, lost_node_text(member.name, replica, view)))
+      if (record(replica.shard, Code::NODE_LOST, member.name, lost_node_text(member.name, replica, view)))
         absence.alerted.insert(replica.shard);
     }
   }

@@ -7,6 +7,7 @@
 #include <mutex>
 #include <set>
 
+#include "messages/codes.hpp"
 #include "node/config/cluster_settings.hpp"
 #include "persistence/replication/replica.hpp"
 
@@ -24,7 +25,7 @@ class NodeAlerts {
     std::vector<replication::ReplicaStatus> accounts{};
   };
   // Returns false if the alert must be offered again.
-  using Record = std::function<bool(Symbol account, const char* rule, const std::string& node, const std::string& text)>;
+  using Record = std::function<bool(Symbol account, Code rule, const std::string& node, const std::string& text)>;
 
   // Thread-safe, and returns at once.
   void leadership_changed(Symbol shard, const replication::Leadership& leadership);

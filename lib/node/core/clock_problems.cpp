@@ -3,6 +3,8 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "messages/codes.hpp"
+
 namespace tally {
 namespace {
 
@@ -17,17 +19,14 @@ std::string clock_error_text(std::int64_t ms) {
 }  // namespace
 
 std::vector<HealthProblem> clock_problems(const ClockStatus& status) {
-  const std::string remedy = "Check this machine's date, and turn on its time service with `timedatectl set-ntp true`.";
   if (status.verdict == ClockVerdict::corrected && std::abs(status.ahead_ms) >= reported_clock_error_ms)
-    return {{"CLOCK_WRONG", "warning",
-             "The system clock is " + clock_error_text(status.ahead_ms) + (status.ahead_ms < 0 ? " behind" : " ahead") +
-                 ". The node uses the time of " + (status.source == ClockSource::peers ? "the other nodes." : "the broker."),
-             "", 0, remedy}};
+    return {problem_of(Code::CLOCK_WRONG, "The system clock is " + clock_error_text(status.ahead_ms) +
+                                              (status.ahead_ms < 0 ? " behind" : " ahead") + ". The node uses the time of " +
+                                              (status.source == ClockSource::peers ? "the other nodes." : "the broker."))};
   if (std::abs(status.accepted_jump_ms) >= reported_clock_error_ms)
-    return {{"CLOCK_UNVERIFIED", "warning",
-             "The system clock jumped by " + clock_error_text(status.accepted_jump_ms) +
-                 ". The node uses the new time, although neither the broker nor other nodes have confirmed it.",
-             "", 0, remedy}};
+    return {problem_of(Code::CLOCK_UNVERIFIED,
+                       "The system clock jumped by " + clock_error_text(status.accepted_jump_ms) +
+                           ". The node uses the new time, although neither the broker nor other nodes have confirmed it.")};
   return {};
 }
 

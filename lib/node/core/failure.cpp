@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 
 #include "actors/host/live/outcome.hpp"
+#include "messages/codes.hpp"
 #include "persistence/journal.hpp"
 
 namespace tally {
@@ -39,7 +40,7 @@ int number_of(const std::exception& error) {
 std::string_view kind_in(const json::object& answer, std::string_view error) {
   if (const json::value* kind = answer.if_contains("kind"); kind && kind->is_string()) return kind->get_string();
   if (error.starts_with("UNKNOWN")) return kind_unknown;
-  return error.starts_with("NO_LEADER") || error.starts_with("BUSY") ? kind_again : "";
+  return error.starts_with(text_of(Code::NO_LEADER)) || error.starts_with("BUSY") ? kind_again : "";
 }
 
 std::string without_first_word(const std::string& error) {  // which OutcomeUnknown says itself

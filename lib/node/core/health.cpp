@@ -52,18 +52,23 @@ void read_health_value(const boost::json::value& json, T& value) {
   }
 }
 
+HealthProblem problem_since(HealthProblem problem, std::int64_t since) {
+  problem.since = since;
+  return problem;
+}
+
 std::vector<HealthProblem> account_problems(const AccountHealth& account) {
   if (account.leader.empty() && account.hosted.problems.empty())
-    return {{"NO_LEADER", "critical", no_leader_text(account), "", account.leader_lost_at}};
+    return {problem_since(problem_of(Code::NO_LEADER, no_leader_text(account)), account.leader_lost_at)};
   const HostedHealth& hosted = account.hosted;
   if (!hosted.problems.empty()) return hosted.problems;
   std::vector<HealthProblem> problems;
   if (hosted.clock.empty())
-    problems.push_back({"STATUS_UNKNOWN", "warning", "The account's leader has not reported its status."});
+    problems.push_back(problem_of(Code::STATUS_UNKNOWN, Severity::warning, "The account's leader has not reported its status."));
   if (hosted.broker == "disconnected")
-    problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(hosted), "", hosted.broker_lost_at});
+    problems.push_back(problem_since(problem_of(Code::BROKER_DISCONNECTED, broker_lost_text(hosted)), hosted.broker_lost_at));
   if (!hosted.stale_products.empty())
-    problems.push_back({"PRICES_STALE", "warning", stale_prices_text(hosted), "", hosted.stale_since});
+    problems.push_back(problem_since(problem_of(Code::PRICES_STALE, stale_prices_text(hosted)), hosted.stale_since));
   return problems;
 }
 
@@ -74,6 +79,20 @@ std::vector<HealthProblem> with_remedies(std::vector<HealthProblem> problems) {
 }
 
 }  // namespace
+
+HealthProblem problem_of(ProblemCode code, std::string text, std::string subject, std::string remedy) {
+  return problem_of(code, row_of_code(code.code).problem.severity, std::move(text), std::move(subject), std::move(remedy));
+}
+
+HealthProblem problem_of(ProblemCode code, Severity severity, std::string text, std::string subject, std::string remedy) {
+  if (remedy.empty()) remedy = remedy_for(text_of(code.code), subject);
+  return {std::string(text_of(code.code)),
+          boost::describe::enum_to_string(severity, ""),
+          std::move(text),
+          std::move(subject),
+          0,
+          std::move(remedy)};
+}
 
 const AccountHealth* NodeHealth::find(std::string_view account) const {
   const auto found = std::ranges::find(accounts, account, &AccountHealth::account);
@@ -94,7 +113,8 @@ std::vector<HealthProblem> problems_of(const NodeHealth& health) {
   std::vector<HealthProblem> problems;
   for (const ClusterNodeRow& node : health.nodes)
     if (!node.reachable)
-      problems.push_back({"NODE_LOST", "warning", "Node " + node.name + " is unreachable, so it cannot take over.", node.name});
+      problems.push_back(
+          problem_of(Code::NODE_LOST, "Node " + node.name + " is unreachable, so it cannot take over.", node.name));
   problems.insert(problems.end(), health.problems.begin(), health.problems.end());
   return with_remedies(std::move(problems));
 }
@@ -139,12 +159,12 @@ std::string stale_prices_text(const HostedHealth& hosted) {
 }
 
 std::string why_not_ready(const NodeHealth& health, std::string_view account) {
-  if (account.empty() ? health.accounts.empty() : !health.find(account)) return "NO_ACCOUNT";
+  if (account.empty() ? health.accounts.empty() : !health.find(account)) return std::string(text_of(Code::NO_ACCOUNT));
   for (const AccountHealth& one : health.accounts) {
     if (!account.empty() && one.account != account) continue;
-    if (one.leader.empty()) return "NO_LEADER";
-    if (one.hosted.broker != "connected") return "BROKER_DISCONNECTED";
-    if (!one.current()) return "CATCHING_UP";
+    if (one.leader.empty()) return std::string(text_of(Code::NO_LEADER));
+    if (one.hosted.broker != "connected") return std::string(text_of(Code::BROKER_DISCONNECTED));
+    if (!one.current()) return std::string(text_of(Code::CATCHING_UP));
   }
   return "";
 }

@@ -7,7 +7,7 @@
 
 namespace tally {
 
-// Empty if the status has no problem with this code.
+// The remedy of the code's row. Empty if the check writes it.
 std::string remedy_for(std::string_view code, std::string_view subject);
 
 // The options that a reader needs in order to run a command. Empty ones are left out.
@@ -18,11 +18,12 @@ struct RemedyOptions {
   bool can_confirm = true;  // otherwise a command that would ask for confirmation gets --yes
 };
 
-// Adds the options to each `tally ...` in the text. A command that is followed by a place, such as "on that machine", does not
-// get the reader's data directory.
+// Adds the options to each `tally ...` in the text.
 std::string with_options(std::string text, const RemedyOptions& options);
-// For a node that reports its own problem: adds its data directory to the commands that have to run there.
-std::string with_own_directory(std::string text, const std::string& data);
+// The same for a remedy. Commands that run on a particular node do not get the reader's data directory.
+std::string completed_remedy(std::string_view code, std::string remedy, RemedyOptions options);
+// For a node that reports its own problem: adds its data directory if the commands have to run there.
+std::string with_own_directory(std::string_view code, std::string remedy, const std::string& data);
 
 // The commands of a remedy that end its problem, as alternatives. Those that only show something are left out, and so are those
 // that need a step or a fact from outside.

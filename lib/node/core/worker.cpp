@@ -17,6 +17,7 @@
 
 #include "actors/host/live/node.hpp"
 #include "actors/host/live/shifted_clock.hpp"
+#include "messages/codes.hpp"
 #include "messages/utf8.hpp"
 #include "node/core/worker_faults.hpp"
 #include "node/core/worker_supervision.hpp"
@@ -466,8 +467,8 @@ std::optional<HealthProblem> problem_of_worker(const WorkerHealth& worker) {
   const std::string remedy =
       is_silent ? "Check that machine's disk and load. If " + worker.name + " stays silent in `tally tree`, restart tallyd there."
                 : "Read that node's log, and fix the cause. tallyd keeps restarting " + worker.name + ".";
-  return HealthProblem{
-      is_silent ? "WORKER_SILENT" : "WORKER_FAILING", worker.critical ? "critical" : "warning", text, "", 0, remedy};
+  return problem_of(is_silent ? ProblemCode(Code::WORKER_SILENT) : ProblemCode(Code::WORKER_FAILING),
+                    critical_if(worker.critical), text, "", remedy);
 }
 
 void wake_workers(std::string_view name) {

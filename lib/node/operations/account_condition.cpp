@@ -5,6 +5,7 @@
 #include "actors/reconciliation/reconciliation.hpp"
 #include "actors/risk_authority/exposure.hpp"
 #include "actors/risk_authority/limit_watch.hpp"
+#include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/operations/drift_problems.hpp"
 #include "node/operations/entry_probe.hpp"
@@ -24,15 +25,15 @@ namespace tally {
 namespace {
 
 void add_risk_problems(const RiskState& risk, std::vector<HealthProblem>& problems) {
-  if (!risk.armed) problems.push_back({"NOT_RECONCILED", "warning", std::string(not_reconciled_text)});
+  if (!risk.armed) problems.push_back(problem_of(Code::NOT_RECONCILED, std::string(not_reconciled_text)));
   std::string missing;
   for (const auto& [limit, value] : limits_as_text(limits_at_equity(risk.limits, risk.equity_limits), PickerKey::account))
     if (value == "none") missing.append(missing.empty() ? "" : ", ").append(limit);
   if (!missing.empty())
     problems.push_back(
-        {"LIMIT_MISSING", "warning", "Every entry is denied, because these risk limits are not set: " + missing + '.'});
+        problem_of(Code::LIMIT_MISSING, "Every entry is denied, because these risk limits are not set: " + missing + '.'));
   for (const auto& [product, jump] : risk.jumps)
-    problems.push_back({"PRICE_UNCONFIRMED", "warning", price_jump_text(product, jump), std::string(product.text())});
+    problems.push_back(problem_of(Code::PRICE_UNCONFIRMED, price_jump_text(product, jump), std::string(product.text())));
 }
 
 HealthProblem halt_problem(const TradingScope& scope, const Halt& halt, bool resets_peak) {
@@ -41,13 +42,12 @@ HealthProblem halt_problem(const TradingScope& scope, const Halt& halt, bool res
       resets_peak ? "To accept the loss and measure the drawdown from the present equity, run `tally risk resume --yes "
                     "--reset-peak --reason 'loss reviewed'`."
                   : "When the cause is gone, run `tally risk resume --yes" + option + " --reason 'cause resolved'`.";
-  return {"TRADING_HALTED", "critical", halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope), 0, remedy};
+  return problem_of(Code::TRADING_HALTED, halted_text(text_of(scope), halt.by.text(), halt.reason), text_of(scope), remedy);
 }
 
 void add_halts(const RiskState& risk, AccountCondition& condition) {
-  if (risk.pause)
-    condition.tasks.push_back({std::string(daily_loss_pause_code), "info", risk.pause->reason, "", 0, "No action is needed."});
-  const bool resets_peak = risk.halts.contains(RuleId("DRAWDOWN_EXCEEDED")) && drawdown_exceeded(risk);
+  if (risk.pause) condition.tasks.push_back(problem_of(Code::DAILY_LOSS_PAUSE, risk.pause->reason, "", "No action is needed."));
+  const bool resets_peak = risk.halts.contains(Code::DRAWDOWN_EXCEEDED) && drawdown_exceeded(risk);
   if (!risk.halts.empty()) condition.problems.push_back(halt_problem({}, risk.halts.begin()->second, resets_peak));
   for (const auto& [scope, halt] : risk.scoped_halts) condition.problems.push_back(halt_problem(scope, halt, false));
 }
@@ -55,24 +55,24 @@ void add_halts(const RiskState& risk, AccountCondition& condition) {
 // Lists up to rows_per_code_max subjects of a rule, which then stand for all.
 std::vector<AlertCause> present_alert_causes(ShardReading& reading, Symbol account, const TradeAttempts& attempts) {
   std::vector<AlertCause> causes;
-  std::map<std::string_view, std::size_t> counts;
-  const auto add = [&](const char* rule, std::string_view subject, Time since = {}) {
-    if (++counts[rule] <= rows_per_code_max) causes.push_back({rule, std::string(subject), since.ns});
+  std::map<Code, std::size_t> counts;
+  const auto add = [&](Code rule, std::string_view subject, Time since = {}) {
+    if (++counts[rule] <= rows_per_code_max) causes.push_back({std::string(text_of(rule)), std::string(subject), since.ns});
   };
   RiskState risk = reading.state<RiskAuthority>(account);
   risk.violated.clear();  // it hides the violations that were reported today
   for (const Violation& violation : violations_of(risk))
     if (!violation.halts) causes.push_back({std::string(violation.rule), ""});
   for (const auto& [product, state] : risk.products)
-    if (state.contract && is_open(state)) add("EXPIRY_APPROACHING", product.text());
+    if (state.contract && is_open(state)) add(Code::EXPIRY_APPROACHING, product.text());
   for (const auto& [id, order] : reading.state<BrokerSession>(account).open)
-    if (order.cancels > 0) add("CANCEL_WITHOUT_EFFECT", id.text());
-  if (!reading.state<Reconciliation>(account).clean) add("RECONCILIATION_UNSETTLED", "");
+    if (order.cancels > 0) add(Code::CANCEL_WITHOUT_EFFECT, id.text());
+  if (!reading.state<Reconciliation>(account).clean) add(Code::RECONCILIATION_UNSETTLED, "");
   reading.for_each<Subscription>([&](Symbol name, const Subscription::State& state) {
     const Time since = attempts.of(SubscriptionId(name)).exit_since;
-    if (unwanted(state) && abs(state.position) >= state.lot) add("FORCED_FLAT_UNFILLED", name.text(), since);
-    if (state.withdrawal) add("REDUCTION_UNFILLED", name.text(), since);
-    if (state.slot && state.slot->status == SlotStatus::exiting) add("GROUP_EXIT_UNFILLED", state.investor.text(), since);
+    if (unwanted(state) && abs(state.position) >= state.lot) add(Code::FORCED_FLAT_UNFILLED, name.text(), since);
+    if (state.withdrawal) add(Code::REDUCTION_UNFILLED, name.text(), since);
+    if (state.slot && state.slot->status == SlotStatus::exiting) add(Code::GROUP_EXIT_UNFILLED, state.investor.text(), since);
   });
   return causes;
 }
@@ -81,10 +81,10 @@ void add_order_problems(const BrokerSessionState& session, std::vector<HealthPro
   for (const auto& [id, order] : session.open) {
     if (order.standing.status != OrderStatus::unknown) continue;
     const std::string name(id.text());
-    problems.push_back({"ORDER_IN_DOUBT", "critical",
-                        "The outcome of order " + name + " is unknown, so entries and its owners' exits in " +
-                            std::string(order.batch.product.text()) + " wait.",
-                        name});
+    problems.push_back(problem_of(Code::ORDER_IN_DOUBT,
+                                  "The outcome of order " + name + " is unknown, so entries and its owners' exits in " +
+                                      std::string(order.batch.product.text()) + " wait.",
+                                  name));
   }
 }
 
@@ -99,13 +99,13 @@ void add_mismatches(ShardReading& reading, const std::vector<PositionMismatch>& 
     ++(row.status == MismatchStatus::missed    ? counts.missed
        : row.status == MismatchStatus::pending ? counts.pending
                                                : counts.working);
-    if (row.rule.text() == "EXIT_UNFILLED" && !is_exit_briefly_delayed(reading.state<Subscription>(row.subscription.symbol())))
+    if (row.rule == Code::EXIT_UNFILLED && !is_exit_briefly_delayed(reading.state<Subscription>(row.subscription.symbol())))
       condition.failed_exits.insert(row.product);
     const auto product = risk.products.find(row.product);
     const bool holds = product != risk.products.end() && product->second.is_position(row.position);  // dust cannot be sold
     if (row.status == MismatchStatus::missed && holds && sign(row.position) != row.source_direction.value)
       condition.unprotected.emplace_back(row.subscription.text());
-    const bool has_left = row.position == Quantity{} && row.rule.text() == "INVESTOR_CLOSED";
+    const bool has_left = row.position == Quantity{} && row.rule == Code::INVESTOR_CLOSED;
     if (!has_left && condition.mismatches.size() < mismatches_listed_max)
       condition.mismatches.push_back({std::string(row.subscription.text()), std::string(row.product.text()),
                                       std::string(shape::enumerator_name(row.status)), row.reason});
@@ -139,8 +139,8 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_order_problems(reading.state<BrokerSession>(account), condition.problems);
   if (const auto& stopped = reading.core().stopped; !stopped.empty())
     condition.problems.push_back(
-        {"ACTOR_STOPPED", "critical", stopped_actors_text(stopped.size()), "", 0,
-         "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."});
+        problem_of(Code::ACTOR_STOPPED, stopped_actors_text(stopped.size()), "",
+                   "Run `tally entity resume " + text_of(stopped.begin()->first) + "`. `tally tree` lists them all."));
   const std::vector<PositionMismatch> mismatches = position_mismatches(reading);
   add_mismatches(reading, mismatches, reading.state<RiskAuthority>(account), condition);
   condition.tasks = account_tasks(reading, account, mismatches);

@@ -5,6 +5,7 @@
 #include <boost/json.hpp>
 
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "node/venue/venue_protocol.hpp"
 
 namespace tally {
@@ -33,7 +34,7 @@ BrokerCondition broker_condition_in(const boost::json::object& status, const Bro
     condition.key_expires = time_of_iso(std::string(expiry->as_string()));
   if (const auto* notes = status.if_contains("notes"))
     for (const boost::json::value& note : notes->as_array())
-      if (text(note, "severity") == "critical" && (condition.hides_margin || text(note, "rule") != "MARGIN_LOW"))
+      if (text(note, "severity") == "critical" && (condition.hides_margin || text(note, "rule") != Code::MARGIN_LOW))
         condition.alerts.push_back({RuleId(text(note, "rule")), Severity::critical, text(note, "subject"), text(note, "text"),
                                     Time{note.at("at").as_int64()}});
   return condition;

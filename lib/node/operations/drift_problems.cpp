@@ -7,6 +7,7 @@
 #include "actors/treasury/treasury.hpp"
 #include "actors/price_jump.hpp"
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "node/account/admission/pro_rata.hpp"
 
 namespace tally {
@@ -111,18 +112,17 @@ void add_drift_problems(ShardReading& reading, Symbol account, Time now, Account
     else if (holds_exit)
       remedy = held_exit_remedy(reading, book, drift, now);
     if (holds_exit) {
-      condition.problems.push_back(
-          {"EXIT_HELD", "critical",
-           fmt::format("An exit in {} is held back, because the broker's position differs by {}.", name, drift.difference.text()),
-           name, 0, remedy});
+      condition.problems.push_back(problem_of(
+          Code::EXIT_HELD,
+          fmt::format("An exit in {} is held back, because the broker's position differs by {}.", name, drift.difference.text()),
+          name, remedy));
       condition.failed_exits.erase(drift.product);
       for (PositionGap& gap : condition.gaps)
         if (gap.row.product == drift.product && sign(gap.exit) == sign(drift.difference)) gap.remedy = remedy;
     }
-    condition.problems.push_back(
-        {"DRIFT_OPEN", "warning",
-         "The broker's position in " + name + " differs from the books, so entries are denied and exits may wait.", name, 0,
-         remedy});
+    condition.problems.push_back(problem_of(
+        Code::DRIFT_OPEN,
+        "The broker's position in " + name + " differs from the books, so entries are denied and exits may wait.", name, remedy));
   }
 }
 

@@ -5,16 +5,11 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/rules.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/codes.hpp"
 #include "node/storage/shard_reading.hpp"
 
 namespace tally {
 namespace {
-
-// The status has other checks for these, or they depend on when the entry comes.
-constexpr std::string_view rules_not_probed[] = {
-    "NOT_RECONCILED", "TRADING_HALTED",    "INPUT_QUARANTINED", "DRAWDOWN_EXCEEDED",  "DAILY_LOSS_EXCEEDED",
-    "DRIFT_OPEN",     "MARK_MISSING",      "MARK_STALE",        "RATE_MISSING",       "RATE_STALE",
-    "STALE",          "PRICE_UNCONFIRMED", "CLOCK_UNCHECKED",   daily_loss_pause_code};
 
 struct ProbeDenial {
   std::string_view rule{};
@@ -37,7 +32,9 @@ const char* obstacle_to_all_entries(const RiskState& risk, const FollowedSources
 
 std::optional<ProbeDenial> first_probe_denial(const BatchCase& entry) {
   for (const OpeningRule& rule : opening_rules()) {
-    if (std::ranges::count(rules_not_probed, rule.id) > 0) continue;
+    // The status has other checks for the rest, or they depend on when the entry comes.
+    if (const RefusalKind kind = row_of_code(rule.id).refusal.kind; kind != RefusalKind::limit && kind != RefusalKind::terms)
+      continue;
     if ((rule.broken(entry) & entry.openings()).any()) return ProbeDenial{rule.id, rule.reason(entry)};
     for (const SourceCase& source : entry.sources)
       if (rule.reason_of && (rule.broken_by(entry, source) & entry.openings()).any())
@@ -49,7 +46,7 @@ std::optional<ProbeDenial> first_probe_denial(const BatchCase& entry) {
 // The journal has no current price of a product that nobody holds, so `risk` takes it from the market.
 std::optional<ProbeDenial> probe_smallest_entry(RiskState& risk, const MarketView& market, const Subscription::State& follower) {
   if (risk.switched_off.contains(follower.source))
-    return ProbeDenial{"STRATEGY_OFF", "Strategy " + std::string(follower.source.text()) + " is switched off."};
+    return ProbeDenial{text_of(Code::STRATEGY_OFF), "Strategy " + std::string(follower.source.text()) + " is switched off."};
   try {
     const ProductRisk& product = change_product(risk, follower.product, [&](ProductRisk& priced) {
       if (is_open(priced)) return;
@@ -63,21 +60,22 @@ std::optional<ProbeDenial> probe_smallest_entry(RiskState& risk, const MarketVie
     batch.rows.push_back({{}, follower.investor, follower.source, {}, sells ? -size : size});
     return first_probe_denial(BatchCase(risk, batch, {}));
   } catch (const DecimalError&) {
-    return ProbeDenial{"MEASURE_OVERFLOW", "The exposure is too large to compute."};
+    return ProbeDenial{text_of(Code::MEASURE_OVERFLOW), "The exposure is too large to compute."};
   }
 }
 
 // Whether no exit, deposit or switch would lift the denial.
 bool needs_higher_limit(const ProbeDenial& denial, const RiskState& risk) {
-  if (denial.rule == "STRATEGY_OFF" || denial.rule == "LEVERAGE_EXCEEDED") return false;
-  if (denial.rule == "ORDER_NOTIONAL_EXCEEDED" && order_limit(risk) != risk.limits.order_notional_max) return false;
-  if (denial.rule == "GROSS_NOTIONAL_EXCEEDED" && gross_limit(risk) != risk.limits.gross_notional_max) return false;
-  return denial.rule.starts_with("ORDER_") || risk.totals.open + risk.totals.pending == 0;
+  if (denial.rule == Code::STRATEGY_OFF || denial.rule == Code::LEVERAGE_EXCEEDED) return false;
+  if (denial.rule == Code::ORDER_NOTIONAL_EXCEEDED && order_limit(risk) != risk.limits.order_notional_max) return false;
+  if (denial.rule == Code::GROSS_NOTIONAL_EXCEEDED && gross_limit(risk) != risk.limits.gross_notional_max) return false;
+  return denial.rule == Code::ORDER_QUANTITY_EXCEEDED || denial.rule == Code::ORDER_NOTIONAL_EXCEEDED ||
+         risk.totals.open + risk.totals.pending == 0;
 }
 
 bool is_exposure_above_limit(const AccountCondition& condition) {
   return std::ranges::any_of(condition.alert_causes, [](const AlertCause& cause) {
-    return cause.rule == "GROSS_NOTIONAL_EXCEEDED" || cause.rule == "LEVERAGE_EXCEEDED";
+    return cause.rule == Code::GROSS_NOTIONAL_EXCEEDED || cause.rule == Code::LEVERAGE_EXCEEDED;
   });
 }
 
@@ -87,7 +85,7 @@ void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView&
   RiskState risk = reading.state<RiskAuthority>(account);
   if (const char* obstacle = obstacle_to_all_entries(risk, condition.followed))
     return condition.problems.push_back(
-        {"ENTRIES_DENIED", "warning", std::string("Every entry is denied, because ") + obstacle + '.'});
+        problem_of(Code::ENTRIES_DENIED, std::string("Every entry is denied, because ") + obstacle + '.'));
   if (condition.followed.followers.empty() || !missing_limits(limits_at_equity(risk.limits, risk.equity_limits)).empty()) return;
 
   bool awaits_entry = false;
@@ -106,17 +104,18 @@ void add_entry_obstacle(ShardReading& reading, Symbol account, const MarketView&
   }
 
   const std::string text = "Even the smallest entry is denied. " + denials.front().reason;
-  const auto is_off = [](const ProbeDenial& denial) { return denial.rule == "STRATEGY_OFF"; };
+  const auto is_off = [](const ProbeDenial& denial) { return denial.rule == Code::STRATEGY_OFF; };
   if (std::ranges::all_of(denials, [&](const ProbeDenial& denial) { return needs_higher_limit(denial, risk); }))
-    condition.problems.push_back({"ENTRIES_DENIED", "warning", text});
+    condition.problems.push_back(problem_of(Code::ENTRIES_DENIED, text));
   else if (std::ranges::all_of(denials, is_off))
-    condition.tasks.push_back({"STRATEGIES_OFF", "info", "Every followed strategy is switched off, so no position is opened.", "",
-                               0,
-                               "To trade again, run `tally strategy switch " +
-                                   std::string(condition.followed.followers.begin()->first.first.text()) + " on`."});
+    condition.tasks.push_back(problem_of(Code::STRATEGIES_OFF,
+                                         "Every followed strategy is switched off, so no position is opened.", "",
+                                         "To trade again, run `tally strategy switch " +
+                                             std::string(condition.followed.followers.begin()->first.first.text()) + " on`."));
   else if (awaits_entry || is_exposure_above_limit(condition))  // otherwise the account is just fully invested
-    condition.tasks.push_back({"NO_ENTRY_POSSIBLE", "info", text, "", 0,
-                               "Wait for an exit, allot more capital, or raise the limit. See `tally risk set --help`."});
+    condition.tasks.push_back(
+        problem_of(Code::NO_ENTRY_POSSIBLE, text, "",
+                   "Wait for an exit, allot more capital, or raise the limit. See `tally risk set --help`."));
 }
 
 }  // namespace tally

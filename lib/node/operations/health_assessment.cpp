@@ -2,6 +2,7 @@
 
 #include "files/time_text.hpp"
 #include "market/bars/timeframe.hpp"
+#include "messages/codes.hpp"
 #include "node/operations/protection_health.hpp"
 
 namespace tally {
@@ -82,23 +83,24 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
   const bool holds = seen.account.holding_sources.contains(strategy.strategy);
   StrategyHealth row{name, std::string(strategy.state_name()), strategy.text,
                      std::max<std::int64_t>(strategy.evaluated_through.ns, 0)};
-  const auto add = [&](const char* code, bool critical, const std::string& text) {
+  const auto add = [&](ProblemCode code, bool critical, const std::string& text) {
     health.problems.push_back(
-        {code, critical ? "critical" : "warning", "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name});
+        problem_of(code, critical_if(critical), "Strategy " + name + text + (text.ends_with('.') ? "" : "."), name));
   };
   const std::string missing = seen.live_clock && health.catch_up.step.empty() ? missing_bars_text(seen, strategy) : "";
   const bool may_signal = strategy.on || holds;  // a strategy that is switched off still sends its exits
   if (may_signal && strategy.is_stopped()) {
-    add(strategy.state == StrategyProgress::State::paused ? "STRATEGY_PAUSED" : "STRATEGY_STALLED", true,
-        " is " + row.state + ", so its stop-losses do not fire: " + row.detail);
+    add(strategy.state == StrategyProgress::State::paused ? ProblemCode(Code::STRATEGY_PAUSED)
+                                                          : ProblemCode(Code::STRATEGY_STALLED),
+        true, " is " + row.state + ", so its stop-losses do not fire: " + row.detail);
   } else if (may_signal && !missing.empty()) {
     row.state = "stalled";
     row.detail = missing;
-    add("STRATEGY_STALLED", holds || seen.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
+    add(Code::STRATEGY_STALLED, holds || seen.knows_hours, " is stalled, so a stop-loss may not fire: " + missing);
   } else if (!strategy.on) {
     row.state = "off";
   } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
-    add("STRATEGY_WARMING_UP", false, " is " + strategy.text);
+    add(Code::STRATEGY_WARMING_UP, false, " is " + strategy.text);
   }
   if (strategy.state == StrategyProgress::State::warming_up) {
     row.warmup_bars = progress_count(strategy.done);
@@ -108,13 +110,13 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
 }
 
 HealthProblem missing_strategy_problem(const std::string& name) {
-  return {"STRATEGY_MISSING", "critical",
-          "Strategy " + name + " no longer runs, so no stop-loss protects the positions that follow it.", name};
+  return problem_of(Code::STRATEGY_MISSING,
+                    "Strategy " + name + " no longer runs, so no stop-loss protects the positions that follow it.", name);
 }
 
 HealthProblem unprotected_position_problem(const std::string& name) {
-  return {"POSITION_UNPROTECTED", "critical",
-          "Subscription " + name + " holds a position that its source does not, so no stop-loss protects it.", name};
+  return problem_of(Code::POSITION_UNPROTECTED,
+                    "Subscription " + name + " holds a position that its source does not, so no stop-loss protects it.", name);
 }
 
 void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
@@ -131,8 +133,8 @@ void add_stuck_products(const HealthObservations& seen, HostedHealth& health) {
   for (const auto& [product, reason] : seen.broker.stuck) stuck[product] = reason;
   for (const auto& [product, reason] : stuck) {
     const std::string name(product.text());
-    health.problems.push_back({"PRODUCT_STUCK", "critical",
-                               std::string(name).append(" is stuck, so its exits may wait: ").append(reason).append("."), name});
+    health.problems.push_back(problem_of(
+        Code::PRODUCT_STUCK, std::string(name).append(" is stuck, so its exits may wait: ").append(reason).append("."), name));
   }
 }
 
@@ -149,9 +151,8 @@ void add_position_problems(const HealthObservations& seen, HostedHealth& health)
 void add_key_problem(const HealthObservations& seen, HostedHealth& health) {
   const std::optional<Time> expiry = seen.broker.key_expires;
   if (!expiry || *expiry - seen.now > key_warning_ns) return;
-  health.problems.push_back(
-      {"KEY_EXPIRING", "warning",
-       "The broker's API key is valid until " + iso_time(*expiry) + ". After that, not even an exit can be sent."});
+  health.problems.push_back(problem_of(Code::KEY_EXPIRING, "The broker's API key is valid until " + iso_time(*expiry) +
+                                                               ". After that, not even an exit can be sent."));
 }
 
 void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
@@ -186,11 +187,11 @@ void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
     const auto rate = seen.market.rate(product.product);
     if (!mark || (rate && (mark->at - rate->at) / ns_per_ms <= seen.rate_age_ms_max)) continue;
     if (!reported.insert(product.currency).second) continue;
-    health.problems.push_back({rate ? "RATE_STALE" : "RATE_MISSING", "warning",
-                               "Entries in " + product.currency + " products are denied, because the exchange rate " +
-                                   std::string(product.rate_product.text()) +
-                                   (rate ? " has had no price since " + iso_time(rate->at) + '.' : " has no price."),
-                               product.currency});
+    health.problems.push_back(problem_of(rate ? ProblemCode(Code::RATE_STALE) : ProblemCode(Code::RATE_MISSING),
+                                         "Entries in " + product.currency + " products are denied, because the exchange rate " +
+                                             std::string(product.rate_product.text()) +
+                                             (rate ? " has had no price since " + iso_time(rate->at) + '.' : " has no price."),
+                                         product.currency));
   }
 }
 
@@ -222,20 +223,20 @@ HostedHealth assess_health(const HealthObservations& seen) {
   if (seen.simulated) health.mode = seen.broker.dry_run ? "dry_run" : *seen.simulated ? "paper" : "real";
   health.tasks = seen.account.tasks;
   health.alert_causes = seen.account.alert_causes;
-  if (seen.broker.hides_margin) health.alert_causes.push_back({"MARGIN_LOW"});
+  if (seen.broker.hides_margin) health.alert_causes.push_back({std::string(text_of(Code::MARGIN_LOW))});
   health.catch_up = catch_up_of(seen);
   health.mismatches = seen.account.mismatches;
   health.mismatch_counts = seen.account.mismatch_counts;
   if (health.broker == "disconnected")
-    health.problems.push_back({"BROKER_DISCONNECTED", "critical", broker_lost_text(health)});
+    health.problems.push_back(problem_of(Code::BROKER_DISCONNECTED, broker_lost_text(health)));
   else if (!health.catch_up.step.empty() && seen.live_clock)
-    health.problems.push_back(
-        {"ACCOUNT_CATCHING_UP", "warning",
-         "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."});
+    health.problems.push_back(problem_of(
+        Code::ACCOUNT_CATCHING_UP,
+        "The account is catching up: " + catch_up_text(health.catch_up) + ". Signals and stop-losses may be delayed."));
   if (seen.broker.dry_run)
-    health.problems.push_back({"DRY_RUN", "warning", "The broker process sends no orders, not even exits."});
+    health.problems.push_back(problem_of(Code::DRY_RUN, "The broker process sends no orders, not even exits."));
   if (!seen.broker.low_margin.empty())
-    health.problems.push_back({"MARGIN_LOW", "critical", "The margin is low: " + seen.broker.low_margin + '.'});
+    health.problems.push_back(problem_of(Code::MARGIN_LOW, "The margin is low: " + seen.broker.low_margin + '.'));
   for (const StrategyProgress& strategy : seen.strategies) add_strategy_health(seen, strategy, health);
   health.problems.insert(health.problems.end(), seen.idle_subscriptions.begin(), seen.idle_subscriptions.end());
   for (const SignalSourceId former : seen.former_strategies)
@@ -243,11 +244,12 @@ HostedHealth assess_health(const HealthObservations& seen) {
       health.problems.push_back(missing_strategy_problem(std::string(former.text())));
   add_stuck_products(seen, health);
   add_price_rows(seen, health);
-  if (!health.stale_products.empty()) health.problems.push_back({"PRICES_STALE", "warning", stale_prices_text(health)});
+  if (!health.stale_products.empty()) health.problems.push_back(problem_of(Code::PRICES_STALE, stale_prices_text(health)));
   if (!seen.live_clock || health.catch_up.step.empty()) add_rate_problems(seen, health);
   if (!seen.live_clock && plays_only_other_products(seen))
-    health.tasks.push_back({"PRICES_NOT_PLAYED", "info", "No followed product has a current price, so every entry is denied.", "",
-                            0, "Include their bars in `tally play`."});
+    health.tasks.push_back(problem_of(Code::PRICES_NOT_PLAYED,
+                                      "No followed product has a current price, so every entry is denied.", "",
+                                      "Include their bars in `tally play`."));
   health.problems.insert(health.problems.end(), seen.account.problems.begin(), seen.account.problems.end());
   if (seen.live_clock) add_position_problems(seen, health);  // after their causes, whose remedies must come first
   const auto open_ns = [&](ProductId product, Time since) {

@@ -6,6 +6,7 @@
 #include "actors/host/live/process_clock.hpp"
 #include "actors/host/live/shifted_clock.hpp"
 #include "files/wall_time.hpp"
+#include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/account/marks/live_marks.hpp"
 #include "node/operations/operator_tasks.hpp"
@@ -73,8 +74,8 @@ void HealthMonitor::step() {
   try {
     health = assessed_ = check(worker_.stop_token());
   } catch (const std::exception& error) {  // it has an alert of its own, and the known problems must still be tracked
-    health.problems.push_back({"STATUS_UNKNOWN", "critical",
-                               std::string("The health check failed, so the status may be out of date: ") + error.what()});
+    health.problems.push_back(problem_of(
+        Code::STATUS_UNKNOWN, std::string("The health check failed, so the status may be out of date: ") + error.what()));
   }
   // An approval restarts the broker process.
   if (health_.mode == "dry_run" && health.mode != "dry_run") tracker_.note_start(began);
@@ -124,8 +125,8 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   HostedHealth health = assess_health(seen);
   const StatusFacts& facts = fold_.facts();
   health.alerts_checked_through = alerts_checked_through_.ns;
-  if (facts.venue_unreachable) health.alert_causes.push_back({"VENUE_UNREACHABLE"});
-  if (facts.fees_deferred) health.alert_causes.push_back({"FEES_DEFERRED"});
+  if (facts.venue_unreachable) health.alert_causes.push_back({std::string(text_of(Code::VENUE_UNREACHABLE))});
+  if (facts.fees_deferred) health.alert_causes.push_back({std::string(text_of(Code::FEES_DEFERRED))});
   if (users_ && facts.second_approval) add_user_tasks(*users_, wall_time(), health);
   if (users_) check_tokens(seen, health);
   add_period_task(facts.last_closed_period, facts.period_open_since, node_.profile().account.time_zone, seen.now, health);
@@ -151,7 +152,7 @@ void HealthMonitor::check_tokens(const HealthObservations& seen, HostedHealth& h
   try {
     found = tokens_.check(users_->read(), node_.account().text(), condition_.followed, seen.strategies, wall_time());
   } catch (const std::runtime_error&) {  // no token works while the users are unreadable
-    if (!is_cause_listed(health, "USERS_UNREADABLE", "")) add_user_tasks(*users_, wall_time(), health);
+    if (!is_cause_listed(health, text_of(Code::USERS_UNREADABLE), "")) add_user_tasks(*users_, wall_time(), health);
   }
   std::map<std::string, std::size_t> counts;
   for (HealthProblem& task : found.tasks)

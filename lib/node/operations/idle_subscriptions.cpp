@@ -4,6 +4,7 @@
 
 #include "actors/signal/signal.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/codes.hpp"
 #include "messages/nearest_name.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "strategy/engine/contract_role.hpp"
@@ -27,12 +28,8 @@ bool resembles_a_strategy(SignalSourceId source, const std::vector<StrategyProgr
 
 HealthProblem idle_problem(SubscriptionId subscription, const std::string& cause, const std::string& remedy) {
   const std::string name(subscription.text());
-  return {"SUBSCRIPTION_IDLE",
-          "warning",
-          "Subscription " + name + " does not trade, because " + cause + '.',
-          name,
-          0,
-          remedy + ". If the subscription is a mistake, run `tally subscription change " + name + " --active false`."};
+  return problem_of(Code::SUBSCRIPTION_IDLE, "Subscription " + name + " does not trade, because " + cause + '.', name,
+                    remedy + ". If the subscription is a mistake, run `tally subscription change " + name + " --active false`.");
 }
 
 }  // namespace

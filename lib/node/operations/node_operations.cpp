@@ -7,6 +7,7 @@
 #include <boost/json.hpp>
 #include <mutex>
 
+#include "messages/codes.hpp"
 #include "messages/json_for_peers.hpp"
 #include "node/core/account_choice.hpp"
 #include "node/core/failure.hpp"
@@ -173,8 +174,10 @@ json::object fail(AccountNode& node, const json::object& request) {
 // What a drill does to the account stands in its journal, beside everything else that happened to it.
 json::object drill(AccountNode& node, const json::object& request) {
   refuse_real_venue(node);
-  static constexpr std::array<std::pair<std::string_view, std::string_view>, 4> rules{
-      {{"begun", "DRILL_BEGUN"}, {"fault", "DRILL_FAULT"}, {"healed", "DRILL_HEALED"}, {"verdict", "DRILL_VERDICT"}}};
+  static constexpr std::array<std::pair<std::string_view, Code>, 4> rules{{{"begun", Code::DRILL_BEGUN},
+                                                                           {"fault", Code::DRILL_FAULT},
+                                                                           {"healed", Code::DRILL_HEALED},
+                                                                           {"verdict", Code::DRILL_VERDICT}}};
   const std::string what = text_at(request, "what");
   const auto rule = std::find_if(rules.begin(), rules.end(), [&](const auto& row) { return row.first == what; });
   if (rule == rules.end()) throw BadRequest("the field 'what' of a drill record must be begun, fault, healed or verdict");
@@ -187,7 +190,7 @@ json::object drill(AccountNode& node, const json::object& request) {
 // that no rule of the account goes by.
 json::object note(AccountNode& node, const json::object& request) {
   const std::string rule = text_at(request, "rule"), severity = text_at(request, "severity");
-  if (!rule.starts_with("CONSOLE_") && rule != "DEPOSIT_ANNOUNCED") throw BadRequest("the field 'rule' of an alert from the "
+  if (!rule.starts_with("CONSOLE_") && rule != Code::DEPOSIT_ANNOUNCED) throw BadRequest("the field 'rule' of an alert from the "
       "console must start with CONSOLE_ or be DEPOSIT_ANNOUNCED");
   const Severity level = severity == "info" ? Severity::info : severity == "critical" ? Severity::critical : Severity::warning;
   const Outcome outcome = node.record(rule, level, text_at(request, "subject"), text_at(request, "text"));

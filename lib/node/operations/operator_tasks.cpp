@@ -10,6 +10,7 @@
 #include "actors/treasury/solvency.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "market/calendar/zone.hpp"
+#include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 #include "node/core/alert_causes.hpp"
 #include "node/core/first_and_last_line.hpp"
@@ -27,8 +28,8 @@ class TaskList {
     tasks_.push_back(std::move(task));
   }
 
-  void add(const char* code, const char* severity, std::string_view subject, std::string text, std::string remedy) {
-    add({code, severity, std::move(text), std::string(subject), 0, std::move(remedy)});
+  void add(ProblemCode code, std::string_view subject, std::string text, std::string remedy) {
+    add(problem_of(code, std::move(text), std::string(subject), std::move(remedy)));
   }
 
   void append_to(std::vector<HealthProblem>& tasks) const {
@@ -47,21 +48,21 @@ class TaskList {
 void add_transfer_task(const Transfer& transfer, bool is_cash_in_doubt, TaskList& tasks) {
   const std::string number = std::to_string(transfer.number), name = "Transfer " + number + ", " + transfer_text(transfer);
   if (transfer.awaits_approval())
-    tasks.add("APPROVAL_PENDING", "info", number, name + ", waits for a second operator.",
+    tasks.add(Code::APPROVAL_PENDING, number, name + ", waits for a second operator.",
               "Run `tally transfer approve " + number + "` or `tally transfer reject " + number + "`.");
   else if (transfer.status == TransferStatus::collected)
-    tasks.add("MONEY_TO_SEND", "info", number, name + ", has not been sent yet.",
+    tasks.add(Code::MONEY_TO_SEND, number, name + ", has not been sent yet.",
               "Order the payment at your broker, and run `tally transfer sent " + number + "`.");
   else if (transfer.status != TransferStatus::approved)
-    tasks.add(
-        "TRANSFER_OPEN", is_cash_in_doubt ? "warning" : "info", number, name + ", is not confirmed yet.",
+    tasks.add(problem_of(
+        Code::TRANSFER_OPEN, is_cash_in_doubt ? Severity::warning : Severity::info, name + ", is not confirmed yet.", number,
         "When the broker shows it, run `tally transfer confirm " + number + "`." +
             (transfer.kind == TransferKind::deposit ? " If you have already recorded this deposit, cancel the transfer instead."
-                                                    : ""));
+                                                    : "")));
 }
 
 void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) {
-  tasks.add("WITHDRAWAL_WAITING", "info", investor, "A withdrawal of " + investor + " is held: " + std::string(hold.text()) + '.',
+  tasks.add(Code::WITHDRAWAL_WAITING, investor, "A withdrawal of " + investor + " is held: " + std::string(hold.text()) + '.',
             hold == payout_rule::reconciliation_pending ? "When the broker is reachable, run `tally reconcile`."
                                                         : "`tally alert list --all` shows the reason and how to release it.");
 }
@@ -69,13 +70,13 @@ void add_payout_task(const std::string& investor, RuleId hold, TaskList& tasks) 
 void add_shortfall_task(const std::string& investor, Money shortfall, Money unit, TaskList& tasks) {
   const auto parts = whole_units(shortfall, unit);
   const Money amount = parts.whole == shortfall && shortfall > Money{} ? shortfall : parts.whole + unit;
-  tasks.add("NEGATIVE_EQUITY", "critical", investor, "The equity of " + investor + " is below zero.",
+  tasks.add(Code::NEGATIVE_EQUITY, investor, "The equity of " + investor + " is below zero.",
             "Collect the shortfall, and record it with `tally investor deposit " + investor + ' ' + amount.text() +
                 "`. If it cannot be collected, see `tally investor write-off --help`.");
 }
 
 void add_reserve_task(const std::string& investor, const std::string& text, TaskList& tasks) {
-  tasks.add("RESERVE_HELD", "info", investor, text,
+  tasks.add(Code::RESERVE_HELD, investor, text,
             "Book the broker's next posting. If none will come, run `tally investor release-reserve " + investor + "`.");
 }
 
@@ -96,7 +97,7 @@ void add_leaver_tasks(const TreasuryState& treasury, const std::vector<InvestorS
     const Money share = std::min(total, own.held_back() - own.shortfall_share - own.reserve - own.unconfirmed);
     delays_leaver = delays_leaver || share > Money{};
     if (const Money amount = payable_to_leaver(treasury, index, own.held_back()); amount > share && may_pay)
-      tasks.add("LEAVER_TO_PAY", "info", name, name + " is closed, and " + shown(amount) + " can now be paid out.",
+      tasks.add(Code::LEAVER_TO_PAY, name, name + " is closed, and " + shown(amount) + " can now be paid out.",
                 "Run `tally investor close " + name + "`.");
     else if (own.reserve > Money{} && uncovered.contains(investor))
       delays_leaver = true;
@@ -157,7 +158,7 @@ std::string pending_cash_remedy(const TreasuryState& treasury, const Reconciliat
 }
 
 void add_unknown_result_task(const std::string& number, const UnassignedDrift& drift, TaskList& tasks) {
-  tasks.add("CASH_UNASSIGNED", "warning", number,
+  tasks.add(Code::CASH_UNASSIGNED, number,
             "A trade without a price offset the broker's own trade in " + std::string(drift.product.text()) +
                 ". Their P&L is unknown, so the possible loss is held back.",
             "Find the P&L in the broker's statement. Unless it is already in the books, book it with `tally fact charge AMOUNT "
@@ -174,13 +175,13 @@ void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState
     add_shortfall_task(std::string(treasury.accounts[index].investor.text()), solvency[index].shortfall(), treasury.minimum_unit,
                        tasks);
   if (const Money missing = missing_cash(treasury); missing > Money{})
-    tasks.add("CASH_MISSING", "warning", treasury.currency,
+    tasks.add(Code::CASH_MISSING, treasury.currency,
               money_text(missing, treasury.minimum_unit) + ' ' + treasury.currency +
                   " is missing at the broker, so no withdrawal is paid.",
               "Compare the broker's statement with the bookings that `tally undo` lists, confirm the transfers that have "
               "left, and run `tally reconcile`.");
   else if (const Money hidden = hidden_deficit(treasury); hidden > Money{})
-    tasks.add("CASH_MISSING", "warning", treasury.currency,
+    tasks.add(Code::CASH_MISSING, treasury.currency,
               "The transfers in transit do not match the broker's balance. Up to " + money_text(hidden, treasury.minimum_unit) +
                   ' ' + treasury.currency + " may be missing, and is held back from every investor.",
               "Confirm each transfer with the amount that the broker shows. Book a charge or income with `tally fact`, reverse a "
@@ -192,7 +193,7 @@ void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState
       continue;
     }
     const std::string pending = pending_cash_remedy(treasury, books, number);
-    tasks.add("CASH_UNASSIGNED", "warning", std::to_string(number),
+    tasks.add(Code::CASH_UNASSIGNED, std::to_string(number),
               "A cash difference of " + drift.amount.text() + ' ' +
                   (drift.currency.empty() ? treasury.currency : drift.currency) + " with the broker belongs to no investor yet.",
               pending.empty() ? cash_drift_remedy(treasury, number, drift.product, !drift.currency.empty()) : pending);
@@ -202,12 +203,11 @@ void add_treasury_tasks(const TreasuryState& treasury, const ReconciliationState
 }
 
 void add_mismatch_task(const PositionMismatch& mismatch, TaskList& tasks) {
-  constexpr std::string_view denied_again[] = {"BELOW_MIN_LOT",     "INACTIVE",         "MARGIN_INSUFFICIENT",
-                                               "NO_FREE_SLOT",      "NO_OPEN_POSITION", "PRODUCT_ENDED",
-                                               "SHORT_NOT_ALLOWED", "STOP_REQUIRED",    "VC_EXHAUSTED"};
+  const RefusalKind kind = row_of_code(mismatch.rule.text()).refusal.kind;
+  const bool is_denied_again = kind == RefusalKind::by_design || kind == RefusalKind::terms || mismatch.rule == Code::INACTIVE;
   const std::string name(mismatch.subscription.text());
-  tasks.add("POSITIONS_DIFFER", "info", name, "The position of " + name + " differs from its source: " + mismatch.reason,
-            mismatch.source_direction.value == 0 || std::ranges::count(denied_again, mismatch.rule.text()) > 0
+  tasks.add(Code::POSITIONS_DIFFER, name, "The position of " + name + " differs from its source: " + mismatch.reason,
+            mismatch.source_direction.value == 0 || is_denied_again
                 ? "See `tally subscription mismatches`."
                 : "To enter late, run `tally subscription enter " + name + "`.");
 }
@@ -231,10 +231,10 @@ std::vector<HealthProblem> account_tasks(ShardReading& reading, Symbol account, 
     add_transfer_task(transfer, is_cash_in_doubt, tasks);
   for (const PositionMismatch& mismatch : mismatches) {
     const std::string_view rule = mismatch.rule.text();
-    const bool has_left =
-        mismatch.position == Quantity{} && (rule == "INACTIVE" || rule == "INVESTOR_CLOSED" || rule == "LOSS_LIMIT_REACHED" ||
-                                            rule == "CLOSED_OUT" || rule == "PROTECTIVE_STOP");
-    if (mismatch.status == MismatchStatus::missed && !has_left && rule != "ACCEPTED") add_mismatch_task(mismatch, tasks);
+    const bool has_left = mismatch.position == Quantity{} &&
+                          (rule == Code::INACTIVE || rule == Code::INVESTOR_CLOSED || rule == Code::LOSS_LIMIT_REACHED ||
+                           rule == Code::CLOSED_OUT || rule == Code::PROTECTIVE_STOP);
+    if (mismatch.status == MismatchStatus::missed && !has_left && rule != Code::ACCEPTED) add_mismatch_task(mismatch, tasks);
   }
   std::vector<HealthProblem> rows;
   tasks.append_to(rows);
@@ -262,10 +262,10 @@ void add_user_tasks(UserLog& users, Time now, HostedHealth& health) {
   TaskList tasks;
   try {
     for (const UserRecordPtr& change : pending_user_changes(*users.read(), now))
-      tasks.add("USER_APPROVAL_PENDING", "info", change->id, "A change to users waits for a second operator: " + change->text,
+      tasks.add(Code::USER_APPROVAL_PENDING, change->id, "A change to users waits for a second operator: " + change->text,
                 "Approve or reject it on the console's Users screen.");
   } catch (const std::runtime_error& error) {  // trading does not depend on the users
-    tasks.add("USERS_UNREADABLE", "warning", "", std::string("The users cannot be read: ") + error.what(),
+    tasks.add(Code::USERS_UNREADABLE, "", std::string("The users cannot be read: ") + error.what(),
               "Run `tally user list` on the leader.");
   }
   tasks.append_to(health.tasks);
@@ -277,8 +277,9 @@ void add_period_task(const std::string& last_closed, Time open_since, const std:
   const Zone zone(time_zone.empty() ? "UTC" : time_zone);
   const std::string period = period_label_at(open_since, last_closed, zone);
   if (period == period_label_at(now, last_closed, zone)) return;
-  health.tasks.push_back({"PERIOD_TO_CLOSE", "info", "The period " + period + " has ended, and its statements are provisional.",
-                          period, 0, "Run `tally period close " + period + "`."});
+  health.tasks.push_back(problem_of(Code::PERIOD_TO_CLOSE,
+                                    "The period " + period + " has ended, and its statements are provisional.", period,
+                                    "Run `tally period close " + period + "`."));
 }
 
 }  // namespace tally

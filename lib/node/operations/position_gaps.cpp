@@ -5,20 +5,13 @@
 #include <algorithm>
 
 #include "actors/risk_authority/risk_authority.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
 
 constexpr std::int64_t gap_tolerated_ns = 300 * ns_per_s;
 constexpr std::size_t gap_names_max = 3;
-
-constexpr std::string_view rules_of_choice[] = {
-    "ACCEPTED",    "CONTRACT_LEFT",      "FLATTENED",       "INACTIVE",          "INVESTOR_CLOSED",     "INVESTOR_HALTED",
-    "JOINED_LATE", "LOSS_LIMIT_REACHED", "SOURCE_HALTED",   "STRATEGY_OFF",      "SUBSCRIPTION_HALTED", "TRADING_HALTED",
-    "WITHDRAWAL",  "CLOSED_OUT",         "PROTECTIVE_STOP", "STOP_LEVEL_CROSSED"};
-constexpr std::string_view rules_of_design[] = {daily_loss_pause_code, "ENTRY_GIVEN_UP",   "MARGIN_INSUFFICIENT",
-                                                "NO_FREE_SLOT",        "NO_OPEN_POSITION", "SHORT_NOT_ALLOWED",
-                                                "SLOT_AWAITED",        "VC_EXHAUSTED"};
 
 Quantity unfinished_exit(const Subscription::State& state) {
   if (unwanted(state)) return -state.position;
@@ -31,15 +24,16 @@ bool enters_at_market(const Subscription::State& state) { return !state.entry ||
 bool is_intended_gap(const Subscription::State& state, const PositionMismatch& row, const TradeAttempt& attempt) {
   const std::string_view rule = row.rule.text();
   if (!state.terms.active || !state.heard || held_flat(state) || row.source_direction.value == 0) return true;
-  if (rule == "OPENINGS_STOPPED") return !attempt.halted_by_limit;
-  if (rule == "BELOW_MIN_LOT") return !is_partial_entry(state);  // otherwise the broker has refused the rest
+  if (rule == Code::OPENINGS_STOPPED) return !attempt.halted_by_limit;
+  if (rule == Code::BELOW_MIN_LOT) return !is_partial_entry(state);  // otherwise the broker has refused the rest
   // After an unfinished exit, the trade was that exit, and the source has entered again since.
-  if (rule == "DRIFT_ASSIGNED")
+  if (rule == Code::DRIFT_ASSIGNED)
     return !is_partial_entry(state) && (attempt.exit_side.value != -row.source_direction.value || attempt.reduces_only);
-  if (rule == "STALE") return state.heard->while_inactive;
-  if (rule == "ORDER_CANCELED" || rule == "ORDER_EXPIRED")
+  if (rule == Code::STALE) return state.heard->while_inactive;
+  if (rule == Code::ORDER_CANCELED || rule == Code::ORDER_EXPIRED)
     return !enters_at_market(state) && state.entry->time_in_force != TimeInForce::until_cancelled;
-  return attempt.dry_run || std::ranges::count(rules_of_choice, rule) > 0 || std::ranges::count(rules_of_design, rule) > 0;
+  const RefusalKind kind = row_of_code(rule).refusal.kind;
+  return attempt.dry_run || kind == RefusalKind::chosen || kind == RefusalKind::by_design;
 }
 
 std::string gap_names(const std::vector<const PositionGap*>& group) {
@@ -53,11 +47,8 @@ std::string gap_names(const std::vector<const PositionGap*>& group) {
 std::string missed_entry_remedy(const PositionMismatch& row, bool is_alone) {
   const std::string whom = is_alone ? std::string(row.subscription.text())
                                     : fmt::format("--source {} --product {}", row.source.text(), row.product.text());
-  const std::string_view rule = row.rule.text();
-  const bool by_halt = rule == "DRAWDOWN_EXCEEDED" || rule == "DAILY_LOSS_EXCEEDED";
-  const bool by_terms = rule.ends_with("_BELOW_MINIMUM") || rule == "INSUFFICIENT_FUNDS" || rule == "STOP_REQUIRED" ||
-                        rule == "SIZE_OUT_OF_RANGE" || rule == "BUDGET_MISSING";
-  if (by_terms || (rule.ends_with("_EXCEEDED") && !by_halt))
+  if (const RefusalKind kind = row_of_code(row.rule.text()).refusal.kind;
+      kind == RefusalKind::limit || kind == RefusalKind::terms)
     return fmt::format(
         "To accept this, run `tally subscription accept {0}`. Or remove the cause, and run `tally subscription enter {0}`.",
         whom);
@@ -74,10 +65,10 @@ HealthProblem gap_problem(const std::vector<const PositionGap*>& group) {
                        gap_names(group), first.rule.text(), first.reason);
   };
   constexpr const char* overdue = "is incomplete after 5 minutes of open market";
-  if (kind == GapKind::exit) return {"EXIT_OVERDUE", "critical", text("exit", overdue), subject, 0, group.front()->remedy};
-  if (kind == GapKind::waiting_entry) return {"ENTRY_DELAYED", "warning", text("entry", overdue), subject};
-  HealthProblem missed{"ENTRY_MISSED", "warning", text("entry", "is missing or incomplete"),
-                       subject,        0,         missed_entry_remedy(first, group.size() == 1)};
+  if (kind == GapKind::exit) return problem_of(Code::EXIT_OVERDUE, text("exit", overdue), subject, group.front()->remedy);
+  if (kind == GapKind::waiting_entry) return problem_of(Code::ENTRY_DELAYED, text("entry", overdue), subject);
+  HealthProblem missed = problem_of(Code::ENTRY_MISSED, text("entry", "is missing or incomplete"), subject,
+                                    missed_entry_remedy(first, group.size() == 1));
   for (std::size_t i = 0; i < std::min(group.size(), subscriptions_per_problem_max); ++i)
     missed.subscriptions.emplace_back(group[i]->row.subscription.text());
   return missed;

@@ -21,8 +21,8 @@ class ProblemTracker {
  private:
   struct Tracked {
     Time since{};
-    bool alerted = false;
-    bool warned = false;  // while the alert was postponed
+    std::optional<Severity> alerted{};  // the highest so far
+    bool warned = false;                // while the alert was postponed
   };
 
   struct Settling {

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/treasury/treasury.hpp"
+#include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
 
 namespace tally {
@@ -27,15 +28,12 @@ void add_margin_health(const ProtectionView& protection, HostedHealth& health) {
   std::size_t tasks = 0;
   for (const MarginRow& row : protection.margins) {
     const std::string name(row.investor.text());
-    if (row.status == MarginStatus::awaits_price)
-      health.problems.push_back(
-          {"CLOSE_OUT_WAITING", "critical", row.text, name, 0,
-           "Run `tally reconcile`. If the problem stays, book the split or confirm the price: see `tally price --help`."});
+    if (row.status == MarginStatus::awaits_price) health.problems.push_back(problem_of(Code::CLOSE_OUT_WAITING, row.text, name));
     if (row.status != MarginStatus::low || ++tasks > rows_per_code_max) continue;
     const bool is_on = protection.instructions.close_out.enabled;
-    health.tasks.push_back({"EQUITY_LOW", is_on ? "warning" : "info", row.text, name, 0,
-                            is_on ? "Ask the investor for a deposit, or reduce their positions."
-                                  : "To close such positions in time, run `tally protection close-out`."});
+    health.tasks.push_back(problem_of(Code::EQUITY_LOW, is_on ? Severity::warning : Severity::info, row.text, name,
+                                      is_on ? "Ask the investor for a deposit, or reduce their positions."
+                                            : "To close such positions in time, run `tally protection close-out`."));
   }
 }
 
@@ -77,13 +75,13 @@ void add_protection_health(const AccountCondition& condition, const MarketView& 
     if (!row.unrested_since) continue;
     const std::string subject = fmt::format("{} {}", row.source.text(), row.product.text());
     if (!unrested.insert(subject).second || unrested.size() > rows_per_code_max) continue;
-    health.alert_causes.push_back({"STOP_REFUSED", subject});
+    health.alert_causes.push_back({std::string(text_of(Code::STOP_REFUSED)), subject});
     if (open_ns(row.product, *row.unrested_since) < unrested_tolerated_ns) continue;
-    health.problems.push_back(
-        {"STOP_NOT_RESTING", "critical",
-         fmt::format("The protective stop of {} in {} does not rest at the broker, so it works only while a node runs{}{}.",
-                     row.source.text(), row.product.text(), row.note.empty() ? "" : ": ", row.note),
-         subject, 0, "Keep a node running. It keeps trying, and `tally order list` shows the broker's response."});
+    health.problems.push_back(problem_of(
+        Code::STOP_NOT_RESTING,
+        fmt::format("The protective stop of {} in {} does not rest at the broker, so it works only while a node runs{}{}.",
+                    row.source.text(), row.product.text(), row.note.empty() ? "" : ": ", row.note),
+        subject));
   }
 }
 

@@ -1,6 +1,7 @@
 #include "node/operations/status_fold.hpp"
 
 #include "market/boundary/possible.hpp"
+#include "messages/codes.hpp"
 #include "node/storage/cached_fold.hpp"
 
 namespace tally {
@@ -34,8 +35,8 @@ void StatusFold::fold(const Entry& entry) {
     if (const auto* connected = std::get_if<VenueConnected>(&event.body)) facts_.simulated = connected->simulated;
     if (const auto* alert = std::get_if<AlertTriggered>(&event.body)) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
-      if (alert->rule.text() == "VENUE_UNREACHABLE") facts_.venue_unreachable = true;
-      if (alert->rule.text() == "FEES_DEFERRED") facts_.fees_deferred = true;
+      if (alert->rule == Code::VENUE_UNREACHABLE) facts_.venue_unreachable = true;
+      if (alert->rule == Code::FEES_DEFERRED) facts_.fees_deferred = true;
     }
     if (std::holds_alternative<ReconciliationCompleted>(event.body)) facts_.venue_unreachable = false;
     if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "node/storage/users/secret.hpp"
 
 namespace tally {
@@ -18,12 +19,9 @@ HealthProblem expiring_token_task(const StoredUser& user, const StoredToken& tok
   const std::string id = id_of_secret(token.hash);
   std::string text = fmt::format("The API token '{}' of {} expires on {}.", token.what, user.name, iso_date(token.expires));
   if (stored_role(token.role) == Role::provider) text += " It can then send no signal for " + token.of + ", not even an exit.";
-  return {"TOKEN_EXPIRING",
-          "info",
-          text,
-          id,
-          0,
-          "Create a new token on the Users screen, and put it wherever the old one is used. Then revoke token " + id + '.'};
+  return problem_of(
+      Code::TOKEN_EXPIRING, text, id,
+      "Create a new token on the Users screen, and put it wherever the old one is used. Then revoke token " + id + '.');
 }
 
 HealthProblem tokenless_provider_task(const std::string& source, const std::vector<SubscriptionId>& holders, bool had_token) {
@@ -32,12 +30,10 @@ HealthProblem tokenless_provider_task(const std::string& source, const std::vect
   for (std::size_t i = 0; i < std::min(holders.size(), named_max); ++i)
     names.append(i == 0 ? "" : ", ").append(holders[i].text());
   if (holders.size() > named_max) names += fmt::format(" and {} more", holders.size() - named_max);
-  return {"PROVIDER_WITHOUT_TOKEN",
-          had_token ? "warning" : "info",
-          "The provider of " + source + " has no working token, so no webhook can close the positions of " + names + '.',
-          source,
-          0,
-          "Create a token for the provider on the Users screen, or send the exit yourself on the Strategies screen."};
+  return problem_of(
+      Code::PROVIDER_WITHOUT_TOKEN, had_token ? Severity::warning : Severity::info,
+      "The provider of " + source + " has no working token, so no webhook can close the positions of " + names + '.', source,
+      "Create a token for the provider on the Users screen, or send the exit yourself on the Strategies screen.");
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "actors/given_back.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 namespace {
@@ -22,7 +23,7 @@ void begin_attempt(TradeAttempt& attempt, const IntentCreated& intent, Time at) 
 
 // An entry that waits for a quote shows its side only here.
 void defer_attempt(TradeAttempt& attempt, const EntryDeferred& deferred) {
-  attempt.entry_continues = deferred.obstacle.text() != daily_loss_pause_code;
+  attempt.entry_continues = deferred.obstacle != Code::DAILY_LOSS_PAUSE;
   const Direction side = attempt_side(deferred.target);
   if (side.value * std::exchange(attempt.entry_side, side).value < 0) attempt.entry_since = deferred.at;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 
 namespace tally {
 
@@ -20,7 +21,7 @@ std::vector<StrategyIntent> ProgramSupervisor::supervise(Strategy& strategy, std
   if (run && !run->is_running()) {
     if (!restart_at_ms_) note_failure(strategy, now_ms);
   } else if (!std::exchange(failure_, {}).empty()) {
-    alert(strategy, "STRATEGY_RECOVERED", Severity::info, "the strategy is running again");
+    alert(strategy, Code::STRATEGY_RECOVERED, Severity::info, "the strategy is running again");
   }
   note_divergence(strategy);
   return intents;
@@ -43,7 +44,7 @@ void ProgramSupervisor::note_failure(const Strategy& strategy, std::int64_t now_
       "them now, run tally flatten --source " +
       std::string(strategy.program()->definition.strategy.text()) + ". Cause: " + reason;
   if (is_first)
-    alert(strategy, "STRATEGY_FAILED", Severity::critical, failure_);
+    alert(strategy, Code::STRATEGY_FAILED, Severity::critical, failure_);
   else
     spdlog::warn("strategy {}: {}", strategy.program()->definition.strategy.text(), failure_);
 }
@@ -57,18 +58,18 @@ void ProgramSupervisor::note_divergence(const Strategy& strategy) {
                 ". Its entries are disabled, and its exits still work. Find the cause with tally strategy check. Then load a new "
                 "version, or run tally strategy switch " +
                 std::string(strategy.program()->definition.strategy.text()) + " on";
-  alert(strategy, "STRATEGY_DIVERGED", Severity::critical, divergence_);
+  alert(strategy, Code::STRATEGY_DIVERGED, Severity::critical, divergence_);
 }
 
-void ProgramSupervisor::alert(const Strategy& strategy, std::string_view rule, Severity severity, const std::string& text) {
+void ProgramSupervisor::alert(const Strategy& strategy, Code rule, Severity severity, const std::string& text) {
   alert(strategy.program()->definition.strategy, rule, severity, text);
 }
 
-void ProgramSupervisor::alert(SignalSourceId strategy, std::string_view rule, Severity severity, const std::string& text) {
+void ProgramSupervisor::alert(SignalSourceId strategy, Code rule, Severity severity, const std::string& text) {
   const std::string name(strategy.text());
   spdlog::warn("strategy {}: {}", name, text);
-  std::erase_if(alerts_, [&](const AlertTriggered& older) { return older.rule.text() == rule; });
-  alerts_.push_back({RuleId(rule), severity, name, text, {}});
+  std::erase_if(alerts_, [&](const AlertTriggered& older) { return older.rule == rule; });
+  alerts_.push_back({rule, severity, name, text, {}});
 }
 
 std::vector<std::string> ProgramSupervisor::problems() const {

@@ -3,6 +3,7 @@
 // A failure closes no position. The time steps wait, and are evaluated when the program runs again.
 #pragma once
 
+#include "messages/codes.hpp"
 #include "messages/configuration.hpp"
 #include "strategy/engine/strategy.hpp"
 
@@ -16,7 +17,7 @@ class ProgramSupervisor {
   // Starts the program if that is due, and returns the intents of the time steps that were waiting.
   std::vector<StrategyIntent> supervise(Strategy& strategy, std::int64_t now_ms);
 
-  void alert(SignalSourceId strategy, std::string_view rule, Severity severity, const std::string& text);
+  void alert(SignalSourceId strategy, Code rule, Severity severity, const std::string& text);
   // The alerts that are not recorded yet, without their time. There is at most one of each rule.
   std::vector<AlertTriggered>& alerts() { return alerts_; }
   const std::string& failure() const { return failure_; }  // empty while the program runs
@@ -24,7 +25,7 @@ class ProgramSupervisor {
   std::vector<std::string> problems() const;
 
  private:
-  void alert(const Strategy& strategy, std::string_view rule, Severity severity, const std::string& text);
+  void alert(const Strategy& strategy, Code rule, Severity severity, const std::string& text);
   void note_failure(const Strategy& strategy, std::int64_t now_ms);
   void note_divergence(const Strategy& strategy);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "files/time_text.hpp"
+#include "messages/codes.hpp"
 #include "node/core/failure.hpp"
 #include "node/strategies/strategy_slot.hpp"
 #include "node/venue/tape_search.hpp"
@@ -53,18 +54,18 @@ WarmUpBars StrategyWorker::warm_up_bars(Slot& slot, const WarmUpRequest& request
   WarmUpBars history = past_bars(slot, request);
   const bool failed = history.is_temporary || history.has_bad_file;
   if (failed && !slot.warm_up_failed)
-    raise(slot, "WARM_UP_FAILED", Severity::warning,
+    raise(slot, Code::WARM_UP_FAILED, Severity::warning,
           "cannot load the history for the strategy's warm-up: " + history.problem +
               (history.has_bad_file ? ". Correct the file, then run tally strategy reload"
                                     : ". It is requested again every minute"));
   if (!history.price_jump.empty() && !slot.warm_up_failed)
     raise(
-        slot, "WARM_UP_PRICE_JUMP", Severity::warning,
+        slot, Code::WARM_UP_PRICE_JUMP, Severity::warning,
         "in the strategy's warm-up, " + history.price_jump +
             ". If that is a split, its indicators are wrong. Name a price file that lists the split under strategies[].history, "
             "and restart with a changed strategy, which warms up again");
   if (!history.flaws.empty() && !slot.warm_up_failed)
-    raise(slot, "BAR_REPAIRED", Severity::info, "the broker's history for the warm-up has flaws. " + history.flaws);
+    raise(slot, Code::BAR_REPAIRED, Severity::info, "the broker's history for the warm-up has flaws. " + history.flaws);
   slot.warm_up_failed = failed;
   slot.warm_up_problem = history.problem;
   slot.warm_up_due = history.is_temporary ? std::optional(ports_.now() + warm_up_retry_ns) : std::nullopt;
@@ -156,7 +157,7 @@ bool StrategyWorker::fetch_gap(Slot& slot) {
     const BarQuery& query = slot.gap_queries[i];
     if (reply.status == QueryStatus::try_again ||
         (reply.status != QueryStatus::ok && slot.member.signalled().contains(query.product)))
-      raise(slot, "BARS_MISSED", slot.member.oldest_entry() ? Severity::critical : Severity::warning,
+      raise(slot, Code::BARS_MISSED, slot.member.oldest_entry() ? Severity::critical : Severity::warning,
             "cannot fetch the bars of " + std::string(query.product.text()) + " since " + iso_time(query.from) + ": " +
                 reply.error + ". The strategy continues without them. Check whether it missed an exit");
   }
@@ -191,7 +192,7 @@ bool StrategyWorker::warm_up_model(Slot& slot) {
   if (!slot.history.fetch(request, ports_.now())) return false;
   const WarmUpBars history = past_bars(slot, request);
   if (history.is_temporary)
-    raise(slot, "WARM_UP_FAILED", Severity::warning,
+    raise(slot, Code::WARM_UP_FAILED, Severity::warning,
           "cannot load the history for model '" + damper->model + "': " + history.problem +
               ". To try again, switch the model off and on");
   for (const ProductId product : request.products)

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "actors/signal/signal.hpp"
+#include "messages/codes.hpp"
 #include "node/storage/shard_reading.hpp"
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
@@ -52,7 +53,7 @@ bool StrategyWorker::record_intents(Slot& slot) {
   }
   if (missed > listed_max) list += " and " + std::to_string(missed - listed_max) + " more";
   if (missed > 0)
-    raise(slot, "TRADES_MISSED", Severity::warning,
+    raise(slot, Code::TRADES_MISSED, Severity::warning,
           "the strategy caught up on missed bars and sent only the net result. These signals were not traded: " + list);
   return slot.intents.empty();
 }
@@ -118,7 +119,7 @@ bool StrategyWorker::record_advice() {
   return true;
 }
 
-void StrategyWorker::raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text) {
+void StrategyWorker::raise(Slot& slot, Code rule, Severity severity, const std::string& text) {
   slot.member.supervisor().alert(slot.member.name(), rule, severity, text);
 }
 

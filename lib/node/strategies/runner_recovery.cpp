@@ -6,6 +6,7 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
 #include "node/core/failure.hpp"
 #include "node/strategies/strategy_slot.hpp"
 
@@ -236,7 +237,7 @@ std::string StrategyWorker::packed_state(Slot& slot) {
   });
   std::string state = pack_checkpoint(checkpoint);
   if (state.empty() && !slot.is_oversized)
-    raise(slot, "STRATEGY_STATE_TOO_LARGE", Severity::warning,
+    raise(slot, Code::STRATEGY_STATE_TOO_LARGE, Severity::warning,
           "the strategy's state exceeds " + std::to_string(packed_checkpoint_max >> 10) +
               " KiB, so only its positions are saved in the journal. After a failover its indicators are computed again from "
               "past bars. To avoid that, use fewer roles or a shorter lookback");

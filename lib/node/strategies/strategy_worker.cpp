@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "actors/host/live/process_clock.hpp"
+#include "messages/codes.hpp"
 #include "node/core/worker_supervision.hpp"
 #include "files/time_text.hpp"
 #include "node/core/failure.hpp"
@@ -305,8 +306,8 @@ void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optiona
   }
   try {
     if (follows_lost_history(slot.member, *read, ports_) &&
-        std::ranges::count(slot.member.supervisor().alerts(), RuleId("BARS_MISSED"), &AlertTriggered::rule) == 0)
-      raise(slot, "BARS_MISSED", Severity::warning,
+        std::ranges::count(slot.member.supervisor().alerts(), RuleId(Code::BARS_MISSED), &AlertTriggered::rule) == 0)
+      raise(slot, Code::BARS_MISSED, Severity::warning,
             "the broker has no bars from " + iso_time(slot.member.last_bar()) + " to " + iso_time(bar.opened_at) +
                 ". The strategy continues without them. Check whether it missed an exit");
     advise(slot, *read);

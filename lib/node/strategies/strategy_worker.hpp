@@ -6,6 +6,7 @@
 
 #include <boost/json/array.hpp>
 
+#include "messages/codes.hpp"
 #include "node/core/worker.hpp"
 #include "node/strategies/strategy_index.hpp"
 #include "node/strategies/strategy_runner.hpp"
@@ -110,7 +111,7 @@ class StrategyWorker {
   bool record_next_intent(Slot& slot, bool is_net);
   void send_missing_exits(Slot& slot);
   bool record_advice();
-  void raise(Slot& slot, std::string_view rule, Severity severity, const std::string& text);
+  void raise(Slot& slot, Code rule, Severity severity, const std::string& text);
   void record_alerts(Slot& slot);
   bool try_record(std::vector<Message> messages, const std::string& producer, const std::string& subject);
   Outcome recorded(std::vector<Message> messages, const std::string& producer);

@@ -149,8 +149,8 @@ TEST_CASE("A failover and a lost voter raise one alert each, and a handover or a
   const auto raised_at = [&](int seconds, bool recorded = true) {
     std::string raised;
     alerts.watch(NodeAlerts::Clock::time_point(std::chrono::seconds(seconds)), view,
-                 [&](Symbol, const char* rule, const std::string& name, const std::string&) {
-                   raised.append(rule).append(" ").append(name);
+                 [&](Symbol, Code rule, const std::string& name, const std::string&) {
+                   raised.append(text_of(rule)).append(" ").append(name);
                    return recorded;
                  });
     return raised;

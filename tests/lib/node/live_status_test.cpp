@@ -352,7 +352,7 @@ TEST_CASE("A lost node is a problem, and alerts carry the remedy of the status")
   CHECK(lost[0].remedy.find("`tally cluster remove b`") != std::string::npos);
 
   AccountHealth account{"demo", "a"};
-  account.hosted.problems.push_back({"STRATEGY_MISSING", "critical", "It is missing.", "trend"});
+  account.hosted.problems.push_back(problem_of(Code::STRATEGY_MISSING, "It is missing.", "trend"));
   ProblemTracker tracker;
   tracker.update(account.hosted, moment(0));
   CHECK(tracker.update(account.hosted, moment(1)).at(0).text == "It is missing. " + problems_of(account).at(0).remedy);

@@ -1,4 +1,5 @@
 // The comparison of wanted and actual positions.
+#include "messages/codes.hpp"
 #include "node/operations/position_gaps.hpp"
 
 #include "node/core/remedies.hpp"
@@ -85,7 +86,7 @@ TEST_CASE("A retry keeps the time of the first attempt, and a new trade does not
   attempt_at(1, 0, 0);
   defer("MARKET_CLOSED");
   CHECK(attempt_at(2, 0, 10).entry_since.ns == 1);
-  defer(daily_loss_pause_code);
+  defer("DAILY_LOSS_PAUSE");
   CHECK(attempt_at(3, 0, 10).entry_since.ns == 3);
   CHECK(attempt_at(4, -10, -10).exit_since.ns == 4);
   attempts.fold(IntentCancelRequested{}, Time{5});
@@ -110,10 +111,14 @@ TEST_CASE("The retried exit of a reversal does not hide that a limit's halt has 
 }
 
 TEST_CASE("A command for another machine has that machine's data directory, and never the reader's") {
-  const std::string remedy = "Run `tally broker check` on that machine, then `tally reconcile`.";
-  CHECK(with_options(remedy, {"/here"}) == "Run `tally broker check` on that machine, then `tally reconcile --data /here`.");
-  CHECK(with_options(with_own_directory(remedy, "/there"), {"/here"}) ==
-        "Run `tally broker check --data /there` on that machine, then `tally reconcile --data /here`.");
+  const std::string remedy = "Run `tally broker check`.";
+  const auto read_here = [&](const char* code) {
+    return completed_remedy(code, with_own_directory(code, remedy, "/there"), {"/here"});
+  };
+  CHECK(read_here("NODE_NOT_READY") == "Run `tally broker check --data /there`.");
+  CHECK(read_here("BROKER_DISCONNECTED") == "Run `tally broker check --data /here`.");
+  CHECK(read_here("USERS_UNREADABLE") == remedy);  // on the leader
+  CHECK(completed_remedy("NODE_NOT_READY", remedy, {"/here"}) == remedy);
 }
 
 TEST_CASE("The entry of a reversal that a resume has cancelled is missed before the exit fills") {

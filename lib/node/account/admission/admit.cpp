@@ -8,6 +8,7 @@
 #include "actors/rule_changes.hpp"
 #include "actors/treasury/fact_questions.hpp"
 #include "actors/treasury/treasury.hpp"
+#include "messages/codes.hpp"
 #include "node/account/admission/complete_command.hpp"
 #include "node/account/admission/entry_window.hpp"
 #include "node/account/admission/fact_holders.hpp"
@@ -32,7 +33,7 @@ std::vector<ProductId> products_named_in(const Message& command) {
 
 // The checks that need no history. This and the next return an empty text if the command passes.
 std::string refusal_of_form(const Message& command, const AdmissionContext& context) {
-  if (!is_command(command)) return "NOT_A_COMMAND";
+  if (!is_command(command)) return std::string(text_of(Code::NOT_A_COMMAND));
   if (!context.can_record(command)) return not_yet_refusal;
   if (const std::string field = too_long_text_in(command); !field.empty())
     return "TEXT_TOO_LONG: " + field + " is longer than " + std::to_string(command_text_max) + " bytes";

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "messages/codes.hpp"
 #include "node/account/service_hooks.hpp"
 #include "node/account/bundle/bundle_checks.hpp"
 #include "node/account/bundle/migration.hpp"
@@ -192,7 +193,7 @@ void AccountConfiguration::report_unused_named_profile() {
   if (is_replaced || named->text != named->last_read)  // the watcher puts an edit in the status
     spdlog::warn("{} {}", text, remedy);
   else
-    report(unused_named_profile, "CONFIG_EDIT_PENDING", text, remedy);
+    report(unused_named_profile, Code::CONFIG_EDIT_PENDING, text, remedy);
 }
 
 // If `is_checked`, edits that fail are left out, and it returns false. Otherwise their error fails the start.
@@ -276,7 +277,7 @@ void AccountConfiguration::start_without_bundle() {
   node_ = &ports_.build(std::move(profile));
   if (!in_cluster()) keep_profile(ports_.data, file);
   if (!obstacle.empty())
-    report("", "CONFIG_NOT_SHARED", "The configuration is not in the journal yet: " + obstacle,
+    report("", Code::CONFIG_NOT_SHARED, "The configuration is not in the journal yet: " + obstacle,
            "Run `tally config apply` on a node that has the right files.");
 }
 
@@ -305,7 +306,7 @@ void AccountConfiguration::record_start() {
     unrecorded_.reset();
     accept(edit);
   } catch (const std::exception& error) {
-    report("", "CONFIG_NOT_SHARED", std::string("The configuration could not be saved: ") + error.what(),
+    report("", Code::CONFIG_NOT_SHARED, std::string("The configuration could not be saved: ") + error.what(),
            "Check the free disk space. The node tries again by itself.");
   }
 }

@@ -19,6 +19,7 @@
 #include "node/account/bundle/config_views.hpp"
 #include "node/account/bundle/local_files.hpp"
 #include "node/core/control/control_server.hpp"
+#include "node/core/health.hpp"
 #include "node/core/worker.hpp"
 
 namespace tally {
@@ -129,7 +130,7 @@ class AccountConfiguration {
   void look_at_strategy(const std::string& name);
   void offer_first_version();
   void accept(const LocalEdit& edit);
-  void report(const std::string& subject, const char* code, const std::string& text, const std::string& remedy);
+  void report(const std::string& subject, ProblemCode code, const std::string& text, const std::string& remedy);
   void report_refused(const std::string& name, const std::string& why);
 
   // configuration_requests.cpp

@@ -5,6 +5,7 @@
 
 #include "actors/risk_authority/risk_authority.hpp"
 #include "files/wall_time.hpp"
+#include "messages/codes.hpp"
 #include "messages/utf8.hpp"
 #include "node/account/account_node.hpp"
 #include "node/account/profile_commands.hpp"
@@ -273,7 +274,7 @@ void AccountConfiguration::conclude_request() {
     }
   } catch (const std::exception& error) {
     if (!node_ || !current().second.requested()) throw;
-    node_->record("CONFIG_DROPPED", Severity::warning, std::to_string(record.version),
+    node_->record(Code::CONFIG_DROPPED, Severity::warning, std::to_string(record.version),
                   fmt::format("Request {} was approved, but the rest of configuration version {} cannot be applied: {}",
                               record.transfer, record.version, error.what()));
   }

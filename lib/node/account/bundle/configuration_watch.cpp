@@ -22,8 +22,6 @@ namespace {
 constexpr std::chrono::milliseconds file_watch_interval{1'000}, file_settling_time{200};
 constexpr std::chrono::minutes proposal_time_max{5};  // it starts programs and warms strategies up
 constexpr Offset long_bundle_backlog = 1'024;         // journal entries
-constexpr const char* edit_refused = "CONFIG_EDIT_REFUSED";
-constexpr const char* edit_conflicts = "CONFIG_FILE_OLD";
 
 std::string forcing_remedy(const DifferingFile& file) {
   const char* quote = file.forced_by.find_first_of(" ()&;$*") == std::string::npos ? "" : "'";
@@ -117,10 +115,10 @@ std::set<std::string> AccountConfiguration::survey() {
   std::set<std::string> conflicts;
   for (const DifferingFile& file : differing_)
     if (file.state == FileState::conflict && conflicts.insert("conflict " + file.path).second)
-      report("conflict " + file.path, edit_conflicts, file.conflict, forcing_remedy(file));
+      report("conflict " + file.path, Code::CONFIG_FILE_OLD, file.conflict, forcing_remedy(file));
   std::erase_if(problems_, [&](const auto& one) {
-    if (one.second.code == edit_conflicts) return !conflicts.contains(one.first);
-    return one.second.code == edit_refused && one.first != bundled_profile && !edited.contains(one.first);
+    if (one.second.code == Code::CONFIG_FILE_OLD) return !conflicts.contains(one.first);
+    return one.second.code == Code::CONFIG_EDIT_REFUSED && one.first != bundled_profile && !edited.contains(one.first);
   });
   accept({});  // saves the baselines of the files that were found in force
   return edited;
@@ -136,7 +134,7 @@ void AccountConfiguration::report_pending(const LocalEdit& edit) {
   for (const DifferingFile& file : edit.differing)
     if (file.state == FileState::edited) paths.append(paths.empty() ? "" : " and ").append(file.path);
   const std::string& key = changes.front().key;
-  report(bundled_profile, "CONFIG_EDIT_PENDING",
+  report(bundled_profile, Code::CONFIG_EDIT_PENDING,
          fmt::format("A local edit of {} is not in force{}{}.", paths, key.empty() ? "" : ": " + key,
                      changes.size() > 1 ? fmt::format(", and {} more changes", changes.size() - 1) : ""),
          "Run `tally config apply` on that node, or undo the edit.");
@@ -194,12 +192,12 @@ void AccountConfiguration::accept(const LocalEdit& edit) {
 
 // ---- problems
 
-void AccountConfiguration::report(const std::string& subject, const char* code, const std::string& text,
+void AccountConfiguration::report(const std::string& subject, ProblemCode code, const std::string& text,
                                   const std::string& remedy) {
   const Lock lock(mutex_);
   Problem& problem = problems_[subject];
   if (problem.text == as_utf8(text)) return;
-  problem = {code, as_utf8(text), remedy, wall_clock()};
+  problem = {std::string(text_of(code.code)), as_utf8(text), remedy, wall_clock()};
   const BundleItem* item = bundle_.find(subject);
   if (const std::string strategy = item ? strategy_name_in(*item) : ""; !strategy.empty())
     spdlog::warn("strategy {} keeps running its previous version: {}", strategy, text);
@@ -211,7 +209,7 @@ void AccountConfiguration::report_refused(const std::string& name, const std::st
   const bool blocks_start =
       name == bundled_profile && !in_cluster() && read_profile_text(bundle_.profile(), name).service == ServiceSettings{};
   const bool names_file = name == bundled_profile || why.find(name) != std::string::npos;
-  report(name, edit_refused, names_file ? why : name + ": " + why,
+  report(name, Code::CONFIG_EDIT_REFUSED, names_file ? why : name + ": " + why,
          blocks_start ? "Correct the file before the next start of tallyd, which would fail."
                       : "Correct the file, or undo the edit.");
 }
@@ -220,12 +218,14 @@ void AccountConfiguration::report_to(NodeHealth& health) const {
   constexpr std::size_t tasks_max = 100;
   const Lock lock(mutex_);
   const std::string node = in_cluster() ? "Node " + ports_.node + ": " : "";
-  const auto here = [&](const std::string& remedy) {
-    return as_utf8(with_own_directory(remedy, std::filesystem::absolute(ports_.data.path).string()));
+  const auto here = [&](std::string_view code, const std::string& remedy) {
+    return as_utf8(with_own_directory(code, remedy, std::filesystem::absolute(ports_.data.path).string()));
   };
   for (const auto& [subject, problem] : problems_) {
-    const std::string text = (problem.code == edit_refused ? "An edit was refused: " : "") + first_and_last_line(problem.text);
-    health.problems.push_back({problem.code, "warning", node + text, ports_.node, problem.since.ns, here(problem.remedy)});
+    const std::string text =
+        (problem.code == Code::CONFIG_EDIT_REFUSED ? "An edit was refused: " : "") + first_and_last_line(problem.text);
+    health.problems.push_back(
+        {problem.code, "warning", node + text, ports_.node, problem.since.ns, here(problem.code, problem.remedy)});
   }
   std::set<std::string> listed;
   for (const DifferingFile& file : differing_) {
@@ -235,8 +235,9 @@ void AccountConfiguration::report_to(NodeHealth& health) const {
     if (listed.size() > tasks_max)
       ++health.tasks.back().more;
     else
-      health.tasks.push_back({"CONFIG_FILE_DIFFERS", "info", as_utf8(node + file.path + " differs from the version in force."),
-                              std::string(ports_.account.text()), 0, here(forcing_remedy(file))});
+      health.tasks.push_back(
+          problem_of(Code::CONFIG_FILE_DIFFERS, as_utf8(node + file.path + " differs from the version in force."),
+                     std::string(ports_.account.text()), here(text_of(Code::CONFIG_FILE_DIFFERS), forcing_remedy(file))));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "actors/unattended_withdrawals.hpp"
 #include "messages/catalog.hpp"
+#include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/answers/await_event.hpp"
 #include "node/operations/answers/state_after.hpp"
@@ -138,7 +139,7 @@ void add_checked_payout(std::vector<EntryPtr>& answer, NodeAccess& node) try {
     if (const auto* request = std::get_if<PayoutRequested>(&event); request && request->raised && !raised) raised = *request;
     const auto is_its = [&](const auto* step) { return raised && step && step->investor == raised->investor; };
     const auto* held = std::get_if<PayoutHeld>(&event);
-    return (is_its(held) && held->rule.text() != "RECONCILIATION_PENDING") || is_its(std::get_if<WithdrawalSettled>(&event)) ||
+    return (is_its(held) && held->rule != Code::RECONCILIATION_PENDING) || is_its(std::get_if<WithdrawalSettled>(&event)) ||
            is_its(std::get_if<WithdrawalRequested>(&event));
   };
   if (any_event(answer, [&](const Event& event) { return has_ended(event.body); }) || !raised) return;
@@ -289,7 +290,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
         waiting_payouts.erase(cleared->investor);
         held_back[cleared->investor] = cleared->held_back;
       }
-      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && alert->rule.text() == "DEPOSIT_DUPLICATE")
+      if (const auto* alert = std::get_if<AlertTriggered>(&event.body); alert && alert->rule == Code::DEPOSIT_DUPLICATE)
         remarks.push_back(alert->text);
       if (const auto* released = std::get_if<ReserveReleased>(&event.body))
         remarks.push_back("released a reserve of " + money_for_people(released->amount));

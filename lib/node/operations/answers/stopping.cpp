@@ -4,6 +4,7 @@
 #include "actors/risk_authority/risk_authority.hpp"
 #include "actors/risk_authority/scopes.hpp"
 #include "actors/subscription/subscription.hpp"
+#include "messages/codes.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
@@ -16,8 +17,7 @@ Stopped told_of(const HaltTrading& halt, const CommandAnswer& answer) {
   stopped.waits = !waits_in(answer).empty();
   const auto denied = denial_in(answer.cascade, halt.key);
   if (!denied) return stopped;
-  if (denied->rule != RuleId("ALREADY_HALTED"))
-    throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
+  if (denied->rule != Code::ALREADY_HALTED) throw Denied("denied " + std::string(denied->rule.text()) + ": " + denied->reason);
   stopped.note = denied->reason;
   return stopped;
 }
