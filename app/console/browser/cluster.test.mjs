@@ -101,7 +101,7 @@ test('A lost broker connection is shown to an investor, and raises an alert that
 
   await cluster.kill(cluster.venue);
   await banner(investor, 'Broker disconnected.');
-  await operator.getByText('No order can be sent until the broker is connected').waitFor();
+  await operator.getByLabel('Health').getByText('The broker is disconnected, so no order is sent').waitFor();
   await operator.locator('.remedy', { hasText: 'the keys with tally broker check' }).waitFor();
   assert.equal(await investor.locator('.remedy').count(), 0);
   await visit(operator, 'alerts');

@@ -1,6 +1,7 @@
 // Condition of an account as the page must present it: the server's status, corrected for what the browser knows about its own
 // connection. The page is live only while a recent status has confirmed it. Pure.
 import type { AccountStatus, ClusterNodeRow, ConsoleStatus, StatusProblem, StrategyCondition } from './api';
+import { type ProblemRow, problem_rows, unknown_problem } from './codes';
 
 export type ReceivedStatus = { status: ConsoleStatus; received_at: number };
 
@@ -23,63 +24,9 @@ export type Condition = {
 const reconnect_grace_ms = 1500; // a connection that returns at once is not worth a banner
 const status_timeout_ms = 6000; // the server sends its status every two seconds
 
-const labels: Record<string, string> = {
-  DISCONNECTED: 'Disconnected',
-  NODE_UNREACHABLE: 'Node down',
-  NODE_LOST: 'Node lost',
-  NO_LEADER: 'No leader',
-  CATCHING_UP: 'Catching up',
-  BROKER_DISCONNECTED: 'Broker disconnected',
-  TRADING_HALTED: 'Trading halted',
-  PRICES_STALE: 'Prices stale',
-  ACTOR_STOPPED: 'Actor stopped',
-  NOT_RECONCILED: 'Not reconciled',
-  ACCOUNT_CATCHING_UP: 'Catching up with the broker',
-  STRATEGY_PAUSED: 'Strategy paused',
-  STRATEGY_STALLED: 'Strategy stalled',
-  STRATEGY_MISSING: 'Strategy missing',
-  STRATEGY_WARMING_UP: 'Warming up',
-  POSITION_UNPROTECTED: 'Position unprotected',
-  PRODUCT_STUCK: 'Product stuck',
-  ORDER_IN_DOUBT: 'Order in doubt',
-  DRIFT_OPEN: 'Reconciliation break',
-  LIMIT_MISSING: 'Limit missing',
-  SUBSCRIPTION_IDLE: 'Subscription idle',
-  NODE_NOT_READY: 'Node not ready',
-  PROCESS_DOWN: 'Process down',
-  WORKER_FAILING: 'Worker failing',
-  WORKER_SILENT: 'Worker not responding',
-  CONFIRMATION_NEEDED: 'Confirmation needed',
-  DRY_RUN: 'Dry run',
-  STATUS_UNKNOWN: 'Status unknown',
-  ENTRIES_DENIED: 'Entries denied',
-  RATE_MISSING: 'Exchange rate missing',
-  RATE_STALE: 'Exchange rate stale',
-  MARGIN_LOW: 'Margin low',
-  NO_ENTRY_POSSIBLE: 'Limit reached',
-  STRATEGIES_OFF: 'Strategies off',
-  PRICES_NOT_PLAYED: 'Prices missing',
-  MONEY_TO_SEND: 'Money to send',
-  APPROVAL_PENDING: 'Approval',
-  USER_APPROVAL_PENDING: 'Approval',
-  TRANSFER_OPEN: 'Money in transit',
-  WITHDRAWAL_WAITING: 'Withdrawal held',
-  CASH_UNASSIGNED: 'Reconciliation break',
-  CASH_MISSING: 'Cash missing',
-  NEGATIVE_EQUITY: 'Negative equity',
-  POSITIONS_DIFFER: 'Missed signal',
-  EXIT_OVERDUE: 'Exit overdue',
-  EXIT_HELD: 'Exit held back',
-  ENTRY_MISSED: 'Entry missed',
-  ENTRY_DELAYED: 'Entry delayed',
-  STOP_NOT_RESTING: 'Stop not at the broker',
-  CLOSE_OUT_WAITING: 'Close-out waiting',
-  DAILY_LOSS_PAUSE: 'Paused for the day',
-  PRICE_UNCONFIRMED: 'Price unconfirmed',
-  KEY_EXPIRING: 'API key expiring',
-  PERIOD_TO_CLOSE: 'Period to close',
-};
-export const label_of = ({ code, is_alert }: StatusProblem): string => (is_alert ? 'Alert' : (labels[code] ?? 'Needs attention'));
+export const row_of = (code: string): ProblemRow => problem_rows[code] ?? unknown_problem;
+export const label_of = ({ code, is_alert }: StatusProblem): string =>
+  is_alert ? 'Alert' : code === disconnected.code ? 'Disconnected' : row_of(code).label;
 
 /** One banner for each code, so that thirty stuck products do not fill the screen. */
 export function banners_of(problems: StatusProblem[]): { problem: StatusProblem; more: StatusProblem[] }[] {

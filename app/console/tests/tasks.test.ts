@@ -28,6 +28,13 @@ test('Every problem is an obstacle to trading, unless it is known not to be', ()
   assert.equal(trading_obstacle({ problems: [row('NODE_LOST')], tasks: [row('MONEY_TO_SEND')] }), undefined);
 });
 
+test('The problem of a worker is an obstacle only if it is critical', () => {
+  const obstacle = (severity: StatusProblem['severity']) =>
+    trading_obstacle({ problems: [row('WORKER_FAILING', { severity })], tasks: [] });
+  assert.equal(obstacle('warning'), undefined);
+  assert.match(obstacle('critical') ?? '', /entries and exits/);
+});
+
 test('An alert has not ended while its subject is affected, or before it is checked', () => {
   const alert = { rule: 'NODE_LOST', subject: 'a', at: '2026-01-05T10:00:00Z' };
   const status = { ended_causes: [{ rule: 'NODE_LOST', except: ['b'] }], alerts_checked_through: alert.at };

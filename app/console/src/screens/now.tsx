@@ -12,7 +12,7 @@ import { When } from '../parts/when';
 import { EquityChart } from '../parts/equity_chart';
 import { to, useRoute } from '../route';
 import { useCondition } from '../status';
-import { not_reconciled, trading_obstacle } from '../tasks';
+import { obstacle_of, trading_obstacle } from '../tasks';
 import { clock, moment } from '../time';
 import { useWatch } from '../watch';
 import { FirstSteps } from './first_steps';
@@ -107,7 +107,7 @@ export function Now(): JSX.Element {
 function obstacle_in(row: Overview, of_status: string | undefined): string | undefined {
   if (row.halted) return `New positions are blocked for ${[...new Set(row.halts.map(({ scope }) => scope))].join(', ')}`;
   if (of_status) return of_status;
-  if (!row.armed) return not_reconciled;
+  if (!row.armed) return obstacle_of({ code: 'NOT_RECONCILED', severity: 'warning' });
   return row.prices_at ? undefined : 'Every entry is denied until the account has prices';
 }
 
