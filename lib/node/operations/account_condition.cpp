@@ -125,6 +125,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
     if (!state.investor.empty() && (state.terms.active || state.position != Quantity{})) condition.traded.insert(state.product);
     if (state.position == Quantity{}) return;
     held.insert(state.product);
+    if (state.loss_limit && abs(state.position) >= state.lot) condition.watched.insert(state.product);
     condition.holding_sources.insert(state.source);
   });
   reading.for_each<NettingBook>([&](Symbol key, const NettingBook::State& book) {

@@ -31,6 +31,7 @@ struct AccountCondition {
   std::vector<PositionGap> gaps{};
   ProtectionView protection{};  // its positions only if a source has a stop instruction
   Money minimum_unit = one_cent;
+  std::set<ProductId> watched{};  // a stop, a loss limit or the close-out triggers only when the node sees their prices
   std::set<ProductId> guarded{};  // a watched stop or the close-out depends on their prices
 };
 

@@ -100,7 +100,7 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
   } else if (!strategy.on) {
     row.state = "off";
   } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
-    add(Code::STRATEGY_WARMING_UP, false, " is " + strategy.text);
+    add(Code::STRATEGY_WARMING_UP, holds, " is " + strategy.text);
   }
   if (strategy.state == StrategyProgress::State::warming_up) {
     row.warmup_bars = progress_count(strategy.done);
@@ -195,6 +195,18 @@ void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
   }
 }
 
+// An exit that the node watches needs a price that is current, confirmed, and not put in doubt by a reconciliation break.
+void mark_blocked_watches(const AccountCondition& account, HostedHealth& health) {
+  const auto is_watched = [&](const std::string& product) { return account.watched.contains(ProductId(product)); };
+  for (HealthProblem& problem : health.problems) {
+    const bool doubts_price = problem.code == Code::PRICE_UNCONFIRMED || problem.code == Code::DRIFT_OPEN;
+    const bool lacks_price = problem.code == Code::PRICES_STALE && std::ranges::any_of(health.stale_products, is_watched);
+    if (!lacks_price && !(doubts_price && is_watched(problem.subject))) continue;
+    problem.severity = "critical";
+    problem.text += " Meanwhile, a stop, a loss limit or the close-out that the node watches cannot trigger.";
+  }
+}
+
 // If bars drive the clock, prices can be late only because the bars of other products have moved it on.
 bool plays_only_other_products(const HealthObservations& seen) {
   const auto is_left_behind = [&](const auto& follower) { return has_stale_price(seen, follower.first.second); };
@@ -257,6 +269,7 @@ HostedHealth assess_health(const HealthObservations& seen) {
   };
   add_protection_health(seen.account, seen.market, open_ns, health);
   add_key_problem(seen, health);
+  mark_blocked_watches(seen.account, health);
   return health;
 }
 

@@ -50,12 +50,15 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
     for (const MarginRow& row : protection.margins)
       for (const auto& [product, position] : treasury.accounts[treasury.account_index.at(row.investor)].positions)
         condition.guarded.insert(product);
+  condition.watched.insert(condition.guarded.begin(), condition.guarded.end());
   std::erase_if(protection.margins, [](const MarginRow& row) { return row.status == MarginStatus::sufficient; });
   if (protection.instructions.stops.empty()) return;
   protection.positions = position_stops(reading, account, marks);
   for (const PositionStop& row : protection.positions)
-    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot)
+    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot) {
       condition.guarded.insert(row.product);
+      condition.watched.insert(row.product);
+    }
   std::ranges::stable_sort(protection.positions, {}, [&](const PositionStop& row) {
     return std::tuple(!row.unrested_since, protection.instructions.stop_of(row.source) == nullptr, row.distance);
   });

@@ -1,6 +1,7 @@
 #include "app/notify/duties.hpp"
 
 #include <boost/json.hpp>
+#include <set>
 
 #include "app/notify/delivery_watch.hpp"
 #include "app/notify/settings.hpp"
@@ -16,6 +17,7 @@ NodeHealth status_at(const std::string& node) {
   AccountHealth account{"demo", "b"};
   account.age_ms = 0;
   account.hosted.broker = "connected";
+  account.hosted.clock = "live";
   account.hosted.mode = "real";
   account.hosted.checked_at = wall_time().ns;
   return {node, "cluster", {}, {account}};
@@ -30,22 +32,48 @@ boost::json::object notifier_report(const std::string& destination, const std::s
 
 }  // namespace
 
-TEST_CASE("The dead man's switch is requested only by a leader whose exits would work") {
-  const std::pair<HealthProblem, bool> rows[] = {
-      {{"TRADING_HALTED", "critical", "", "b"}, true}, {{"DISK_LOW", "critical", "", "b"}, true},
-      {{"ENTRY_MISSED", "warning", "", "b"}, true},    {{"DRY_RUN", "warning", "", "b"}, false},
-      {{"EXIT_OVERDUE", "critical", "", "b"}, false},  {{"ACCOUNT_CATCHING_UP", "warning", "", "b"}, false},
-      {{"ANY_NEW_CAUSE", "critical", "", "b"}, false},
-  };
-  for (const auto& row : rows) {
-    INFO(row.first.code);
-    NodeHealth of_account = status_at("b"), of_node = of_account;
-    of_account.accounts[0].hosted.problems = of_node.problems = {row.first};
-    CHECK(exit_obstacle(of_account, "demo").empty() == row.second);
-    CHECK(exit_obstacle(of_node, "demo").empty() == row.second);
-    of_node.problems[0].subject = "c";
-    CHECK(exit_obstacle(of_node, "demo").empty());
-  }
+TEST_CASE("The dead man's switch falls silent for every problem of the account or its leader that blocks exits") {
+  const std::set<std::string_view> always{"ACCOUNT_CATCHING_UP",
+                                          "ACTOR_STOPPED",
+                                          "BROKER_DISCONNECTED",
+                                          "CATCHING_UP",
+                                          "CLOSE_OUT_WAITING",
+                                          "CONFIRMATION_NEEDED",
+                                          "DRY_RUN",
+                                          "EXIT_HELD",
+                                          "EXIT_OVERDUE",
+                                          "NODE_UNREACHABLE",
+                                          "NO_LEADER",
+                                          "NO_LEASE",
+                                          "ORDER_IN_DOUBT",
+                                          "POSITION_UNPROTECTED",
+                                          "PRODUCT_STUCK",
+                                          "REMOVED",
+                                          "STATUS_UNKNOWN",
+                                          "STOP_NOT_RESTING",
+                                          "STRATEGY_MISSING",
+                                          "STRATEGY_PAUSED",
+                                          "OF_A_LATER_RELEASE"};
+  const std::set<std::string_view> if_critical{"DRIFT_OPEN",          "NODE_NOT_READY", "PRICES_STALE",
+                                               "PRICE_UNCONFIRMED",   "PROCESS_DOWN",   "STRATEGY_STALLED",
+                                               "STRATEGY_WARMING_UP", "WORKER_FAILING", "WORKER_SILENT"};
+  std::vector<std::string> codes{"OF_A_LATER_RELEASE"};
+  for (const CodeName& name : code_names)
+    if (name.is_problem) codes.emplace_back(name.text);
+  std::size_t silences = 0;
+  for (const std::string& code : codes)
+    for (const bool is_critical : {false, true}) {
+      CAPTURE(code, is_critical);
+      const std::string expected = always.contains(code) || (is_critical && if_critical.contains(code)) ? code : "";
+      silences += !expected.empty();
+      NodeHealth of_account = status_at("b"), of_node = of_account;
+      of_account.accounts[0].hosted.problems = of_node.problems = {{code, is_critical ? "critical" : "warning", "", "b"}};
+      CHECK(exit_obstacle(of_account, "demo") == expected);
+      CHECK(exit_obstacle(of_node, "demo") == expected);
+      of_node.problems[0].subject = "c";
+      CHECK(exit_obstacle(of_node, "demo").empty());
+    }
+  CHECK(silences == 2 * always.size() + if_critical.size());
   CHECK(exit_obstacle(status_at("a"), "demo") == "NOT_LEADER");
   CHECK(exit_obstacle({}, "demo") == "NO_ACCOUNT");
 }

@@ -62,6 +62,9 @@ TEST_CASE("A strategy's warm-up is a problem only on the live clock") {
   a.seen.now = moment(1);
   a.seen.strategies[0].state = StrategyProgress::State::warming_up;
   CHECK(a.codes() == "STRATEGY_WARMING_UP");
+  CHECK(assess_health(a.seen).problems[0].blocks_exits());
+  a.account.holding_sources.clear();
+  CHECK_FALSE(assess_health(a.seen).problems[0].blocks_exits());
   a.seen.live_clock = false;
   CHECK(a.codes().empty());
 }
@@ -176,6 +179,31 @@ TEST_CASE("A problem that lasts raises one alert, and one when it ends") {
   CHECK(alerts_at(100, 0).at(0).rule.text() == "PRODUCT_RECOVERED");
   CHECK(alerts_at(101, 1'000).empty());
   CHECK(alerts_at(110, 1'000).size() == 20);
+}
+
+TEST_CASE("A warning that becomes critical raises its alert again, but only once") {
+  ProblemTracker tracker;
+  std::vector<Severity> raised;
+  int hour = 0;
+  for (const bool is_critical : {false, false, true, false, true}) {
+    HostedHealth health;
+    health.problems.push_back(problem_of(Code::PRICES_STALE, critical_if(is_critical), "No prices."));
+    for (const AlertTriggered& alert : tracker.update(health, moment(0, ++hour))) raised.push_back(alert.severity);
+  }
+  CHECK(raised == std::vector{Severity::warning, Severity::critical});
+}
+
+TEST_CASE("A stale or doubted price blocks exits only if the node watches it") {
+  const Code code = GENERATE(Code::PRICES_STALE, Code::PRICE_UNCONFIRMED, Code::DRIFT_OPEN);
+  const std::string watched = GENERATE("SPY", "QQQ");
+  WatchedAccount a;
+  a.seen.strategies.clear();
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  a.seen.now = code == Code::PRICES_STALE ? moment(2, 1) : moment(1);
+  if (code != Code::PRICES_STALE) a.account.problems.push_back({std::string(text_of(code)), "warning", "", "SPY"});
+  a.account.watched = {ProductId(watched)};
+  REQUIRE(a.codes() == text_of(code));
+  CHECK(assess_health(a.seen).problems[0].blocks_exits() == (watched == "SPY"));
 }
 
 TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
