@@ -111,6 +111,10 @@ std::vector<std::string> Run::warnings() const {
       all.push_back("Strategy '" + std::string(config_.strategies[i].source().text()) + "' withheld an entry at " +
                     noun_count(withheld, "bar") + ", because a stop or exit ratio was unknown or out of range. Write it as a " +
                     "fraction of the price, such as 3 * atr(14) / close.");
+  for (std::size_t i = 0; i < engine_.strategies().size(); ++i)
+    for (const strategy::Warning& warning : engine_.strategies().at(i).warnings())
+      if (warning.code != Code::STOP_LOSS_RATIO_OUT_OF_RANGE)  // which is counted above
+        all.push_back("Strategy '" + std::string(config_.strategies[i].source().text()) + "' " + warning.text + '.');
   for (const WarmUpCheck& check : warm_up_checks_)
     if (auto warning = check.warning(config_.from.has_value())) all.push_back(std::move(*warning));
   return all;

@@ -210,6 +210,7 @@ void run(const CommandLine& line, const RunAsked& asked) {
   ran.end_moment();
   write();
   out.finish();
+  for (const strategy::Warning& warning : ran.warnings()) std::cerr << "warning: the strategy " << warning.text << ".\n";
   if (!asked.out.empty()) summarize(line, ran, feed, told);
 }
 

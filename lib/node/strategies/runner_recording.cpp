@@ -124,6 +124,10 @@ void StrategyWorker::raise(Slot& slot, Code rule, Severity severity, const std::
 }
 
 void StrategyWorker::record_alerts(Slot& slot) {
+  const Strategy& running = slot.member.strategy();
+  for (const strategy::Warning& warning : running.warnings())
+    if (std::exchange(slot.warned_versions[warning.code], running.version()) != running.version())
+      raise(slot, warning.code, Severity::warning, "the strategy " + warning.text);
   std::erase_if(slot.member.supervisor().alerts(), [&](AlertTriggered alert) {
     alert.at = ports_.now();
     return recorded({std::move(alert)}, strategy_producer(slot.member.name())).accepted;

@@ -59,6 +59,7 @@ struct StrategyWorker::Slot : StrategyCursor {
   bool gap_download_is_stale = false;
   CheckpointBudget state_budget, position_budget;
   bool is_oversized = false;
+  std::map<Code, std::uint64_t> warned_versions;  // by the warning's code, so that a recovery does not repeat it
   std::optional<Clock::time_point> down_since;
 
   struct Switches {

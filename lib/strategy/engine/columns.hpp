@@ -41,6 +41,8 @@ class Columns {
   std::size_t next_wish(std::uint32_t role, std::size_t moment, int direction) const;
   // What holds of the role in that moment; 0 where a rule of it is not known.
   int holding(std::uint32_t role, std::size_t moment) const;
+  // The moments in which the role's exit rule is true.
+  const Bits& exits(std::uint32_t role) const { return holdings_[role].rules[2]; }
 
   // What Memory::evaluate and Memory::read_into say after that moment. The routine has no crossing to evaluate.
   Evaluated evaluate(const Memory& memory, const Routine& routine, std::size_t moment) const;

@@ -42,6 +42,7 @@ void Strategy::judge_with_position(const strategy::RoleProgram& rules) {
   if (!is_new_bar) return;
   decide(rules, holding, std::nullopt);
   if (evaluated) position.unblock_unless(holding.value_or(0));
+  if (holding && watches_exits_) watch_exit(rules, *holding, moment_);
 }
 
 void Strategy::decide(const strategy::RoleProgram& rules, std::optional<int> holding, Place column) {
@@ -93,6 +94,32 @@ std::size_t Strategy::next_decision(std::uint32_t role, const std::int64_t* clos
   if (position.direction != 0) return std::min(wish, from + position.see_until_exit({closes + from, closes + until}));
   position.see(closes[until - 1]);
   return wish;
+}
+
+// A replay may pass bars from before the role's position.
+void Strategy::watch_exit(const strategy::RoleProgram& rules, int holding, std::int64_t at) {
+  Role& role = roles_[rules.role];
+  if (at < role.said_at || at <= quiet_until_ || (at == role.said_at && (holding & strategy::exit_holds) != 0))
+    return role.overruled.reset();
+  if (!role.overruled.take(rules, holding, role.direction)) return;
+  watches_exits_ = false;
+  warn(strategy::overruled_exit_warning(program_->definition.roles[rules.role], role.direction, at));
+}
+
+// The same for moments of the columns in which the role keeps its direction. It visits only those that can change the result.
+void Strategy::watch_exits(std::uint32_t role, std::span<const std::int64_t> closed_at, std::size_t from, std::size_t until) {
+  using strategy::Bits;
+  if (from >= until) return;
+  if (roles_[role].direction == 0) return roles_[role].overruled.reset();
+  const Bits& exits = columns_->exits(role);
+  const Bits span = Bits::first(until) & ~Bits::first(from), overruled = exits & span;
+  if (overruled == span && roles_[role].overruled.is_idle()) return;
+  for (std::size_t moment = overruled == Bits{} ? until - 1 : from; moment < until && watches_exits_; ++moment)
+    watch_exit(program_->roles[role], columns_->holding(role, moment), closed_at[moment]);
+}
+
+void Strategy::warn(strategy::Warning warning) {
+  if (std::ranges::count(warnings_, warning.code, &strategy::Warning::code) == 0) warnings_.push_back(std::move(warning));
 }
 
 }  // namespace tally

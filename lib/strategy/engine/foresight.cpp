@@ -156,6 +156,7 @@ void Strategy::judge_together(std::span<const strategy::RoleColumns> roles, std:
     const std::int64_t* const units = roles[role].units[static_cast<std::size_t>(strategy::Field::close)];
     const std::int64_t* const closes = units ? units + from : converted.empty() ? nullptr : &converted[role * moments];
     next[role] = next_decision(role, closes, moment, moments);
+    if (watches_exits_) watch_exits(role, closed_at, moment, std::min(next[role], moments));
   };
   for (const RoleProgram& rules : program_->roles) {
     if (rules.judged) columns_->judge(*memory_, rules);
@@ -171,6 +172,7 @@ void Strategy::judge_together(std::span<const strategy::RoleColumns> roles, std:
     const int holding = columns_->holding(role, moment);
     decide(rules, holding, moment);
     if (!positions_.empty()) positions_[role].unblock_unless(holding);
+    if (watches_exits_) watch_exit(rules, holding, moment_);
     look(role, moment + 1);
   }
   moment_ = closed_at.back();

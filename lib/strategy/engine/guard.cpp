@@ -1,7 +1,6 @@
 #include "strategy/engine/guard.hpp"
 
 namespace tally::strategy {
-namespace {
 
 std::size_t operand_count(Code code) {
   using enum Code;
@@ -9,8 +8,6 @@ std::size_t operand_count(Code code) {
   if (code == negate || code == absolute || code == not_ || code == logarithm || code == square_root) return 1;
   return code == choose ? 3 : 2;
 }
-
-}  // namespace
 
 bool is_guarded_by(const Routine& rule, std::uint32_t slot) {
   if (!rule) return true;

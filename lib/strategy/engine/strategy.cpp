@@ -75,6 +75,7 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
     if (before) roles[i] = roles_[*before];
     if (before && damping_) damping_->rename(program_->definition.roles[*before], name);
     roles[i].last_bar = INT64_MIN;
+    roles[i].overruled = {};
     if (strategy::is_copy(name) && !roles[i].rate) roles[i].rate = before ? rate_ : strategy::RateLimiter{};
     if (!strategy::is_copy(name) && roles[i].rate) {
       rate_ = *roles[i].rate;
@@ -90,6 +91,9 @@ void Strategy::adopt(const StrategyVersionAdopted& version, std::span<const Anch
   bindings_ = version.bindings;
   memory_.emplace(program_, indicator_source_);
   columns_.reset();
+  warnings_.clear();
+  late_exit_ = strategy::LateExit::of(program_);
+  watches_exits_ = std::ranges::any_of(program_->roles, [](const RoleProgram& rules) { return bool(rules.exit_when); });
   rate_.limit_to(program_->definition.rate_limit);
   run_.reset();
   if (program_->extensions.program) run_.emplace(program_, evaluators_);
@@ -217,7 +221,12 @@ void Strategy::remember(const AnchorBar& bar) {
 
 void Strategy::judge_moment() {
   present_ = 0;
-  if (!run_) return positions_.empty() ? judge_rules() : judge_with_positions();
+  if (!run_) {
+    positions_.empty() ? judge_rules() : judge_with_positions();
+    if (!late_exit_) return;
+    if (auto warning = late_exit_->take(moment_)) late_exit_.reset(), warn(std::move(*warning));
+    return;
+  }
   run_->end_step(moment_);
   if (!batches_ || run_->has_full_batch()) take_signals();
 }
@@ -225,7 +234,10 @@ void Strategy::judge_moment() {
 void Strategy::judge_rules() {
   for (const RoleProgram& rules : program_->roles)
     if (rules.judged && ((roles_[rules.role].last_bar == moment_ && has_bars_for(rules)) || bridges_missing_bars(rules)))
-      if (const auto holding = holding_of(rules); holding && (*holding != 0 || damping_)) decide(rules, holding, std::nullopt);
+      if (const auto holding = holding_of(rules)) {
+        if (*holding != 0 || damping_) decide(rules, holding, std::nullopt);
+        if (watches_exits_) watch_exit(rules, *holding, moment_);
+      }
 }
 
 bool Strategy::has_bars_for(const RoleProgram& rules) const {
@@ -266,8 +278,10 @@ Evaluated Strategy::evaluate(const Routine& routine, Place column) {
 
 bool Strategy::permits_entry(std::uint32_t role, bool has_valid_stop) {
   if (!running_ || diverged_at()) ++counts_.withheld_switched_off;
-  else if (!has_valid_stop) ++counts_.withheld_stop;
-  else if (!rate_of(role).allows(moment_)) ++counts_.withheld_rate_limit;
+  else if (!has_valid_stop) {
+    ++counts_.withheld_stop;
+    if (roles_[role].direction != 0) warn(strategy::withheld_reversal_warning(program_->definition.roles[role], moment_));
+  } else if (!rate_of(role).allows(moment_)) ++counts_.withheld_rate_limit;
   else return true;
   return false;
 }

@@ -29,6 +29,7 @@
 
 #include "strategy/engine/columns.hpp"
 #include "strategy/engine/damping.hpp"
+#include "strategy/engine/exit_warnings.hpp"
 #include "strategy/engine/market_columns.hpp"
 #include "strategy/engine/memory.hpp"
 #include "strategy/engine/position.hpp"
@@ -164,6 +165,7 @@ class Strategy {
   ProductId product(std::uint32_t role) const { return roles_[role].product; }
   std::uint64_t bars_in(std::uint32_t stream) const { return memory_->bars_in(stream); }  // 0 in a strategy program
   const Counts& counts() const { return counts_; }
+  const std::vector<strategy::Warning>& warnings() const { return warnings_; }  // of the running version, oldest first
 
   // The state as bytes, once intents() were acted on. resume() takes those of the version that is adopted, and no other; it
   // throws indicators::StateError, and the strategy is then of no more use.
@@ -177,6 +179,7 @@ class Strategy {
     std::int64_t last_bar = INT64_MIN;
     ProductId product;
     std::optional<strategy::RateLimiter> rate{};  // of a copy (role_copies.hpp); other roles share rate_
+    strategy::OverruledExit overruled{};
   };
   strategy::RateLimiter& rate_of(std::uint32_t role) { return roles_[role].rate ? *roles_[role].rate : rate_; }
 
@@ -217,6 +220,9 @@ class Strategy {
   std::optional<strategy::ExitLevels> exit_levels(const strategy::RoleProgram& rules, Place column);
   bool positions_are_current() const;
   std::size_t next_decision(std::uint32_t role, const std::int64_t* closes, std::size_t from, std::size_t moments);
+  void watch_exit(const strategy::RoleProgram& rules, int holding, std::int64_t at);
+  void watch_exits(std::uint32_t role, std::span<const std::int64_t> closed_at, std::size_t from, std::size_t until);
+  void warn(strategy::Warning warning);
 
   // missing_bars.cpp
   bool bridges_missing_bars(const strategy::RoleProgram& rules);
@@ -272,6 +278,9 @@ class Strategy {
   bool has_other_bars_ = false;               // not part of a checkpoint either
   std::int64_t diverged_at_ = INT64_MIN;
   Counts counts_;
+  std::vector<strategy::Warning> warnings_;
+  std::optional<strategy::LateExit> late_exit_;  // until it has warned
+  bool watches_exits_ = false;                   // for an overruled one, until that has been reported
   std::shared_ptr<const strategy::AdviceBook> advice_;
   strategy::IndicatorSource indicator_source_;
   std::optional<strategy::Damping> damping_;  // from the first version with a damper on
