@@ -265,4 +265,7 @@ constexpr bool seals_third_layout(std::uint16_t rules) { return rules >= 8; }
 
 // ---- rules 9 ----
 
+// A stop ratio that is out of range denies only the entry: a flat signal ignores it, and a reversal still exits.
+constexpr bool exits_despite_bad_ratio(std::uint16_t rules) { return rules >= 9; }
+
 }  // namespace tally

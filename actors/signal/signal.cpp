@@ -5,13 +5,12 @@
 #include "actors/denial.hpp"
 #include "actors/rule_changes.hpp"
 #include "actors/signal/legacy_wording.hpp"
+#include "actors/signal/stop_ratio.hpp"
 
 namespace tally {
 namespace {
 
 bool is_direction(Direction direction) { return direction.value >= -1 && direction.value <= 1; }
-
-bool is_stop_loss_ratio(const std::optional<Ratio>& ratio) { return !ratio || (*ratio > Ratio{} && *ratio <= Ratio::whole(1)); }
 
 ScopedKey key_of(SignalSourceId source, const IdempotencyKey& key) { return {source.symbol(), key}; }
 
@@ -75,6 +74,18 @@ void Signal::decide(const State& state, const SubscriptionUpdated& subscription,
 void Signal::decide(const State& state, const SendSignal& ask, const Moment& moment, Out<Events>& out) {
   const auto deny = [&](Code rule, const char* reason) { out(CommandDenied{ask.key, rule, reason}); };
   const Said* said = state.answered.find(key_of(ask.source, ask.key));
+  if (exits_despite_bad_ratio(moment.rules) && !is_stop_loss_ratio(ask.stop_loss_ratio) && is_direction(ask.direction)) {
+    const SendSignal exit{ask.key, ask.source, ask.product, {}, {}};
+    if (ask.direction.value == 0) return decide(state, exit, moment, out);
+    const auto last = state.directions.find(ask.source);
+    const bool reverses = last != state.directions.end() && last->second.direction != ask.direction;
+    const bool is_retry = said && said->direction.value == 0;  // it must not close a position that was entered since
+    if (is_retry || (reverses && !said)) {
+      if (!is_retry) decide(state, exit, moment, out);
+      const std::string reason = std::string(stop_ratio_range) + (is_retry && reverses ? "" : reversal_still_exits);
+      return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE, reason.c_str());
+    }
+  }
   if (said && *said == Said{ask.direction, ask.stop_loss_ratio}) return;  // a retry changes nothing
   if (said)
     return deny(Code::KEY_REUSED,
@@ -85,8 +96,7 @@ void Signal::decide(const State& state, const SendSignal& ask, const Moment& mom
   if (!is_direction(ask.direction))
     return deny(Code::DIRECTION_OUT_OF_RANGE, worded(moment.rules, legacy::direction_range, "direction must be -1, 0 or 1"));
   if (!is_stop_loss_ratio(ask.stop_loss_ratio))
-    return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE,
-                worded(moment.rules, legacy::stop_loss_ratio_range, "stop_loss_ratio must be above 0 and at most 1"));
+    return deny(Code::STOP_LOSS_RATIO_OUT_OF_RANGE, worded(moment.rules, legacy::stop_loss_ratio_range, stop_ratio_range));
 
   SignalReceived received = priced_signal(state, ask, moment);
   if (auto it = state.subscribers.find(ask.source); it != state.subscribers.end())

@@ -305,6 +305,8 @@ Option Command::add_option(const std::string& names, T& value, const std::string
   if (registered != names) details_->positional_names[registered] = names;
   CLI::Option* const option = app_->add_option(registered, value, what);
   if (names != "--reason") option->check(refuse_empty);  // an empty reason must never prevent a halt
+  if (names == "--stop")  // an empty stop ratio is unreadable, and must not prevent an exit either
+    option->transform([](const std::string& text) { return text.empty() ? std::string("empty") : text; });
   if constexpr (is_integer_option<T>) option->transform(without_leading_zeros);
   return Option(*option);
 }

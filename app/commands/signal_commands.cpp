@@ -62,7 +62,7 @@ void add_signal_commands(Command app, CommandLine& line) {
                           "Stop distance as a fraction of the price, e.g. 0.02. It sizes the position. A stop order is "
                           "placed only after `tally protection stop`.");
   add_key(send_command, line, asked->key);
-  send_command.callback([asked, &line] { submit_and_print(line, signal_of(*asked)); });
+  send_command.callback([asked, &line] { send_one_signal(line, *asked); });
 
   Command queue =
       add_account_command(group, "queue",

@@ -13,7 +13,7 @@
 #include "app/commands/reconnecting_access.hpp"
 #include "app/commands/submit.hpp"
 #include "messages/json.hpp"
-#include "messages/json_text.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {
@@ -59,20 +59,29 @@ bool has_more(std::istream& in, bool standard) {
   return in.rdbuf()->in_avail() != 0 || !standard || ::poll(&input, 1, 0) != 0;
 }
 
-}  // namespace
+struct ParsedSignal {
+  SendSignal signal;
+  std::string ratio_error;
+};
 
-SendSignal signal_of(const SignalOptions& asked) {
+// Throws CommandFailed (usage) if anything but the stop ratio is unreadable.
+ParsedSignal parse_signal_options(const SignalOptions& asked) {
   SendSignal signal;
   signal.key = key_or_fresh(asked.key);
   signal.source = parsed<SignalSourceId>(asked.source, "--source");
   signal.product = parsed<ProductId>(asked.product, "--product");
   signal.direction = direction_of(asked.direction);
-  signal.stop_loss_ratio = parsed_if<Ratio>(asked.stop, "--stop");
-  return signal;
+  try {
+    signal.stop_loss_ratio = parsed_if<Ratio>(asked.stop, "--stop");
+  } catch (const CommandFailed& error) {
+    signal.stop_loss_ratio = unreadable_stop_ratio;
+    return {signal, error.what()};
+  }
+  return {signal, ""};
 }
 
-SendSignal signal_of_line(const std::string& line, const std::string& source) {
-  const json::value value = parse_json_text(line);
+ParsedSignal parse_signal_line(const std::string& line, const std::string& source) {
+  const json::value value = parse_signal_text(line);
   if (!value.is_object()) throw BadRequest("a signal must be a JSON object with the fields product_id and direction");
   SignalOptions asked;
   asked.source = source;
@@ -89,12 +98,21 @@ SendSignal signal_of_line(const std::string& line, const std::string& source) {
                        "' is not a signal field. The fields are product_id, direction, stop_loss_ratio, source and key.");
     if (field.value().is_null()) continue;
     *wanted = plain_text(field.value());
+    if (wanted == &asked.stop && wanted->empty()) *wanted = "empty";
     if (wanted->empty()) throw BadRequest(std::string(name) + " must not be empty");
   }
   for (const auto& [what, text] :
        {std::pair{"product_id", &asked.product}, {"direction", &asked.direction}, {"source", &asked.source}})
     if (text->empty()) throw BadRequest(std::string(what) + " is missing");
-  return signal_of(asked);
+  return parse_signal_options(asked);
+}
+
+}  // namespace
+
+void send_one_signal(const CommandLine& line, const SignalOptions& asked) {
+  const ParsedSignal read = parse_signal_options(asked);
+  if (read.ratio_error.empty()) return submit_and_print(line, read.signal);
+  send_despite(read.ratio_error, [&] { submit_and_print(line, *open_account(line.where), read.signal); });
 }
 
 void send_signal_lines(const CommandLine& line, const std::string& file, const std::string& source) {
@@ -116,9 +134,11 @@ void send_signal_lines(const CommandLine& line, const std::string& file, const s
     if (text.find_first_not_of(" \t\r") == std::string::npos) continue;
     json::object said{{"line", number}, {"ok", true}};
     try {
-      const SendSignal signal = signal_of_line(text, source);
-      said["key"] = signal.key.text();
-      const json::object answer = node.ask([&](NodeAccess& account) { return answer_to(account, line.producer(), signal); });
+      const ParsedSignal read = parse_signal_line(text, source);
+      said["key"] = read.signal.key.text();
+      const json::object answer = send_despite(read.ratio_error, [&] {
+        return node.ask([&](NodeAccess& account) { return answer_to(account, line.producer(), read.signal); });
+      });
       for (const auto& field : answer) said[field.key()] = field.value();
     } catch (const Unreachable& gone) {  // nobody is left to send to
       throw CommandFailed(exit_code_of(gone),

@@ -15,10 +15,8 @@ struct SignalOptions {
   std::string source, product, direction, stop, key;  // direction: long, flat, short, 1, 0 or -1
 };
 
-// Throws CommandFailed (usage) with what cannot be read.
-SendSignal signal_of(const SignalOptions& asked);
-// Throws JsonError, BadRequest, and as above.
-SendSignal signal_of_line(const std::string& line, const std::string& source);
+// Sends one signal, and prints the result. An unreadable stop ratio fails the command, but does not hold back an exit.
+void send_one_signal(const CommandLine& line, const SignalOptions& asked);
 
 // Sends the lines of `file`, of standard input where it is empty or "-", in order. Each is answered before the next is read; one
 // that is refused does not hold up the others. Throws CommandFailed at the end where one was.

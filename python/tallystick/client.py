@@ -78,7 +78,7 @@ class Client:
         if isinstance(direction, str) and direction not in DIRECTIONS:
             raise ValueError(f"the direction must be long, short or flat, not {direction!r}")
         value = DIRECTIONS[direction] if isinstance(direction, str) else direction
-        ratio = {} if stop is None else {"stop_loss_ratio": f"{stop:.9f}"}
+        ratio = {} if stop is None else {"stop_loss_ratio": stop if isinstance(stop, str) else f"{stop:.9f}"}
         return self.post("signals", {"source": source, "product": product, "direction": value, **ratio}, key)
 
     def _request(self, path: str, body: Optional[bytes], key: Optional[str]) -> Any:

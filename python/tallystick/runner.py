@@ -124,7 +124,10 @@ class Session:
                 raise StrategyError(f"decide() returned {value!r:.80} for {role!r} at {at}. Use long(), short() or flat()")
             row: dict[str, object] = {"at": at, "role": role, "direction": value.direction}
             if value.stop is not None:
-                row["stop_loss_ratio"] = repr(float(value.stop))
+                try:
+                    row["stop_loss_ratio"] = repr(float(value.stop))
+                except (TypeError, ValueError, OverflowError):  # the entry is withheld, and a reversal still exits
+                    row["stop_loss_ratio"] = "nan"
             if value.confidence is not None:
                 row["confidence"] = repr(float(value.confidence))
             if value.evidence:

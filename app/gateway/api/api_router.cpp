@@ -17,6 +17,7 @@
 #include "messages/codes.hpp"
 #include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {
@@ -241,7 +242,7 @@ HttpAnswer ApiRouter::act(const Action& action, const HttpRequest& request, cons
   const bool by_browser = !request.authorization.starts_with(bearer);
   if (changes && by_browser && !request.path.starts_with(webhook_prefix)) refuse_foreign_origin(request);
   boost::json::value body = boost::json::object{};
-  if (!request.body.empty()) body = parse_json_text(request.body);
+  if (!request.body.empty()) body = may_be_signal(request) ? parse_signal_text(request.body) : parse_json_text(request.body);
   static const Principal nobody;
   RequestContext context{request, body, named, who ? *who : nobody, mirrors_, users_, data_, runs_};
   if (who && is_account_bound(who->role) && action.path.starts_with(accounts_prefix)) account_in(context);  // for every handler

@@ -13,9 +13,11 @@
 #include "app/gateway/api/user_policy.hpp"
 #include "app/gateway/reads/idle_cash.hpp"
 #include "messages/codes.hpp"
+#include "messages/json.hpp"
 #include "node/account/admission/command_parties.hpp"
 #include "node/operations/answers/account_trial.hpp"
 #include "node/operations/answers/reconciliation_result.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/fresh_key.hpp"
 
 namespace tally {
@@ -139,10 +141,24 @@ HttpAnswer submit(const RequestContext& context, Symbol account, Message command
   return json_response(response);
 }
 
-HttpAnswer command(RequestContext& context) {
+// A signal is submitted even if its stop ratio is unreadable, because it may be an exit.
+HttpAnswer submit_body(const RequestContext& context, json::value body) {
   const Symbol account = account_in(context);
-  return submit(context, account, command_in(context.body, context.who.name, context.request.idempotency_key));
+  const auto read = [&] { return command_in(body, context.who.name, context.request.idempotency_key); };
+  std::string ratio_error;
+  Message command;
+  try {
+    command = read();
+  } catch (const JsonError& error) {
+    ratio_error = error.what();
+    if (!ratio_error.starts_with("$.stop_loss_ratio:") || body.at("message") != "SendSignal") throw;
+    body.as_object()["stop_loss_ratio"] = unreadable_stop_ratio.text();
+    command = read();
+  }
+  return send_despite(ratio_error, [&] { return submit(context, account, command); });
 }
+
+HttpAnswer command(RequestContext& context) { return submit_body(context, context.body); }
 
 HttpAnswer any_command(RequestContext& context) {
   if (!context.body.is_object() || !context.body.get_object().contains("account"))
@@ -161,8 +177,7 @@ HttpAnswer signal(RequestContext& context) {
   json::object body = context.body.is_object() ? context.body.get_object() : json::object();
   body["message"] = "SendSignal";
   if (context.who.role == Role::provider && !body.contains("source")) body["source"] = context.who.of;
-  const Symbol account = account_in(context);
-  return submit(context, account, command_in(std::move(body), context.who.name, context.request.idempotency_key));
+  return submit_body(context, std::move(body));
 }
 
 HttpAnswer withdraw_with_idle_cash(RequestContext& context) {

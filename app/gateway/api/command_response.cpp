@@ -9,6 +9,7 @@
 #include "messages/json.hpp"
 #include "node/operations/answers/command_result.hpp"
 #include "node/operations/answers/state_after.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
 
 namespace tally {
@@ -48,6 +49,7 @@ CommandAnswer investors_part(const Principal& who, ShardReading& states, const C
 
 std::vector<std::string> remarks_for_provider(const CommandAnswer& answer) {
   std::set<std::string> remarks;
+  if (ignored_stop_ratio(answer)) remarks.insert(stop_ratio_ignored);
   for (const EntryPtr& entry : answer.cascade)
     for (const Event& event : entry->events)
       if (const auto* released = std::get_if<IntentReleased>(&event.body))

@@ -6,6 +6,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 #include <boost/json.hpp>
 
+#include "actors/signal/stop_ratio.hpp"
 #include "actors/subscription/subscription.hpp"
 #include "files/time_text.hpp"
 #include "files/wall_time.hpp"
@@ -13,8 +14,8 @@
 #include "app/gateway/proxy/proxy_settings.hpp"
 #include "messages/codes.hpp"
 #include "messages/json_codec.hpp"
-#include "messages/json_text.hpp"
 #include "messages/utf8.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/storage/users/secret.hpp"
 
 namespace tally {
@@ -99,7 +100,7 @@ std::string printable_excerpt(std::string text, const std::string& secret, std::
 
 // Fills in as much as the message allows.
 void describe_delivery(const HttpRequest& request, DeliveryNote& note) try {
-  const boost::json::value body = parse_json_text(request.body);
+  const boost::json::value body = parse_signal_text(request.body);
   if (const auto* product = body.as_object().if_contains("product"); product && product->is_string())
     note.delivery.product = product->get_string();
   const WebhookAlert alert = parse_alert(body);
@@ -166,7 +167,8 @@ std::size_t follower_positions(Mirrors& mirrors, Symbol account, const std::stri
 
 void raise_refusal_alert(Mirrors& mirrors, Symbol account, const DeliveryNote& note) {
   const SignalDelivery& delivery = note.delivery;
-  const std::size_t open = follower_positions(mirrors, account, delivery.source);
+  const bool has_exited = reports_reversal_exit(delivery.reason);
+  const std::size_t open = has_exited ? 0 : follower_positions(mirrors, account, delivery.source);
   const std::string& sender = delivery.source.empty() ? note.user : delivery.source;
   std::string text =
       fmt::format("A signal from {}{} at {} {}: {}{} ", sender, delivery.product.empty() ? "" : " for " + delivery.product,
@@ -208,16 +210,18 @@ bool is_meant_as_webhook(const HttpRequest& request) {
          (request.path.starts_with("/v1/hooks/") || (has_no_login && !token_in_text(request.body).empty()));
 }
 
+bool may_be_signal(const HttpRequest& request) {
+  const bool is_signal_command = request.path.ends_with("/commands") && request.body.find("SendSignal") != std::string::npos;
+  return is_meant_as_webhook(request) || (request.method == "POST" && (request.path.ends_with("/signals") || is_signal_command));
+}
+
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,
                      const std::string& reason) try {
-  const bool is_webhook = is_meant_as_webhook(request);
-  if (request.method != "POST" || !(is_webhook || request.path.ends_with("/signals") || request.path.ends_with("/commands")))
-    return;
-  if (request.path.ends_with("/commands") && request.body.find("SendSignal") == std::string::npos) return;
+  if (!may_be_signal(request)) return;
   const std::string secret = token_in_text(request.body + ' ' + request.authorization);
   const Users::Directory directory = users.directory();
   auto note = secret.empty() ? std::nullopt : note_for_token(*directory, secret, wall_time());
-  if (!note || (!is_webhook && note->delivery.source.empty())) return;
+  if (!note || (!is_meant_as_webhook(request) && note->delivery.source.empty())) return;
   describe_delivery(request, *note);
   SignalDelivery& delivery = note->delivery;
   delivery.outcome = outcome;

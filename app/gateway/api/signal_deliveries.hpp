@@ -32,6 +32,8 @@ inline constexpr std::size_t daily_delivery_notes = 200;  // for each token and 
 
 // Also true at a mistyped address.
 bool is_meant_as_webhook(const HttpRequest& request);
+// Also true for the API's signals.
+bool may_be_signal(const HttpRequest& request);
 
 // Does nothing unless the request is a webhook or a provider's signal. Never throws.
 void record_delivery(Users& users, Mirrors& mirrors, const HttpRequest& request, DeliveryOutcome outcome,

@@ -57,6 +57,9 @@ void IsolationChecks::check(const Message* input, std::span<const Message* const
   bool trading_went_on = false;
   for (const Message* event : events) {
     if (const auto* denial = std::get_if<CommandDenied>(event)) denied = denied || (!key.empty() && denial->key == key);
+    // A reversal with a bad stop ratio is accepted as a flat signal. Only its entry is denied.
+    if (const auto* signal = std::get_if<SignalReceived>(event); signal && signal->key == key && signal->direction.value == 0)
+      return;
     if (const auto* cleared = std::get_if<PayoutCleared>(event); cleared && cleared->key != key)
       excused.insert(cleared->investor);
     if (const InvestorId closing = investor_among<LossLimitReached, LossLimitClosed>(*event); !closing.empty())

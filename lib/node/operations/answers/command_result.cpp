@@ -4,12 +4,14 @@
 #include <map>
 #include <set>
 
+#include "actors/signal/stop_ratio.hpp"
 #include "actors/unattended_withdrawals.hpp"
 #include "messages/catalog.hpp"
 #include "messages/codes.hpp"
 #include "messages/money_text.hpp"
 #include "node/operations/answers/await_event.hpp"
 #include "node/operations/answers/state_after.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/core/command_intake.hpp"
 #include "node/core/failure.hpp"
 #include "node/account/denials.hpp"
@@ -261,6 +263,14 @@ void add_cancelled_entries(const CommandAnswer& answer, std::vector<std::string>
 
 }  // namespace
 
+bool ignored_stop_ratio(const CommandAnswer& answer) {
+  const auto is_flat_with_bad_ratio = [](const Event& event) {
+    const auto* signal = std::get_if<SendSignal>(&event.body);
+    return signal && signal->direction.value == 0 && !is_stop_loss_ratio(signal->stop_loss_ratio);
+  };
+  return any_event(answer.cascade, is_flat_with_bad_ratio) && any_event(answer.cascade, is_a<SignalReceived>);
+}
+
 std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   std::vector<std::string> remarks;
   Denials denials;
@@ -325,6 +335,7 @@ std::vector<std::string> remarks_on(const CommandAnswer& answer) {
   for (const DenialsOfRule& denied : denials.by_rule())
     if (!commands.contains(denied.rule)) remarks.push_back("denied " + text_of(denied));
   add_cancelled_entries(answer, remarks);
+  if (ignored_stop_ratio(answer)) remarks.emplace_back(stop_ratio_ignored);
   if (any_event(answer.cascade, is_a<EntryDeferred>))
     remarks.emplace_back("the trade is pending and will be retried. See tally subscription mismatches");
   if (exit_outlives_denied_entry(answer))

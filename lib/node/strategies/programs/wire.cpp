@@ -83,6 +83,14 @@ std::optional<double> ratio_field(const json::object& signal, std::string_view k
   return number;
 }
 
+// An unreadable ratio withholds the entry. It is no failure of the program, which would hold back the exit too.
+std::optional<double> stop_ratio_field(const json::object& signal) try {
+  const json::value* value = signal.if_contains("stop_loss_ratio");
+  return value && value->is_number() ? value->to_number<double>() : ratio_field(signal, "stop_loss_ratio");
+} catch (const InvalidResponse&) {
+  return 0.0;
+}
+
 std::vector<StrategyReading> evidence_field(const json::object& signal) {
   const json::value* evidence = signal.if_contains("evidence");
   if (!evidence) return {};
@@ -176,8 +184,8 @@ void append_signals(std::string_view line, const strategy::Program& program, std
     step = step_index(string_field(signal, "at"), steps, step);
     if (std::exchange(next_step[role->second], step + 1) > step)
       throw InvalidResponse("the role '" + std::string(name) + "' has two signals in one time step");
-    signals.push_back({step, role->second, direction_field(signal), ratio_field(signal, "stop_loss_ratio"),
-                       ratio_field(signal, "confidence"), evidence_field(signal)});
+    signals.push_back({step, role->second, direction_field(signal), stop_ratio_field(signal), ratio_field(signal, "confidence"),
+                       evidence_field(signal)});
   }
 }
 
