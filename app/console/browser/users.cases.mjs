@@ -66,7 +66,8 @@ export function user_tests(world) {
     await shows(dialog.locator('pre'), /tally_.*BTC-USD/);
     const [url, message] = [await dialog.getByLabel('Webhook URL').inputValue(), await dialog.locator('pre').innerText()];
     const send = async (body) => (await fetch(url, { method: 'POST', body })).status;
-    assert.deepEqual([await send(message), await send(message.replace(/{{.*?}}/g, 'flat'))], [400, 200]);
+    const exit = message.replace('{{strategy.prev_market_position}}', 'long').replace(/{{.*?}}/g, 'flat');
+    assert.deepEqual([await send(message), await send(exit)], [400, 200]);
     await press(dialog, 'Done');
     await shows(page.getByRole('table', { name: 'Deliveries for charts' }), /Refused.*placeholder.*Accepted BTC-USD flat/);
     assert.deepEqual(await layout_problems(page), []);

@@ -235,6 +235,7 @@ export interface ChartSignal {
   market_position?: string;
   key?: string;
   stop_loss_ratio?: string;
+  prev_market_position?: string;
 }
 
 export interface CloseOutInstruction {

@@ -2,11 +2,13 @@
 #include <algorithm>
 #include <boost/algorithm/string/predicate.hpp>
 
+#include "actors/signal/stop_ratio.hpp"
 #include "files/wall_time.hpp"
 #include "app/gateway/api/command_response.hpp"
 #include "app/gateway/api/signal_deliveries.hpp"
-#include "app/gateway/api/webhook_alert.hpp"
+#include "app/gateway/api/webhook_transition.hpp"
 #include "app/gateway/reads/reader_text.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 
 namespace tally {
 namespace {
@@ -22,8 +24,9 @@ struct ChartSignal {
   std::optional<std::string> market_position;
   std::optional<std::string> key;
   std::optional<std::string> stop_loss_ratio;
+  std::optional<std::string> prev_market_position;
 };
-BOOST_DESCRIBE_STRUCT(ChartSignal, (), (token, product, action, market_position, key, stop_loss_ratio))
+BOOST_DESCRIBE_STRUCT(ChartSignal, (), (token, product, action, market_position, key, stop_loss_ratio, prev_market_position))
 
 struct SignalDeliveries {
   std::vector<SignalDelivery> rows;
@@ -55,25 +58,79 @@ std::optional<std::vector<SignalRow>> earlier_signals(HistoryIndex& index, Offse
   }
 }
 
-// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror or the index
-// is behind or they are queued for a stopped entity, the alert is therefore sent as a new signal, even if it may be a duplicate.
-SendSignal signal_of_alert(Mirrors& mirrors, Symbol account, SignalSourceId source, const WebhookAlert& alert,
-                           std::int64_t relayed_at_ms) {
-  const bool current = mirrors.synchronize(account) == Freshness::current;
-  const auto [product, stopped, index, upto] = mirrors.with(account, {}, [&](AccountMirror& mirror) {
+struct SourceHistory {
+  ProductId product;
+  bool is_current = false;                     // of the mirror
+  bool is_complete = false;                    // no signal is missing from the mirror, or queued for a stopped entity
+  std::optional<std::vector<SignalRow>> rows;  // newest first
+
+  std::span<const SignalRow> known_rows() const { return is_complete && rows ? std::span(*rows) : std::span<const SignalRow>(); }
+};
+
+SourceHistory source_history(const RequestContext& context, Symbol account, const WebhookAlert& alert) {
+  const bool current = context.mirrors.synchronize(account) == Freshness::current;
+  const auto [product, stopped, index, upto] = context.mirrors.with(account, {}, [&](AccountMirror& mirror) {
     const ProductId named = product_of_alert(mirror.books(), alert.product);
     return std::tuple(named, mirror.states().core().stopped.contains({EntityKind::signal, named.symbol()}), mirror.history(),
                       mirror.offset());
   });
-  const bool known = current && !stopped;
-  const auto history = known || relayed_at_ms != 0 ? earlier_signals(*index, upto, source, product) : std::nullopt;
-  if (relayed_at_ms != 0 && alert.direction.value != 0 && !(current && history))  // it might undo a later exit
-    throw TryAgain("the console does not know the latest signals yet");
-  const IdempotencyKey key = relayed_at_ms != 0
-                                 ? relayed_key_for_alert(alert, relayed_at_ms, history.value_or(std::vector<SignalRow>()), known)
-                             : history ? key_for_alert(alert, *history, wall_time())
-                                       : unique_key_for_alert(alert, wall_time());
-  return SendSignal{key, source, product, alert.direction, alert.stop_loss_ratio};
+  SourceHistory history{product, current, current && !stopped, std::nullopt};
+  if (history.is_complete || context.request.relayed_at_ms != 0)
+    history.rows = earlier_signals(*index, upto, SignalSourceId(context.who.of), product);
+  return history;
+}
+
+CommandTold send_plain_alert(const RequestContext& context, Symbol account, const WebhookAlert& alert,
+                             const SourceHistory& history) {
+  const std::int64_t relayed_at_ms = context.request.relayed_at_ms;
+  const IdempotencyKey key =
+      relayed_at_ms != 0
+          ? relayed_key_for_alert(alert, relayed_at_ms, history.rows.value_or(std::vector<SignalRow>()), history.is_complete)
+      : history.rows ? key_for_alert(alert, *history.rows, wall_time())
+                     : unique_key_for_alert(alert, wall_time());
+  SendSignal signal{key, SignalSourceId(context.who.of), history.product, alert.direction, alert.stop_loss_ratio};
+  try {
+    CommandTold response = submit_command(context, account, signal);
+    if (response.repeated) record_duplicate(context, account, signal);
+    return response;
+  } catch (const Denied& denied) {
+    if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;
+  }
+  // The key belongs to a different signal that is not in the mirror: an old one, or one that another console just sent.
+  signal.key = unique_key_for_alert(alert, wall_time());
+  return submit_command(context, account, signal);
+}
+
+CommandTold send_transition(const RequestContext& context, Symbol account, const WebhookAlert& alert,
+                            const SourceHistory& history) {
+  constexpr int corrections_max = 3;
+  const auto command_of = [&](const TransitionSignal& signal) {
+    return SendSignal{signal.key, SignalSourceId(context.who.of), history.product, signal.direction, signal.stop_loss_ratio};
+  };
+  const bool is_relayed = context.request.relayed_at_ms != 0;
+  const std::int64_t at_ms = is_relayed ? context.request.relayed_at_ms : wall_time().ns / ns_per_ms;
+  const TransitionSignal signal = signal_of_transition(alert, at_ms, is_relayed, history.known_rows());
+  CommandTold response = signal.repeats ? CommandTold{std::string(signal.key.text()), signal.repeats->offset, true, {}, {}, {}}
+                                        : submit_command(context, account, command_of(signal));
+  for (int corrections = 0; corrections < corrections_max; ++corrections) {
+    const auto correction = correction_of_burst(source_history(context, account, alert).known_rows());
+    if (!correction) break;
+    submit_command(context, account, command_of(*correction));
+  }
+  if (!is_stop_loss_ratio(alert.stop_loss_ratio))
+    throw Denied(std::string("denied STOP_LOSS_RATIO_OUT_OF_RANGE: ") + stop_ratio_range +
+                 (alert.previous->value != 0 ? reversal_still_exits : ""));
+  if (response.repeated) record_duplicate(context, account, command_of({signal.key, alert.direction}));
+  return response;
+}
+
+// A charting site does not reliably resend a refused alert. If the earlier signals are not known, because the mirror or the index
+// is behind or they are queued for a stopped entity, the alert is therefore sent as a new signal, even if it may be a duplicate.
+CommandTold send_alert(const RequestContext& context, Symbol account, const WebhookAlert& alert) {
+  const SourceHistory history = source_history(context, account, alert);
+  if (context.request.relayed_at_ms != 0 && alert.direction.value != 0 && !(history.is_current && history.rows))
+    throw TryAgain("the console does not know the latest signals yet");  // it might undo a later exit
+  return alert.previous ? send_transition(context, account, alert, history) : send_plain_alert(context, account, alert, history);
 }
 
 // The node would wait for a leader, although the proxy may know a console that has one.
@@ -110,18 +167,16 @@ HttpAnswer receive_alert(RequestContext& context) {
   const RequestContext as_provider{context.request, context.body,  context.named, *who,
                                    context.mirrors, context.users, context.data,  context.runs};
   const Symbol account = account_in(as_provider);
-  if (context.request.relayed_at_ms != 0) refuse_if_cut_off(context.mirrors, account);
-  SendSignal signal = signal_of_alert(context.mirrors, account, SignalSourceId(who->of), alert, context.request.relayed_at_ms);
-  try {
-    const CommandTold response = submit_command(as_provider, account, signal);
-    if (response.repeated) record_duplicate(context, account, signal);
-    return json_response(response);
-  } catch (const Denied& denied) {
-    if (!std::string_view(denied.what()).starts_with("denied KEY_REUSED")) throw;
+  if (alert.previous == alert.direction) {
+    const std::string remark =
+        "it is no signal, because the position keeps its direction. Partial exits and additions are not copied";
+    record_delivery(context.users, context.mirrors, context.request, DeliveryOutcome::duplicate, remark);
+    return json_response(CommandTold{alert.key, 0, false, {}, {remark}, {}});
   }
-  // The key belongs to a different signal that is not in the mirror: an old one, or one that another console just sent.
-  signal.key = unique_key_for_alert(alert, wall_time());
-  return json_response(submit_command(as_provider, account, signal));
+  if (context.request.relayed_at_ms != 0) refuse_if_cut_off(context.mirrors, account);
+  CommandTold response = send_despite(alert.ratio_error, [&] { return send_alert(as_provider, account, alert); });
+  response.remarks.insert(response.remarks.end(), alert.remarks.begin(), alert.remarks.end());
+  return json_response(response);
 }
 
 }  // namespace

@@ -7,6 +7,8 @@
 #include <cmath>
 #include <map>
 
+#include "actors/signal/stop_ratio.hpp"
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "node/storage/users/secret.hpp"
 #include "node/core/failure.hpp"
 
@@ -61,18 +63,21 @@ std::string alert_field(const boost::json::value& body, std::string_view name) {
   return text;
 }
 
-// The position after the order takes precedence over the order's side, because a "sell" may close a long or open a short.
-Direction alert_direction(const boost::json::value& body) {
+std::optional<Direction> direction_field_in(const boost::json::value& body, const char* name) {
   static const std::map<std::string_view, std::int8_t> directions{{"buy", 1},    {"long", 1}, {"1", 1},    {"sell", -1},
                                                                   {"short", -1}, {"-1", -1},  {"flat", 0}, {"close", 0},
                                                                   {"exit", 0},   {"0", 0}};
-  for (const char* name : {"market_position", "action", "order_action"}) {
-    const std::string word = folded_word(alert_field(body, name));
-    if (word.empty()) continue;
-    if (const auto found = directions.find(word); found != directions.end()) return {found->second};
-    throw BadRequest("$." + std::string(name) +
-                     ": must be buy, long or 1 to go long; sell, short or -1 to go short; or flat, close, exit or 0 to close");
-  }
+  const std::string word = folded_word(alert_field(body, name));
+  if (word.empty()) return std::nullopt;
+  if (const auto found = directions.find(word); found != directions.end()) return Direction{found->second};
+  throw BadRequest("$." + std::string(name) +
+                   ": must be buy, long or 1 to go long; sell, short or -1 to go short; or flat, close, exit or 0 to close");
+}
+
+// The position after the order takes precedence over the order's side, because a "sell" may close a long or open a short.
+Direction alert_direction(const boost::json::value& body) {
+  for (const char* name : {"market_position", "action", "order_action"})
+    if (const auto direction = direction_field_in(body, name)) return *direction;
   throw BadRequest("$.action: required field is missing. Send long, short or flat in action or in market_position");
 }
 
@@ -87,6 +92,20 @@ std::optional<Ratio> alert_stop_ratio(const boost::json::value& body) {
   return Ratio::from_units(std::llround(ratio * static_cast<double>(Ratio::whole(1).units())));
 }
 
+// A bad ratio must not block an exit, also that of a reversal.
+void read_alert_ratio(const boost::json::value& body, WebhookAlert& alert) {
+  try {
+    alert.stop_loss_ratio = alert_stop_ratio(body);
+  } catch (const BadRequest& error) {
+    alert.stop_loss_ratio = unreadable_stop_ratio;
+    alert.ratio_error = error.what();
+  }
+  if (alert.direction.value != 0) return;
+  if (!is_stop_loss_ratio(alert.stop_loss_ratio)) alert.remarks.emplace_back(stop_ratio_ignored);
+  alert.stop_loss_ratio.reset();
+  alert.ratio_error.clear();
+}
+
 bool fits_key(std::string_view text, std::size_t length_max) {
   return !text.empty() && text.size() <= length_max && std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
@@ -97,14 +116,21 @@ std::string alert_stem(const WebhookAlert& alert, Time now) {
   return (fits_key(alert.key, alert_stem_max) ? alert.key : hash_of_secret(alert.key).substr(0, alert_stem_max)) + '~';
 }
 
+// Short, flat and long. The lower case marks a transition's entry with a bad stop ratio.
+constexpr std::string_view direction_letters = "SFLsfl";
+constexpr std::size_t relay_time_digits = 13;
+
+char direction_letter(Direction direction, bool has_bad_ratio = false) {
+  return direction_letters[direction.value + (has_bad_ratio ? 4 : 1)];
+}
+
 IdempotencyKey derived_key(const WebhookAlert& alert, Time now, std::uint64_t number) {
-  const char direction = alert.direction.value > 0 ? 'L' : alert.direction.value < 0 ? 'S' : 'F';
-  return IdempotencyKey(alert_stem(alert, now) + direction + std::to_string(number));
+  return IdempotencyKey(alert_stem(alert, now) + direction_letter(alert.direction) + std::to_string(number));
 }
 
 // Zero for any other key. Offsets have fewer digits, and nanoseconds have more.
 std::int64_t relay_time_in(std::string_view key) {
-  constexpr std::size_t digits = 13;
+  constexpr std::size_t digits = relay_time_digits;
   std::int64_t at_ms = 0;
   if (key.size() > digits + 2 && key[key.size() - digits - 2] == '~')
     std::from_chars(key.data() + key.size() - digits, key.data() + key.size(), at_ms);
@@ -127,7 +153,12 @@ WebhookAlert parse_alert(const boost::json::value& body) {
   if (alert.product.empty()) throw BadRequest("$.product: required field is missing. Send the product's name, such as BTC-USD");
   alert.direction = alert_direction(body);
   alert.key = alert_field(body, "key");
-  if (alert.direction.value != 0) alert.stop_loss_ratio = alert_stop_ratio(body);  // a bad ratio must not block an exit
+  read_alert_ratio(body, alert);
+  try {
+    alert.previous = direction_field_in(body, "prev_market_position");
+  } catch (const BadRequest&) {  // nor must this field
+    alert.remarks.emplace_back("prev_market_position was ignored, because it is not long, short or flat");
+  }
   return alert;
 }
 
@@ -137,6 +168,7 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
     return signal.key.text() == alert.key || signal.key.text().starts_with(stem);
   };
   const auto repeats = [&](const SignalRow& signal) {
+    if (!is_stop_loss_ratio(alert.stop_loss_ratio)) return same_key(signal) && signal.direction.value == 0;  // its exit
     return same_key(signal) && signal.direction == alert.direction && signal.stop_loss_ratio == alert.stop_loss_ratio;
   };
   if (!history.empty() && repeats(history.front())) return history.front().key;
@@ -152,20 +184,46 @@ IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now) {
 }
 
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms) {
-  return derived_key(alert, Time{at_ms * ns_per_ms}, static_cast<std::uint64_t>(at_ms));
+  const Time at{at_ms * ns_per_ms};
+  if (!alert.previous) return derived_key(alert, at, static_cast<std::uint64_t>(at_ms));
+  std::string time = std::to_string(at_ms);
+  time.insert(0, relay_time_digits - std::min(time.size(), relay_time_digits), '0');
+  return IdempotencyKey((alert.key.empty() ? "hook~" : alert_stem(alert, at)) + direction_letter(*alert.previous) +
+                        direction_letter(alert.direction, !is_stop_loss_ratio(alert.stop_loss_ratio)) + time);
 }
 
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
                                      bool is_current) {
-  constexpr std::int64_t overtaking_ms_max = 120'000;  // beyond the proxy's retries, its clock must have been set back
   const auto is_recorded = [&](const IdempotencyKey& key) { return std::ranges::count(history, key, &SignalRow::key) > 0; };
   IdempotencyKey own = relayed_key_for_alert(alert, at_ms);
   if (history.empty() || is_recorded(own)) return own;
   if (IdempotencyKey usual = key_for_alert(alert, history, Time{at_ms * ns_per_ms}); is_current && is_recorded(usual))
     return usual;
-  if (const std::int64_t lead = relay_time_in(history.front().key.text()) - at_ms; lead > 0 && lead <= overtaking_ms_max)
-    throw Denied("denied OVERTAKEN: a later signal for this product arrived first, and stays in force. Check the position");
+  deny_if_overtaken(at_ms, history.front());
   return own;
+}
+
+std::optional<Transition> transition_in(const IdempotencyKey& key) {
+  const std::string_view text = key.text();
+  const std::size_t stem = text.rfind('~') + 1;
+  if (stem == 0 || stem > alert_stem_max + 1 || text.size() != stem + 2 + relay_time_digits) return std::nullopt;
+  const std::size_t from = direction_letters.find(text[stem]), to = direction_letters.find(text[stem + 1]);
+  std::int64_t at_ms = 0;
+  if (from >= 3 || to == std::string_view::npos || std::from_chars(text.begin() + stem + 2, text.end(), at_ms).ptr != text.end())
+    return std::nullopt;
+  const auto direction = [](std::size_t letter) { return Direction{static_cast<std::int8_t>(static_cast<int>(letter % 3) - 1)}; };
+  return Transition{std::string(text.substr(0, stem)), direction(from), direction(to), to >= 3, at_ms};
+}
+
+void deny_as_overtaken() {
+  throw Denied("denied OVERTAKEN: a later signal for this product arrived first, and stays in force. Check the position");
+}
+
+// A larger lead means that the proxy's clock was set back.
+void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest) {
+  const auto transition = transition_in(newest.key);
+  const std::int64_t lead = (transition ? transition->at_ms : relay_time_in(newest.key.text())) - at_ms;
+  if (lead > 0 && lead <= overtaking_ms_max) deny_as_overtaken();
 }
 
 }  // namespace tally

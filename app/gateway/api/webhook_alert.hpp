@@ -5,12 +5,14 @@
 //   - the source's latest signal for the product, sent under the same key (without a key: within the same minute), or
 //   - an earlier signal under the same key, if a signal under another key has followed. The alert is then a late retry.
 // Every other alert becomes a new signal, so "long, flat, long" under one key ends long.
+// An alert that names the previous position follows webhook_transition.hpp instead.
 #pragma once
 
 #include <boost/json/value.hpp>
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "app/gateway/mirror/rows.hpp"
 
@@ -19,9 +21,23 @@ namespace tally {
 struct WebhookAlert {
   std::string product;
   Direction direction;
-  std::string key;  // the sender's own; empty: none
-  std::optional<Ratio> stop_loss_ratio;
+  std::string key;                       // the sender's own; empty: none
+  std::optional<Ratio> stop_loss_ratio;  // none if flat; unreadable_stop_ratio if there is a ratio_error
+  std::string ratio_error{};
+  std::optional<Direction> previous{};  // the chart's position before the order
+  std::vector<std::string> remarks{};   // about fields that were ignored
 };
+
+// An alert with a previous position, as its signal's key records it.
+struct Transition {
+  std::string stem;  // equal for the alerts under one sender's key
+  Direction from, to;
+  bool has_bad_ratio = false;
+  std::int64_t at_ms = 0;
+};
+
+// Alerts can overtake each other by this much, which exceeds the proxy's retries.
+inline constexpr std::int64_t overtaking_ms_max = 120'000;
 
 // Both ignore letter case and unknown fields, and accept numbers in place of strings. They throw BadRequest.
 std::string token_in_alert(const boost::json::value& body);
@@ -35,9 +51,16 @@ IdempotencyKey key_for_alert(const WebhookAlert& alert, std::span<const SignalRo
 IdempotencyKey unique_key_for_alert(const WebhookAlert& alert, Time now);
 
 // The key of an alert that the proxy received at `at_ms`. Every console derives the same one, so the proxy may repeat the alert.
+// A transition has such a key without a proxy too.
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms);
 // That key, or for a duplicate the key of the signal that it repeats. Throws Denied if a later alert has overtaken this one.
 IdempotencyKey relayed_key_for_alert(const WebhookAlert& alert, std::int64_t at_ms, std::span<const SignalRow> history,
                                      bool is_current);
+// Nothing for the key of any other signal.
+std::optional<Transition> transition_in(const IdempotencyKey& key);
+
+[[noreturn]] void deny_as_overtaken();
+// Throws Denied if the proxy received the newest signal after `at_ms`.
+void deny_if_overtaken(std::int64_t at_ms, const SignalRow& newest);
 
 }  // namespace tally

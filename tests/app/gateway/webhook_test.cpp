@@ -1,5 +1,7 @@
 // The webhook reads what charting sites send, ignores duplicates, and never drops a change of direction.
 #include "app/gateway/api/webhook_alert.hpp"
+
+#include "node/operations/answers/unreadable_ratio.hpp"
 #include "tests/app/gateway/running_console.hpp"
 
 using namespace tally;
@@ -60,13 +62,35 @@ TEST_CASE("An alert may carry numbers, and a bad stop ratio does not block an ex
   CHECK_FALSE(alert_of(R"("action":"flat","stop_loss_ratio":"nonsense")").stop_loss_ratio);
 }
 
+TEST_CASE("An unreadable stop ratio is noted, even if it is not JSON, and the rest of the alert is kept") {
+  for (const std::string ratio :
+       {R"("0,02")", "1e300", R"("{{plot_0}}")", "[1]", "NaN", "{{plot_0}}", R"("{{plot("a, b")}}")", "0,02", ""})
+    for (const std::string rest : {"}", R"(, "key":"k"})"}) {
+      CAPTURE(ratio, rest);
+      const WebhookAlert alert =
+          parse_alert(parse_signal_text((R"({"product":"P","action":"sell","stop_loss_ratio":)" + ratio).append(rest)));
+      CHECK(alert.direction.value == -1);
+      CHECK(alert.key.empty() == (rest == "}"));
+      CHECK(alert.stop_loss_ratio == unreadable_stop_ratio);
+      CHECK_THAT(alert.ratio_error, ContainsSubstring("stop_loss_ratio"));
+    }
+  for (const char* text : {R"({"action":sell,"stop_loss_ratio":NaN})", R"({"stop_loss_ratio":{{)", R"({"stop_loss_ratio":1,)"})
+    CHECK_THROWS(parse_signal_text(text));
+}
+
+TEST_CASE("A late retry of a reversal with a bad stop ratio keeps the key of its exit") {
+  std::vector<SignalRow> history(2);
+  history[0].key = IdempotencyKey("bar-3");
+  history[0].direction = {1};
+  history[1].key = IdempotencyKey("bar-2");
+  CHECK(key_for_alert(alert_of(R"("action":"short","key":"bar-2","stop_loss_ratio":-0.02)"), history, {}).text() == "bar-2");
+}
+
 TEST_CASE("An alert that cannot be understood is refused with a remedy") {
   CHECK_THROWS_WITH(alert_of(R"("action":"hold")"), ContainsSubstring("to go long"));
   CHECK_THROWS_WITH(alert_of(R"("action":0.5)"), ContainsSubstring("to go long"));
   CHECK_THROWS_WITH(alert_of(R"("side":"buy")"), ContainsSubstring("market_position"));
   CHECK_THROWS_WITH(alert_of(R"("action":"{{strategy.market_position}}")"), ContainsSubstring("placeholder"));
-  CHECK_THROWS_WITH(alert_of(R"("action":"buy","stop_loss_ratio":"0,02")"), ContainsSubstring("decimal point"));
-  CHECK_THROWS_AS(alert_of(R"("action":"buy","stop_loss_ratio":1e300)"), BadRequest);
   CHECK_THROWS_AS(parse_alert(boost::json::array{}), BadRequest);
 }
 

@@ -52,7 +52,14 @@ export function Webhook({ made }: { made?: TokenMade }): JSX.Element {
   const [chosen, choose] = useState('');
   const product = chosen || products[0] || 'PRODUCT';
   const token = made?.secret ?? 'YOUR_TOKEN';
-  const fields = { token, product, market_position: '{{strategy.market_position}}', key: '{{time}}', stop_loss_ratio: 0.02 };
+  const fields = {
+    token,
+    product,
+    market_position: '{{strategy.market_position}}',
+    prev_market_position: '{{strategy.prev_market_position}}',
+    key: '{{time}}',
+    stop_loss_ratio: 0.02,
+  };
   const message = JSON.stringify(fields, null, 1).replace(/\n */g, ' ');
   return (
     <div className="webhook">
@@ -60,6 +67,7 @@ export function Webhook({ made }: { made?: TokenMade }): JSX.Element {
         Paste this webhook URL and message into the alert of a TradingView strategy. Replace {!made && 'YOUR_TOKEN with a token, and '}
         0.02 with the distance of your stop, which sets the position size.
       </p>
+      <p className="muted">Partial exits are not copied, and neither are additions. Followers exit when your position is flat or reverses.</p>
       <Secret label="Webhook URL" text={`${origin}/v1/hooks/${encodeURIComponent(made?.token.account || account)}`} />
       <LocalOnly origin={origin} noun="address" />
       {products.length === 0 && <p className="muted">Replace PRODUCT with the name that the operator gives you.</p>}
