@@ -5,6 +5,7 @@
 #include "actors/epoch.hpp"
 #include "actors/rule_changes.hpp"
 #include "market/boundary/possible.hpp"
+#include "actors/risk_authority/arming.hpp"
 #include "actors/risk_authority/balances.hpp"
 #include "actors/risk_authority/deadlines.hpp"
 #include "actors/risk_authority/equity_checkpoints.hpp"
@@ -408,7 +409,7 @@ void RiskAuthority::evolve(State& state, const ShardStarted& started) {
   forget_future(state, started);
   state.prices.clock.checking = false;
   see(state, started.at);
-  state.armed = false;
+  disarm_at_start(state, started);
   state.rules = started.rules;
   state.prices.live = started.live_clock;
   if (!started.live_clock) state.jumps.clear();
@@ -436,7 +437,7 @@ void RiskAuthority::evolve(State& state, const FlattenPositions& command) {
 }
 
 void RiskAuthority::evolve(State& state, const ReconciliationCompleted& completed) {
-  if (completed.clean) state.armed = true;
+  arm_if_reconciled(state, completed);
   rule_out_splits(state, completed);
 }
 

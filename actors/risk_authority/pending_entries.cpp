@@ -52,7 +52,8 @@ bool is_retried(const RiskState& state, ProductId product, const RuleId& rule, s
 }
 
 void RiskAuthority::decide(const State& state, const ReconciliationCompleted& completed, const Moment&, Out<Events>& out) {
-  if (completed.clean) unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
+  if (completed.clean || (state.armed && trades_with_known_breaks(state.rules)))
+    unblock_entries(state, &RetriedProduct::awaits_reconciliation, out);
 }
 
 void RiskAuthority::decide(const State& state, const PayoutCleared& cleared, const Moment&, Out<Events>& out) {

@@ -44,7 +44,7 @@ namespace tally {
 
 struct RiskAuthority {
   static constexpr EntityKind kind = EntityKind::risk_authority;
-  static constexpr int reducer_version = 14;
+  static constexpr int reducer_version = 15;
 
   using Inputs = inputs<ProductDefined, MarkCaptured, ChangeLimits, ChangeBudgets, HaltTrading, RequestRearm, ConfirmRearm,
                         MarketHoursReported, SignalReceived, EntryDeferred, PayoutRequested, PayoutCleared, PayoutHeld,

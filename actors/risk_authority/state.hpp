@@ -168,13 +168,30 @@ struct RiskClock {
 };
 BOOST_DESCRIBE_STRUCT(RiskClock, (), (checking, losses, left_day, reopened_loss))
 
+// The reconciliation breaks with which the account was trading when it stopped.
+struct KnownBreaks {
+  Money cash{};                                      // missing, or still in transit
+  boost::container::flat_set<ProductId> products{};  // with a position drift
+};
+BOOST_DESCRIBE_STRUCT(KnownBreaks, (), (cash, products))
+
+// What is needed to tell known breaks from new ones after a start (arming.hpp).
+struct RiskBreaks {
+  std::uint64_t generation = 0;  // of the journal
+  Money missing_cash{};          // as in the last CashCheck
+  Money awaited_cash{};
+  std::optional<KnownBreaks> known{};  // only while entries wait. None: they need a clean reconciliation
+};
+BOOST_DESCRIBE_STRUCT(RiskBreaks, (), (generation, missing_cash, awaited_cash, known))
+
 struct PriceSettings {
   bool live = false;  // the account runs on the live clock
   Ratio jump_factor = default_price_jump_factor;
   RiskClock clock{};
   bool has_stops = false;  // then a jump also matters if only the sources have positions
+  RiskBreaks breaks{};     // here because RiskState has no room
 };
-BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor, clock, has_stops))
+BOOST_DESCRIBE_STRUCT(PriceSettings, (), (live, jump_factor, clock, has_stops, breaks))
 
 // Boost.Describe takes at most 52 members, so further ones must be grouped.
 struct RiskState {
@@ -185,7 +202,7 @@ struct RiskState {
   bool budgets_on = false;
   boost::container::flat_map<SignalSourceId, Ratio> budgets;   // shares of gross_notional_max
 
-  bool armed = false;                // a clean comparison with the venue was seen since the last start
+  bool armed = false;                // a reconciliation has allowed entries since the last start (arming.hpp)
   boost::container::flat_map<RuleId, Halt> halts;  // by what halted; openings stop while any stands
   std::uint64_t halt_count = 0;
   std::uint64_t rearm_count = 0;     // RearmRequested::request of the last one

@@ -1,0 +1,49 @@
+#include "actors/risk_authority/arming.hpp"
+
+#include <algorithm>
+
+#include "actors/risk_authority/exposure.hpp"
+#include "actors/rule_changes.hpp"
+
+namespace tally {
+namespace {
+
+// A fee that is charged during a restart must not stop trading either.
+Money new_missing_cash_max(const RiskState& state) { return Money::from_units(std::max(equity(state), Money{}).units() / 1'000); }
+
+bool finds_only_known_breaks(const RiskState& state, const ReconciliationCompleted& completed) {
+  const RiskBreaks& breaks = state.prices.breaks;
+  if (!breaks.known || breaks.missing_cash > breaks.known->cash + new_missing_cash_max(state)) return false;
+  std::uint64_t known = breaks.missing_cash > Money{} ? 1 : 0;
+  for (const ProductId product : breaks.known->products) known += state.products.at(product).drift != Quantity{} ? 1 : 0;
+  return completed.differences <= known;
+}
+
+}  // namespace
+
+void disarm_at_start(RiskState& state, const ShardStarted& started) {
+  RiskBreaks& breaks = state.prices.breaks;
+  const bool is_restored = started.generation != 0 && started.generation != breaks.generation;
+  if (is_restored) breaks.generation = started.generation;
+  if (is_restored || !trades_with_known_breaks(started.rules)) {
+    breaks.known.reset();
+  } else if (state.armed) {
+    breaks.known = KnownBreaks{breaks.missing_cash + breaks.awaited_cash};
+    for (const auto& [id, product] : state.products)
+      if (product.drift != Quantity{}) breaks.known->products.insert(id);
+  }
+  state.armed = false;
+}
+
+void arm_if_reconciled(RiskState& state, const ReconciliationCompleted& completed) {
+  RiskBreaks& breaks = state.prices.breaks;
+  if (completed.cash) {
+    breaks.missing_cash = completed.cash->missing;
+    breaks.awaited_cash = completed.cash->awaited;
+  }
+  if (!completed.clean && !finds_only_known_breaks(state, completed)) return;
+  state.armed = true;
+  breaks.known.reset();
+}
+
+}  // namespace tally

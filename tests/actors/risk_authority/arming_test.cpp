@@ -1,0 +1,111 @@
+// Which reconciliation allows entries after a start.
+#include "messages/formats.hpp"
+#include "tests/actors/risk_authority/account.hpp"
+#include "tests/support/catch.hpp"
+
+using namespace tally;
+using namespace tally::test;
+
+namespace {
+
+// Unless it is new, it has an equity of 1,000,000 and is trading.
+struct RestartedAccount {
+  explicit RestartedAccount(bool is_new = false) : account(is_new ? Account() : Account::ready()) { account.mark("ETH", 50); }
+
+  void start(std::uint64_t generation = 0, std::uint16_t rules = newest_rules) {
+    account.give(ShardStarted{"node", "build", account.now, generation, rules});
+  }
+  void drift(const char* product) {
+    account.give(DriftDetected{++drifts, DriftKind::position, ProductId(product), {}, {}, Quantity::whole(-5)});
+  }
+  // The balance is not compared if `missing` is not given.
+  std::vector<Message> compare(std::uint64_t differences, std::optional<std::int64_t> missing = {}, std::int64_t awaited = 0) {
+    ReconciliationCompleted completed{++requests, differences == 0, differences};
+    if (missing) completed.cash = CashCheck{Money::whole(*missing), Money::whole(awaited)};
+    return account.give(completed);
+  }
+  std::string denial(const char* product = "BTC") {
+    const auto rejected = all_of<RiskRejected>(account.judge(product, {{0, 1}}));
+    return rejected.empty() ? "" : std::string(rejected.front().rule.text());
+  }
+
+  Account account;
+  std::uint64_t drifts = 0, requests = 1;
+};
+
+}  // namespace
+
+TEST_CASE("After a start, missing cash blocks entries only if it has grown by more than a thousandth of the equity") {
+  struct Row {
+    std::int64_t missing_before, awaited_before, missing_after;
+    const char* denial;
+  };
+  for (const Row& row : {Row{12, 0, 12, ""}, Row{50'000, 0, 50'000, ""}, Row{50'000, 0, 20'000, ""}, Row{0, 5'000, 5'000, ""},
+                         Row{0, 0, 12, ""}, Row{12, 0, 1'012, ""}, Row{12, 0, 1'013, "NOT_RECONCILED"}}) {
+    CAPTURE(row.missing_before, row.awaited_before, row.missing_after);
+    RestartedAccount one;
+    one.compare(row.missing_before > 0 ? 1 : 0, row.missing_before, row.awaited_before);
+    for (int start = 0; start < 2; ++start) {
+      one.start();
+      CHECK(one.denial() == "NOT_RECONCILED");
+      one.compare(1, row.missing_after);
+      CHECK(one.denial() == row.denial);
+    }
+  }
+}
+
+TEST_CASE("After a start, a known position drift blocks only its product, and a new one blocks all until it ends") {
+  RestartedAccount one;
+  one.compare(1, 12);
+  one.drift("ETH");
+  one.start();
+  one.start();
+  one.compare(3);  // the third difference is inconclusive
+  CHECK(one.denial() == "NOT_RECONCILED");
+  one.compare(2);
+  CHECK(one.denial() == "");
+  CHECK(one.denial("ETH") == "DRIFT_OPEN");
+  for (int start = 0; start < 2; ++start) {
+    one.start();
+    if (start == 0) one.drift("SOL");
+    one.compare(3);
+    CHECK(one.denial() == "NOT_RECONCILED");
+  }
+  one.account.give(DriftResolved{one.drifts, DriftKind::position, DriftResolution::explained_by_fills, ProductId("SOL")});
+  one.compare(2);
+  CHECK(one.denial() == "");
+}
+
+TEST_CASE("A new account, a restored journal and older rules need a clean reconciliation") {
+  struct Row {
+    bool is_new;
+    std::uint64_t generation;
+    std::uint16_t rules;
+  };
+  for (const Row& row : {Row{true, 0, newest_rules}, Row{false, 2, newest_rules}, Row{false, 0, 8}}) {
+    CAPTURE(row.is_new, row.generation, row.rules);
+    RestartedAccount one(row.is_new);
+    one.compare(1, 12);
+    for (int start = 0; start < 2; ++start) {
+      one.start(row.generation, row.rules);
+      one.compare(1, 12);
+      CHECK_FALSE(one.account.state().armed);
+    }
+    one.compare(0, 0);
+    CHECK(one.account.state().armed);
+  }
+}
+
+TEST_CASE("An entry that waited during a start is released despite a known break, even long after a restore") {
+  RestartedAccount one;
+  one.start(2);
+  one.compare(0, 0);
+  one.compare(1, 12);
+  one.start(2);
+  EntryDeferred deferred;
+  deferred.product = ProductId("BTC");
+  deferred.obstacle = RuleId("NOT_RECONCILED");
+  one.account.give(deferred);
+  CHECK(all_of<EntriesUnblocked>(one.compare(2, 12)).empty());
+  CHECK(all_of<EntriesUnblocked>(one.compare(1, 12)).size() == 1);
+}
