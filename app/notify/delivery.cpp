@@ -2,6 +2,7 @@
 
 #include <boost/json.hpp>
 
+#include "app/notify/notification_text.hpp"
 #include "files/time_text.hpp"
 #include "messages/shape.hpp"
 #include "messages/utf8.hpp"
@@ -9,31 +10,6 @@
 
 namespace tally {
 namespace {
-
-std::string open_alerts_text(std::size_t count) {
-  return std::to_string(count) + (count == 1 ? " critical alert is" : " critical alerts are") + " not acknowledged";
-}
-
-std::string notification_title(const Notification& notification) {
-  switch (notification.kind) {
-    case NotificationKind::test:
-      return "test notification";
-    case NotificationKind::node_down:
-      return "the node is down or the cluster has no leader";
-    case NotificationKind::shutdown:
-      return "a node is shutting down while positions are open";
-    case NotificationKind::reminder:
-      return open_alerts_text(notification.open_critical);
-    case NotificationKind::heartbeat:
-      return notification.open_critical == 0 ? "the node is running, and no critical alert is open"
-                                             : "the node is running, and " + open_alerts_text(notification.open_critical);
-    case NotificationKind::alert:
-      break;
-  }
-  const AlertTriggered& first = notification.alerts.at(0).newest;
-  const std::size_t more = notification.alerts.size() - 1;
-  return std::string(first.rule.text()) + (more == 0 ? "" : " and " + std::to_string(more) + " more");
-}
 
 Severity severity_of(const Notification& notification) {
   if (notification.kind == NotificationKind::node_down) return Severity::critical;
@@ -51,10 +27,11 @@ std::string notification_json(const Notification& notification, const std::strin
                                             {"at", iso_time(alert.at)},
                                             {"count", count},
                                             {"offset", first}});
+  if (notification.form == NotificationForm::count_only) alerts.clear();
   return boost::json::serialize(boost::json::object{{"kind", shape::enumerator_name(notification.kind)},
                                                     {"account", account},
                                                     {"severity", shape::enumerator_name(severity_of(notification))},
-                                                    {"text", as_utf8(notification_text(notification, account))},
+                                                    {"text", notification_text(notification, account)},
                                                     {"open_critical", notification.open_critical},
                                                     {"alerts", std::move(alerts)}});
 }
@@ -74,39 +51,44 @@ std::string last_error_line(std::string errors) {
   return errors.substr(0, length_max);
 }
 
+// `output` is the response's body and then its status. Healthchecks and older versions of Uptime Kuma report an ignored request
+// only in the body. The result does not quote the body, which could contain the URL.
+std::string refusal_in_response(std::string_view output, bool is_switch) {
+  const std::size_t body_bytes = output.size() - std::min<std::size_t>(output.size(), 3);
+  const std::string status(output.substr(body_bytes));
+  const std::string_view body = output.substr(0, body_bytes);
+  if (!status.starts_with('2')) return "the webhook responded with HTTP status " + status;
+  if (body.starts_with("OK (not found)")) return "the service has no check with this URL (not found)";
+  if (body.starts_with("OK (rate limited)")) return "the service ignored the request (rate limited)";
+  if (!is_switch) return "";
+  boost::json::error_code error;
+  const boost::json::value json = boost::json::parse(body, error);
+  const boost::json::value* ok = json.is_object() ? json.get_object().if_contains("ok") : nullptr;
+  return ok && ok->is_bool() && !ok->get_bool() ? "the service has no active monitor with this URL" : "";
+}
+
 DeliveryFailure send_body(const NotifyDestination& destination, const std::string& body, std::int64_t timeout_seconds) try {
   if (std::string obstacle = delivery_obstacle(destination); !obstacle.empty()) return {std::move(obstacle)};
   const bool webhook = destination.command.empty();
-  const std::vector<std::string> curl{"curl",      "--disable",   "--silent",     "--show-error", "--globoff", "--output",
-                                      "/dev/null", "--write-out", "%{http_code}", "--config",     "-"};
-  PipedProcess process(webhook ? curl : destination.command, {});
+  constexpr std::size_t response_bytes_max = std::size_t{16} << 20;
+  const std::vector<std::string> curl{"curl",         "--disable", "--silent", "--show-error", "--globoff", "--write-out",
+                                      "%{http_code}", "--config",  "-"};
+  PipedProcess process(webhook ? curl : destination.command,
+                       webhook ? PipedOptions{.output_bytes_max = response_bytes_max} : PipedOptions{});
   const PipeResponse response =
       process.finish(webhook ? curl_request(webhook_url(destination), body) : body, std::chrono::seconds(timeout_seconds));
   if (response.outcome == PipeOutcome::timed_out)
     return {"there was no response within " + std::to_string(timeout_seconds) + " s"};
-  if (response.outcome == PipeOutcome::flooded) return {"the command printed too much"};
+  if (response.outcome == PipeOutcome::flooded) return {webhook ? "the response is too long" : "the command printed too much"};
   if (response.outcome == PipeOutcome::ended)
     return {(webhook ? "the request failed, and curl ended with " : "the command ended with ") + process.ended(),
             last_error_line(response.errors)};
-  return {webhook && !response.output.starts_with('2') ? "the webhook responded with HTTP status " + response.output : ""};
+  return {webhook ? refusal_in_response(response.output, destination.name == DeadMansSwitch::name) : ""};
 } catch (const std::runtime_error& error) {
   return {error.what()};
 }
 
 }  // namespace
-
-std::string notification_text(const Notification& notification, const std::string& account) {
-  std::string text =
-      "Tallystick" + (account.empty() ? "" : " (" + account + ")") + ": " + notification_title(notification) + '\n';
-  for (const auto& [alert, count, first] : notification.alerts) {
-    text += "\n[" + std::string(shape::enumerator_name(alert.severity)) + "] " + std::string(alert.rule.text()) + ' ' +
-            alert.subject + ", " + iso_time(alert.at) + (count > 1 ? ", " + std::to_string(count) + " times" : "") + '\n';
-    text += alert.text + '\n';
-  }
-  if (notification.kind == NotificationKind::reminder) text += "\nRun `tally alert ack` to stop these reminders.\n";
-  if (!notification.note.empty()) text += '\n' + notification.note + '\n';
-  return text;
-}
 
 std::string delivery_obstacle(const NotifyDestination& destination) {
   if (const std::string problem = problem_of(destination); !problem.empty()) return "it " + problem;

@@ -5,9 +5,6 @@
 
 namespace tally {
 
-// A title line, then one paragraph per alert.
-std::string notification_text(const Notification& notification, const std::string& account);
-
 struct DeliveryFailure {
   std::string cause{};   // empty: it was delivered
   std::string output{};  // the program's last error line. It may contain a secret, so it stays on this machine

@@ -272,15 +272,17 @@ class Notifier {
     const DeliveryFailure failure = channel.is_switch() ? request_switch(settings_.dead_mans_switch, timeout)
                                                         : deliver(channel.destination, due, account, timeout);
     const bool failed = !failure.cause.empty();
-    const std::string what =
-        channel.destination.name + ": " + (channel.is_switch() ? "request" : std::string(shape::enumerator_name(due.kind)));
+    const std::string what = channel.destination.name + ": " +
+                             (channel.is_switch() ? "request" : std::string(shape::enumerator_name(due.kind))) +
+                             (due.form == NotificationForm::count_only ? " count" : "");
     if (failed || !channel.is_switch()) log_notifier(failed ? what + " not delivered: " + failure.text() : what + " delivered");
     lock.lock();
     const Time now = steady_time();
     if (failed) {
-      channel.outbox.failed(now);
-      channel.failing_since = channel.failing_since.value_or(began);
-      if (now - *channel.failing_since >= lasting_failure_ns) channel.lasting_failure = failure.cause;
+      channel.outbox.failed(due, now);
+      // A follow-up is expected to fail, although its destination works.
+      if (due.form != NotificationForm::follow_up) channel.failing_since = channel.failing_since.value_or(began);
+      if (now - channel.failing_since.value_or(now) >= lasting_failure_ns) channel.lasting_failure = failure.cause;
     } else {
       channel.outbox.delivered(due, now);
       channel.forget_failure();

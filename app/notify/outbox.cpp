@@ -1,6 +1,9 @@
 #include "app/notify/outbox.hpp"
 
 #include <algorithm>
+#include <utility>
+
+#include "app/notify/notification_text.hpp"
 
 namespace tally {
 namespace {
@@ -14,6 +17,19 @@ bool has_elapsed(const std::optional<Time>& since, std::int64_t seconds, Time no
 void Outbox::clear() {
   pending_ = {};
   sending_ = {};
+  follow_ups_.clear();
+}
+
+// An investor cannot list the alerts that a text omits, so their alerts are spread over several notifications.
+bool Outbox::has_room_for(const AlertGroup& group) const {
+  constexpr std::size_t title_bytes = 200, heading_bytes = 60;
+  if (for_operator_ || sending_.groups().empty()) return true;
+  const auto bytes_of = [](const AlertTriggered& alert) {
+    return heading_bytes + alert.rule.text().size() + alert.subject.size() + alert.text.size();
+  };
+  std::size_t bytes = title_bytes + bytes_of(group.newest);
+  for (const auto& [key, taken] : sending_.groups()) bytes += bytes_of(taken.newest);
+  return bytes <= notification_bytes_max;
 }
 
 bool Outbox::is_due(const AlertGroups::Key& key, const AlertGroup& group, Time now) const {
@@ -29,7 +45,7 @@ std::optional<Notification> Outbox::due_alerts(Time now) {
   for (const Severity severity : {Severity::critical, Severity::warning, Severity::info})
     for (auto group = pending.begin(); group != pending.end() && sending.size() < alerts_per_notification;) {
       const auto& [key, alerts] = *group;
-      if (alerts.newest.severity == severity && !sending.contains(key) && is_due(key, alerts, now))
+      if (alerts.newest.severity == severity && !sending.contains(key) && is_due(key, alerts, now) && has_room_for(alerts))
         sending.insert(pending.extract(group++));
       else
         ++group;
@@ -49,25 +65,56 @@ std::optional<Notification> Outbox::due_reminder(const AlertGroups& open, Time n
   return reminder;
 }
 
+// A reminder, or a report about the node.
+std::optional<Notification> Outbox::due_report(const AlertGroups& open, const NodeContact& contact, Time now) const {
+  if (has_elapsed(contact.healthy_at, intervals_.down_seconds, now)) {
+    if (!has_elapsed(down_reported_at_, intervals_.repeat_seconds, now)) return std::nullopt;
+    return Notification{NotificationKind::node_down};
+  }
+  if (auto reminder = contact.active ? due_reminder(open, now) : std::nullopt) return reminder;
+  const bool is_regular = intervals_.heartbeat_seconds > 0 && has_elapsed(heartbeat_at_, intervals_.heartbeat_seconds, now);
+  if (down_reported_at_ || (contact.active && (is_regular || back_off_seconds_ > 0)))
+    return Notification{NotificationKind::heartbeat};
+  return std::nullopt;
+}
+
+std::optional<Notification> Outbox::most_urgent(const AlertGroups& open, const NodeContact& contact, Time now) {
+  if (auto alerts = contact.active ? due_alerts(now) : std::nullopt) return alerts;
+  auto report = for_operator_ ? due_report(open, contact, now) : std::nullopt;
+  if ((report && report->kind != NotificationKind::heartbeat) || !contact.active || follow_ups_.empty()) return report;
+  return Notification{.alerts = follow_ups_.front(), .form = NotificationForm::follow_up};
+}
+
 std::optional<Notification> Outbox::take(const AlertGroups& open, const NodeContact& contact, Time now) {
-  if (now < retry_at_) return std::nullopt;
-  std::optional<Notification> due = contact.active ? due_alerts(now) : std::nullopt;
-  if (!for_operator_) return due;
-  const bool down = has_elapsed(contact.healthy_at, intervals_.down_seconds, now);
-  if (!due && down && has_elapsed(down_reported_at_, intervals_.repeat_seconds, now))
-    due = Notification{NotificationKind::node_down};
-  if (!due && !down && down_reported_at_) due = Notification{NotificationKind::heartbeat};
-  if (!due && !down && contact.active) due = due_reminder(open, now);
-  if (!due && !down && contact.active && intervals_.heartbeat_seconds > 0 &&
-      has_elapsed(heartbeat_at_, intervals_.heartbeat_seconds, now))
-    due = Notification{NotificationKind::heartbeat};
-  if (!due && !down && contact.active && back_off_seconds_ > 0) due = Notification{NotificationKind::heartbeat};
-  if (due) due->open_critical = open.groups().size();
-  return due;
+  constexpr std::int64_t other_wait_seconds_max = 10;
+  std::optional<Notification> due = most_urgent(open, contact, now);
+  if (!due) return due;
+  due->for_operator = for_operator_;
+  if (for_operator_) due->open_critical = open.groups().size();
+  if (!failure_) return due;
+  const bool is_same_kind = due->kind == failure_->kind && due->form == failure_->form;
+  if (is_same_kind && failure_->owes_count) {
+    due->form = NotificationForm::count_only;
+    return due;
+  }
+  const bool is_retry = is_same_kind && due->form == NotificationForm::full && due->alerts.size() <= failure_->alerts;
+  const std::int64_t wait_seconds = is_retry ? back_off_seconds_ : std::min(back_off_seconds_, other_wait_seconds_max);
+  return has_elapsed(failure_->at, wait_seconds, now) ? due : std::nullopt;
+}
+
+Offset Outbox::delivered_through(Offset read) const {
+  for (const std::vector<AlertGroup>& part : follow_ups_)
+    for (const AlertGroup& group : part) read = std::min(read, group.first - 1);
+  return sending_.before_oldest(pending_.before_oldest(read));
 }
 
 void Outbox::delivered(const Notification& notification, Time now) {
+  failure_.reset();
   back_off_seconds_ = 0;
+  if (notification.form == NotificationForm::follow_up) {
+    if (!follow_ups_.empty()) follow_ups_.pop_front();  // clear() may have come in between
+    return;
+  }
   if (notification.kind == NotificationKind::reminder) reminded_at_ = now;
   if (notification.kind == NotificationKind::node_down) down_reported_at_ = now;
   if (notification.kind == NotificationKind::heartbeat) {
@@ -75,6 +122,8 @@ void Outbox::delivered(const Notification& notification, Time now) {
     down_reported_at_.reset();
   }
   if (notification.kind != NotificationKind::alert) return;
+  if (notification.form == NotificationForm::count_only && follow_ups_.size() < follow_ups_max)
+    follow_ups_.push_back(notification.alerts);
   std::erase_if(sent_, [&](const auto& last) { return has_elapsed(last.second.at, intervals_.group_seconds, now); });
   std::size_t critical = 0;
   for (const auto& [key, group] : sending_.groups()) {
@@ -86,10 +135,28 @@ void Outbox::delivered(const Notification& notification, Time now) {
   sending_ = {};
 }
 
-void Outbox::failed(Time now) {
+// A single alert is tried once more without its text, and then given up.
+void Outbox::split_follow_up() {
+  constexpr std::string_view withheld = "The text of this alert could not be delivered.";
+  std::vector<AlertGroup>& part = follow_ups_.front();
+  if (part.size() > 1) {
+    const auto middle = part.begin() + std::ssize(part) / 2;
+    std::vector<AlertGroup> first_half(part.begin(), middle);
+    part.erase(part.begin(), middle);
+    follow_ups_.push_front(std::move(first_half));
+  } else if (std::exchange(part.front().newest.text, withheld) == withheld) {
+    follow_ups_.pop_front();
+  }
+}
+
+void Outbox::failed(const Notification& notification, Time now) {
   constexpr std::int64_t back_off_seconds_max = 300;
-  back_off_seconds_ = std::clamp<std::int64_t>(2 * back_off_seconds_, 1, back_off_seconds_max);
-  retry_at_ = Time{now.ns + back_off_seconds_ * ns_per_s};
+  const bool was_count = notification.form == NotificationForm::count_only;
+  const bool owes_count = notification.form == NotificationForm::full && !notification.alerts.empty() && back_off_seconds_ > 0;
+  failure_ = {now, notification.kind, was_count ? NotificationForm::full : notification.form, notification.alerts.size(),
+              owes_count};
+  if (!was_count) back_off_seconds_ = std::clamp<std::int64_t>(2 * back_off_seconds_, 1, back_off_seconds_max);
+  if (notification.form == NotificationForm::follow_up && !follow_ups_.empty()) split_follow_up();
 }
 
 }  // namespace tally

@@ -4,9 +4,14 @@
 //   no loss    an alert stays pending until a notification that counts it was delivered
 //   grouping   a rule and subject is sent at most once per grouping interval, unless its severity rises
 //   reminders  a critical alert is repeated until it is acknowledged
-//   back-off   after a failure, the next attempt waits twice as long as the last, up to five minutes
+//   back-off   after a failure, the same notification waits twice as long as before, up to five minutes. Any other waits at
+//              most ten seconds
+//   no blocking  a failure may be an outage or the refusal of one message. So from the second failure on, a message that only
+//              counts the alerts follows at once. If that arrives, the alerts are sent in ever smaller parts, after all else
 //   recovery   after a failure, an operator gets a heartbeat if nothing else is due, which shows that delivery works again
 #pragma once
+
+#include <deque>
 
 #include "app/notify/settings.hpp"
 #include "node/views/open_alerts.hpp"
@@ -16,11 +21,19 @@ namespace tally {
 enum class NotificationKind : std::uint8_t { alert, reminder, heartbeat, node_down, test, shutdown };
 BOOST_DESCRIBE_ENUM(NotificationKind, alert, reminder, heartbeat, node_down, test, shutdown)
 
+enum class NotificationForm : std::uint8_t {
+  full,
+  count_only,  // it shows nothing of its alerts
+  follow_up,   // a part of the alerts that were only counted
+};
+
 struct Notification {
   NotificationKind kind = NotificationKind::alert;
-  std::vector<AlertGroup> alerts{};
-  std::size_t open_critical = 0;  // groups that are not acknowledged
-  std::string note{};
+  std::vector<AlertGroup> alerts{};  // the most severe first
+  std::size_t open_critical = 0;     // groups that are not acknowledged
+  std::string note{};                // only without alerts
+  NotificationForm form = NotificationForm::full;
+  bool for_operator = true;
 };
 
 // What the notifier knows of its node.
@@ -32,6 +45,7 @@ struct NodeContact {
 class Outbox {
  public:
   static constexpr std::size_t alerts_per_notification = 50;
+  static constexpr std::size_t follow_ups_max = 100;  // beyond them, alerts are only counted
 
   // Investors get neither reminders, which only an operator can end, nor reports about the node.
   Outbox(const NotifyIntervals& intervals, bool for_operator) : intervals_(intervals), for_operator_(for_operator) {}
@@ -43,14 +57,14 @@ class Outbox {
   // Takes the notification that is due. Its outcome must be reported before the next call.
   std::optional<Notification> take(const AlertGroups& open, const NodeContact& contact, Time now);
   void delivered(const Notification& notification, Time now);
-  void failed(Time now);
+  void failed(const Notification& notification, Time now);
   void retry_now() {
-    retry_at_ = {};
+    failure_.reset();
     back_off_seconds_ = std::min<std::int64_t>(back_off_seconds_, 1);
   }
 
   // Every alert up to this offset was delivered, if the journal was read up to `read`.
-  Offset delivered_through(Offset read) const { return sending_.before_oldest(pending_.before_oldest(read)); }
+  Offset delivered_through(Offset read) const;
 
  private:
   struct LastSent {
@@ -58,19 +72,32 @@ class Outbox {
     Severity severity = Severity::info;
   };
 
+  struct FailedAttempt {
+    Time at;
+    NotificationKind kind = NotificationKind::alert;
+    NotificationForm form = NotificationForm::full;
+    std::size_t alerts = 0;
+    bool owes_count = false;  // the next attempt only counts the alerts
+  };
+
+  bool has_room_for(const AlertGroup& group) const;
   bool is_due(const AlertGroups::Key& key, const AlertGroup& group, Time now) const;
   std::optional<Notification> due_alerts(Time now);
   std::optional<Notification> due_reminder(const AlertGroups& open, Time now) const;
+  std::optional<Notification> due_report(const AlertGroups& open, const NodeContact& contact, Time now) const;
+  std::optional<Notification> most_urgent(const AlertGroups& open, const NodeContact& contact, Time now);
+  void split_follow_up();
 
   NotifyIntervals intervals_;
   bool for_operator_;
   AlertGroups pending_;
   AlertGroups sending_;  // taken from `pending_`, and not delivered yet
+  std::deque<std::vector<AlertGroup>> follow_ups_;
   std::map<AlertGroups::Key, LastSent> sent_;
   std::optional<Time> reminded_at_;  // or when a critical alert was last sent
   std::optional<Time> heartbeat_at_;
   std::optional<Time> down_reported_at_;
-  Time retry_at_;
+  std::optional<FailedAttempt> failure_;  // since the last delivery
   std::int64_t back_off_seconds_ = 0;
 };
 

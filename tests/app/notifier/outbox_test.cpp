@@ -1,5 +1,7 @@
 #include "app/notify/outbox.hpp"
 
+#include "app/notify/notification_text.hpp"
+#include "messages/utf8.hpp"
 #include "tests/support/catch.hpp"
 
 using namespace tally;
@@ -26,7 +28,36 @@ struct Destination {
     for (const AlertGroup& group : due->alerts) counts.push_back(group.count);
     return counts;
   }
+  // Fails every attempt of this second, and returns their number.
+  int fail(std::int64_t at) {
+    int attempts = 0;
+    for (; const auto due = take(at); ++attempts) outbox.failed(*due, second(at));
+    return attempts;
+  }
+  // The texts that arrive in these seconds if the destination refuses those that contain `refused`.
+  std::string receive(std::int64_t from, std::int64_t to, const std::string& refused) {
+    std::string received;
+    for (std::int64_t at = from; at < to; ++at)
+      while (const auto due = take(at)) {
+        const std::string text = notification_text(*due, "demo");
+        if (text.find(refused) != std::string::npos) {
+          outbox.failed(*due, second(at));
+          continue;
+        }
+        outbox.delivered(*due, second(at));
+        received += text;
+      }
+    return received;
+  }
 };
+
+bool mentions(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
+
+std::size_t occurrences(const std::string& text, const std::string& part) {
+  std::size_t count = 0;
+  for (std::size_t at = text.find(part); at != std::string::npos; at = text.find(part, at + 1)) ++count;
+  return count;
+}
 
 using Counts = std::vector<std::uint64_t>;
 
@@ -54,8 +85,7 @@ TEST_CASE("A failed notification is retried with back-off, and a repeat that arr
   to.outbox.add(alert_about("a"), 5);
   std::int64_t now = 0;
   for (const std::int64_t wait : {1, 2, 4, 8, 16, 32, 64, 128, 256, 300, 300}) {
-    REQUIRE(to.take(now));
-    to.outbox.failed(second(now));
+    CHECK(to.fail(now) == (wait == 1 ? 1 : 2));  // the second attempt only counts the alerts
     now += wait;
     CHECK_FALSE(to.take(now - 1));
   }
@@ -89,4 +119,109 @@ TEST_CASE("A flood of alerts takes bounded memory, is counted completely, and do
     for (const std::uint64_t count : counts) alerts += count;
   CHECK(groups == AlertGroups::groups_max + 1);
   CHECK(alerts == flood);
+}
+
+TEST_CASE("A text has the most severe alert first, and counts the alerts that it has no room for") {
+  Destination to;
+  for (Offset at = 1; at <= 10; ++at)
+    to.outbox.add({RuleId("EXIT"), Severity::warning, std::to_string(at), std::string(300, 'x'), second(0)}, at);
+  to.outbox.add({RuleId("FEE"), Severity::info, "", "text", second(0)}, 11);
+  to.outbox.add({RuleId("HALT"), Severity::critical, "", "text", second(0)}, 12);
+  const std::string text = to.receive(0, 1, "nothing");
+  CHECK(text.starts_with("Tallystick (demo): HALT and 11 more\n\n[critical] HALT"));
+  CHECK(occurrences(text, "\n[") == 3);
+  CHECK(text.ends_with("\nand 9 more: EXIT, FEE. Run `tally alert list --all`.\n"));
+}
+
+TEST_CASE("Every text is valid UTF-8 within the limit, and shows or counts each alert") {
+  for (const std::string piece : {"a ", "\u00e9", "\U0001F4C9", "\xff"})
+    for (const int repeats : {1, 100, 220, 401, 402, 403, 404, 3'000}) {
+      std::string long_text;
+      for (int count = 0; count < repeats; ++count) long_text += piece;
+      std::vector<Notification> all{{NotificationKind::shutdown, {}, 0, long_text}};
+      for (const std::size_t count : {1U, 2U, 50U}) {
+        std::vector<AlertGroup> alerts;
+        for (std::size_t at = 0; at < count; ++at)
+          alerts.push_back({{RuleId("RULE_" + std::to_string(at)), Severity::critical, at % 2 ? long_text : "", long_text}, 2});
+        all.push_back({NotificationKind::alert, alerts, count});
+        all.push_back({NotificationKind::reminder, alerts, count + 7});
+      }
+      for (const Notification& notification : all) {
+        const std::string text = notification_text(notification, repeats == 100 ? long_text : "demo");
+        CAPTURE(repeats, text);
+        CHECK(text.size() <= notification_bytes_max);
+        CHECK(as_utf8(text) == text);
+        const std::size_t shown = occurrences(text, "\n[critical]"), more = text.find("\nand ");
+        CHECK((shown > 0) == !notification.alerts.empty());
+        CHECK(shown + (more == std::string::npos ? 0 : std::stoul(text.substr(more + 5))) == notification.open_critical);
+      }
+    }
+}
+
+TEST_CASE("An investor's alerts are spread over several notifications, so that none is omitted") {
+  Destination to{Outbox({}, false), {}};
+  for (Offset at = 1; at <= 10; ++at)
+    to.outbox.add({RuleId("RULE"), Severity::info, std::to_string(at), std::string(200, 'x'), second(0)}, at);
+  CHECK(occurrences(to.receive(0, 1, "nothing"), std::string(200, 'x')) == 10);
+}
+
+TEST_CASE("An alert that a destination always refuses blocks neither the alerts beside it nor later ones") {
+  for (const bool for_operator : {true, false})
+    for (const bool is_in_subject : {true, false}) {
+      CAPTURE(for_operator, is_in_subject);
+      Destination to{Outbox({.heartbeat_seconds = 0}, for_operator), {}};
+      to.outbox.add({RuleId("BAD"), Severity::critical, is_in_subject ? "poison" : "", "poison", second(0)}, 1);
+      for (Offset at = 2; at <= 5; ++at) to.outbox.add(alert_about(std::to_string(at)), at);
+      const std::string count = to.receive(0, 2, "poison");
+      CHECK(count.starts_with("Tallystick (demo): 5 new alerts\n"));
+      CHECK(mentions(count, "tally") == for_operator);
+      CHECK(to.outbox.delivered_through(5) == 0);
+      to.outbox.add(alert_about("later"), 6);
+      const std::string rest = to.receive(2, 60, "poison");
+      CHECK(rest.starts_with("Tallystick (demo): RULE\n\n[warning] RULE later"));
+      CHECK(occurrences(rest, "[warning] RULE") == 5);
+      CHECK(mentions(rest, "[critical] BAD") == !is_in_subject);
+      CHECK(to.outbox.delivered_through(6) == 6);
+      CHECK_FALSE(to.take(1'000));
+    }
+}
+
+TEST_CASE("A refused reminder arrives as a count, and a refused heartbeat delays an alert by ten seconds at most") {
+  Destination to{Outbox({}, true), {}};
+  fold_open_alerts(to.open, alert_about("running", Severity::critical), 1);
+  CHECK(occurrences(to.receive(0, 1'000, "running"), "1 critical alert is not acknowledged") == 1);
+  to.outbox.add(alert_about("later"), 2);
+  CHECK(mentions(to.receive(1'000, 1'011, "running"), "RULE later"));
+}
+
+TEST_CASE("An outage of any length loses no alert, even if it ends just before a message that only counts them") {
+  for (const bool ends_before_count : {false, true}) {
+    Destination to;
+    for (std::int64_t at = 0; at < 20'000; ++at) {
+      if (at % 5'000 == 0) to.outbox.add(alert_about(std::to_string(at)), static_cast<Offset>(at + 1));
+      to.fail(at);
+    }
+    CHECK(to.outbox.delivered_through(20'000) == 0);
+    if (ends_before_count) to.outbox.failed(to.take(21'000).value(), second(21'000));
+    const std::string received = to.receive(21'000, 21'001, "nothing");
+    CHECK(occurrences(received, "[warning] RULE") == 4);
+    CHECK(occurrences(received, "Tallystick") == (ends_before_count ? 2U : 1U));
+  }
+}
+
+TEST_CASE("A destination that refuses a whole flood is owed a bounded number of follow-ups") {
+  Destination to;
+  const std::size_t flood = (Outbox::follow_ups_max + 3) * Outbox::alerts_per_notification;
+  for (std::size_t at = 0; at < flood; ++at) to.outbox.add(alert_about(std::to_string(at)), at + 1);
+  std::size_t counts = 0, follow_ups = 0;
+  for (std::int64_t at = 0; const auto due = to.take(at); at += 10) {
+    counts += due->form == NotificationForm::count_only ? 1 : 0;
+    follow_ups += due->form == NotificationForm::follow_up ? 1 : 0;
+    if (due->form == NotificationForm::full)
+      to.outbox.failed(*due, second(at));
+    else
+      to.outbox.delivered(*due, second(at));
+  }
+  CHECK(counts == Outbox::follow_ups_max + 3);
+  CHECK(follow_ups == Outbox::follow_ups_max);
 }

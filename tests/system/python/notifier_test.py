@@ -15,6 +15,7 @@ class Receiver(http.server.ThreadingHTTPServer):
     def __init__(self, test):
         super().__init__(("127.0.0.1", 0), Handler)
         self.status, self.refused, self.bodies, self.pings = 200, 0, [], 0
+        self.response, self.forbidden = b"OK", None  # the body of its responses, and a word that it refuses
         self.address = f"127.0.0.1:{self.server_port}"
         threading.Thread(target=self.serve_forever, daemon=True).start()
         test.addCleanup(self.server_close)
@@ -35,15 +36,19 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.server.pings += 1
         self.send_response(self.server.status)
         self.end_headers()
+        self.wfile.write(self.server.response)
 
     def do_POST(self):
         body, status = json.loads(self.rfile.read(int(self.headers["Content-Length"]))), self.server.status
+        if self.server.forbidden and self.server.forbidden in json.dumps(body):
+            status = 400
         if status == 200:
             self.server.bodies.append(body)
         else:
             self.server.refused += 1
         self.send_response(status)
         self.end_headers()
+        self.wfile.write(self.server.response)
 
     def log_message(self, *arguments):
         pass
@@ -87,6 +92,32 @@ class NotifierTest(ProgramTest):
         heartbeat = self.eventually(lambda: [body for body in self.receiver.bodies[before:] if body["kind"] == "heartbeat"])
         self.assertEqual(heartbeat[0]["open_critical"], 0)
         self.assertNotIn("secret", (self.folder / "background.log").read_text())
+
+    def test_a_refused_alert_is_counted_and_blocks_no_other(self):
+        self.start_node("data", "--profile", ROOT / "cfg/default.yaml")
+        self.receiver.forbidden = "investor/ann"
+        self.stop_entity("ann")
+        self.stop_entity("bob")
+        self.start("tally", "notify", "run", "--config", self.configure(), "--from", "start", "--data", "data")
+        self.eventually(lambda: "investor/bob" in self.receiver.subjects("alert"))
+        count = self.receiver.bodies[0]
+        self.assertEqual((count["kind"], count["severity"], count["alerts"]), ("alert", "critical", []))
+        self.assertIn("could not be delivered", count["text"])
+        self.assertEqual(count.keys(), self.receiver.bodies[-1].keys())
+
+    def test_a_request_that_the_monitoring_service_ignores_is_a_failure(self):
+        self.write("url", f"http://{self.receiver.address}/t0ken").chmod(0o600)
+        config = self.configure(deadMansSwitch={"urlFile": "url"})
+        for response, failures in ((b"OK", 0), (b"", 0), (b'{"ok":true}', 0), (b"\0" * 2_000_000, 0), (b"OK (not found)", 2),
+                                   (b"OK (rate limited)\n", 2), (b'{"ok": false, "msg": "t0ken"}', 1)):
+            self.receiver.response = response
+            tested = self.run_tally("notify", "test", "--config", config)
+            self.assertEqual((tested.returncode, tested.stdout.count("failed: the service")), (min(failures, 1), failures))
+            self.assertNotIn("t0ken", tested.stdout)
+        self.receiver.response = b"OK (not found)"
+        refused = self.run_tally("init", "--yes", "--dead-mans-switch", "url")
+        self.assertEqual(refused.returncode, 1)
+        self.assertIn("no check with this URL", refused.stderr)
 
     def test_an_undelivered_alert_survives_the_loss_of_the_leader_and_its_notifier(self):
         venue, addresses = f"127.0.0.1:{free_port()}", {name: f"127.0.0.1:{free_port()}" for name in "abc"}
@@ -218,6 +249,8 @@ class SupervisedNotifier(ServiceTest):
         self.buy()
         self.do("halt")
         self.await_pings(4)
+        self.phone.response = b"OK (not found)"
+        self.eventually(lambda: "SWITCH_FAILING" in self.attempt("status --json").stdout)
         self.nodes["a"].terminate()
         self.assertEqual(self.nodes["a"].wait(), 0)
         self.assertEqual(["SPY" in body["text"] for body in self.phone.bodies if body["kind"] == "shutdown"], [True])
