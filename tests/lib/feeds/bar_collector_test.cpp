@@ -227,3 +227,33 @@ TEST_CASE("A catch-up whose pages barely advance ends, and the product is report
   REQUIRE(progress.stuck.size() == 1);
   CHECK(progress.stuck.front().reason.find("barely advances") != std::string::npos);
 }
+
+TEST_CASE("A history request is repeated at once after its first timeout, and after a minute from the second on") {
+  BarMarket market(1);
+  market.silent = 0;
+  market.sleep(2);
+  market.run(1);
+  const auto restart_adapter = [&] {
+    market.collector->take_reply(market.products[0], *failure_if(true), market.now);
+    market.requests = 0;
+    market.settle();
+  };
+  SECTION("the adapter hangs again") {
+    restart_adapter();
+    CHECK(market.requests == 1);
+    market.publishes = [] { return false; };
+    restart_adapter();
+    market.run(59);
+    CHECK(market.requests == 0);
+    market.run(1);
+    CHECK(market.requests == 1);
+  }
+  SECTION("the adapter is still starting") {
+    market.silent = -1;
+    market.fails = [&](int) { return failure_if(market.requests == 1); };
+    restart_adapter();
+    market.run(1);
+    CHECK(market.steps == market.backtest_steps());
+    CHECK(market.collector->progress().stuck.empty());
+  }
+}
