@@ -1,6 +1,8 @@
 #include "persistence/journal_directory.hpp"
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 
 #include "persistence/atomic_file.hpp"
 #include "persistence/disk_space.hpp"
@@ -42,6 +44,13 @@ LogDatabase::Mode mode_for(const fs::path& directory) {
   return LogDatabase::Mode::write;
 }
 
+// Only RocksDB's message still shows the conflict if the other process has released the lock since.
+bool is_lock_conflict(const JournalError& error) {
+  const std::string_view message = error.what();
+  return message.find("While lock file") != std::string_view::npos &&
+         message.find(std::strerror(EAGAIN)) != std::string_view::npos;
+}
+
 }  // namespace
 
 LogDatabase open_log(const fs::path& directory, std::size_t write_buffer_bytes) {
@@ -52,7 +61,7 @@ LogDatabase open_log(const fs::path& directory, std::size_t write_buffer_bytes) 
     try {
       return LogDatabase(directory, mode, write_buffer_bytes);
     } catch (const JournalError& error) {
-      if (is_journal_held(directory)) throw JournalLocked(error.what());
+      if (is_lock_conflict(error) || is_journal_held(directory)) throw JournalLocked(error.what());
       if (dynamic_cast<const DiskFull*>(&error)) throw;
       if (first) continue;  // whoever held it may have let go before this was asked
       if (mode == LogDatabase::Mode::write)

@@ -16,6 +16,7 @@
 #include "node/config/rehearsal_guard.hpp"
 #include "node/core/failure.hpp"
 #include "node/operations/cache_keeper.hpp"
+#include "node/storage/lock_wait.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/core/shard_names.hpp"
 #include "node/venue/venue_audit.hpp"
@@ -43,17 +44,10 @@ LineSocket listen_here(const std::string& address) {
 
 // `tally broker status` opens the record of a stopped process for a moment, which must not make a start fail.
 std::shared_ptr<RocksDbJournal> open_record_when_free(const DataDirectory& data) {
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   RocksDbOptions options;
   options.disk_reserve_bytes = 0;
   options.write_buffer_bytes = std::size_t{8} << 20;  // a broker records little, so a node's buffers would take days to fill
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(10))) {
-    try {
-      return open_own_journal(data, options);
-    } catch (const Unreachable&) {
-      if (std::chrono::steady_clock::now() > deadline) throw;
-    }
-  }
+  return patiently([&] { return open_own_journal(data, options); }, std::chrono::seconds(5));
 }
 
 // The desk of nobody: for whoever looks at what a process left.

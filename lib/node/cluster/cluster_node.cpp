@@ -22,6 +22,7 @@
 #include "node/config/profile.hpp"
 #include "node/core/request_fields.hpp"
 #include "node/core/shard_names.hpp"
+#include "node/storage/lock_wait.hpp"
 #include "node/views/topics/topic_files.hpp"
 #include "node/views/topics/topic_operations.hpp"
 #include "node/views/present_prices.hpp"
@@ -128,7 +129,7 @@ ClusterNode::ClusterNode(ClusterSettings settings, DataDirectory data, std::func
              }),
       cursors_(cursors_file(data_), [this](const std::string& rows) { calls_.tell_all({{"op", "cursors"}, {"rows", rows}}); }),
       users_(data_, book_, calls_),
-      journal_(std::make_shared<RocksDbJournal>(data_.journal(), journal_options())),
+      journal_(patiently([this] { return std::make_shared<RocksDbJournal>(data_.journal(), journal_options()); })),
       directory_(*journal_),
       system_log_(*journal_),
       format_(std::min(settings.knows, newest_format), directory_, leaderships_, book_, calls_),

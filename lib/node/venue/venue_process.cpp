@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "node/core/failure.hpp"
+#include "node/storage/lock_wait.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/config/profile.hpp"
 #include "node/core/shard_names.hpp"
@@ -53,7 +54,8 @@ std::optional<VenueAudit> audit_of_running(const DataDirectory& data) {
 struct VenueProcess::Parts {
   Parts(const DataDirectory& data, const Profile& profile, LineSocket listener)
       : address_file(venue_address_file(data)),
-        journal(open_own_journal(data, profile.storage.disk_reserve_mb << 20)),
+        journal(patiently([&] { return open_own_journal(data, profile.storage.disk_reserve_mb << 20); },
+                          std::chrono::seconds(5))),
         node(profile, journal),
         history(venue_history_file(data)),
         server(node, history, std::move(listener),

@@ -18,6 +18,7 @@
 #include "node/core/control/control_client.hpp"
 #include "node/core/failure.hpp"
 #include "node/storage/directory_lock.hpp"
+#include "node/storage/lock_wait.hpp"
 #include "node/storage/own_journal.hpp"
 #include "node/storage/remote_journal.hpp"
 
@@ -142,20 +143,6 @@ class EmbeddedNode final : public NodeAccess {
  private:
   std::unique_ptr<AccountNode> node_;
 };
-
-// Another command may hold the directory for a moment: waits for it, but not for ever.
-template <class Open>
-auto patiently(Open open) {
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(10);
-  for (;;) {
-    try {
-      return open();
-    } catch (const Unreachable&) {
-      if (std::chrono::steady_clock::now() > until) throw;
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    }
-  }
-}
 
 // Before a command opens the directory itself.
 void let_nodes_go_first(const DataDirectory& data) {
