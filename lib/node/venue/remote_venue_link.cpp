@@ -21,6 +21,8 @@ constexpr std::chrono::milliseconds patience_last{600'000};
 constexpr std::chrono::milliseconds refused_pause_last{20'000};
 constexpr std::chrono::milliseconds look_again{20};
 constexpr std::chrono::milliseconds drain_max{250};
+constexpr std::chrono::seconds venue_start_max{10};
+constexpr const char* no_listener = "cannot connect";
 
 std::chrono::milliseconds jittered(std::chrono::milliseconds pause) {
   thread_local std::minstd_rand random{std::random_device{}()};
@@ -107,7 +109,7 @@ void RemoteVenueLink::converse(Connection& connection) {
   try {
     auto socket = LineSocket::connect_tcp(options_.address, protocol::silence_seconds, !options_.unencrypted);
     if (!socket) {
-      connection.why = "cannot connect";
+      connection.why = no_listener;
       return;
     }
     connection.socket = std::move(*socket);
@@ -139,8 +141,13 @@ std::chrono::milliseconds RemoteVenueLink::pause_after(const Connection& connect
     on_trial_ = false;
     return {};
   }
-  if (connection.welcome || connection.why != said_) spdlog::warn("the venue at {}: {}", options_.address, connection.why);
-  said_ = connection.why;
+  // tallyd starts its broker process after the account, so the first attempts usually fail.
+  if (!quiet_until_) quiet_until_ = Clock::now() + venue_start_max;
+  if (connection.why != no_listener || Clock::now() >= *quiet_until_) {
+    if (connection.welcome || connection.why != said_) spdlog::warn("the venue at {}: {}", options_.address, connection.why);
+    said_ = connection.why;
+    quiet_until_ = Clock::time_point::min();
+  }
   if (connection.welcome && Clock::now() - connection.since > patience_) patience_ = {};
   backoff_ = connection.welcome ? backoff_first : std::clamp(2 * backoff_, backoff_first, options_.retry_pause_max);
   return jittered(connection.how == End::kicked ? backoff_last : backoff_);

@@ -158,6 +158,7 @@ class RemoteVenueLink final : public VenuePort {
   std::chrono::milliseconds patience_{};  // with a venue that is not understood
   std::string said_;                      // why there was no connection the last time: told once
   bool on_trial_ = false;                 // it was not, and has not yet shown that it can be
+  std::optional<Clock::time_point> quiet_until_;  // of the same thread: the venue may still be starting
   std::atomic<bool> connected_{false};
   std::atomic<bool> simulated_{false};
   std::atomic<bool> holds_prices_{false};

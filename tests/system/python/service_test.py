@@ -26,6 +26,19 @@ rules: {main: {long: "close > sma(close, 300) / 2", stop_loss_ratio: 0.1}}
 
 
 class SingleNode(ServiceTest):
+    def test_a_restart_with_known_missing_cash_allows_entries_and_logs_no_failed_connection(self):
+        self.configure("{broker: broker.yaml}")
+        self.start_single()
+        self.subscribe()
+        self.broker.cash -= 120
+        self.eventually(lambda: self.attempt("reconcile").returncode == 6)
+        self.lose("a")
+        self.boot("a")
+        self.await_broker()
+        self.eventually(lambda: json.loads(self.do("risk show --json"))["armed"])
+        self.buy()
+        self.assertNotIn(b"cannot connect", contents(self.folder / "a/log/node.log"))
+
     def test_the_named_processes_run_restart_and_end_with_the_node(self):
         port, closed = free_port(), free_port()
         feed = re.sub(r"data-\w+\.binance\.vision", "127.0.0.1", (ROOT / "cfg/feeds/binance.yaml").read_text())
