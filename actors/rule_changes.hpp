@@ -265,6 +265,8 @@ constexpr bool seals_third_layout(std::uint16_t rules) { return rules >= 8; }
 
 // ---- rules 9 ----
 
+// A cancel may take half a minute before it raises an alert, instead of seven seconds.
+constexpr bool tolerates_slow_cancels(std::uint16_t rules) { return rules >= 9; }
 // After a start, entries do not wait for the end of a break with which the account traded before.
 constexpr bool trades_with_known_breaks(std::uint16_t rules) { return rules >= 9; }
 // A stop ratio that is out of range denies only the entry: a flat signal ignores it, and a reversal still exits.

@@ -16,7 +16,6 @@ using namespace broker_session;
 namespace {
 
 constexpr const char* watch = "orders";
-constexpr std::uint32_t cancels_before_alert = 3;
 
 // Not while the venue has a cancel of it and has not answered: it is said again by the watch alone.
 bool cancellable(const Order& order, std::uint16_t rules) {
@@ -26,14 +25,10 @@ bool cancellable(const Order& order, std::uint16_t rules) {
 }
 
 // Says the cancel again; an operator hears of one that does not help.
-void repeat_cancel(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
+void repeat_cancel(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment,
+                   Out<BrokerSession::Events>& out) {
   out(cancel_command(id, order, moment));
-  if (order.cancels != cancels_before_alert) return;
-  out(AlertTriggered{rule::cancel_without_effect, Severity::critical, std::string(id.text()),
-                     worded(moment.rules, legacy::cancel_without_effect,
-                            "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.",
-                            order.cancels),
-                     moment.now});
+  if (auto alert = cancel_alert(id, order, rules, moment)) out(*std::move(alert));
 }
 
 // Says a change again; one that the venue never answers has not been made.
@@ -43,13 +38,14 @@ void repeat_change(const ClientOrderId& id, const Order& order, const Moment& mo
                    worded(moment.rules, legacy::change_unanswered, "the broker did not respond")});
 }
 
-void see_to(const ClientOrderId& id, const Order& order, const Moment& moment, Out<BrokerSession::Events>& out) {
+void see_to(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment,
+            Out<BrokerSession::Events>& out) {
   if (order.stalls_at != Time{} && order.stalls_at <= moment.now) {
     out(OrderStalled{id, order.batch, !order.answered || order.standing.status == OrderStatus::unknown});
     if (const Time due = next_follow_up(order); due == Time{} || due > moment.now) return;
   }
   if (order.answered && order.cancels == 0) return repeat_change(id, order, moment, out);
-  if (order.answered) return repeat_cancel(id, order, moment, out);
+  if (order.answered) return repeat_cancel(id, order, rules, moment, out);
   if (order.standing.status != OrderStatus::unknown)
     return out(OrderInDoubt{
         id, order.batch,
@@ -254,7 +250,7 @@ void BrokerSession::decide(const State& state, const DeadlineReached& reached, c
   if (reached.name != watch) return;
   for (const Look& look : state.looks) {
     if (look.at > moment.now) return;
-    see_to(look.order, state.open.at(look.order), moment, out);
+    see_to(look.order, state.open.at(look.order), state.rules, moment, out);
   }
 }
 

@@ -293,6 +293,16 @@ OrderCancelCommanded cancel_command(const ClientOrderId& id, const Order& order,
   return {id, order.batch.product, AccountId(moment.self), moment.now};
 }
 
+std::optional<AlertTriggered> cancel_alert(const ClientOrderId& id, const Order& order, std::uint16_t rules, const Moment& moment) {
+  const std::uint32_t cancels_before_alert = tolerates_slow_cancels(rules) ? 5 : 3;
+  if (order.cancels != cancels_before_alert) return std::nullopt;
+  return AlertTriggered{
+      rule::cancel_without_effect, Severity::critical, std::string(id.text()),
+      worded(moment.rules, legacy::cancel_without_effect,
+             "The order is still open after {} cancel requests. The cancel is repeated until the order is closed.", order.cancels),
+      moment.now};
+}
+
 Unbooked unbooked_of(const ExecutionReported& report, Quantity kept, Multiplier multiplier) {
   if (report.type != ExecutionType::trade || report.execution.empty() || report.last_quantity <= Quantity{}) return {};
   const Quantity quantity = report.side == Side::buy ? report.last_quantity : -report.last_quantity;
@@ -364,7 +374,10 @@ void judge_presence(const Order* before, const ExecutionReported& open, std::uin
 void judge_cancel(const Order* before, const ExecutionReported& open, std::uint64_t request, Draft& draft) {
   if (!before || !before->cancel_sent || before->asked >= request) return;
   const Order& order = *draft.find(open.order);
-  if (!order.closed() && order.allows(OrderChange::ask_cancel)) draft(cancel_command(open.order, order, draft.moment()));
+  if (order.closed() || !order.allows(OrderChange::ask_cancel)) return;
+  auto alert = cancel_alert(open.order, order, draft.rules(), draft.moment());
+  draft(cancel_command(open.order, order, draft.moment()));
+  if (alert && tolerates_slow_cancels(draft.rules())) draft(*std::move(alert));
 }
 
 namespace {

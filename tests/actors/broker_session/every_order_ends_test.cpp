@@ -72,6 +72,29 @@ TEST_CASE(
   CHECK(session.state().looks.empty());
 }
 
+TEST_CASE("A slow cancel raises its alert after half a minute, and by older rules after seven seconds") {
+  for (const auto& [rules, seconds] : {std::pair<std::uint16_t, int>{newest_rules, 31}, {8, 7}}) {
+    Session session;
+    start(session, rules);
+    working(session);
+    session.take(CancelRequested{batch(1)});
+    const Time requested_at = session.now;
+    int wakes = 0;
+    while (!has<AlertTriggered>(wake(session))) REQUIRE(++wakes < 9);
+    CHECK(session.now - requested_at == seconds * ns_per_s);
+  }
+}
+
+TEST_CASE("A reconciliation that repeats a cancel does not skip its alert") {
+  Session session;
+  start(session);
+  const ClientOrderId id = working(session);
+  session.take(CancelRequested{batch(1)});
+  for (int i = 0; i < 4; ++i) wake(session);
+  CHECK(has<AlertTriggered>(answer(session, 1, venue_state(1, {}, {report(id, ExecutionType::status)}))));
+  CHECK_FALSE(has<AlertTriggered>(wake(session)));
+}
+
 TEST_CASE("A venue that refuses a cancel for now is asked again; a fill does not hurry it") {
   Session session;
   const ClientOrderId id = working(session);
