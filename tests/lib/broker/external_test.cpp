@@ -1,6 +1,7 @@
 // The pure parts of external adapters: order flags, the protocol's numbers, and the translation of fills and facts.
 #include <boost/json.hpp>
 
+#include "node/broker/external/cancel_schedule.hpp"
 #include "node/broker/external/report_translation.hpp"
 #include "tests/lib/broker/desk_at_home.hpp"
 
@@ -31,6 +32,21 @@ SymbolTable spot_symbols() {
 
 WireFill fill_with_fee(const char* amount, const char* currency) {
   return {"7", "1", "", "BTC/USDT", Side::buy, Quantity::whole(2), Price::whole(100), {1}, {{currency, Money::parse(amount)}}};
+}
+
+// The seconds at which a cancel is sent, if each gets this response. Without `listed`, no lookup of the order succeeds.
+std::vector<int> cancel_times(const std::optional<AdapterError>& error, const std::optional<WireOrder>& listed) {
+  CancelSchedule schedule;
+  std::vector<int> times;
+  for (int second = 0; second < 130; ++second) {
+    const Time now{ns_per_day + second * ns_per_s};
+    if (listed && second > 0) schedule.take_order(*listed, now);
+    if (!schedule.is_due(now)) continue;
+    times.push_back(second);
+    schedule.take_request(now);
+    schedule.take_response(error);
+  }
+  return times;
 }
 
 }  // namespace
@@ -118,4 +134,32 @@ TEST_CASE("Margin is short if a mark is within two per cent of its liquidation p
   CHECK(margin_shortfall(account).empty());
   account.positions[0].liquidation_price = Price::whole(102);
   CHECK_FALSE(margin_shortfall(account).empty());
+}
+
+TEST_CASE("An accepted cancel is repeated only if it may have been lost") {
+  WireOrder pending;
+  pending.cancel_pending = true;
+  CHECK(cancel_times({}, pending) == std::vector{0});
+  CHECK(cancel_times({}, WireOrder{}) == std::vector{0, 15, 45, 105});
+  CHECK(cancel_times({}, {}) == std::vector{0, 60, 120});
+  CHECK(cancel_times(AdapterError(AdapterError::Code::unknown, "timeout"), pending) == std::vector{0});
+}
+
+TEST_CASE("A cancel that failed is repeated after a pause that depends on the failure") {
+  CHECK(cancel_times(AdapterError(AdapterError::Code::rejected, "no"), WireOrder{}) == std::vector{0, 2, 6, 14, 30, 62, 122});
+  CHECK(cancel_times(AdapterError(AdapterError::Code::unknown, "timeout"), {}).at(20) == 40);
+  AdapterError limited(AdapterError::Code::rate_limited, "429");
+  limited.retry_after = std::chrono::seconds(5);
+  CHECK(cancel_times(limited, {}).at(2) == 10);
+  limited.retry_after = std::chrono::hours(1);
+  CHECK(cancel_times(limited, {}).at(2) == 30);
+}
+
+TEST_CASE("A cancel without a response waits like an accepted one, but not for a clock that was set back") {
+  CancelSchedule schedule;
+  const Time sent{ns_per_day};
+  schedule.take_request(sent);
+  CHECK_FALSE(schedule.is_due(sent + 14 * ns_per_s));
+  CHECK(schedule.is_due(sent + 15 * ns_per_s));
+  CHECK(schedule.is_due(sent + -3'600 * ns_per_s));
 }
