@@ -32,6 +32,10 @@ export class MockAccount {
   now = () => Date.now();
   /** The time until a fill is listed. The order and the balances show it at once. */
   listLagMs = 0;
+  /** The time for which an accepted cancel stays pending. The order can still fill. */
+  cancelLagMs = 0;
+  /** The cancel requests for an order whose cancel was pending. */
+  repeatedCancels = 0;
   private ordersPlaced = 0;
   private readonly balances = new Map<string, string>();
   private readonly positions = new Map<string, { quantity: string; entry: string }>();
@@ -85,7 +89,22 @@ export class MockAccount {
   cancel(order: MockOrder, status: "canceled" | "expired" | "rejected" = "canceled"): boolean {
     if (order.status !== "open") return false;
     order.status = status;
+    order.cancel_pending = undefined;
     order.updated = this.now();
+    return true;
+  }
+
+  /** A client's cancel. Returns false if the order has ended, or a cancel is pending already. */
+  requestCancel(order: MockOrder, onEnd = () => {}): boolean {
+    if (order.status !== "open") return false;
+    if (order.cancel_pending) {
+      this.repeatedCancels++;
+      return false;
+    }
+    order.cancel_pending = true;
+    const end = () => this.cancel(order) && onEnd();
+    if (this.cancelLagMs > 0) setTimeout(end, this.cancelLagMs).unref();
+    else end();
     return true;
   }
 
@@ -95,7 +114,7 @@ export class MockAccount {
       throw new AdapterError("rejected", `order ${order.client_id} does not have ${terms.quantity} open`);
     order.filled_quantity = filled;
     order.updated = this.now();
-    if (compare(filled, order.quantity) === 0) order.status = "filled";
+    if (compare(filled, order.quantity) === 0) Object.assign(order, { status: "filled", cancel_pending: undefined });
     const { order_id, client_id, symbol, side } = order;
     const fill: MockFill = {
       id: String(5001 + this.fills.length),

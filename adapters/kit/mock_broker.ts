@@ -1,6 +1,7 @@
 // The interface between a mock broker and its server.
 import type { IncomingHttpHeaders, Server } from "node:http";
 import type { MockAccount } from "./mock_account.js";
+import type { Allowance } from "./mock_rate_limit.js";
 
 export type RefusalKind = "reject" | "rate_limit" | "halt";
 export type Fault = RefusalKind | "none" | "lose_request" | "lose_response" | "late_arrival" | "repeated_id";
@@ -10,6 +11,9 @@ export interface MockStart {
   currency: string;
   settings: Record<string, string>;
   list_lag_ms?: string;
+  cancel_lag_ms?: string;
+  /** Of the rate limit. "0" turns the limit off. */
+  rate_window_ms?: string;
   /** Some orders meet a trading halt, or are processed after a timeout. */
   mishaps?: boolean;
 }
@@ -21,6 +25,8 @@ export interface MockRequest {
   query: string;
   headers: IncomingHttpHeaders;
   body: string;
+  /** The state of the rate limit after this request. */
+  allowance?: Allowance;
   /** The broker's clock when a delayed order arrives. */
   arrival?: number;
   /** Treat a known client id as the real broker does, instead of accepting it. */
@@ -45,7 +51,9 @@ export interface MockBroker {
   /** The result of `start`, for a server at this URL. */
   describe(url: string): { settings: object; credentials: Record<string, string>; price: string; quantity: string };
   isNewOrder(request: MockRequest): boolean;
-  refusal(fault: RefusalKind): MockResponse;
+  /** Whether the request counts toward the rate limit. By default, all do. */
+  isLimited?(request: MockRequest): boolean;
+  refusal(fault: RefusalKind, allowance?: Allowance): MockResponse;
   respond(request: MockRequest): MockResponse;
   /** Adds streams to the server. */
   attach?(server: Server): void;

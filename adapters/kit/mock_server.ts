@@ -7,13 +7,17 @@ import type { Methods } from "./lines.js";
 import type { FillTerms } from "./mock_account.js";
 import type { Fault, MockBroker, MockRequest, MockResponse, MockStart } from "./mock_broker.js";
 import { MockMatching } from "./mock_matching.js";
+import { MockRateLimit } from "./mock_rate_limit.js";
 import { AdapterError } from "./protocol.js";
+
+const cancelLagMsDefault = 300;
 
 export class MockServer<Broker extends MockBroker> {
   private started?: Broker;
   private fault?: Fault;
   private arrival?: number;
   private matching?: MockMatching;
+  private rateLimit = new MockRateLimit();
   private down = false;
 
   constructor(private readonly create: (start: MockStart) => Broker) {}
@@ -48,6 +52,12 @@ export class MockServer<Broker extends MockBroker> {
         };
       },
       credit: (params: { currency: string; amount: string }) => this.broker.account.credit(params.currency, params.amount),
+      /** Counts `spend` requests of another client, and returns the counts so far. */
+      traffic: ({ spend }: { spend?: number }) => {
+        if (spend) this.rateLimit.spend(spend);
+        const { total, refused } = this.rateLimit;
+        return { requests: total, rate_limited: refused, repeated_cancels: this.broker.account.repeatedCancels };
+      },
       release: () => this.broker.account.release(),
       fault: (params: { kind: Fault; time?: string }) => {
         this.arrival = params.time ? Date.parse(params.time) : undefined;
@@ -72,6 +82,8 @@ export class MockServer<Broker extends MockBroker> {
   private async start(params: MockStart) {
     this.started = this.create(params);
     this.started.account.listLagMs = Number(params.list_lag_ms ?? 0);
+    this.started.account.cancelLagMs = Number(params.cancel_lag_ms ?? cancelLagMsDefault);
+    if (params.rate_window_ms) this.rateLimit = new MockRateLimit(Number(params.rate_window_ms));
     if (params.mishaps) this.matching = new MockMatching(this.started);
     const server = createServer((request, response) => {
       this.serve(request, response).catch((error) => {
@@ -103,6 +115,8 @@ export class MockServer<Broker extends MockBroker> {
   /** Returns nothing if the connection is to be closed. */
   private respond(request: MockRequest): MockResponse | undefined {
     if (this.down) return { status: 503, body: "Service Unavailable" };
+    if (this.broker.isLimited?.(request) ?? true) request.allowance = this.rateLimit.spend();
+    if (request.allowance && request.allowance.remaining < 0) return this.broker.refusal("rate_limit", request.allowance);
     const fault = this.broker.isNewOrder(request) ? this.fault : undefined;
     if (fault) this.fault = undefined;
     if (fault === "reject" || fault === "rate_limit" || fault === "halt") return this.broker.refusal(fault);

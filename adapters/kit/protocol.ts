@@ -5,7 +5,7 @@ export type OrderType = "market" | "limit" | "stop" | "stop_limit";
 export type TimeInForce = "gtc" | "day" | "ioc" | "fok";
 export type OrderStatus = "open" | "filled" | "canceled" | "expired" | "rejected";
 export type ErrorCode = "rejected" | "rate_limited" | "unavailable" | "unknown" | "unsupported";
-export type RefusalReason = "market_closed" | "insufficient_funds" | "order_too_large";
+export type RefusalReason = "market_closed" | "insufficient_funds" | "order_too_large" | "stops_unsupported";
 
 /** A failure with a known meaning. Any other exception is reported as `unknown`. */
 export class AdapterError extends Error {
@@ -92,7 +92,10 @@ export interface Order {
   quantity: string;
   filled_quantity: string;
   status: OrderStatus;
+  /** The broker has accepted a cancel, but the order is still open. */
+  cancel_pending?: boolean;
   reason?: string;
+  cause?: RefusalReason;
   successor_ids?: string[];
 }
 

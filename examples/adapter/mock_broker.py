@@ -7,6 +7,7 @@ import threading
 from datetime import datetime, timezone
 from decimal import ROUND_HALF_UP, Decimal
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from time import monotonic
 from typing import Any
 from urllib.parse import parse_qsl, urlsplit
 
@@ -17,6 +18,8 @@ COMMISSION = Decimal("0.01")  # per share
 CENT = Decimal("0.01")
 BARS_PER_PAGE = 3
 TRADES_PER_PAGE = 100
+CANCEL_SECONDS = 0.3
+REQUESTS_PER_SECOND = 500
 Response = tuple[int, Any] | None  # None closes the connection
 
 
@@ -65,6 +68,7 @@ class MockBroker(ThreadingHTTPServer):
         self.market_open = self.borrowable = True
         self.down = False
         self.fault = self.late_arrival = ""
+        self.second = self.requests_in_second = 0
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         if not isinstance(sys.exc_info()[1], ConnectionError):  # a killed adapter is no error
@@ -75,6 +79,8 @@ class MockBroker(ThreadingHTTPServer):
             return 503, {"error": "maintenance"}
         if key != KEY:
             return 401, {"error": f"the key {key} is invalid"}
+        if self.count_request() > REQUESTS_PER_SECOND:
+            return 429, {"error": "too many requests", "wait_ms": "1000"}
         if path == "/order":
             return self.place(query) if verb == "POST" else self.cancel(query["id"])
         if path == "/orders":
@@ -96,6 +102,12 @@ class MockBroker(ThreadingHTTPServer):
             return 200, {"bars": bars[:BARS_PER_PAGE], "more_from": more_from}
         return 200, {"time": now(), "cash": f"{self.cash:f}", "margin": self.margin,
                      "stocks": {symbol: str(size) for symbol, size in self.stocks.items()}}
+
+    def count_request(self) -> int:
+        if (second := int(monotonic())) != self.second:
+            self.second, self.requests_in_second = second, 0
+        self.requests_in_second += 1
+        return self.requests_in_second
 
     def trade_page(self, since: str, after: int) -> Json:
         listed = [trade for trade in self.trades[after:] if not trade["late"] and not is_before(trade["time"], since)]
@@ -125,8 +137,16 @@ class MockBroker(ThreadingHTTPServer):
         order = self.orders[int(order_id) - 1]
         if order["state"] != "working":
             return 400, {"error": "the order is not open"}
-        order["state"] = "cancelled"
+        if order.get("cancelling"):
+            return 400, {"error": "a cancel is pending"}
+        order["cancelling"] = True
+        threading.Timer(CANCEL_SECONDS, self.complete_cancel, [order]).start()
         return 200, {}
+
+    def complete_cancel(self, order: Json) -> None:
+        with self.lock:
+            if order["state"] == "working":
+                order["state"] = "cancelled"
 
     def on_start(self, symbols: list[str], **_: Any) -> Json:
         self.stocks = {symbol: Decimal(0) for symbol in symbols}

@@ -4,6 +4,7 @@ import { trading } from "@alpacahq/alpaca-trade-api";
 import { abs, add, compare, isMultiple, multiply, round, sign, subtract } from "../../kit/decimal.js";
 import { MockAccount, type MockOrder, triggersAt } from "../../kit/mock_account.js";
 import type { MockBroker, MockRequest, MockResponse, RefusalKind } from "../../kit/mock_broker.js";
+import { type Allowance, requestsPerWindow } from "../../kit/mock_rate_limit.js";
 import { MockMarket } from "./market.js";
 import { credentials, MockStreams } from "./streams.js";
 import { failure, fillActivity, type MockActivity, uuid, wireActivity, wireAsset, wireOrder, wirePosition } from "./wire.js";
@@ -20,6 +21,14 @@ function refusalByStops(open: MockOrder[], side: MockOrder["side"], stop_price?:
   if (stop_price && !isMultiple(stop_price, "0.01")) return failure(422, 42210000, "invalid stop_price: sub-penny increment");
   if (!triggersAt({ side, stop_price }, price)) return undefined;
   return failure(422, 42210000, `stop price must be ${side === "buy" ? "greater" : "less"} than current price`);
+}
+
+function rateLimitHeaders({ remaining, resetsInMs }: Allowance): Record<string, string> {
+  return {
+    "x-ratelimit-limit": String(requestsPerWindow),
+    "x-ratelimit-remaining": String(Math.max(remaining, 0)),
+    "x-ratelimit-reset": String(Math.ceil((Date.now() + resetsInMs) / 1000)),
+  };
 }
 
 /** Alpaca converts a buy stop to a stop-limit order. */
@@ -39,8 +48,6 @@ export class MockAlpaca implements MockBroker {
   readonly hardToBorrow = new Set<string>();
   /** The method, path and query of the newest requests. */
   readonly requests: string[] = [];
-  /** The number of requests that the rate limit still allows. */
-  remaining = 199;
   /** The regulatory fees that have left the cash, but are no activity yet. They accrue only if this is set. */
   accruedFees?: string;
   /** Alpaca does not document whether a stop holds its shares. */
@@ -84,10 +91,14 @@ export class MockAlpaca implements MockBroker {
     return method === "POST" && path === `${this.tradingHost}/v2/orders`;
   }
 
-  refusal(fault: RefusalKind): MockResponse {
+  isLimited({ path }: MockRequest): boolean {
+    return !path.startsWith(dataHost);
+  }
+
+  refusal(fault: RefusalKind, allowance = { remaining: 0, resetsInMs: 0 }): MockResponse {
     if (fault === "halt") return failure(422, 42210000, "market order rejected due to trading halt");
     if (fault === "reject") return failure(403, 40310000, "insufficient buying power");
-    return { ...failure(429, 42910000, "rate limit exceeded"), headers: this.rateLimit(0) };
+    return { ...failure(429, 42910000, "rate limit exceeded"), headers: rateLimitHeaders(allowance) };
   }
 
   respond(request: MockRequest): MockResponse {
@@ -103,12 +114,7 @@ export class MockAlpaca implements MockBroker {
     )
       return failure(422, 40010001, "client_order_id must be unique");
     const response = this.respondToTrading(`${method} ${path.slice(this.tradingHost.length)}`, query, request);
-    return { ...response, headers: this.rateLimit(this.remaining) };
-  }
-
-  private rateLimit(remaining: number): Record<string, string> {
-    const reset = String(Math.ceil(Date.now() / 1000));
-    return { "x-ratelimit-limit": "200", "x-ratelimit-remaining": String(remaining), "x-ratelimit-reset": reset };
+    return { ...response, headers: request.allowance && rateLimitHeaders(request.allowance) };
   }
 
   private respondWithData(path: string, query: URLSearchParams): MockResponse {
@@ -154,9 +160,13 @@ export class MockAlpaca implements MockBroker {
         return show(numbered);
       case "DELETE /v2/orders/ID":
         if (!numbered) return show();
-        if (!this.account.cancel(numbered)) return failure(422, 42210000, `order is already in "${numbered.status}" state`);
-        this.streams.update("canceled", wireOrder(numbered));
-        return { status: 204 };
+        if (this.account.requestCancel(numbered, () => this.streams.update("canceled", wireOrder(numbered))))
+          return { status: 204 };
+        return failure(
+          422,
+          42210000,
+          numbered.cancel_pending ? "order pending cancel" : `order is already in "${numbered.status}" state`,
+        );
       default:
         return { status: 404, body: { message: "endpoint not found" } };
     }
@@ -207,6 +217,8 @@ export class MockAlpaca implements MockBroker {
     )
       return failure(422, 40010001, "invalid order");
     if (!isMultiple(qty, "1") && timeInForce !== "day") return failure(422, 42210000, "fractional orders must be DAY orders");
+    if (this.hardToBorrow.has(symbol) && timeInForce !== "day")
+      return failure(422, 42210000, `only day orders are allowed for hard-to-borrow asset "${symbol}"`);
     if (!this.market.open && ["ioc", "fok"].includes(timeInForce))
       return failure(422, 42210000, `${timeInForce} orders are only accepted during market hours`);
     const held = this.account.position(symbol).quantity;

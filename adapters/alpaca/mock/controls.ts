@@ -117,7 +117,9 @@ export function createMock() {
       server.broker.stopsHoldShares = hold;
     },
 
-    hard_to_borrow: ({ symbol }: { symbol: string }) => void server.broker.hardToBorrow.add(symbol),
+    hard_to_borrow({ symbol, hard = true }: { symbol: string; hard?: boolean }) {
+      server.broker.hardToBorrow[hard ? "add" : "delete"](symbol);
+    },
 
     /** Streams a minute bar that opened at `time`. */
     bar({ symbol, time, close }: { symbol: string; time: string; close: string }) {

@@ -16,7 +16,7 @@ export const failure = (status: number, code: number, message: string): MockResp
 export type ChainedOrder = MockOrder & { replaces?: string; replacedBy?: string };
 
 export function wireOrder(order: ChainedOrder): unknown {
-  const open = sign(order.filled_quantity) > 0 ? "partially_filled" : "new";
+  const open = order.cancel_pending ? "pending_cancel" : sign(order.filled_quantity) > 0 ? "partially_filled" : "new";
   return trading.OrderToJSON({
     id: uuid(order.order_id),
     clientOrderId: order.client_id,

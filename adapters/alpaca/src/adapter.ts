@@ -18,7 +18,8 @@ import { Facts } from "./facts.js";
 import { history } from "./history.js";
 import { readOptions } from "./options.js";
 import { OrderChains } from "./order_chains.js";
-import { fillPage, toOrderRequest } from "./orders.js";
+import { OrderSender } from "./order_sender.js";
+import { fillPage } from "./orders.js";
 import { quote } from "./quote.js";
 import { Streams } from "./streams.js";
 
@@ -26,14 +27,14 @@ const ordersPerPage = 500;
 /** Alpaca charges no commission, and its regulatory fee for a purchase is a small fraction of a cent per share. */
 const stockTerms = { lot: "1", tick: "0.01", currency: "USD", fee_rate: "0" };
 /** A fractional stop could only be a day order. An order opposite to an open stop is refused as a wash trade. */
-const stopTerms = { stop_lot: "1", stop_blocks_opposite: true };
+const stopTerms = (takesStops: boolean) => ({ stop_lot: takesStops ? "1" : "0", stop_blocks_opposite: true });
 
 function assetBlock(asset: trading.Assets): string | undefined {
   if (asset._class !== "us_equity") return "the Alpaca adapter trades only US stocks and ETFs";
   return asset.tradable && asset.status === "active" ? undefined : "not tradable at Alpaca";
 }
 
-async function instruments(client: Client, symbols: string[]): Promise<Instrument[]> {
+async function instruments(client: Client, sender: OrderSender, symbols: string[]): Promise<Instrument[]> {
   const account = await client.query((trading) => trading.account.getAccount());
   const hours = await marketHours(client);
   const closed =
@@ -49,7 +50,8 @@ async function instruments(client: Client, symbols: string[]): Promise<Instrumen
     const status = assetBlock(asset) ?? accountBlock(account) ?? closed;
     // A stock that is hard to borrow needs a locate, which this adapter does not request.
     const shortable = account.shortingEnabled === true && asset.shortable && asset.borrowStatus !== "hard_to_borrow";
-    return [{ symbol: asset.symbol, ...stockTerms, ...stopTerms, tradable: !status, status, ...hours, shortable }];
+    const terms = { ...stockTerms, ...stopTerms(sender.takesStops(asset)) };
+    return [{ symbol: asset.symbol, ...terms, tradable: !status, status, ...hours, shortable }];
   });
 }
 
@@ -87,6 +89,10 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
   const chains = new OrderChains(client);
   const streams = new Streams(client, chains, symbols, emit);
   const facts = new Facts(client, symbols);
+  const sender = new OrderSender(client);
+  /** The symbols with a position for which no exit has been sent. */
+  let held = new Set<string>();
+  client.rateLimit.reserve = () => held.size + chains.restingStops();
   return {
     capabilities: {
       name: client.options.paper ? "Alpaca (paper)" : "Alpaca",
@@ -111,16 +117,16 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
       await client.query((trading) => trading.account.getAccount());
       streams.start(bar_interval);
     },
-    instruments: () => instruments(client, symbols),
+    instruments: () => instruments(client, sender, symbols),
     async place(order) {
-      if (Date.now() > Date.parse(order.deadline)) throw new AdapterError("unavailable", "the order's deadline has passed");
-      const placed = await client.send((sdk) => sdk.trading.orders.postOrder({ createOrderRequest: toOrderRequest(order) }));
-      const id = required(placed.id, "id");
-      chains.notePlaced(id, order.symbol);
+      const id = await sender.place(order);
+      chains.notePlaced(id, order.symbol, !!order.stop_price);
+      if (!order.reduce_only) held.add(order.symbol);
+      else if (!order.protective) held.delete(order.symbol);
       return id;
     },
     async cancel(reference) {
-      const orderId = reference.order_id ?? (await client.send((sdk) => findOrder(sdk.trading, reference)))?.id;
+      const orderId = reference.order_id ?? (await client.trade("exit", (trading) => findOrder(trading, reference)))?.id;
       if (!orderId) throw new AdapterError("rejected", "Alpaca has no such order");
       await chains.cancel(orderId);
     },
@@ -147,7 +153,11 @@ export function createAdapter(setup: Setup, emit: Emit): Adapter {
     facts: ({ since, cursor }) => facts.page(Date.parse(since), cursor),
     time: async () => (await client.query((trading) => trading.clock.legacyClock())).timestamp.toISOString(),
     quote: ({ symbol }) => quote(client, symbol),
-    account: () => account(client, symbols),
+    async account() {
+      const state = await account(client, symbols);
+      held = new Set(state.positions.map((position) => position.symbol));
+      return state;
+    },
     history: (request) => history(client, request),
     check: () => check(client, symbols),
   };

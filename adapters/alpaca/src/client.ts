@@ -1,12 +1,11 @@
 // Alpaca's SDK without its retries and its request queue, and with its errors translated.
-import { Alpaca, ApiError, AuthError, errors, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
+import { Alpaca, ApiError, AuthError, FetchError, NotFoundError, RateLimitError } from "@alpacahq/alpaca-trade-api";
 import { errorText } from "../../kit/lines.js";
 import { AdapterError, OrderRefused } from "../../kit/protocol.js";
 import type { Options } from "./options.js";
+import { RateLimit, type RequestKind } from "./rate_limit.js";
 
 const requestTimeoutMs = 10_000;
-/** Queries leave this many of a minute's requests to orders and cancels. */
-const reservedRequests = 30;
 const unsentCodes = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"];
 
 function wasNeverSent(error: unknown): boolean {
@@ -42,7 +41,7 @@ function translate(error: unknown, paper: boolean): unknown {
 
 export class Client {
   readonly sdk: Alpaca;
-  private queriesPausedUntil = 0;
+  readonly rateLimit = new RateLimit();
 
   constructor(readonly options: Options) {
     const { keyId, secret, paper } = options;
@@ -50,7 +49,7 @@ export class Client {
     this.sdk = new Alpaca({ keyId, secret, paper, retry: false, rateLimit: false, timeoutMs: requestTimeoutMs, fetchApi });
   }
 
-  /** An order, a cancel, or a request to the market data API, which has a rate limit of its own. */
+  /** A request to the market data API, which has a rate limit of its own. */
   async send<Result>(request: (sdk: Alpaca) => Promise<Result>): Promise<Result> {
     try {
       return await request(this.sdk);
@@ -59,26 +58,26 @@ export class Client {
     }
   }
 
-  /** A query of the trading API. */
-  async query<Result>(request: (trading: Alpaca["trading"]) => Promise<Result>): Promise<Result> {
-    const pause = this.queriesPausedUntil - Date.now();
-    // A longer pause was set before the clock went back.
-    if (pause > 0 && pause <= 60_000)
-      throw new AdapterError("rate_limited", "the rest of Alpaca's rate limit is reserved for orders", pause);
-    return this.send((sdk) => request(sdk.trading));
+  /** A request to the trading API. */
+  trade<Result>(kind: RequestKind, request: (trading: Alpaca["trading"]) => Promise<Result>): Promise<Result> {
+    return this.rateLimit.spend(kind, () => this.send((sdk) => request(sdk.trading)));
+  }
+
+  query<Result>(request: (trading: Alpaca["trading"]) => Promise<Result>): Promise<Result> {
+    return this.trade("query", request);
   }
 
   private async fetch(url: URL, init?: RequestInit): Promise<Response> {
     const { mockUrl } = this.options;
     const response = await fetch(mockUrl ? `${mockUrl}/${url.host}${url.pathname}${url.search}` : url, init);
-    const limit = url.host.startsWith("data.") ? undefined : errors.parseRateLimit(response.headers);
-    if (limit?.remaining !== undefined && limit.remaining <= reservedRequests) {
-      const now = Date.now();
-      this.queriesPausedUntil = Math.min(Math.max(limit.reset?.getTime() ?? 0, now + 1000), now + 60_000);
-    }
+    if (!url.host.startsWith("data.")) this.rateLimit.read(response.headers);
     return response;
   }
 }
+
+/** Whether Alpaca refused the request with this message. */
+export const isRefusal = (error: unknown, message: RegExp): error is AdapterError =>
+  error instanceof AdapterError && error.code === "rejected" && message.test(error.message);
 
 /** Turns Alpaca's own "not found" into `undefined`. A 404 without its error code may come from a proxy, and proves nothing. */
 export function unlessMissing(error: unknown): undefined {

@@ -3,7 +3,7 @@
 import type { trading } from "@alpacahq/alpaca-trade-api";
 import { add, compare, subtract } from "../../kit/decimal.js";
 import { AdapterError, type Fill, type Order } from "../../kit/protocol.js";
-import { type Client, unlessMissing } from "./client.js";
+import { type Client, isRefusal, unlessMissing } from "./client.js";
 import { toOrder } from "./orders.js";
 
 const linksMax = 50;
@@ -24,16 +24,21 @@ export class OrderChains {
   /** The original's id, by the id of any link. */
   private readonly originals = new Map<string, string>();
   /** The newest link of each open chain, by the original's id. */
-  private readonly open = new Map<string, Pick<Order, "order_id" | "symbol">>();
+  private readonly open = new Map<string, Pick<Order, "order_id" | "symbol" | "cancel_pending"> & { isStop: boolean }>();
   /** The result of `startsAtZero` by link, because later fills can hide the evidence. */
   private readonly fromZero = new Map<string, true>();
 
   constructor(private readonly client: Client) {}
 
-  notePlaced(order_id: string, symbol: string): void {
+  /** The number of open stop orders without a pending cancel. */
+  restingStops(): number {
+    return [...this.open.values()].filter((order) => order.isStop && !order.cancel_pending).length;
+  }
+
+  notePlaced(order_id: string, symbol: string, isStop: boolean): void {
     if (this.originals.has(order_id)) return; // the stream was faster than the response
     remember(this.originals, order_id, order_id);
-    remember(this.open, order_id, { order_id, symbol });
+    remember(this.open, order_id, { order_id, symbol, isStop });
   }
 
   /** The state of the chain that this order belongs to. */
@@ -49,7 +54,7 @@ export class OrderChains {
       remember(this.originals, next.order_id, order_id);
       newest = next;
     }
-    if (newest.status === "open") remember(this.open, order_id, newest);
+    if (newest.status === "open") remember(this.open, order_id, { ...newest, isStop: !!first.stopPrice });
     else this.open.delete(order_id);
     const [quantity, filled_quantity] = [add(uncounted, newest.quantity), add(uncounted, newest.filled_quantity)];
     return { ...newest, order_id, client_id, quantity, filled_quantity };
@@ -57,7 +62,15 @@ export class OrderChains {
 
   async cancel(id: string): Promise<void> {
     const newestId = () => this.open.get(id)?.order_id ?? id;
-    const send = (orderId: string) => this.client.send((sdk) => sdk.trading.orders.deleteOrderByOrderID({ orderId }));
+    const send = async (orderId: string) => {
+      try {
+        await this.client.trade("exit", (trading) => trading.orders.deleteOrderByOrderID({ orderId }));
+      } catch (error) {
+        if (!isRefusal(error, /pending.cancel/i)) throw error;
+      }
+      const newest = this.open.get(id);
+      if (newest) this.open.set(id, { ...newest, cancel_pending: true });
+    };
     const tried = newestId();
     try {
       await send(tried);
@@ -91,7 +104,9 @@ export class OrderChains {
   }
 
   private async fetch(orderId: string): Promise<trading.Order> {
-    const order = await this.client.send((sdk) => sdk.trading.orders.getOrderByOrderID({ orderId }).catch(unlessMissing));
+    const order = await this.client.trade("exit", (trading) =>
+      trading.orders.getOrderByOrderID({ orderId }).catch(unlessMissing),
+    );
     if (!order) throw new AdapterError("unknown", `Alpaca does not list order ${orderId} yet`);
     return order;
   }

@@ -18,6 +18,8 @@ const endings: Partial<Record<trading.OrderStatus, OrderStatus>> = {
 };
 
 export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
+  // A stock that is hard to borrow takes only day orders, but a crypto pair takes none.
+  const isForDay = order.type === "market" && order.time_in_force === "gtc" && !order.symbol.includes("/");
   return {
     clientOrderId: order.client_id,
     symbol: order.symbol,
@@ -26,7 +28,7 @@ export function toOrderRequest(order: NewOrder): trading.CreateOrderRequest {
     qty: order.quantity,
     limitPrice: order.limit_price,
     stopPrice: order.stop_price,
-    timeInForce: order.time_in_force,
+    timeInForce: isForDay ? "day" : order.time_in_force,
     positionIntent: order.reduce_only ? `${order.side}_to_close` : undefined,
   };
 }
@@ -35,6 +37,8 @@ export function toOrder(order: trading.Order): Order {
   const filled = plain(order.filledQty ?? "0");
   const status = required(order.status, "status");
   const complete = order.qty && compare(filled, order.qty) >= 0;
+  // The host sent it as GTC, and sends the rest again at the next open.
+  const missedSession = status === "expired" && order.type === "market" && order.timeInForce === "day";
   return {
     order_id: required(order.id, "id"),
     client_id: order.clientOrderId,
@@ -43,8 +47,10 @@ export function toOrder(order: trading.Order): Order {
     // An order that somebody placed for a dollar amount has no quantity.
     quantity: plain(order.qty ?? filled),
     filled_quantity: filled,
-    status: endings[status] ?? (complete ? "filled" : "open"),
+    status: missedSession ? "canceled" : (endings[status] ?? (complete ? "filled" : "open")),
+    cancel_pending: status === "pending_cancel" || undefined,
     reason: status === "replaced" ? "the order was replaced outside Tallystick" : undefined,
+    ...(missedSession && { cause: "market_closed", reason: "the market closed before the order was filled" }),
   };
 }
 

@@ -4,6 +4,7 @@ import { networkInterfaces } from "node:os";
 import { after, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { add } from "../../kit/decimal.js";
+import type { MockStart } from "../../kit/mock_broker.js";
 import { allFacts, allFills } from "../../kit/pages.js";
 import { type Adapter, type Bar, isoTime, type NewOrder, type Order, type Setup } from "../../kit/protocol.js";
 import { stopClock } from "../../kit/test_clock.js";
@@ -11,14 +12,16 @@ import { createMock } from "../mock/controls.js";
 import { createAdapter } from "../src/adapter.js";
 import { dayMs, minuteMs, newYorkDate, newYorkTime } from "../src/calendar.js";
 import { wholeRatio } from "../src/facts.js";
+import { toOrderRequest } from "../src/orders.js";
 
 assert.deepEqual(Object.keys(networkInterfaces()), ["lo"], "run this test in a network namespace that has only loopback");
 // The streams reconnect for ever.
 after(() => void setTimeout(() => process.exit(), 100));
 
-async function start(changes: Partial<Setup> = {}, symbols = ["AAPL", "MSFT"]) {
+/** These tests are not paced, so they have a rate limit only on request. */
+async function start(changes: Partial<Setup> = {}, symbols = ["AAPL", "MSFT"], terms: Partial<MockStart> = {}) {
   const { server, controls: mock } = createMock();
-  const { settings, credentials } = await mock.start({ symbols, currency: "USD", settings: {} });
+  const { settings, credentials } = await mock.start({ symbols, currency: "USD", settings: {}, rate_window_ms: "0", ...terms });
   const events: [string, unknown][] = [];
   const setup: Setup = { protocol: "1", purpose: "trade", credentials, symbols, currency: "USD", simulated: true, settings: {} };
   const adapter = createAdapter({ ...setup, ...changes, settings: { ...settings, ...changes.settings } }, (name, data) => {
@@ -95,15 +98,82 @@ test("an order is sent once, and is called rejected only if it certainly does no
   assert.equal(broker.account.orders.length, 1);
 });
 
-test("queries leave the end of the rate limit to orders and cancels", async () => {
-  const { adapter, broker, order } = await start();
-  broker.remaining = 5;
-  await assert.rejects(async () => {
-    for (let queries = 0; queries < 50; queries++) await adapter.openOrders();
-  }, /reserved for orders/);
-  await adapter.place(order({ client_id: "A" }));
-  await adapter.cancel({ symbol: "AAPL", client_id: "A" });
-  assert.equal(broker.account.orders[0]?.status, "canceled");
+const stopTerms = { side: "sell", type: "stop", stop_price: "90", reduce_only: true, protective: true } as const;
+
+test("queries and entries leave a cancel and an exit for every position", async (context) => {
+  stopClock(context, Date.now());
+  const symbols = [..."ABCDEFGHIJKLMNOPQRST"];
+  const { adapter, mock, order, trade } = await start({}, symbols, { rate_window_ms: "3600000", cancel_lag_ms: "0" });
+  const stops = [];
+  for (const symbol of symbols) {
+    await trade({ symbol });
+    stops.push({ symbol, order_id: await adapter.place(order({ ...stopTerms, symbol })) });
+  }
+  const exhaust = (request: () => Promise<unknown>) =>
+    assert.rejects(async () => {
+      for (;;) await request();
+    }, /reserved for exits/);
+  await exhaust(() => adapter.instruments());
+  await exhaust(() => adapter.openOrders());
+  const entry = () => adapter.place(order({ symbol: "A", type: "limit", limit_price: "1" }));
+  await assert.rejects(entry(), /wash trade/); // it still reaches Alpaca
+  await exhaust(() => entry().catch((error) => assert.ifError(error.code === "rejected" ? null : error)));
+  for (const stop of stops) await adapter.cancel(stop);
+  for (const symbol of symbols) await adapter.place(order({ symbol, side: "sell", reduce_only: true }));
+  assert.equal(mock.traffic({}).rate_limited, 0);
+  mock.traffic({ spend: 200 });
+  await assert.rejects(adapter.place(order({ side: "sell", reduce_only: true })), { code: "rate_limited", message: /429/ });
+});
+
+test("a pending cancel is reported, and a second one costs one request and is no error", async () => {
+  const { adapter, mock, order } = await start({}, ["AAPL"], { cancel_lag_ms: "3600000" });
+  const reference = { symbol: "AAPL", order_id: await adapter.place(order()), since };
+  assert.equal((await adapter.order(reference))?.cancel_pending, undefined);
+  await adapter.cancel(reference);
+  const { requests } = mock.traffic({});
+  await adapter.cancel(reference);
+  assert.deepEqual(mock.traffic({}), { requests: requests + 1, rate_limited: 0, repeated_cancels: 1 });
+  assert.deepEqual(
+    (await adapter.openOrders()).map((row) => [row.status, row.cancel_pending]),
+    [["open", true]],
+  );
+});
+
+test("a stock that is hard to borrow gets day orders, and no stop until it is easy to borrow again", async () => {
+  const { adapter, mock, broker, order, trade } = await start({}, ["AAPL"]);
+  const stopLot = async () => (await adapter.instruments())[0]?.stop_lot;
+  await trade({ type: "limit", limit_price: "100", quantity: "30" });
+  mock.hard_to_borrow({ symbol: "AAPL" });
+  await trade({ side: "sell", reduce_only: true });
+  assert.equal(mock.traffic({}).requests, 2);
+  await trade({ type: "limit", limit_price: "100" });
+  await trade({ side: "sell", reduce_only: true, time_in_force: "ioc" });
+  await assert.rejects(adapter.place(order({ type: "limit", limit_price: "100", time_in_force: "fok" })), { code: "rejected" });
+  assert.deepEqual(
+    broker.account.orders.map((row) => row.time_in_force),
+    ["gtc", "day", "day", "day"],
+  );
+  assert.equal(await stopLot(), "1");
+  await assert.rejects(adapter.place(order(stopTerms)), { code: "rejected", reason: "stops_unsupported" });
+  assert.deepEqual([await stopLot(), await stopLot()], ["0", "0"]);
+  mock.hard_to_borrow({ symbol: "AAPL", hard: false });
+  assert.deepEqual([await stopLot(), await stopLot()], ["0", "1"]);
+  assert.equal(toOrderRequest(order({ symbol: "BTC/USD" })).timeInForce, "gtc");
+});
+
+test("a market order that expires at the close is to be sent again, and a limit order is not", async () => {
+  const { adapter, mock, order } = await start();
+  const ends = [];
+  for (const placed of [order(), order({ type: "limit", limit_price: "99", time_in_force: "day" })]) {
+    await adapter.place(placed);
+    mock.expire(placed);
+    const ended = await adapter.order({ ...placed, since });
+    ends.push([ended?.status, ended?.cause]);
+  }
+  assert.deepEqual(ends, [
+    ["canceled", "market_closed"],
+    ["expired", undefined],
+  ]);
 });
 
 test("a short sale is a sale, and an exit cannot open a position", async () => {
@@ -372,7 +442,7 @@ for (const remainder of [false, true])
     assert.deepEqual((await adapter.openOrders()).map(state), [[order_id, "A", "open", "5", "10"]]);
     mock.replace({ client_id: "AR", remainder });
     await adapter.cancel(reference);
-    assert.equal(broker.account.orders[2]?.status, "canceled");
+    await eventually(() => broker.account.orders[2]?.status === "canceled");
     assert.deepEqual(state(await adapter.order(reference)), [order_id, "A", "canceled", "5", "10"]);
     await assert.rejects(adapter.cancel(reference), { code: "rejected" });
     Object.assign(broker.account.orders[2] ?? {}, { replacedBy: "1001" });

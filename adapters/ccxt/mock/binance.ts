@@ -134,8 +134,8 @@ export class MockBinance extends MockExchange {
       },
       "DELETE /fapi/v1/algoOrder": () => {
         const order = this.findAlgo(params);
-        if (!order || this.algoStatus(order) !== "NEW") refuse(-2011, "Unknown order sent.");
-        this.account.cancel(order);
+        if (!order || this.algoStatus(order) !== "NEW" || !this.account.requestCancel(order))
+          refuse(-2011, "Unknown order sent.");
         return { algoId: this.algoOrder(order).algoId, clientAlgoId: order.client_id, code: "200", msg: "success" };
       },
       "GET /fapi/v1/openAlgoOrders": () =>
@@ -331,7 +331,7 @@ export class MockBinance extends MockExchange {
 
   private cancel(params: Params) {
     const order = this.find(params);
-    if (!order || !this.account.cancel(order)) refuse(-2011, "Unknown order sent.");
+    if (!order || !this.account.requestCancel(order)) refuse(-2011, "Unknown order sent.");
     return { ...this.order(order), ...(!this.perpetual && { origClientOrderId: order.client_id }) };
   }
 

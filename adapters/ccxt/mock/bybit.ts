@@ -251,7 +251,7 @@ export class MockBybit extends MockExchange {
 
   private cancel(params: Params) {
     const [order] = params.orderId || params.orderLinkId ? this.matchingOrders(params) : [];
-    if (!order || !this.account.cancel(order)) refuse(this.perpetual ? 110001 : 170213, "Order does not exist.");
+    if (!order || !this.account.requestCancel(order)) refuse(this.perpetual ? 110001 : 170213, "Order does not exist.");
     return this.acknowledge(order);
   }
 

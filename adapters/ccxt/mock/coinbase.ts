@@ -197,7 +197,7 @@ export class MockCoinbase extends MockExchange {
 
   private cancel(order_id: string) {
     const order = this.find(order_id);
-    const success = !!order && this.account.cancel(order);
+    const success = !!order && this.account.requestCancel(order);
     return { order_id, success, failure_reason: success ? "UNKNOWN_CANCEL_FAILURE_REASON" : "UNKNOWN_CANCEL_ORDER" };
   }
 
@@ -213,6 +213,7 @@ export class MockCoinbase extends MockExchange {
       order_type: order.type.toUpperCase(),
       order_configuration: { [kind]: { base_size: order.quantity, limit_price: order.limit_price } },
       status: statuses[order.status],
+      pending_cancel: !!order.cancel_pending,
       filled_size: order.filled_quantity,
       created_time: isoTime(order.created),
     };

@@ -94,7 +94,7 @@ export class MockKraken extends MockExchange {
       "POST /0/private/AddOrder": () => this.place(params),
       "POST /0/private/CancelOrder": () => {
         const order = this.find(params);
-        return order && this.account.cancel(order) ? { count: 1 } : refuse("EOrder:Unknown order");
+        return order && this.account.requestCancel(order) ? { count: 1 } : refuse("EOrder:Unknown order");
       },
       "POST /0/private/QueryOrders": () => this.orders([this.find(params) ?? refuse("EOrder:Invalid order")]),
       "POST /0/private/OpenOrders": () => ({ open: this.orders(ownOrders(true)) }),

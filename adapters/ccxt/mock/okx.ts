@@ -182,7 +182,7 @@ export class MockOkx extends MockExchange {
 
   private cancel(params: Params) {
     const order = this.find(params);
-    if (!order || !this.account.cancel(order)) throw new Refusal(orderFailure("51400", "The order is not open"));
+    if (!order || !this.account.requestCancel(order)) throw new Refusal(orderFailure("51400", "The order is not open"));
     return this.acknowledge(order);
   }
 

@@ -3,6 +3,8 @@ import { AdapterError } from "../../kit/protocol.js";
 
 /** Half of the host's default timeout. */
 const waitMsMax = 15_000;
+/** The longest wait that orders and cancels cause for the query that confirms them. */
+const debtMsMax = 2000;
 
 export class RequestBudget {
   private spentUntil = 0;
@@ -17,11 +19,7 @@ export class RequestBudget {
 
   /** Waits until the request may be sent. Throws `rate_limited` instead of waiting long. */
   async spend(costMs: number): Promise<void> {
-    const now = Date.now();
-    const setBackMs = Math.max(this.spentAt - now, 0);
-    this.spentUntil -= setBackMs;
-    this.pausedUntil -= setBackMs;
-    this.spentAt = now;
+    const now = this.now();
     if (this.pausedUntil > now)
       throw new AdapterError("rate_limited", "the exchange has reported that its rate limit is exceeded", this.pausedUntil - now);
     const spentUntil = Math.max(this.spentUntil, now - this.burstMs) + costMs;
@@ -32,7 +30,24 @@ export class RequestBudget {
     if (waitMs > 0) await RequestBudget.sleep(waitMs);
   }
 
+  /** Counts a request that does not wait, so that the next queries make room for it. */
+  charge(costMs: number): void {
+    const now = this.now();
+    const spentUntil = Math.max(this.spentUntil, now - this.burstMs) + costMs;
+    this.spentUntil = Math.max(this.spentUntil, Math.min(spentUntil, now + debtMsMax));
+  }
+
   pause(durationMs: number): void {
     this.pausedUntil = Math.max(this.pausedUntil, Date.now() + durationMs);
+  }
+
+  /** Follows a clock that was set back. */
+  private now(): number {
+    const now = Date.now();
+    const setBackMs = Math.max(this.spentAt - now, 0);
+    this.spentUntil -= setBackMs;
+    this.pausedUntil -= setBackMs;
+    this.spentAt = now;
+    return now;
   }
 }

@@ -38,6 +38,8 @@ export function toOrder(order: ccxt.Order, client_id: string | undefined): Order
     quantity,
     filled_quantity,
     status: statusOf(order, compare(filled_quantity, quantity) >= 0),
+    // The second is Coinbase's.
+    ...((order.status === "canceling" || order.info?.pending_cancel === true) && { cancel_pending: true }),
   };
 }
 

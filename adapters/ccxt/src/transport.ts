@@ -8,7 +8,7 @@ import type { Dialect } from "./dialect.js";
 import { isError } from "./errors.js";
 
 interface Call {
-  /** Orders and cancels are not paced, so that queries never hold them back. */
+  /** Orders and cancels are not paced, so that queries never hold them back. Their cost delays the queries. */
   urgent?: boolean;
   order?: NewOrder;
   /** A request has left. For an order, the queries that precede it do not count. */
@@ -66,7 +66,8 @@ export class Transport {
       const costMs = Number(exchange.calculateRateLimiterCost(api, method, path, params, config)) * (exchange.rateLimit ?? 0);
       call.budget = api[0] === "public" ? this.publicBudget : this.budget;
       this.requireNoBan();
-      if (!call.urgent) await call.budget.spend(costMs);
+      if (call.urgent) call.budget.charge(costMs);
+      else await call.budget.spend(costMs);
       call.sideQuery =
         call.order && method === "GET" && !JSON.stringify(params).includes(dialect.clientIds.toExchange(call.order.client_id));
       // The parameters of a batch endpoint are an array, and must stay one.

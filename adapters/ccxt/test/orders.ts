@@ -4,6 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import type { Exchange } from "ccxt";
 import { allFills } from "../../kit/pages.js";
 import { isoTime, type NewOrder } from "../../kit/protocol.js";
+import { stopClock } from "../../kit/test_clock.js";
 import { RequestBudget } from "../src/budget.js";
 import { KrakenDialect } from "../src/kraken.js";
 import { Transport } from "../src/transport.js";
@@ -79,10 +80,10 @@ for (const [exchange, symbol] of markets) {
   });
 
   test(`${name}: a partly filled order is cancelled, and found afterwards`, async () => {
-    const { mock, adapter, place } = await connect(exchange, symbol);
+    const { mock, adapter, place, cancel } = await connect(exchange, symbol);
     const order = await place();
     mock.fill({ client_id: order.client_id, quantity: "0.01", price: "40000" });
-    await adapter.cancel(order);
+    await cancel(order);
     has(await adapter.order(order), { client_id: order.client_id, status: "canceled", filled_quantity: "0.01" });
     await fails(adapter.cancel(order), "rejected");
   });
@@ -152,6 +153,23 @@ test("queries beyond the rate limit are refused, while orders and cancels are st
   const { adapter, place } = await connect("kraken", spot, { settings: { rateLimitMs: "4000" } });
   await fails(Promise.all(Array.from({ length: 30 }, () => adapter.account())), "rate_limited", /pollMs/);
   await adapter.cancel(await place());
+});
+
+test("orders and cancels delay the next query, but only briefly", async (context) => {
+  stopClock(context, Date.now());
+  const sleep = context.mock.method(RequestBudget, "sleep", async (_: number) => {});
+  const { adapter, place } = await connect("coinbase", spot, { settings: { rateLimitMs: "50" } });
+  for (let orders = 0; orders < 60; orders++) await place({ quantity: "0.001" });
+  sleep.mock.resetCalls();
+  await adapter.openOrders();
+  assert.equal(sleep.mock.calls[0]?.arguments[0], 2000 + 50);
+});
+
+test("coinbase: a pending cancel is reported", async () => {
+  const { adapter, place } = await connect("coinbase", spot, {}, { cancel_lag_ms: "3600000" });
+  const order = await place();
+  await adapter.cancel(order);
+  has(await adapter.order(order), { status: "open", cancel_pending: true });
 });
 
 test("kraken: a request is signed only after the previous one has its response", async () => {

@@ -1,7 +1,9 @@
 // The adapter and a mock exchange in one process. Run these tests through tests/system/python/ccxt_test.py, which isolates the network.
 import assert from "node:assert/strict";
 import { networkInterfaces } from "node:os";
-import { AdapterError, type ErrorCode, isoTime, type NewOrder, type Setup } from "../../kit/protocol.js";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { MockStart } from "../../kit/mock_broker.js";
+import { AdapterError, type ErrorCode, isoTime, type NewOrder, type OrderReference, type Setup } from "../../kit/protocol.js";
 import { credentials } from "../mock/exchange.js";
 import { createMock } from "../mock/server.js";
 import { createAdapter } from "../src/create.js";
@@ -41,10 +43,17 @@ export function newOrder(terms: Partial<NewOrder> & Pick<NewOrder, "client_id" |
   return { side: "buy", type: "market", quantity: "0.04", time_in_force: "gtc", deadline: ago(-50_000), ...flags, ...terms };
 }
 
-export async function start(exchange: string, symbol: string, changes: Partial<Setup> = {}) {
+export async function start(exchange: string, symbol: string, changes: Partial<Setup> = {}, mockTerms: Partial<MockStart> = {}) {
   const mock = createMock();
   const setup = setupOf({ symbols: [symbol], ...changes });
-  const started = await mock.start({ symbols: setup.symbols, currency: setup.currency, settings: { exchange } });
+  // These tests are not paced. Those of catch_up.ts turn on each exchange's own limits.
+  const started = await mock.start({
+    symbols: setup.symbols,
+    currency: setup.currency,
+    settings: { exchange },
+    rate_window_ms: "0",
+    ...mockTerms,
+  });
   const events: { event: string; data: unknown }[] = [];
   const settings = { exchange, ...started.settings, ...changes.settings };
   const adapter = await createAdapter(
@@ -61,11 +70,15 @@ export async function start(exchange: string, symbol: string, changes: Partial<S
     const { client_id } = await place(terms);
     mock.fill({ client_id, quantity: terms.quantity ?? "0.04", price: "40000" });
   };
-  return { mock, adapter, events, place, trade };
+  const cancel = async (order: OrderReference) => {
+    await adapter.cancel(order);
+    while (mock.books().orders.some((row) => row.cancel_pending)) await sleep(10);
+  };
+  return { mock, adapter, events, place, trade, cancel };
 }
 
-export async function connect(exchange: string, symbol: string, changes: Partial<Setup> = {}) {
-  const rig = await start(exchange, symbol, changes);
+export async function connect(...terms: Parameters<typeof start>) {
+  const rig = await start(...terms);
   await rig.adapter.connect({});
   return rig;
 }

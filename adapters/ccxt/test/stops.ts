@@ -47,13 +47,13 @@ test("a spot symbol without STOP_LOSS takes no stops", async () => {
 
 for (const undocumented of [false, true])
   test(`a triggered algo order is reported and cancelled through its successor (${undocumented})`, async () => {
-    const { mock, adapter, stop } = await protect(perpetual);
+    const { mock, adapter, stop, cancel } = await protect(perpetual);
     mock.configure({ successorKeepsId: undocumented, listsTriggered: undocumented, algoFault: "triggering" });
     mock.fill({ client_id, quantity: "0.01", price: "37990" });
     await fails(adapter.order(stop), "unknown", /TRIGGERING/);
     mock.configure({ algoFault: undefined });
     assert.equal((await adapter.openOrders()).length, 1);
-    await adapter.cancel(stop);
+    await cancel(stop);
     has(await adapter.order(stop), {
       order_id: stop.order_id,
       status: "canceled",
@@ -73,12 +73,12 @@ for (const [days, event, status] of [
   [91, "fill", undefined],
 ] as const)
   test(`an algo order of ${days} days is ${status ?? "in doubt"} after the event "${event}"`, async (context) => {
-    const { mock, adapter, stop } = await protect(perpetual);
+    const { mock, adapter, stop, cancel } = await protect(perpetual);
     stopClock(context, Date.now() + days * dayMs);
     if (event === "missing") mock.configure({ algoFault: event });
     if (event === "rejected" || event === "canceled") mock.expire({ client_id, status: event });
     if (event === "fill") mock.fill({ client_id, quantity: "0.03", price: "38000" });
-    if (event === "cancel") await adapter.cancel(stop);
+    if (event === "cancel") await cancel(stop);
     assert.equal((await adapter.order(stop))?.status, status);
   });
 

@@ -14,7 +14,8 @@ from pathlib import Path
 
 from support import ROOT, main
 
-MISBEHAVIOUR = {"list_lag_ms": "100", "mishaps": True}  # of every mock, unless its `start` says otherwise
+# Of every mock, unless its `start` says otherwise. A cancel takes longer than the pause after one that has failed.
+MISBEHAVIOUR = {"list_lag_ms": "100", "cancel_lag_ms": "2500", "mishaps": True}
 
 
 def skip(reason):

@@ -98,7 +98,7 @@ class Alpaca(BrokerTest):
         finished = subprocess.run(["node", tests], capture_output=True, text=True, timeout=300)
         self.assertEqual(finished.returncode, 0, finished.stdout + finished.stderr)
         self.assertNotIn("not ok", finished.stdout)
-        self.assertRegex(finished.stdout, r"(?m)^ok 27 ")
+        self.assertRegex(finished.stdout, r"(?m)^ok 30 ")
 
     def test_conformance(self):
         finished = subprocess.run(
@@ -180,6 +180,20 @@ class AlpacaStops(StopTest):
         self.send("flat")
         self.fill_market_order()
         self.assert_flat_after(orders=5)
+
+    def test_a_stock_that_is_hard_to_borrow_has_an_exit_and_a_watched_stop(self):
+        self.open_at_alpaca()
+        self.enter("long")
+        self.mock("hard_to_borrow", symbol="SPY")
+        self.send("flat")
+        self.fill_market_order()
+        self.assert_flat_after(orders=3)
+        self.send("long")
+        self.fill_market_order()
+        self.wait(lambda: "the node watches the level" in self.run_tally("status", "--data", "data").stdout)
+        self.assertNotIn("STOP_REFUSED", json.dumps(self.events("system.alert")))
+        self.mock("hard_to_borrow", symbol="SPY", hard=False)
+        self.await_stop()
 
 
 class SoakTest(ProgramTest):

@@ -115,4 +115,5 @@ class StopTest(AccountTest):
         self.assertEqual((len(books["orders"]), self.open_orders(), books["positions"][0]["quantity"]), (orders, [], "0"))
         self.assertEqual(sum(self.equity().values()), Decimal(books["balances"][0]["amount"]))
         self.assertEqual([drift for drift in self.events("system.drift") if drift["kind"] != "cash"], [])
+        self.assertEqual(self.mock("traffic")["repeated_cancels"], 0)
         self.do("replay --verify")
