@@ -47,7 +47,9 @@ class FlatPlan(Plan):
 
 class Exchange(MockBroker):
     def __init__(self, kind: str) -> None:
-        super().__init__(FlatPlan(), RealClock(), BrokerRules(late_orders=LATE_ORDERS[kind]))
+        # Nothing advances the real clock's timers, and one-second bars need more requests than a stock broker allows.
+        rules = BrokerRules(late_orders=LATE_ORDERS[kind], cancel_time=0, requests_per_minute=0)
+        super().__init__(FlatPlan(), RealClock(), rules)
         self.cash = CASH
 
     def move(self, price: Decimal, *products: str) -> None:

@@ -22,7 +22,8 @@ from .processes import short_path
 FEATURES = frozenset({"clock", "quotes", "adjusted_history", "paged_fills", "market_hours", "events"})
 ERROR_CODES = {"rate_limited": "rate_limited", "outage": "unknown", "lost": "unknown", "duplicate": "unknown",
                "market_closed": "unavailable", "expired": "unavailable", "rejected": "rejected", "unsupported": "unsupported",
-               "halted": "unavailable", "insufficient_funds": "rejected", "order_too_large": "rejected"}
+               "halted": "unavailable", "insufficient_funds": "rejected", "order_too_large": "rejected",
+               "day_only": "rejected"}
 BARS_PER_PAGE = 1000
 ROWS_PER_PAGE = 3
 UNSENT_LINES_MAX = 10_000
@@ -88,8 +89,9 @@ def order_terms(order: Order) -> Json:
             "side": "buy" if order.quantity > 0 else "sell", "quantity": plain(abs(order.quantity))}
 
 
-def wire_order(order: Order) -> Json:
+def wire_order(order: Order, rules: BrokerRules) -> Json:
     return {**order_terms(order), "filled_quantity": plain(abs(order.filled)), "status": order.status,
+            "cancel_pending": order.cancel_is_pending if rules.reports_pending_cancels else None,
             "cause": "insufficient_funds" if order.status == "rejected" else None}
 
 
@@ -150,12 +152,14 @@ class Connection:
                 if not hasattr(self, "on_" + name):
                     raise BrokerError("unsupported", f"there is no method {name}")
                 if name != "initialize":
-                    self.broker.admit(name if name in ("place", "history") else "query")
+                    self.broker.admit(name)
                 response = {"result": getattr(self, "on_" + name)(params)}
             except BrokerError as error:
                 response = {"error": {"code": ERROR_CODES[error.kind], "message": str(error)}}
                 if error.kind == "rate_limited":
-                    response["error"]["retry_after_ms"] = "1000"
+                    response["error"]["retry_after_ms"] = str(error.retry_after // MILLISECOND + 1)
+                if error.kind == "day_only":
+                    response["error"]["reason"] = "stops_unsupported"
                 if error.kind in ("insufficient_funds", "order_too_large") or (
                         error.kind == "market_closed" and "market_hours" in self.features):
                     response["error"]["reason"] = error.kind
@@ -169,7 +173,7 @@ class Connection:
         elif isinstance(event, Posting):
             name, data = "fact", wire_fact(event)
         else:
-            name, data = "order", wire_order(event)
+            name, data = "order", wire_order(event, self.broker.rules)
         if name == "bar" or "events" in self.features:
             self.send("event", {"event": name, "data": data})
 
@@ -234,21 +238,23 @@ class Connection:
             raise BrokerError("expired", "the order's deadline has passed")
         quantity = Decimal(params["quantity"]) * (1 if params["side"] == "buy" else -1)
         stop = Decimal(params["stop_price"]) if params["type"] == "stop" else None
-        return {"order_id": self.broker.place(params["client_id"], params["symbol"], quantity, deadline, stop).id}
+        for_day = not stop  # like the Alpaca adapter
+        return {"order_id": self.broker.place(params["client_id"], params["symbol"], quantity, deadline, stop, for_day).id}
 
     def on_cancel(self, params: Json) -> Json:
         order = self.broker.find(params.get("order_id"), params["client_id"])
         if not order:
             raise BrokerError("rejected", "there is no such order")
-        self.broker.cancel(order)
+        self.broker.cancel(order, self)
         return {}
 
     def on_order(self, params: Json) -> Json:
         order = self.broker.find(params.get("order_id"), params.get("client_id"))
-        return {"order": wire_order(order) if order else None}
+        return {"order": wire_order(order, self.broker.rules) if order else None}
 
     def on_open_orders(self, params: Json) -> Json:
-        return {"orders": [wire_order(order) for order in self.broker.open_orders() if self.broker.is_listed(order)]}
+        return {"orders": [wire_order(order, self.broker.rules)
+                           for order in self.broker.open_orders() if self.broker.is_listed(order)]}
 
     def on_fills(self, params: Json) -> Json:
         since = from_iso(params["since"]) - self.broker.rules.clock_offset

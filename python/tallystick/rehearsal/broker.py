@@ -10,7 +10,7 @@ from decimal import ROUND_CEILING, ROUND_HALF_UP, Decimal
 from functools import partial
 from typing import Callable, NamedTuple, Union
 
-from .clock import DAY, MILLISECOND, SECOND, ShiftedClock
+from .clock import DAY, MILLISECOND, MINUTE, SECOND, ShiftedClock
 from .market import EXCHANGE_MIDNIGHT, Market
 from .plan import Bar, Json, Plan, SizeLimits
 
@@ -19,14 +19,15 @@ ODD_BALANCE = Decimal("0.00371829")
 ODD_FEE = Decimal("0.00000000043000000007")
 GRACE_TIME = 60 * SECOND
 REQUESTS_PER_SECOND = {"place": 20, "history": 6, "query": 200}
+SLOW_CANCEL = 12 * SECOND
 
 
 class BrokerError(Exception):
     """`kind` is a key of ERROR_CODES in adapter.py. An outage is status 503, and a lost request gets no response."""
 
-    def __init__(self, kind: str, message: str) -> None:
+    def __init__(self, kind: str, message: str, retry_after: int = SECOND) -> None:
         super().__init__(message)
-        self.kind = kind
+        self.kind, self.retry_after = kind, retry_after
 
 
 @dataclass(frozen=True)
@@ -49,10 +50,16 @@ class BrokerRules:
     rests_stops: bool = True
     stop_blocks_opposite: bool = False  # a wash-trade rule, as at Alpaca
     adjusts_stops: bool = False  # a forward split adjusts a sell stop instead of cancelling it
+    converts_buy_stops: bool = False  # into stop-limit orders, as Alpaca does
+    cancel_time: int = 3 * SECOND  # for which an accepted cancel is pending. The order can still fill
+    reports_pending_cancels: bool = False
+    requests_per_minute: int = 200  # all but those for prices, in fixed windows. Zero is no limit
+    day_only: frozenset[str] = frozenset()  # the products that take no GTC order, and therefore no protective stop
 
     def with_terms_of(self, plan: Plan) -> BrokerRules:
         leverage = max([Decimal(1), *(Decimal(command["terms"]["leverage_max"]) for command in plan.commands)])
         return replace(self, allows_short=plan.allows_short, allows_credit=plan.allows_credit, sizes=plan.sizes,
+                       requests_per_minute=max(self.requests_per_minute, 100 * len(plan.products)),
                        buying_power=Decimal(1) if not plan.allows_credit else 2 * leverage if plan.of_account else None)
 
     def with_noise(self, seed: int = 1) -> BrokerRules:
@@ -74,6 +81,12 @@ class Order:
     matches_at: int = 0
     stop: Decimal | None = None  # the level of a protective stop. It is not reduce-only, so a stale one does its damage
     triggered_at: Decimal | None = None  # the price
+    limit: Decimal | None = None  # of a converted stop
+    cancel_sender: object = None  # whose cancel was accepted
+
+    @property
+    def cancel_is_pending(self) -> bool:
+        return self.status == "open" and self.cancel_sender is not None
 
 
 class OrderName(NamedTuple):
@@ -143,6 +156,8 @@ class MockBroker:
         self.listeners: list[Callable[[Event], None]] = []
         self.requests = 0
         self.oversold: list[Order] = []  # stops that traded more than the account held
+        self.cancelled_twice: list[Order] = []  # by one sender, while the first cancel was pending
+        self.requests_in_minute = 0
         self.published_until = dict.fromkeys(plan.products, plan.start)  # the bars that open earlier are available
         self.unstreamed_closes: set[int] = set()  # an outage has swallowed the event of a bar
 
@@ -154,6 +169,8 @@ class MockBroker:
         self.unknown_order: OrderName | None = None  # every lookup of it fails
         self.halt = ""  # of all trading: orders are "refused", or they "rest" without a fill
         self.before_stop_cancel: Callable[[], None] | None = None  # runs once, while the request is on its way
+        self.loses_next_cancel = ""  # it is "accepted" or stays "unanswered", and has no effect
+        self.refuses_market_orders = False
         self.stop_remainder = ""  # the next stop fills in part, and is then "canceled" or stays "open"
         self._held_message_is_lost = False
         self._held_order_delay = self._held_order_lag = 0
@@ -161,10 +178,11 @@ class MockBroker:
         self._timers: list[tuple[int, Callable[[], object]]] = []
         self._facts_due = [fact for fact in plan.facts if plan.steps[0] < fact["effective_at"] < plan.end]
         self._payments_due: list[tuple[int, Decimal]] = []
-        self._rate_second = 0
+        self._rate_second = self._rate_minute = 0
         self._rate_counts: Counter[str] = Counter()
 
-    def admit(self, category: str) -> None:
+    def admit(self, method: str) -> None:
+        category = method if method in REQUESTS_PER_SECOND else "query"
         self.requests += 1
         if self.failure:
             raise BrokerError(self.failure, "503 Service Unavailable" if self.failure == "outage" else "429 Too Many Requests")
@@ -174,10 +192,22 @@ class MockBroker:
         self._rate_counts[category] += 1
         if self._rate_counts[category] > REQUESTS_PER_SECOND[category]:
             raise BrokerError("rate_limited", "429 Too Many Requests")
+        if method not in ("history", "quote"):
+            self.spend_requests(1)
+
+    def spend_requests(self, count: int) -> None:
+        minute, elapsed = divmod(self.clock.now(), MINUTE)
+        if minute != self._rate_minute:
+            self._rate_minute, self.requests_in_minute = minute, 0
+        self.requests_in_minute += count
+        if 0 < self.rules.requests_per_minute < self.requests_in_minute:
+            raise BrokerError("rate_limited", "429 Too Many Requests", MINUTE - elapsed)
 
     def place(self, client_id: str, product: str, quantity: Decimal, deadline: int | None = None,
-              stop: Decimal | None = None) -> Order:
+              stop: Decimal | None = None, for_day: bool = False) -> Order:
         """Places a market or stop order. A fault may block this call, which then releases the lock."""
+        if product in self.rules.day_only and not for_day:
+            raise BrokerError("day_only", "only day orders are allowed in this product")
         was_held = self._pass_network("request", OrderName(client_id, product))
         now = self.clock.now()
         if self.rules.late_orders == "deadline" and deadline is not None and now + self.rules.clock_offset > deadline:
@@ -239,14 +269,32 @@ class MockBroker:
     def is_busy(self) -> bool:
         return bool(self._timers)
 
-    def cancel(self, order: Order) -> None:
+    def cancel(self, order: Order, sender: object) -> None:
+        """`sender` identifies an adapter process, which knows only its own requests."""
         if order.stop and self.before_stop_cancel:
             action, self.before_stop_cancel = self.before_stop_cancel, None
             action()
             self._match(order)
         if order.status != "open":
             raise BrokerError("rejected", "the order is not open")
-        self.end(order, "canceled")
+        if order.cancel_is_pending:
+            if order.cancel_sender is sender:
+                self.cancelled_twice.append(order)
+            raise BrokerError("rejected", "order pending cancel")
+        loss, self.loses_next_cancel = self.loses_next_cancel, ""
+        if loss == "unanswered":
+            raise BrokerError("lost", "the connection was reset")
+        if loss:
+            return
+        order.cancel_sender = sender
+        if self.rules.cancel_time:
+            self._timers.append((self.clock.now() + self.rules.cancel_time, partial(self._complete_cancel, order)))
+        else:
+            self._complete_cancel(order)
+
+    def _complete_cancel(self, order: Order) -> None:
+        if order.status == "open":
+            self.end(order, "canceled")
 
     def end(self, order: Order, status: str) -> None:
         with self.lock:
@@ -341,6 +389,8 @@ class MockBroker:
             raise BrokerError("market_closed", "the market is closed")
         if self.halt == "refused":
             raise BrokerError("halted", "trading is halted")
+        if self.refuses_market_orders and not stop:
+            raise BrokerError("rejected", "market orders are not accepted")
         if self.rules.refuses_reversals and held * (held + quantity) < 0:
             raise BrokerError("rejected", "an order cannot reverse a position")
         if not self.rules.allows_short and held + quantity < 0:
@@ -356,6 +406,8 @@ class MockBroker:
             raise BrokerError("insufficient_funds", "the order exceeds the buying power")
         order = Order(str(len(self.orders) + 1), client_id, product, quantity, now, listed_at=now + (lag or self.rules.list_lag))
         order.stop = stop
+        if stop and quantity > 0 and self.rules.converts_buy_stops:
+            order.limit = to_cents(stop * Decimal("1.04" if stop < 50 else "1.025"))
         self.orders.append(order)
         self._match(order)
         return order
@@ -420,6 +472,8 @@ class MockBroker:
             return
         if order.stop:
             order.triggered_at = order.triggered_at or self._trigger_price(order, bar)
+            if order.limit and order.triggered_at and order.triggered_at > order.limit:
+                order.triggered_at = None  # it rests at its limit
             if not order.triggered_at:
                 return
         if not order.filled and not self._can_afford(order.product, order.quantity):

@@ -243,6 +243,8 @@ def check_final_books(live: AccountRecord, backtest: AccountRecord, broker: Mock
     for client_id, count in Counter(order.client_id for order in broker.orders if order.client_id).items():
         if count > 1:
             yield Violation("doubled order", f"the broker accepted order {client_id} {count} times")
+    for client_id, count in Counter(order.client_id for order in broker.cancelled_twice).items():
+        yield Violation("repeated cancel", f"the accepted cancel of {client_id} was repeated {count} times while it was pending")
     traded: defaultdict[str, Decimal] = defaultdict(Decimal)
     for trade in live.trades:
         traded[trade.intent] += trade.quantity

@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from urllib.parse import parse_qsl
 
 from adapter_support import compiled, isolate_with
-from tallystick.rehearsal.broker import BrokerError, BrokerRules
+from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules
 from tallystick.rehearsal.clock import DAY, MILLISECOND, SECOND, from_iso, to_iso
 from tallystick.rehearsal.market import EXCHANGE_MIDNIGHT
 from tallystick.rehearsal.plan import plain
@@ -90,7 +90,7 @@ class Facade:
             return 404, "{}"
         with self.broker.lock:
             try:
-                self.broker.admit(name if name in ("place", "history") else "query")
+                self.broker.admit("quote" if name in ("latest", "ticker", "corporate_actions") else name)
                 response = 200, json.dumps(getattr(self, name)(params, *match.groups()))
             except BrokerError as error:
                 response = None
@@ -116,10 +116,12 @@ class AlpacaFacade(Facade):
     """Daily bars in New York's winter. There is no order stream, so the host learns everything by polling."""
 
     adapter = "alpaca"
-    rules = BrokerRules(queues_while_closed=True, refuses_reversals=True, rounds_to_cents=True, late_orders="unique_id")
+    rules = BrokerRules(queues_while_closed=True, refuses_reversals=True, rounds_to_cents=True, late_orders="unique_id",
+                        cancel_time=SLOW_CANCEL, day_only=frozenset({"AAA"}))
     error_field = "message"
     errors = {"rate_limited": (429, 42910000, None), "outage": (503, 50300000, None), "rejected": (422, 42210000, None),
-              "duplicate": (422, 40010001, "client_order_id must be unique"), "not_found": (404, 40410000, None)}
+              "duplicate": (422, 40010001, "client_order_id must be unique"), "not_found": (404, 40410000, None),
+              "day_only": (422, 42210000, None)}
     routes = {"GET .*/v2/account": "account", "GET .*/v2/clock": "clock", "GET .*/v2/calendar": "calendar",
               "GET .*/v2/assets/(.+)": "asset", "GET .*/v2/positions": "positions", "GET .*/v2/account/activities": "activities",
               "POST .*/v2/orders": "place", "GET .*/v2/orders": "open_orders", "DELETE .*/v2/orders/(.+)": "cancel",
@@ -202,14 +204,15 @@ class AlpacaFacade(Facade):
     def wire_order(self, order):
         return {"id": order.id, "client_order_id": order.client_id, "symbol": order.product, "side": side_of(order),
                 "qty": plain(abs(order.quantity)), "filled_qty": filled_quantity(order),
-                "status": "accepted" if order.status == "open" else order.status}
+                "status": "pending_cancel" if order.cancel_is_pending else "accepted" if order.status == "open" else order.status}
 
     def place(self, params):
         quantity = signed(params["side"], params["qty"])
-        return self.wire_order(self.broker.place(params["client_order_id"], params["symbol"], quantity))
+        return self.wire_order(self.broker.place(params["client_order_id"], params["symbol"], quantity,
+                                                 for_day=params["time_in_force"] == "day"))
 
     def cancel(self, params, order_id):
-        self.broker.cancel(self.find(order_id))
+        self.broker.cancel(self.find(order_id), sender=object())  # HTTP does not show which process sent it
 
     def order(self, params, order_id):
         return self.wire_order(self.find(order_id, params.get("client_order_id")))
@@ -232,7 +235,8 @@ class BinanceFacade(Facade):
     """Spot markets against USDT, with fees in USDT."""
 
     adapter = "ccxt"
-    rules = BrokerRules(queues_while_closed=False, refuses_reversals=True, rounds_to_cents=False, late_orders="deadline")
+    rules = BrokerRules(queues_while_closed=False, refuses_reversals=True, rounds_to_cents=False, late_orders="deadline",
+                        requests_per_minute=1200)
     error_field = "msg"
     errors = {"rate_limited": (429, -1003, None), "outage": (503, -1001, None), "rejected": (400, -2010, None),
               "expired": (400, -1021, None), "market_closed": (400, -1013, "Market is closed."), "not_found": (400, -2013, None)}
@@ -297,7 +301,7 @@ class BinanceFacade(Facade):
         return self.wire_order(self.broker.place(params["newClientOrderId"], self.product(params), quantity, deadline))
 
     def cancel(self, params):
-        self.broker.cancel(self.find(params["orderId"]))
+        self.broker.cancel(self.find(params["orderId"]), sender=object())
         return self.order(params)
 
     def order(self, params):

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from rehearsal_accounts import FULLY_INVESTED, init_account, tally
 from support import ROOT
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
-from tallystick.rehearsal.broker import BrokerRules
+from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerRules
 from tallystick.rehearsal.plan import SizeLimits
 from tallystick.rehearsal.stack import strategy_setting
 
@@ -43,6 +43,11 @@ RECIPES = {
 }
 
 
+def with_drawn_cancels(rules, random):
+    return replace(rules, cancel_time=random.choice([0, rules.cancel_time, SLOW_CANCEL]),
+                   reports_pending_cancels=random.random() < 0.5)
+
+
 class Scenario:
     """Consecutive seeds take the strategies in turn. Every third seed has no faults.
 
@@ -65,6 +70,7 @@ class Scenario:
         rules = BrokerRules(queues_while_closed="market_hours" in features and random.random() < 0.6,
                             refuses_reversals=random.random() < 0.5, rounds_to_cents=not self.is_plain,
                             late_orders="" if self.is_plain else random.choice(["deadline", "unique_id", ""]))
+        rules = with_drawn_cancels(rules, Random(f"cancels {seed}"))
         self.is_from_init = not facade and seed % 4 != 1
         self.is_spot = self.is_from_init and self.always_open and self.recipe.long_only
         if self.is_spot:

@@ -8,27 +8,31 @@ import json
 import shlex
 import shutil
 import tempfile
-from contextlib import ExitStack
+from contextlib import ExitStack, contextmanager, suppress
+from dataclasses import replace
 from decimal import Decimal
 from pathlib import Path
 from random import Random
 
+from rehearsal_scenarios import with_drawn_cancels
 from support import TALLY
 from tallystick.drills.exchange import Exchange, FlatPlan, flat_bar
 from tallystick.rehearsal.adapter import FEATURES, MockAdapter
-from tallystick.rehearsal.broker import BrokerRules, MockBroker
+from tallystick.rehearsal.broker import SLOW_CANCEL, BrokerError, BrokerRules, MockBroker
 from tallystick.rehearsal.clock import MINUTE, SECOND, ShiftedClock, from_iso
 from tallystick.rehearsal.invariants import Observation, alarms_in, check_final_books, check_holdings, check_resting_stops
 from tallystick.rehearsal.life import submit_with_money
+from tallystick.rehearsal.market import SHORTEST_CLOSURE, Market
 from tallystick.rehearsal.plan import RehearsalError, plain
 from tallystick.rehearsal.record import AccountRecord
-from tallystick.rehearsal.run import TICKS
+from tallystick.rehearsal.run import REACTION_TIME, TICKS
 from tallystick.rehearsal.stack import Stack
 
 PRODUCT = "AAA"
 OWNERS = ["ann", "bob", "cy"]  # of the source `desk`. Dee follows `contra`, and Eve follows `holder`, which has no stop
 EPISODES = ["all_off", "trigger_during_cancel", "partial_fill", "opposite_sources", "withdrawal", "split", "dividend_after_fill",
-            "expiry", "failover", "restored_backup"]
+            "expiry", "failover", "restored_backup", "restored_after_partial_fill", "slow_cancel", "lost_cancel", "rate_limit",
+            "day_only", "gap_through_converted_stop", "queued_exit"]
 EPISODES_PER_SEED = 3
 
 
@@ -54,6 +58,20 @@ class EpisodeBroker(MockBroker):
         self.plan.facts.append(fact)
         self._facts_due.append(fact)
         return fact["effective_at"]
+
+    def close_market(self, closes):
+        """Returns the next open."""
+        opens = closes + SHORTEST_CLOSURE
+        with self.lock:
+            bars = [bar for bar in self.markets[PRODUCT].bars if not closes <= bar.time < opens]
+            self.markets[PRODUCT] = Market(bars, MINUTE, self.plan.end)
+        return opens
+
+    @contextmanager
+    def ruled(self, **changes):
+        usual, self.rules = self.rules, replace(self.rules, **changes)
+        yield
+        self.rules = usual
 
 
 def require(actual, expected, subject):
@@ -84,11 +102,23 @@ class Episodes:
     def signal(self, source, direction, ratio="0.05"):
         return self.submit("SendSignal", source=source, product=PRODUCT, direction=direction, stop_loss_ratio=ratio)
 
-    def wait(self, duration):
+    def wait(self, duration, with_bars=True):
         self.stack.settle()
         self.broker.advance_to(self.broker.clock.now() + duration)
-        self.broker.publish(PRODUCT)
+        if with_bars:
+            self.broker.publish(PRODUCT)
         self.stack.settle()
+
+    def within(self, limit, goal, is_reached, step=2 * SECOND, with_bars=True):
+        """Lets time pass until the goal holds at the broker, whatever the status shows."""
+        end = self.broker.clock.now() + limit
+        while not is_reached():
+            if self.broker.clock.now() > end:
+                raise RehearsalError(f"waited {limit // SECOND} s in vain for {goal}")
+            self.wait(step, with_bars)
+
+    def is_flat(self):
+        return not self.broker.positions[PRODUCT]
 
     def next_bar(self):
         self.wait(MINUTE - self.broker.clock.now() % MINUTE + SECOND)
@@ -124,7 +154,9 @@ class Episodes:
         self.await_stop()
 
     def move_beyond_level(self):
-        self.broker.move(round(self.price * (1 - self.side * Decimal(self.random.randint(6, 15)) / 100), 2), PRODUCT)
+        """A converted stop is not passed by more than its limit allows."""
+        percent = self.random.randint(6, 7 if self.side < 0 and self.broker.rules.converts_buy_stops else 15)
+        self.broker.move(round(self.price * (1 - self.side * Decimal(percent) / 100), 2), PRODUCT)
 
     def crash(self, off=None, meanwhile=lambda: None):
         """Usually every process is off."""
@@ -279,39 +311,142 @@ class Episodes:
             require(finished.returncode, 0, f"`{commands[0]}` ({finished.stderr})")
             self.wait(2 * SECOND)
 
+    def restore(self):
+        self.wait(5 * SECOND)
+        self.move_to_another_machine()
+        shutil.rmtree(self.stack.node_directory)
+        self.stack.operate("restore", "--from", "backup")
+        (self.stack.node_directory / "shifted-clock").touch()
+        self.seen.journal_end = None
+
+    def back_up(self):
+        """Returns the orders that the backup knows."""
+        shutil.rmtree(self.stack.directory / "backup", ignore_errors=True)
+        self.stack.operate("backup", "--to", "backup")
+        return list(self.broker.orders)
+
+    def restore_and_assign(self, known):
+        """The fills of later orders must become a break. run_episodes() checks that exactly those were assigned."""
+        self.restore()
+        forgotten = [order for order in self.broker.orders[len(known):] if order.filled]
+        if forgotten:
+            self.forgotten += forgotten
+            self.assign_unknown_fill()
+
     def restored_backup(self):
         """Since the backup, the stop has filled, or been replaced by one that the restored journal does not know, or both."""
-        def restore():
-            self.wait(5 * SECOND)
-            self.move_to_another_machine()
-            shutil.rmtree(self.stack.node_directory)
-            self.stack.operate("restore", "--from", "backup")
-            (self.stack.node_directory / "shifted-clock").touch()
-            self.seen.journal_end = None
         self.enter()
-        self.stack.operate("backup", "--to", "backup")
+        known = self.back_up()
         if self.random.random() < 0.3:
-            # A running node would sell the rest of a partial fill, with an order that the backup lacks.
-            return self.crash(off=self.broker.rules.fills_in_parts or None, meanwhile=restore)
+            return self.crash(meanwhile=lambda: self.restore_and_assign(known))
         self.expire_stop()
         self.await_stop()
         if self.random.random() < 0.5:
-            fills = len(self.broker.fills)
-            self.crash(meanwhile=lambda: (restore(), self.assign_unknown_fill()))
-            self.forgotten = [fill.order for fill in self.broker.fills[fills:]]
-            return
-        restore()
+            return self.crash(meanwhile=lambda: self.restore_and_assign(known))
+        self.restore()
         self.stack.start()
         self.await_stop()
         self.crash()
 
+    def restored_after_partial_fill(self):
+        """The node has sold the stop's remainder with an order that the backup lacks. It must not be sold again."""
+        def restore_when_flat():
+            self.within(MINUTE, "the sale of the remainder", self.is_flat)
+            self.restore_and_assign(known)
+        self.enter()
+        known = self.back_up()
+        self.broker.stop_remainder = self.random.choice(["canceled", "open"])
+        self.crash(off=False, meanwhile=restore_when_flat)
+
+    def exit_within(self, limit):
+        before, fills = self.held(), len(self.broker.fills)
+        self.signal("desk", 0)
+        self.within(limit, "the exit", self.is_flat)
+        self.await_exit(before, fills)
+
+    def critical_alerts(self):
+        return [(row["rule"], row["subject"], row["count"]) for row in json.loads(self.stack.operate("alert", "list", "--all"))
+                if row["severity"] == "critical"]
+
+    def slow_cancel(self):
+        """The final checks find a repeated cancel."""
+        self.enter()
+        alerts = self.critical_alerts()
+        with self.broker.ruled(cancel_time=SLOW_CANCEL):
+            self.exit_within(SLOW_CANCEL + REACTION_TIME)
+        require(self.critical_alerts(), alerts, "the critical alerts")
+
+    def lost_cancel(self):
+        self.enter()
+        self.broker.loses_next_cancel = self.random.choice(["accepted", "unanswered"])
+        self.exit_within(SLOW_CANCEL + REACTION_TIME)
+
+    def rate_limit(self):
+        """Another client has used all but the last few requests of this minute."""
+        self.enter()
+        self.next_bar()
+        with self.broker.lock, suppress(BrokerError):
+            self.broker.spend_requests(0)
+            unused = self.broker.rules.requests_per_minute - self.broker.requests_in_minute
+            self.broker.spend_requests(unused - self.random.randint(0, 3))
+        self.exit_within(MINUTE + SLOW_CANCEL + REACTION_TIME)
+
+    def day_only(self):
+        """The stock becomes hard to borrow. The exit needs a day order, and a renewed stop is refused and therefore watched."""
+        self.enter()
+        with self.broker.ruled(day_only=frozenset({PRODUCT})):
+            if self.random.random() < 0.3:
+                return self.exit_within(SLOW_CANCEL + REACTION_TIME)
+            before, fills, alerts = self.held(), len(self.broker.fills), self.critical_alerts()
+            self.expire_stop()
+            self.until("the stop to be watched", lambda: all("takes no stop" in row["note"] for row in self.seen.stops))
+            require(self.critical_alerts(), alerts, "the critical alerts")
+            self.move_beyond_level()
+            self.next_bar()
+            self.await_exit(before, fills)
+
+    def gap_through_converted_stop(self):
+        """The price passes the limit. No bar arrives, as during a day of daily bars, so only a quote shows it."""
+        with self.broker.ruled(converts_buy_stops=True):
+            self.enter(-1)
+        before, fills = self.held(), len(self.broker.fills)
+        self.broker.move(round(self.price * Decimal("1.1"), 2), PRODUCT)
+        self.within(4 * MINUTE, "the exit at market", self.is_flat, 6 * SECOND, with_bars=False)
+        self.await_exit(before, fills)
+        require([fill.order.stop for fill in self.broker.fills[fills:] if fill.order.stop], [], "the fills of the stop")
+
+    def queued_exit(self):
+        """The exit comes after the close, and nothing runs at the open. If it is refused at first, the stop rests again."""
+        def is_queued():
+            return bool(self.broker.working_orders()) and not self.broker.resting_stops()
+        self.enter()
+        before, fills, [stop] = self.held(), len(self.broker.fills), self.broker.resting_stops()
+        opens = self.broker.close_market((self.broker.clock.now() // MINUTE + 3) * MINUTE)
+        for _ in range(4):
+            self.next_bar()
+        self.broker.refuses_market_orders = self.random.random() < 0.4
+        self.signal("desk", 0)
+        if self.broker.refuses_market_orders:
+            self.within(2 * MINUTE, "the stop to be restored", lambda: self.broker.resting_stops() not in ([], [stop]))
+            self.broker.refuses_market_orders = False
+        else:
+            self.within(SLOW_CANCEL + REACTION_TIME, "the exit to be queued", is_queued)
+            self.stack.kill()
+        self.wait(opens + SECOND - self.broker.clock.now())
+        if not self.stack.node.running:
+            self.within(5 * SECOND, "the queued exit to fill", self.is_flat)
+            self.stack.start()
+        self.await_exit(before, fills)
+
 
 def run_episodes(seed, names=None):
-    """Returns whether the seed passed, and its report. Any four consecutive seeds include every episode."""
+    """Returns whether the seed passed, and its report. Any six consecutive seeds include every episode."""
     random, programs = Random(seed), TALLY.resolve().parent
+    repeat = f"tests/system/python/rehearse.py --seed {seed} --stops {' '.join(names or [])}".strip()
     names = names or [EPISODES[(seed * EPISODES_PER_SEED + i) % len(EPISODES)] for i in range(EPISODES_PER_SEED)]
     rules = BrokerRules(late_orders=random.choice(["deadline", "unique_id"]), stop_blocks_opposite=random.random() < 0.5,
                         adjusts_stops=random.random() < 0.5, refuses_reversals=random.random() < 0.5)
+    rules = replace(with_drawn_cancels(rules, random), converts_buy_stops=random.random() < 0.5)
     adapter = MockAdapter(rules.with_noise(seed) if random.random() < 0.5 else rules,
                           FEATURES - {"events"} if random.random() < 0.3 else FEATURES)
     directory, plan, name = Path(tempfile.mkdtemp(prefix=f"tally-stops-{seed}-")), EpisodePlan(), "the start"
@@ -334,6 +469,6 @@ def run_episodes(seed, names=None):
         require(list(check_final_books(live, live, broker)), [], "the violations")
     except RehearsalError as error:
         return False, (f"seed {seed}: FAILED in {name}: {error}\n  Journals and logs: {directory}, {adapter}\n"
-                       f"  To repeat: tests/system/python/rehearse.py --stops --seed {seed}")
+                       f"  To repeat: {repeat}")
     shutil.rmtree(directory)
     return True, f"seed {seed}: passed ({', '.join(names)})"

@@ -11,7 +11,7 @@ from unittest import mock
 from rehearsal_accounts import FULLY_INVESTED, init_account
 from rehearsal_parts import run_parts
 from rehearsal_scenarios import RECIPES
-from rehearsal_stops import run_episodes
+from rehearsal_stops import EPISODES, run_episodes
 from rehearse import run_seed
 from support import ROOT, TALLY, ProgramTest, main
 from tallystick.rehearsal.adapter import MockAdapter
@@ -39,7 +39,7 @@ class SeedsTest(ProgramTest):
                 self.assertTrue(*run_seed(seed, always_faults=True))
 
     def test_protective_stops_survive_races_and_outages(self):
-        self.assertTrue(*run_episodes(TURN % 10))
+        self.assertTrue(*run_episodes(TURN % len(EPISODES)))
 
     def test_exits_go_on_while_a_worker_or_a_child_process_fails(self):
         self.assertTrue(*run_parts(TURN % PART_SHARES, PART_SHARES))

@@ -16,7 +16,7 @@ from pathlib import Path
 from rehearsal_accounts import YEARS
 from rehearsal_parts import run_parts
 from rehearsal_scenarios import Scenario
-from rehearsal_stops import run_episodes
+from rehearsal_stops import EPISODES, run_episodes
 from support import TALLY
 from tallystick.rehearsal.comparison import SIZE_LIMITS
 from tallystick.rehearsal.invariants import Violation
@@ -116,7 +116,8 @@ def main():
     parser.add_argument("--keep", action="store_true", help="keep the directories of passed seeds, and print their reports")
     parser.add_argument("--faults", action="store_true", help="inject faults into every run")
     parser.add_argument("--protected", action="store_true", help="give the strategies protective stops")
-    parser.add_argument("--stops", action="store_true", help="run the episodes for protective stops instead")
+    parser.add_argument("--stops", nargs="*", choices=EPISODES, metavar="EPISODE",
+                        help="run these episodes for protective stops instead (default: three for each seed)")
     parser.add_argument("--years", nargs="*", choices=list(YEARS), help="run these years on real prices (default: all)")
     parser.add_argument("--parts", type=int, metavar="RUNS", help="fail every worker and child process, divided among RUNS")
     options = parser.parse_args()
@@ -128,8 +129,8 @@ def main():
     if options.years is not None:
         seeds = options.years or list(YEARS)
         run = partial(run_year, options=["--seed", str(options.seed), "--faults", str(6 * options.faults)])
-    if options.stops:
-        run = run_episodes
+    if options.stops is not None:
+        run = partial(run_episodes, names=options.stops)
     if options.parts:
         seeds, run = range(options.parts), partial(run_parts, shares=options.parts)
     with ProcessPoolExecutor(min(options.jobs, len(seeds))) as pool:
