@@ -265,6 +265,12 @@ constexpr bool seals_third_layout(std::uint16_t rules) { return rules >= 8; }
 
 // ---- rules 9 ----
 
+// A stop yields to an exit in a closed market, if the broker queues that exit for the open.
+constexpr bool queues_covered_exits(std::uint16_t rules) { return rules >= 9; }
+// A crossed stop distance is only noted. The node warns if the source then keeps the position.
+constexpr bool notes_crossed_stop_distance(std::uint16_t rules) { return rules >= 9; }
+// The netting books' times follow a clock that is set back.
+constexpr bool sets_back_netting_times(std::uint16_t rules) { return rules >= 9; }
 // A cancel may take half a minute before it raises an alert, instead of seven seconds.
 constexpr bool tolerates_slow_cancels(std::uint16_t rules) { return rules >= 9; }
 // After a start, entries do not wait for the end of a break with which the account traded before.

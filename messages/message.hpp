@@ -106,9 +106,9 @@ using AnyMessage = std::variant<
     QuoteCaptured, QuoteApplied, MissedEntryAccepted, OrderStalled,
     // standing instructions
     SetInstructions, InstructionsApplied, MarginUpdated,
-    StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered,
+    StopLevelSet, PositionProtected, StopOrderPlanned, StopLevelCrossed, StopCrossingConfirmed, StopTriggered, SignalPriced,
     // the clock
-    ClockChecked,
+    ClockChecked, ClockSetBack,
     // configuration
     BundleContentStored, BundleRecorded,
     // venues

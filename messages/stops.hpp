@@ -24,6 +24,18 @@ struct StopTerms {
 };
 BOOST_DESCRIBE_STRUCT(StopTerms, (), (direction, ratio, multiple, by, level, priced_at, decided_at, opened_at, spun_off))
 
+// The close on which a strategy decided the entry signal in the same journal entry. The stop's level follows from it, and not
+// from the mark, which is a later quote if the signal is late. The price is not adjusted for corporate actions since `at`.
+struct SignalPriced {
+  static constexpr About about{556, 1, Layer::intent, "strategy.intent", "source key", all_fields, Speaker::shard, 9};
+  IdempotencyKey key{};
+  SignalSourceId source{};
+  ProductId product{};
+  Price price{};
+  Time at{};
+};
+BOOST_DESCRIBE_STRUCT(SignalPriced, (), (key, source, product, price, at))
+
 // It precedes each entry signal of a source that has a stop instruction, and follows each change of the instruction.
 struct StopLevelSet {
   static constexpr About about{550, 1, Layer::intent, "strategy.intent", "product number", all_fields, Speaker::shard, 8};

@@ -105,6 +105,17 @@ struct ClockChecked {
 };
 BOOST_DESCRIBE_STRUCT(ClockChecked, (), (node, verdict, source, ahead_ms, at))
 
+// Passes the correction of a ShardStarted on to the netting books.
+struct ClockSetBack {
+  static constexpr About about{531, 1, Layer::system, "system.shard", "at", all_fields, Speaker::shard, 9};
+  Time at{};
+  std::int64_t set_back_ns = 0;
+  std::vector<ProductId> products{};
+
+  Time corrected(Time time) const { return ShardStarted{{}, {}, at, 0, 1, true, set_back_ns}.corrected(time); }
+};
+BOOST_DESCRIBE_STRUCT(ClockSetBack, (), (at, set_back_ns, products))
+
 // An entity threw, was rebuilt from the journal and goes on.
 struct EntityRestarted {
   static constexpr About about{153, 1, Layer::system, "system.supervision", "entity input attempt"};
