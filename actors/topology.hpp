@@ -92,6 +92,9 @@ void to_listed_subscriptions(const E& event, Keys& out) {
 inline void to_cash_products(const BrokerTermsReported& terms, Keys& out) {
   for (const ProductId product : terms.cash_products) out(product);
 }
+inline void to_listed_products(const ClockSetBack& correction, Keys& out) {
+  for (const ProductId product : correction.products) out(product);
+}
 inline void if_reported_split(const BookFact& command, Keys& out) {
   if (command.from_broker && command.fact->kind == FactKind::split) out(out.shard());
 }
@@ -427,6 +430,7 @@ using AccountTopology = Topology<
         decides<TransferUpdated, Treasury, keys::of_account>,
         // protective stops
         decides<InstructionsApplied, Signal, keys::to_instructed_products>,
+        folds<SignalPriced, Signal, keys::of_product>,
         decides<StopLevelSet, Subscription, keys::to_listed_subscriptions>,
         folds<PositionProtected, NettingBook, keys::of_product>,
         folds<QuoteCaptured, NettingBook, keys::of_product>,
@@ -440,6 +444,7 @@ using AccountTopology = Topology<
         // starts and deadlines
         decides<ShardStarted, BrokerSession, keys::of_account>,
         decides<ShardStarted, RiskAuthority, keys::of_account>,
+        folds<ClockSetBack, NettingBook, keys::to_listed_products>,
         decides<ClockChecked, RiskAuthority, keys::of_account>,
         folds<VenueStateRequested, RiskAuthority, keys::of_account>,
         decides<ShardStarted, Reconciliation, keys::of_account>,

@@ -270,6 +270,7 @@ void NettingBook::evolve(State& state, const OrderRejected& rejected) {
   Batch* batch = find_open(state, rejected.batch);
   if (!batch) return;
   batch->over = true;
+  if (state.protection) netting::record_refused_exit(state, *batch, rejected.cause);
   if (rejected.cause == OrderCause::order_too_large) netting::halve_order_cap(state, *batch);
   if (rejected.cause != OrderCause::other || batch->id.kind == BatchKind::shared) return;
   for (Batch& other : state.open)

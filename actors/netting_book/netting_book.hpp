@@ -64,7 +64,7 @@ namespace tally {
 
 struct NettingBook {
   static constexpr EntityKind kind = EntityKind::netting_book;
-  static constexpr int reducer_version = 13;
+  static constexpr int reducer_version = 14;
   // Only folded: ProductDefined, InstrumentReported, MarkCaptured, MidPriceCaptured, IntentCreated, RiskRejected, OrderChanged,
   // DriftDetected, DriftResolved. A
   // route may call any of them deciding: conclude() looks at what they changed.
@@ -72,7 +72,7 @@ struct NettingBook {
                         RiskApproved, RiskRejected, OpeningsCancelRequested, OrderFilled, OrderRejected, OrderCanceled,
                         DriftDetected, DriftResolved, CorrectFill, InstrumentReported, OrderChanged, SubscriptionUpdated,
                         PositionsConverted, PositionsSettled, MarketHoursReported, BrokerTermsReported, OrderStalled,
- PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed>;
+ PositionProtected, QuoteCaptured, OrderAccepted, OrderInDoubt, PriceReached, StopCrossingConfirmed, ClockSetBack>;
   using Events = events<NettingBatchFormed, InternalNettingSettled, NetOrderRequested, CancelRequested, FillSplit, FillCorrected,
                         IntentsReturned, CommandDenied, DeadlineSet, AlertTriggered, OrderChangeRequested, ReportMismatched,
  StopOrderPlanned, StopLevelCrossed, StopTriggered>;
@@ -190,6 +190,7 @@ struct NettingBook {
   static void evolve(State&, const SubscriptionUpdated&, Row);
   static void evolve(State&, const PositionsConverted&, Row);
   static void evolve(State&, const PositionsSettled&);
+  static void evolve(State&, const ClockSetBack&);  // clock_correction.cpp
 
   static void evolve(State&, const NettingBatchFormed&);
   static void evolve(State&, const InternalNettingSettled&);

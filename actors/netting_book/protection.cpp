@@ -207,4 +207,19 @@ std::vector<ProtectedPosition> protected_positions(const NettingBook::State& sta
   return rows;
 }
 
+const char* why_exit_needs_node(const NettingBook::State& state) {
+  if (!state.protection) return nullptr;
+  const StopBook& book = *state.protection;
+  const auto has_failed = [](const SourceStop& stop) { return stop.crossed_at && stop.was_placed; };
+  if (state.open.empty() && std::ranges::any_of(book.stops, has_failed))
+    return "the price is beyond a protective stop that has not closed the position";
+  if (!state.bounds || !state.bounds->trades) return nullptr;
+  const bool was_refused = book.refused_until != Time{} && book.refused_until == state.closure.opens_at;
+  if (was_refused && state.open.empty()) return "the broker refused to queue it";
+  if (state.window && !state.window->over) return nullptr;
+  for (const NettingBook::Lane* lane : {&state.shared, &state.withdrawals})
+    if (std::ranges::any_of(lane->waiting, netting::has_exit)) return "it waits behind a protective stop or another order";
+  return nullptr;
+}
+
 }  // namespace tally

@@ -27,8 +27,14 @@ struct ProtectedPosition {
 // Ascending by subscription. A position without a row has no stop.
 std::vector<ProtectedPosition> protected_positions(const NettingBook::State& state);
 
+// For a closed market: why an exit is made at the open only if a node runs then, although a stop or the broker's queue should
+// make it. Null if there is no such exit.
+const char* why_exit_needs_node(const NettingBook::State& state);
+
 // The functions below require `state.protection`.
 namespace netting {
+
+inline bool has_exit(const Member& member) { return member.wish.close != Quantity{}; }
 
 // Zero for dust.
 Direction direction_held(const NettingBook::State& state, const StopHolder& holder);

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 
+#include "actors/entry_obstacles.hpp"
 #include "actors/given_back.hpp"
 #include "actors/netting_book/protection.hpp"
 #include "actors/stop_level.hpp"
+#include "market/market_data/market_hours.hpp"
 
 namespace tally {
 namespace netting {
@@ -118,6 +120,7 @@ void record_stop_crossings(NettingBook::State& state) {
     } else if (!stop.crossed_at || state.mark_at < *stop.crossed_at ||
                (*stop.crossed_at < stop.terms.priced_at && stop.terms.priced_at <= state.mark_at)) {
       stop.crossed_at = state.mark_at;
+      stop.noticed_at.reset();
       book.asked_at.reset();
       book.asks = 0;
     }
@@ -143,9 +146,18 @@ void record_stop_check(NettingBook::State& state, const DeadlineReached& reached
   StopBook& book = *state.protection;
   book.settling = false;
   if (reached.name == stop_deadline) book.check_at.reset();
-  for (SourceStop& stop : book.stops)
+  for (SourceStop& stop : book.stops) {
     if (reached.name == std::string(stop_deadline) + ':' + std::string(stop.source.text())) stop.retry_at.reset();
+    if (stop.crossed_at && !stop.noticed_at) stop.noticed_at = reached.at;
+  }
   record_unrested(state, reached.at);
+}
+
+// Otherwise each retry would cancel the stop again, all night.
+void record_refused_exit(NettingBook::State& state, const Batch& rejected, OrderCause cause) {
+  if (cause == OrderCause::order_too_large || is_brief_obstacle(order_obstacle::code_of(cause))) return;
+  if (is_closed(state.closure, rejected.formed_at) && std::ranges::any_of(rejected.members, has_exit))
+    state.protection->refused_until = state.closure.opens_at;
 }
 
 void convert_stops(NettingBook::State& state, const PositionsConverted& converted) {

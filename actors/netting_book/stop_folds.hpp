@@ -26,6 +26,7 @@ void record_stop_returns(NettingBook::State& state, const IntentsReturned& retur
 void record_stop_crossings(NettingBook::State& state);
 void record_stop_deadline(NettingBook::State& state, const DeadlineSet& set);
 void record_stop_check(NettingBook::State& state, const DeadlineReached& reached);
+void record_refused_exit(NettingBook::State& state, const Batch& rejected, OrderCause cause);
 void convert_stops(NettingBook::State& state, const PositionsConverted& converted);
 
 }  // namespace tally::netting

@@ -4,6 +4,7 @@
 
 #include "actors/given_back.hpp"
 #include "actors/netting_book/stop_folds.hpp"
+#include "actors/rule_changes.hpp"
 #include "actors/stop_level.hpp"
 #include "market/market_data/market_hours.hpp"
 #include "messages/codes.hpp"
@@ -15,12 +16,18 @@ Direction direction_reduced(const Member& member) { return {static_cast<std::int
 
 Quantity tradable_part(const Member& member, Quantity lot) { return quantity_of(whole_lots(member.wanted(), lot), lot); }
 
-bool has_stalled(const StopOrder& order) { return order.batch.stalled || order.batch.in_doubt; }
-
 }  // namespace
 
 bool can_trade_now(const NettingBook::State& state, Time now) {
   return !is_closed(state.closure, now) && (!state.bounds || state.bounds->trades);
+}
+
+bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment) {
+  return queues_covered_exits(moment.rules) && is_closed(state.closure, moment.now) && state.bounds && state.bounds->trades;
+}
+
+bool queues_exits(const NettingBook::State& state, const Moment& moment) {
+  return takes_orders_while_closed(state, moment) && state.protection->refused_until != state.closure.opens_at;
 }
 
 bool StopGate::is_cancelled(const StopOrder& order) const {
@@ -80,7 +87,7 @@ Quantity StopGate::uncovered(const Member& member, const StopOrder& order) const
 Quantity StopGate::free_part(const Member& member, const OpenIntents& before) const {
   Quantity part = abs(tradable_part(member, state_.lot));
   for (const StopOrder& order : book_.orders) {
-    if (opposes(member, order)) part = std::min(part, has_stalled(order) ? abs(member.wish.close) : Quantity{});
+    if (opposes(member, order)) part = std::min(part, order.has_stalled() ? abs(member.wish.close) : Quantity{});
     part = std::min(part, uncovered(member, order));
   }
   const Direction direction = direction_reduced(member);
@@ -135,13 +142,28 @@ void StopGate::cancel_conflicts(const std::vector<Member>& members) {
     cancel_beyond(direction, net_position(state_, direction) - all.against(direction));
 }
 
+// A queued order stays open all night, and some brokers take no stop against it.
+std::vector<Member> StopGate::exits_to_queue(std::vector<Member> members) const {
+  const OpenIntents intents = open_intents(state_, true);
+  for (const WantedStop& wanted : wanted_stops(state_)) {
+    const StopOrder* order = open_stop_order(book_, wanted.stop->source);
+    const bool needs_successor = order && wanted.size != Quantity{} && wanted.size < order->leaves();
+    if (needs_successor && state_.bounds->stop_blocks_opposite && intents.along(order->direction()) != Quantity{}) return {};
+  }
+  std::erase_if(members, [&](const Member& member) {
+    return !has_exit(member) || std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return opposes(member, order); });
+  });
+  return members;
+}
+
 void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   return_refused(lane, members);
   if (book_.orders.empty()) return;
-  const bool is_open = can_trade_now(state_, moment_.now);
+  const bool is_open = can_trade_now(state_, moment_.now), queues = queues_exits(state_, moment_);
   if (is_open) cancel_conflicts(members);
+  if (queues) cancel_conflicts(exits_to_queue(members));
   const bool ends_soon =
-      std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return is_cancelled(order) && !has_stalled(order); });
+      std::ranges::any_of(book_.orders, [&](const StopOrder& order) { return is_cancelled(order) && !order.has_stalled(); });
 
   std::ranges::stable_sort(members, {}, [](const Member& member) { return std::pair(member.age == 0, member.age); });
   OpenIntents passed = admitted_;
@@ -150,7 +172,8 @@ void StopGate::admit(BatchKind lane, std::vector<Member>& members) {
   for (const Member& member : members) {
     Quantity part = tradable_part(member, state_.lot);
     if (const Quantity allowed = free_part(member, passed); allowed < abs(part)) {
-      if (is_open && ends_soon && lane == BatchKind::shared) return members.clear();  // they are still netted together
+      if ((is_open || queues) && ends_soon && lane == BatchKind::shared)
+        return members.clear();  // they are still netted together
       part = quantity_of(sign(part) * whole_lots(std::min(allowed, abs(member.wish.close)), state_.lot), state_.lot);
       if (!is_open || ends_soon || part == Quantity{} || is_below_venue_minimum(state_, abs(part), state_.mark)) continue;
       covered[member.wish.intent] = member.wanted() - part;

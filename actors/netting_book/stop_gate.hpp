@@ -1,8 +1,11 @@
 // The check of waiting intents against protective stops, just before their batch forms.
 //
 // An intent conflicts with a stop if it sells a covered quantity, takes the net position below the resting quantity, or opposes
-// the stop at a broker that rejects that. It then waits until the stop has ended and its last fill is booked. The stop is
-// cancelled only while the market is open. If the cancel stalls, the uncovered part of each exit goes ahead.
+// the stop at a broker that rejects that. It then waits until the stop has ended and its last fill is booked. If the cancel
+// stalls in an open market, the uncovered part of each exit goes ahead.
+//
+// In a closed market, a stop is cancelled only for an exit that the broker queues, and only if the stops of the remaining
+// positions can rest beside that order.
 #pragma once
 
 #include "actors/netting_book/protection.hpp"
@@ -11,6 +14,10 @@
 namespace tally::netting {
 
 bool can_trade_now(const NettingBook::State& state, Time now);
+// Whether the market is closed, and the broker takes orders for the open.
+bool takes_orders_while_closed(const NettingBook::State& state, const Moment& moment);
+// The same, and it has refused no exit in this closure. It requires `state.protection`.
+bool queues_exits(const NettingBook::State& state, const Moment& moment);
 
 // One per decision. It requires `state.protection`.
 class StopGate {
@@ -31,6 +38,7 @@ class StopGate {
                    const std::function<Quantity(const Member&)>& part);
   void return_refused(BatchKind lane, std::vector<Member>& members);
   void cancel_conflicts(const std::vector<Member>& members);
+  std::vector<Member> exits_to_queue(std::vector<Member> members) const;
   bool exceeds_position(const Member& member) const;
   bool is_beyond_level(const Member& member) const;
   bool opposes(const Member& member, const StopOrder& order) const;

@@ -60,12 +60,15 @@ bool is_crossed_only_by_split(const NettingBook::State& state, const SourceStop&
 }
 
 // When the node triggers a crossed stop itself. If all of it rests, the broker first gets the time of a market order.
-std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, Time now) {
+// In a closed market, the close may be hours old, so that time is left for the report of a fill.
+std::optional<Time> watched_trigger_time(const NettingBook::State& state, const SourceStop& stop, const Moment& moment) {
+  const Time now = moment.now;
   if (!stop.crossed_at || stop.triggered || !level_of(state, stop.terms)) return std::nullopt;
   if (is_crossed_only_by_split(state, stop)) return std::nullopt;
   if (stop.retry_at && stop.failures == 1) return std::min(*stop.retry_at, *stop.crossed_at + stop_renewal_ns);
   const StopOrder* order = open_stop_order(*state.protection, stop.source);
   if (!order || order->leaves() < held_under(state, stop)) return now;
+  if (queues_exits(state, moment)) return stop.noticed_at ? std::optional(*stop.noticed_at + order_stall_ns) : std::nullopt;
   const bool clock_set_back = now < order->batch.formed_at;
   const Time from = clock_set_back ? *stop.crossed_at : std::max(*stop.crossed_at, order->batch.formed_at);
   return time_after_open(from, order_stall_ns, std::span(&state.closure, 1));
@@ -87,7 +90,8 @@ class StopUpkeep {
       }
       if (order) resize(*order, wanted);
       if (is_unrested(book_, wanted) != wanted.stop->unrested_since.has_value()) wake_at(moment_.now);
-      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_.now); due && has_come(*due)) any_crossed = true;
+      if (wanted.stop->crossed_at && !wanted.stop->noticed_at && queues_exits(state_, moment_)) wake_at(moment_.now);
+      if (const auto due = watched_trigger_time(state_, *wanted.stop, moment_); due && has_come(*due)) any_crossed = true;
     }
     if (any_crossed) report_crossing();
     if (is_waiting() && is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
@@ -108,7 +112,7 @@ class StopUpkeep {
     if (stop.retry_at || (stop.crossed_at && stop.was_placed)) return false;
     if (may_hide_split(state_)) return false;  // the old level could trigger at once
     if (state_.bounds && state_.bounds->stop_blocks_opposite && intents_.along(stop.terms.direction) != Quantity{}) return false;
-    if (state_.open.empty()) return true;
+    if (state_.open.empty() || takes_orders_while_closed(state_, moment_)) return true;
     const Time since = std::min(state_.open.back().formed_at, stop.unrested_since.value_or(moment_.now));
     const bool clock_set_back = moment_.now < since;
     return clock_set_back || has_come(since + fill_gathering_ns);
@@ -133,7 +137,8 @@ class StopUpkeep {
     if (order.direction() != wanted.stop->terms.direction || order.leaves() == wanted.size) return;
     if (!order.rests() || wanted.stop->triggered || book_.unsupported || is_waiting() || !may_send(*wanted.stop)) return;
     if (is_closed(state_.closure, moment_.now)) wake_at(state_.closure.opens_at);
-    if (can_trade_now(state_, moment_.now)) gate_.cancel(order);
+    const bool grows = wanted.size > order.leaves();  // for example after a queued exit has ended unfilled
+    if (can_trade_now(state_, moment_.now) || (grows && takes_orders_while_closed(state_, moment_))) gate_.cancel(order);
   }
 
   void report_crossing() {
@@ -222,7 +227,7 @@ void NettingBook::decide(const State& state, const StopCrossingConfirmed& confir
   if (!state.protection || confirmed.price != state.mark) return;
   std::uint64_t number = state.protection->triggers;
   for (const SourceStop& stop : state.protection->stops) {
-    const auto due = netting::watched_trigger_time(state, stop, moment.now);
+    const auto due = netting::watched_trigger_time(state, stop, moment);
     if (!due || *due > moment.now) continue;
     // A price from before the entry proves nothing. If the entry's time is in the future, the clock was wrong then.
     if (state.mark_at < stop.terms.priced_at && stop.terms.priced_at <= moment.now) continue;

@@ -26,11 +26,12 @@ struct SourceStop {
   bool was_placed = false;
   std::optional<Time> unrested_since{};  // since when less rests than should
   std::optional<Time> retry_at{};
-  std::uint32_t failures = 0;  // since an order last ended without a rejection
-  bool refused = false;        // the same, and an alert was raised
+  std::uint32_t failures = 0;        // since an order last ended without a rejection
+  bool refused = false;              // the same, and an alert was raised
+  std::optional<Time> noticed_at{};  // of the first check since `crossed_at`, which is the time of a price
 };
 BOOST_DESCRIBE_STRUCT(SourceStop, (),
-                      (source, terms, crossed_at, triggered, was_placed, unrested_since, retry_at, failures, refused))
+                      (source, terms, crossed_at, triggered, was_placed, unrested_since, retry_at, failures, refused, noticed_at))
 
 struct StopOrder {
   Batch batch{};  // its members are the owners
@@ -43,6 +44,7 @@ struct StopOrder {
   Direction direction() const { return {static_cast<std::int8_t>(batch.side == Side::sell ? 1 : -1)}; }
   Quantity leaves() const { return quantity_of(batch.leaves(), batch.lot); }
   bool rests() const { return accepted && !batch.in_doubt; }
+  bool has_stalled() const { return batch.stalled || batch.in_doubt; }
 };
 BOOST_DESCRIBE_STRUCT(StopOrder, (), (batch, source, level, by, decided_at, accepted))
 
@@ -61,9 +63,10 @@ struct StopBook {
   std::optional<Time> check_at{};  // of the next deadline
   std::optional<Time> asked_at{};  // of the last StopLevelCrossed
   std::uint32_t asks = 0;          // in a row
+  Time refused_until{};            // the end of the last closure in which the broker refused an exit
 };
 BOOST_DESCRIBE_STRUCT(StopBook, (),
                       (product, holders, offered, stops, orders, ended, planned, triggers, unsupported, settling, quote, check_at,
-                       asked_at, asks))
+                       asked_at, asks, refused_until))
 
 }  // namespace tally

@@ -314,6 +314,10 @@ void RiskAuthority::decide(const State& state, const ShardStarted& started, cons
     out(AlertTriggered{Code::CLOCK_SET_BACK, Severity::info, started.node,
                        "The account's time was " + std::to_string(started.set_back_ns / ns_per_s) + " s ahead, and was set back.",
                        moment.now});
+  if (started.set_back_ns <= 0 || !sets_back_netting_times(moment.rules)) return;
+  ClockSetBack correction{started.at, started.set_back_ns};
+  for (const auto& [product, risk] : state.products) correction.products.push_back(product);
+  out(std::move(correction));
 }
 
 void RiskAuthority::decide(const State& state, const ClockChecked&, const Moment& moment, Out<Events>& out) {

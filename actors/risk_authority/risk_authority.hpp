@@ -56,7 +56,7 @@ struct RiskAuthority {
                         AccountConfigured, CashAttributed, PositionsConverted, PositionsSettled, ClosingMarksRecorded, ClockChecked>;
   using Events = events<RiskApproved, RiskRejected, ReservationReleased, LimitsChanged, TradingHalted, RearmRequested,
                         TradingRearmed, AlertTriggered, CommandDenied, DeadlineSet, LimitViolated, OpeningsCancelRequested,
-                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed>;
+                        EntriesUnblocked, EntriesCancelled, StopCrossingConfirmed, ClockSetBack>;
   using State = RiskState;
   static State shown(State state);  // for people: as it is, without each old key
 
@@ -122,6 +122,7 @@ struct RiskAuthority {
 
   // Its own events.
   static void evolve(State&, const StopCrossingConfirmed&) {}
+  static void evolve(State&, const ClockSetBack&) {}
   static void evolve(State&, const RiskApproved&);
   static void evolve(State&, const RiskRejected&);
   static void evolve(State&, const ReservationReleased&);

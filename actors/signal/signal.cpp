@@ -172,6 +172,7 @@ void Signal::evolve(State& state, const SignalReceived& signal) {
   if (signal.direction.value != 0 && (known || !signal.subscriptions.empty() || state.directions.size() < directions_max))
     state.directions.emplace(signal.source, Said{signal.direction, signal.stop_loss_ratio});
   record_opening(state, signal);
+  state.priced.reset();
   if (state.retries.waiting.empty()) state.retries.early = 0;
 }
 

@@ -22,14 +22,16 @@ namespace tally {
 
 struct Signal {
   static constexpr EntityKind kind = EntityKind::signal;
-  static constexpr int reducer_version = 6;
+  static constexpr int reducer_version = 7;
   using Inputs = inputs<SendSignal, MarkCaptured, ProductDefined, SubscriptionUpdated, PositionsConverted, EntryDeferred,
                         EntryExpired, EntriesUnblocked, MarketHoursReported, InstrumentReported, PriceReached,
-                        DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered>;
+                        DeadlineReached, LateEntryRequested, QuoteCaptured, InstructionsApplied, StopTriggered, SignalPriced>;
   using Events = events<SignalReceived, CommandDenied, ProductTermsApplied, DeadlineSet, EntriesDue, AlertTriggered,
                         LateEntryGranted, QuoteApplied, StopLevelSet>;
 
   static constexpr std::size_t directions_max = 1'024;  // beyond this, only sources with a subscription are added
+
+  static constexpr std::size_t conversions_max = 4;
 
   struct Said {
     Direction direction;
@@ -87,6 +89,8 @@ struct Signal {
     std::vector<StopInstruction> stops{};
     std::vector<StopInstruction> previous_stops{};
     std::uint64_t stop_levels = 0;
+    std::optional<SignalPriced> priced{};            // for the signal that follows
+    std::vector<PositionsConverted> conversions{};  // the last splits and spin-offs, without their rows
   };
 
   static void watches(const State& state, PriceWatch& out);
@@ -124,6 +128,7 @@ struct Signal {
   static void evolve(State& state, const DeadlineSet& set) { state.retries.timer_at = set.at; }
   static void evolve(State& state, const InstructionsApplied& applied);
   static void evolve(State& state, const StopTriggered& stop);
+  static void evolve(State& state, const SignalPriced& priced) { state.priced = priced; }
   static void evolve(State& state, const StopLevelSet& set) { state.stop_levels = set.number; }
 };
 BOOST_DESCRIBE_STRUCT(Signal::Opening, (), (direction, ratio, mark, mark_at, decided_at, spun_off))
@@ -133,7 +138,8 @@ BOOST_DESCRIBE_STRUCT(Signal::Retries, (),
 BOOST_DESCRIBE_STRUCT(Signal::Said, (), (direction, stop_loss_ratio))
 BOOST_DESCRIBE_STRUCT(Signal::State, (),
                       (lot, multiplier, mark, mark_source, mark_at, subscribers, owners, answered, keys_kept_ns, rate, terms,
-                       terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels))
+                       terms_applied, is_pair, directions, retries, tick, quote, openings, stops, previous_stops, stop_levels,
+                       priced, conversions))
 
 // Passes the captured quote on, if there is one. It precedes the event that makes these subscriptions size their entries.
 void apply_quote(const Signal::State& state, const std::vector<SubscriptionId>& subscriptions, const Moment& moment,

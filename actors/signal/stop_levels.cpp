@@ -16,11 +16,6 @@ StopTerms stop_terms_of(const Signal::Opening& opening, const StopInstruction& i
   return terms;
 }
 
-Signal::Opening opening_by(const SignalReceived& signal) {
-  return {signal.direction, signal.stop_loss_ratio, signal.mark, signal.mark_at,
-          signal.window ? signal.window->from : signal.received_at};
-}
-
 void convert_opening(Signal::Opening& opening, const PositionsConverted& converted) {
   if (opening.mark_at > converted.effective_at) return;
   if (converted.kind == FactKind::split) {
@@ -33,13 +28,23 @@ void convert_opening(Signal::Opening& opening, const PositionsConverted& convert
   opening.spun_off = opening.mark - *terms.level;
 }
 
+Signal::Opening opening_by(const Signal::State& state, const SignalReceived& signal) {
+  Signal::Opening opening{signal.direction, signal.stop_loss_ratio, signal.mark, signal.mark_at,
+                          signal.window ? signal.window->from : signal.received_at};
+  if (!state.priced || state.priced->source != signal.source || state.priced->key != signal.key) return opening;
+  opening.mark = state.priced->price;
+  opening.mark_at = state.priced->at;
+  for (const PositionsConverted& converted : state.conversions) convert_opening(opening, converted);
+  return opening;
+}
+
 }  // namespace
 
 void apply_stop_level(const Signal::State& state, const SignalReceived& signal, std::optional<SubscriptionId> late_entrant,
                       Out<Signal::Events>& out) {
   const auto instruction = std::ranges::find(state.stops, signal.source, &StopInstruction::source);
   if (instruction == state.stops.end() || signal.direction.value == 0) return;
-  Signal::Opening opening = opening_by(signal);
+  Signal::Opening opening = opening_by(state, signal);
   if (const auto known = state.openings.find(signal.source); late_entrant && known != state.openings.end()) {
     const Time now = opening.decided_at;
     opening = known->second.first;
@@ -55,13 +60,16 @@ void record_opening(Signal::State& state, const SignalReceived& signal) {
     return;
   }
   Signal::Openings& known = state.openings[signal.source];
-  known.latest = opening_by(signal);
+  known.latest = opening_by(state, signal);
   if (std::exchange(known.stopped, false) || known.first.direction != signal.direction) known.first = known.latest;
 }
 
 void convert_openings(Signal::State& state, const PositionsConverted& converted) {
   for (auto& [source, known] : state.openings)
     for (Signal::Opening* opening : {&known.first, &known.latest}) convert_opening(*opening, converted);
+  if (converted.kind != FactKind::split && converted.kind != FactKind::spin_off) return;
+  if (state.conversions.size() == Signal::conversions_max) state.conversions.erase(state.conversions.begin());
+  state.conversions.emplace_back(converted).rows.clear();
 }
 
 // A flat source gets terms without a direction, so that the book tracks its subscriptions before they trade.

@@ -195,6 +195,57 @@ TEST_CASE("A protective stop does not wait for an order from before the clock wa
   }
 }
 
+TEST_CASE("The book's timers keep their remaining time if the clock is set back") {
+  TwoHolders book;
+  const auto set_back = [&] {
+    book.wait_ms(-3'600'000);
+    return book.give({ClockSetBack{book.now, 3'600 * ns_per_s, {book.product()}}});
+  };
+  SECTION("an entry's expiry") {
+    book.exit("a");
+    book.approve(2);
+    IntentCreated entry = book.wish("c", "0", "5");
+    entry.expires_at = book.now + 60 * ns_per_s;
+    book.give({entry});
+    CHECK(set_back().empty());
+    book.wait_ms(65'000);
+    CHECK(book.give({book.reached(entry_expiry_deadline)}) == Lines{"returned P#0 ENTRY_EXPIRED c#1=5"});
+  }
+  SECTION("the wait for a risk check") {
+    book.exit("a");
+    set_back();
+    book.wait_ms(10'001);
+    CHECK(book.give({book.mid("100")}) == Lines{"returned P#2 NOT_JUDGED a#2=-40"});
+  }
+  SECTION("the time for which a returned exit counts as retried") {
+    book.trade_by_hand("-40");
+    book.exit("a");
+    set_back();
+    CHECK(netting::held_exits(book.state(), book.now + 180 * ns_per_s).size() == 1);
+    CHECK(netting::held_exits(book.state(), book.now + 181 * ns_per_s).empty());
+  }
+  SECTION("the age of the mid price") {
+    set_back();
+    book.wait_ms(5'001);
+    book.give({book.wish("a", "-40", "0", 2), book.wish("c", "0", "5")});
+    CHECK(book.approve(2) == Lines{"deadline mid:P#2 in 0"});
+  }
+  SECTION("a stop that does not rest, and whose level is crossed") {
+    const IntentCreated owner = book.wish("a", "0", "40");
+    const StopTerms terms{.direction = {1}, .level = price("90")};
+    const auto check_stops = [&] { return book.step({book.reached(std::string(netting::stop_deadline))}); };
+    book.step(
+        {PositionProtected{owner.intent.subscription, 1, owner.investor, owner.source, book.product(), qty("40"), false, terms}});
+    check_stops();
+    book.step({MarkCaptured{book.product(), price("89"), "test", book.now, {}}});
+    set_back();
+    CHECK(book.state().protection->stops.at(0).unrested_since == book.now);
+    book.wait_ms(15'000);
+    check_stops();
+    CHECK(book.state().protection->asks == 1);
+  }
+}
+
 TEST_CASE("A stalled entry gives way to an opposite exit, and is sent again after it") {
   TwoHolders book;
   book.give({book.wish("c", "0", "5")});

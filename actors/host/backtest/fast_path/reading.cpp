@@ -104,8 +104,9 @@ class StateReader {
 
   // The product has had at most one subscription.
   bool take(ProductId, const Signal::State& state) {
-    return sets_only<"lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings">(
-               state) &&
+    return sets_only<
+               "lot multiplier mark mark_source mark_at subscribers owners answered keys_kept_ns directions tick openings "
+               "conversions">(state) &&
            state.owners.size() <= 1;
   }
 
