@@ -249,6 +249,8 @@ void AccountNode::start_strategies(bool files_at_start) {
   ports.record = [this](std::vector<Message> messages, const std::string& producer) {
     steps_->await_close();
     const auto answer = std::make_shared<std::promise<Outcome>>();
+    if (!can_say(SignalPriced{}))
+      std::erase_if(messages, [](const Message& one) { return std::holds_alternative<SignalPriced>(one); });
     for (Message& message : messages) fit_to_format(message);
     for (const Message& message : messages) fetch_prices_for(message);
     if (!std::ranges::all_of(messages, [this](const Message& message) { return can_say(message); })) {

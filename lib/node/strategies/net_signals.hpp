@@ -13,7 +13,8 @@ namespace tally {
 
 struct WaitingIntent {
   StrategyIntent intent{};
-  Time bar_end{};  // when its anchor bar was known to be complete
+  Time bar_end{};                       // when its anchor bar was known to be complete
+  std::optional<MarkCaptured> close{};  // of that bar, for an entry. A role that trades contracts may read another product
 };
 
 // For each intent of one strategy, whether it is sent. At most one per product is: the first exit if the product ends flat, and

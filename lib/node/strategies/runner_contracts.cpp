@@ -13,8 +13,13 @@ void StrategyWorker::open_desk(const std::vector<StrategySetting>& settings) {
   desk_.emplace(ContractRoller::Ports{
       [this](SignalSourceId strategy, std::vector<Message> facts, Time now) {
         if (auto* signal = std::get_if<SendSignal>(&facts.front()); signal && signal->direction.value != 0 && ports_.live) {
-          const Time from = signal->roll ? now : std::get<StrategyIntent>(facts.back()).anchor_closed_at;
-          signal->window = EntryWindow{from, expiry_of(*slot_of(strategy), signal->product, from)};
+          const Slot& slot = *slot_of(strategy);
+          const auto& intent = std::get<StrategyIntent>(facts.back());
+          const Time from = signal->roll ? now : intent.anchor_closed_at;
+          signal->window = EntryWindow{from, expiry_of(slot, signal->product, from)};
+          if (const auto decided = slot.contract_intents.find(intent.role);
+              decided != slot.contract_intents.end() && decided->second.intent.anchor_closed_at == from)
+            add_signal_price(*signal, decided->second.close, facts);
         }
         throw_if_not_recorded(recorded(std::move(facts), strategy_producer(strategy)));
       },

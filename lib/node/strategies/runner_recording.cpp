@@ -62,7 +62,7 @@ bool StrategyWorker::record_intents(Slot& slot) {
 bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
   lock_switches(slot).unlock();  // the account denies an entry that a later switch overtakes
   StrategyMember& member = slot.member;
-  const auto& [intent, bar_end] = slot.intents.front();
+  const auto& [intent, bar_end, close] = slot.intents.front();
   const bool of_contract = desk_ && desk_->takes(intent), is_entry = intent.direction.value != 0;
   const Time expiry = expiry_of(slot, intent.product, bar_end);
   const bool is_late = is_net && is_entry && ports_.now() > expiry;
@@ -77,11 +77,13 @@ bool StrategyWorker::record_next_intent(Slot& slot, bool is_net) {
   }
   std::vector<Message> messages;
   if (sends) messages.emplace_back(signal);
+  if (sends) add_signal_price(signal, close, messages);
   messages.emplace_back(intent);
   messages.insert(messages.end(), models_.told().begin(), models_.told().end());
   if (!try_record(std::move(messages), strategy_producer(intent.strategy), "an intent")) return false;
   models_.forget_told();
   if (sends) member.take_signal(signal);
+  if (of_contract) slot.contract_intents[intent.role] = slot.intents.front();
   if (of_contract) desk_->fold(intent.strategy, intent);
   if (is_late) {
     ++member.late_openings;

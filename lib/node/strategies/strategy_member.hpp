@@ -100,6 +100,7 @@ class StrategyMember {
   Direction direction(std::uint32_t role) const;
   std::optional<WarmUpShortfall> shortfall() const { return warm_up_shortfall(strategy_, needs_, state_.steps); }
   std::vector<StrategyProgress::Product> products() const;
+  bool reads(ProductId product) const { return supply_.contains(product); }
   // The cause and its remedy, if a product has only bars of an unusable length. `interval` is that of the coming bars, if known.
   std::string unusable_bars(const std::string& interval = {}) const;
 

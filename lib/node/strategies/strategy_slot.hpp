@@ -2,6 +2,7 @@
 #pragma once
 
 #include "node/strategies/net_signals.hpp"
+#include "node/strategies/recent_closes.hpp"
 #include "node/strategies/strategy_worker.hpp"
 #include "node/strategies/warm_up_sources.hpp"
 
@@ -41,7 +42,14 @@ struct StrategyCursor {
   Time checkpointed{INT64_MIN};
   std::vector<StrategyPosition> checkpointed_positions{};
   bool needs_full_checkpoint = false;
-  bool has_new_intents = false;  // since the last checkpoint
+  bool has_new_intents = false;                             // since the last checkpoint
+  RecentCloses closes{};                                    // on the live clock
+  std::map<std::string, WaitingIntent> contract_intents{};  // the last one of each role that trades contracts
+
+  void add_intent(const StrategyIntent& intent, Time bar_end) {
+    const bool is_entry = intent.direction.value != 0;
+    intents.push_back({intent, bar_end, is_entry ? closes.as_of(intent.product, intent.anchor_closed_at) : std::nullopt});
+  }
 };
 
 struct StrategyWorker::Slot : StrategyCursor {

@@ -306,14 +306,15 @@ void StrategyWorker::take(Slot& slot, const BarObserved& bar, const std::optiona
   }
   try {
     if (follows_lost_history(slot.member, *read, ports_) &&
-        std::ranges::count(slot.member.supervisor().alerts(), RuleId(Code::BARS_MISSED), &AlertTriggered::rule) == 0)
+        std::ranges::count(slot.member.supervisor().alerts(), Code::BARS_MISSED, &AlertTriggered::rule) == 0)
       raise(slot, Code::BARS_MISSED, Severity::warning,
             "the broker has no bars from " + iso_time(slot.member.last_bar()) + " to " + iso_time(bar.opened_at) +
                 ". The strategy continues without them. Check whether it missed an exit");
     advise(slot, *read);
+    if (ports_.live && slot.member.reads(read->product)) slot.closes.take(read->product, bar);
     for (StrategyIntent& intent : slot.member.take(*read, slot.learn, slot.record)) {
       intent.tape = place;
-      slot.intents.push_back({intent, slot.member.completed_at(intent)});
+      slot.add_intent(intent, slot.member.completed_at(intent));
     }
   } catch (...) {
     begun_ = false;  // half taken is of no use
@@ -340,7 +341,7 @@ bool StrategyWorker::finish_backlog() {
     lock_switches(*slot).unlock();
     close_steps(*slot);
     for (const StrategyIntent& intent : slot->member.supervise(ports_.live ? ports_.now().ns / ns_per_ms : steady_ms()))
-      slot->intents.push_back({intent, intent.anchor_closed_at});
+      slot->add_intent(intent, intent.anchor_closed_at);
     record_intents(*slot);
     if (ports_.live) send_missing_exits(*slot);
   }
@@ -366,7 +367,7 @@ void StrategyWorker::close_steps(Slot& slot) {
   if (const auto end = slot.member.period_end(); end && closed < *end && has_all_bars(slot, *end)) closed = *end;
   for (StrategyIntent& intent : slot.member.close_steps(closed)) {
     if (slot.last) intent.tape = place_of(*slot.last);
-    slot.intents.push_back({intent, intent.anchor_closed_at});
+    slot.add_intent(intent, intent.anchor_closed_at);
   }
 }
 
