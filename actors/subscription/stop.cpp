@@ -1,16 +1,26 @@
-// What a subscription does about the stop distance of its open position: marks alone never close, they warn, once a position.
+// What a subscription does about the stop distance of its open position: it closes nothing, and raises one alert.
+// The source may be about to exit at the same price, so the node decides whether that needs a warning (stop_distance_watch.hpp).
 #include <algorithm>
 
+#include "actors/rule_changes.hpp"
 #include "actors/subscription/legacy_wording.hpp"
 #include "actors/subscription/wishes.hpp"
 
 namespace tally {
 
 std::string rules::stop_loss_crossed_text(std::uint16_t rules_version, Price mark) {
+  if (notes_crossed_stop_distance(rules_version))
+    return "the mark price " + mark.text() + " has crossed the stop distance of the position";
   return worded(
       rules_version, legacy::stop_loss_crossed,
       "the mark price {} has crossed the stop distance of the open position. No stop order exists, so the position stays open",
       mark);
+}
+
+std::optional<Money> loss_at_stop_distance(const Subscription::State& state) {
+  if (!state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
+  if (state.stop && state.stop->terms && state.stop->terms->level) return std::nullopt;  // the netting book enforces it
+  return scaled(abs(cost_basis(state.lots, state.multiplier)), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
 }
 
 namespace wishes {
@@ -18,10 +28,8 @@ namespace {
 
 // The position's signed market value at the stop distance, which only raises an alert; none if there is no stop ratio.
 std::optional<Money> worth_at_stop(const State& state) {
-  if (state.stop_alerted || !state.stop_loss_ratio || state.lots.empty()) return std::nullopt;
-  if (state.stop && state.stop->terms && state.stop->terms->level) return std::nullopt;  // the netting book enforces it
-  const Money cost = cost_basis(state.lots, state.multiplier);
-  return cost - scaled(abs(cost), *state.stop_loss_ratio, Ratio::whole(1), Rounding::up);
+  const auto loss = state.stop_alerted ? std::nullopt : loss_at_stop_distance(state);
+  return loss ? std::optional(cost_basis(state.lots, state.multiplier) - *loss) : std::nullopt;
 }
 
 Money worth(const State& state) { return notional(state.price, state.position, state.multiplier); }
@@ -31,7 +39,8 @@ Money worth(const State& state) { return notional(state.price, state.position, s
 void warn_of_crossed_stop(const State& state, const Moment& moment, Outlet& out) {
   const auto stop = worth_at_stop(state);
   if (!stop || worth(state) > *stop) return;
-  out(AlertTriggered{rules::stop_loss_crossed, Severity::warning, std::string(moment.self.text()),
+  const Severity severity = notes_crossed_stop_distance(moment.rules) ? Severity::info : Severity::warning;
+  out(AlertTriggered{rules::stop_loss_crossed, severity, std::string(moment.self.text()),
                      rules::stop_loss_crossed_text(moment.rules, state.price), moment.now});
 }
 

@@ -416,4 +416,7 @@ bool held_flat(const Subscription::State& state);
 // Holds what its latest signal does not want: a position against it, or any where it is held flat.
 bool unwanted(const Subscription::State& state);
 
+// The loss at which the open position reaches its stop distance. None if it has no stop ratio, or has a protective stop.
+std::optional<Money> loss_at_stop_distance(const Subscription::State& state);
+
 }  // namespace tally

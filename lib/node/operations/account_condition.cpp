@@ -125,7 +125,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
     if (!state.investor.empty() && (state.terms.active || state.position != Quantity{})) condition.traded.insert(state.product);
     if (state.position == Quantity{}) return;
     held.insert(state.product);
-    if (state.loss_limit && abs(state.position) >= state.lot) condition.watched.insert(state.product);
+    if (state.loss_limit && abs(state.position) >= state.lot) condition.loss_limited.insert(state.product);
     condition.holding_sources.insert(state.source);
   });
   reading.for_each<NettingBook>([&](Symbol key, const NettingBook::State& book) {
@@ -150,6 +150,7 @@ AccountCondition read_account_condition(const Journal& journal, Symbol account, 
   add_drift_problems(reading, account, now, condition);
   condition.alert_causes = present_alert_causes(reading, account, fold.facts().attempts);
   add_protection(reading, account, market, condition);
+  condition.crossed = crossed_positions(reading, fold.facts().stop_crossings);
   add_entry_obstacle(reading, account, market, condition);
   return condition;
 }

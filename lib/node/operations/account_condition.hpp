@@ -8,6 +8,7 @@
 #include "node/operations/idle_subscriptions.hpp"
 #include "node/operations/position_gaps.hpp"
 #include "node/operations/status_fold.hpp"
+#include "node/operations/stop_distance_watch.hpp"
 #include "node/views/protection.hpp"
 #include "persistence/journal.hpp"
 
@@ -31,8 +32,10 @@ struct AccountCondition {
   std::vector<PositionGap> gaps{};
   ProtectionView protection{};  // its positions only if a source has a stop instruction
   Money minimum_unit = one_cent;
-  std::set<ProductId> watched{};  // a stop, a loss limit or the close-out triggers only when the node sees their prices
-  std::set<ProductId> guarded{};  // a watched stop or the close-out depends on their prices
+  std::set<ProductId> guarded{};                          // a watched stop or the close-out depends on their prices
+  std::set<ProductId> loss_limited{};                     // held by a subscription with a loss limit
+  std::map<ProductId, std::string> exits_needing_node{};  // if the market is closed, with the reason
+  std::vector<CrossedPosition> crossed{};
 };
 
 // Replays the journal from its last snapshot, and advances `fold`.

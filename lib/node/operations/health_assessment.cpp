@@ -197,7 +197,9 @@ void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
 
 // An exit that the node watches needs a price that is current, confirmed, and not put in doubt by a reconciliation break.
 void mark_blocked_watches(const AccountCondition& account, HostedHealth& health) {
-  const auto is_watched = [&](const std::string& product) { return account.watched.contains(ProductId(product)); };
+  const auto is_watched = [&](const std::string& product) {
+    return account.guarded.contains(ProductId(product)) || account.loss_limited.contains(ProductId(product));
+  };
   for (HealthProblem& problem : health.problems) {
     const bool doubts_price = problem.code == Code::PRICE_UNCONFIRMED || problem.code == Code::DRIFT_OPEN;
     const bool lacks_price = problem.code == Code::PRICES_STALE && std::ranges::any_of(health.stale_products, is_watched);
@@ -267,7 +269,7 @@ HostedHealth assess_health(const HealthObservations& seen) {
   const auto open_ns = [&](ProductId product, Time since) {
     return open_time_between(since, seen.now, expected_closures(seen, product));
   };
-  add_protection_health(seen.account, seen.market, open_ns, health);
+  add_protection_health(seen.account, seen.market, seen.now, open_ns, health);
   add_key_problem(seen, health);
   mark_blocked_watches(seen.account, health);
   return health;

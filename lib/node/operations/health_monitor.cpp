@@ -10,6 +10,7 @@
 #include "node/core/alert_causes.hpp"
 #include "node/account/marks/live_marks.hpp"
 #include "node/operations/operator_tasks.hpp"
+#include "node/operations/protection_health.hpp"
 #include "node/storage/starting_point.hpp"
 #include "node/strategies/strategy_runner.hpp"
 
@@ -120,8 +121,10 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
   if (seen.knows_hours && seen.bars.interval.empty()) quote_products_without_bars();
   if (const std::vector<ProductId> rates = rates_to_quote(seen); seen.knows_hours && !rates.empty())
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
-  if (seen.knows_hours && !condition_.guarded.empty())  // the next bar may be a day away
-    node_.live_marks()->quotes().refresh(std::vector(condition_.guarded.begin(), condition_.guarded.end()), PriceNeed::watch);
+  if (const std::vector<ProductId> products = protected_products(condition_); seen.knows_hours && !products.empty())
+    node_.live_marks()->quotes().refresh(products, PriceNeed::watch);  // the next bar may be a day away
+  if (auto warnings = stop_distances_.check(seen, Clock::now(), condition_current_at_); !warnings.empty())
+    node_.node().submit(node_.account(), std::vector<Message>(warnings.begin(), warnings.end()), node_.name());
   HostedHealth health = assess_health(seen);
   const StatusFacts& facts = fold_.facts();
   health.alerts_checked_through = alerts_checked_through_.ns;
@@ -136,7 +139,9 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
 
 void HealthMonitor::refresh_condition() {
   if (is_awaited_.exchange(false)) refresh_not_before_ = {};
+  const auto checked_at = Clock::now();
   const Offset committed = node_.journal().committed(node_.account());
+  if (committed == condition_as_of_) condition_current_at_ = checked_at;
   if (committed == condition_as_of_ || (Clock::now() < refresh_not_before_ && !clock_is_shifted())) return;
   fold_.advance(node_.journal(), node_.account());  // first, so that the condition covers the cause of each alert
   const Time newest_alert_at = fold_.facts().newest_alert_at;
@@ -144,6 +149,7 @@ void HealthMonitor::refresh_condition() {
   condition_ = read_account_condition(node_.journal(), node_.account(), node_.market(), node_.time().now(), fold_);
   alerts_checked_through_ = newest_alert_at;
   condition_as_of_ = committed;
+  condition_current_at_ = checked_at;
   refresh_not_before_ = began + refresh_pause_factor * (Clock::now() - began);
 }
 

@@ -55,9 +55,11 @@ class HealthMonitor {
   std::optional<std::set<SignalSourceId>> recorded_strategies_;
   std::optional<UserLog> users_;
   TokenWatch tokens_;
+  StopDistanceWatch stop_distances_;
   StatusFold fold_;
   AccountCondition condition_;
   Offset condition_as_of_ = 0;
+  Clock::time_point condition_current_at_{};
   Time alerts_checked_through_{};
   Clock::time_point refresh_not_before_{};
   Worker worker_;

@@ -2,6 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/netting_book/protection.hpp"
 #include "actors/treasury/treasury.hpp"
 #include "messages/codes.hpp"
 #include "node/core/alert_causes.hpp"
@@ -37,6 +38,16 @@ void add_margin_health(const ProtectionView& protection, HostedHealth& health) {
   }
 }
 
+void add_exits_needing_node(const AccountCondition& condition, const MarketView& market, Time now, HostedHealth& health) {
+  for (const auto& [product, reason] : condition.exits_needing_node) {
+    const std::vector<MarketClosure> closures = market.closures(product);
+    if (closures.empty() || !is_closed(closures.back(), now)) continue;
+    health.problems.push_back(problem_of(
+        Code::EXIT_NEEDS_NODE, fmt::format("An exit in {} needs a running node at the next open: {}.", product.text(), reason),
+        std::string(product.text())));
+  }
+}
+
 }  // namespace
 
 void add_protection(ShardReading& reading, Symbol account, const MarketView& market, AccountCondition& condition) {
@@ -50,25 +61,33 @@ void add_protection(ShardReading& reading, Symbol account, const MarketView& mar
     for (const MarginRow& row : protection.margins)
       for (const auto& [product, position] : treasury.accounts[treasury.account_index.at(row.investor)].positions)
         condition.guarded.insert(product);
-  condition.watched.insert(condition.guarded.begin(), condition.guarded.end());
   std::erase_if(protection.margins, [](const MarginRow& row) { return row.status == MarginStatus::sufficient; });
   if (protection.instructions.stops.empty()) return;
   protection.positions = position_stops(reading, account, marks);
   for (const PositionStop& row : protection.positions)
-    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot) {
+    if (row.watched != Quantity{} && row.watched >= treasury.markets.at(row.product).terms.lot)
       condition.guarded.insert(row.product);
-      condition.watched.insert(row.product);
-    }
+  reading.for_each<NettingBook>([&](Symbol product, const NettingBook::State& book) {
+    if (const char* reason = why_exit_needs_node(book)) condition.exits_needing_node.emplace(ProductId(product), reason);
+  });
   std::ranges::stable_sort(protection.positions, {}, [&](const PositionStop& row) {
     return std::tuple(!row.unrested_since, protection.instructions.stop_of(row.source) == nullptr, row.distance);
   });
 }
 
-void add_protection_health(const AccountCondition& condition, const MarketView& market,
+std::vector<ProductId> protected_products(const AccountCondition& condition) {
+  std::set<ProductId> products = condition.guarded;
+  for (const PositionStop& row : condition.protection.positions)
+    if (row.level) products.insert(row.product);
+  return {products.begin(), products.end()};
+}
+
+void add_protection_health(const AccountCondition& condition, const MarketView& market, Time now,
                            const std::function<std::int64_t(ProductId, Time)>& open_ns, HostedHealth& health) {
   const ProtectionView& protection = condition.protection;
   health.instructions = instruction_sentences(protection.instructions);
   add_margin_health(protection, health);
+  add_exits_needing_node(condition, market, now, health);
   std::set<std::string> unrested;
   for (const PositionStop& row : protection.positions) {
     if (health.stops.size() < stops_listed_max)

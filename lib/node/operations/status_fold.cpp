@@ -1,5 +1,6 @@
 #include "node/operations/status_fold.hpp"
 
+#include "actors/subscription/rules.hpp"
 #include "market/boundary/possible.hpp"
 #include "messages/codes.hpp"
 #include "node/storage/cached_fold.hpp"
@@ -21,7 +22,7 @@ void StatusFold::advance(const Journal& journal, Symbol account) {
     facts_ = cached.facts;
     for (const AlertTriggered& alert : cached.alerts) alerts_.add(alert, read_);
   };
-  fold_on<CachedStatusFold>(journal, account, "status/4", restore, take, [this] {
+  fold_on<CachedStatusFold>(journal, account, "status/5", restore, take, [this] {
     CachedStatusFold cached{read_, facts_};
     for (const auto& [key, group] : alerts_.groups()) cached.alerts.push_back(group.newest);
     return cached;
@@ -37,6 +38,10 @@ void StatusFold::fold(const Entry& entry) {
       facts_.newest_alert_at = std::max(facts_.newest_alert_at, alert->at);
       if (alert->rule == Code::VENUE_UNREACHABLE) facts_.venue_unreachable = true;
       if (alert->rule == Code::FEES_DEFERRED) facts_.fees_deferred = true;
+      if (alert->rule == rules::stop_loss_crossed) {
+        facts_.stop_crossings.erase(SubscriptionId(alert->subject));
+        if (alert->severity == Severity::info) facts_.stop_crossings.emplace(SubscriptionId(alert->subject), alert->at);
+      }
     }
     if (std::holds_alternative<ReconciliationCompleted>(event.body)) facts_.venue_unreachable = false;
     if (const auto* fees = std::get_if<FeesAssessed>(&event.body); fees && fees->occasion == FeeOccasion::day_end)

@@ -8,6 +8,9 @@
 
 namespace tally {
 
+// When each subscription last noted a crossed stop distance, unless a warning has followed.
+using StopCrossings = std::map<SubscriptionId, Time>;
+
 struct StatusFacts {
   std::optional<bool> simulated{};  // of the venue to which the account last connected
   Time newest_alert_at{};
@@ -18,10 +21,11 @@ struct StatusFacts {
   bool venue_unreachable = false;  // since the last reconciliation
   bool fees_deferred = false;
   TradeAttempts attempts{};
+  StopCrossings stop_crossings{};
 };
 BOOST_DESCRIBE_STRUCT(StatusFacts, (),
                       (simulated, newest_alert_at, second_approval, funded, last_closed_period, period_open_since,
-                       venue_unreachable, fees_deferred, attempts))
+                       venue_unreachable, fees_deferred, attempts, stop_crossings))
 
 class StatusFold {
  public:

@@ -402,7 +402,7 @@ TEST_CASE("A signal that could not be taken when it came opens nothing, but clos
   CHECK(one<IntentReleased>(decided).rule == RuleId("STALE"));
 }
 
-TEST_CASE("A mark beyond the stop distance warns once a position and trades nothing") {
+TEST_CASE("A mark beyond the stop distance raises one alert for a position and trades nothing") {
   Alone world;
   world.signal(1, "s1", hundred, Ratio::parse("0.1"));
   world.fill_all(hundred);

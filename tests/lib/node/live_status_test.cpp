@@ -201,7 +201,7 @@ TEST_CASE("A stale or doubted price blocks exits only if the node watches it") {
   a.market.show(bar_until(moment(1)), {}, "bar");
   a.seen.now = code == Code::PRICES_STALE ? moment(2, 1) : moment(1);
   if (code != Code::PRICES_STALE) a.account.problems.push_back({std::string(text_of(code)), "warning", "", "SPY"});
-  a.account.watched = {ProductId(watched)};
+  (GENERATE(true, false) ? a.account.guarded : a.account.loss_limited) = {ProductId(watched)};
   REQUIRE(a.codes() == text_of(code));
   CHECK(assess_health(a.seen).problems[0].blocks_exits() == (watched == "SPY"));
 }
@@ -215,6 +215,7 @@ TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
                                                        {"POSITION_UNPROTECTED", "POSITION_RESOLVED"},
                                                        {"SUBSCRIPTION_IDLE", "SUBSCRIPTION_RESOLVED"},
                                                        {"EXIT_OVERDUE", "EXIT_COMPLETED"},
+                                                       {"EXIT_NEEDS_NODE", "EXIT_NO_LONGER_WAITS"},
                                                        {"ENTRY_MISSED", "ENTRY_RESOLVED"},
                                                        {"ENTRY_DELAYED", "ENTRY_WAIT_ENDED"},
                                                        {"STOP_NOT_RESTING", "STOP_RESTORED"},
@@ -248,6 +249,62 @@ TEST_CASE("A stop that does not rest is a problem after a minute of open market"
   CHECK(health.alert_causes.at(0).rule == "STOP_REFUSED");
   a.seen.now = a.seen.now + ns_per_s;
   CHECK(a.codes() == "STOP_NOT_RESTING");
+}
+
+TEST_CASE("An exit that needs a node at the open is a problem while the market is closed") {
+  WatchedAccount a;
+  a.market.show(bar_until(moment(1)), {}, "bar");
+  a.market.set(MarketHoursReported{spy, night_after(0), {}});
+  a.account.exits_needing_node[spy] = "the broker refused to queue it";
+  a.seen.now = moment(1, 1);
+  CHECK(a.codes() == "EXIT_NEEDS_NODE");
+  a.seen.now = moment(1, 14, 30);
+  CHECK(a.codes().empty());
+}
+
+TEST_CASE("A position beyond its stop distance gets one warning, once its source has had the time to exit") {
+  WatchedAccount a;
+  StopDistanceWatch watch;
+  StopDistanceWatch::Clock::time_point now;
+  const auto warnings = [&] {
+    std::size_t count = 0;
+    for (int check = 0; check < 3; ++check, now += StopDistanceWatch::exit_delay) count += watch.check(a.seen, now, now).size();
+    return count;
+  };
+  const int side = GENERATE(1, -1);
+  a.account.crossed = {
+      {SubscriptionId("ann"), moment(1), SignalSourceId("trend"), spy, Quantity::whole(side), 1, Money::whole(100 * side - 5)}};
+  a.seen.now = moment(1, 15);
+  a.market.set(MarkCaptured{spy, Price::whole(100 - 6 * side), "quote", a.seen.now, {}});
+  StrategyProgress& strategy = a.seen.strategies[0];
+  strategy.evaluated_through = moment(1);
+  REQUIRE(warnings() == 0);
+  SECTION("a strategy evaluates its next bar") {
+    a.seen.now = strategy.evaluated_through = moment(2);
+    strategy.state = StrategyProgress::State::catching_up;
+    CHECK(warnings() == 0);
+    strategy.state = StrategyProgress::State::running;
+    const bool has_recovered = GENERATE(false, true);
+    a.market.show(bar_until(moment(2), ns_per_day, has_recovered ? 100 : 100 - 7 * side), {}, "bar");
+    CHECK(warnings() == (has_recovered ? 0 : 1));
+  }
+  SECTION("its exit may not have been read yet") {
+    strategy.evaluated_through = moment(2);
+    watch.check(a.seen, now, now);
+    CHECK(watch.check(a.seen, now + std::chrono::hours(1), now).empty());
+  }
+  SECTION("a paused strategy or an outside source gets a minute") {
+    strategy.state = StrategyProgress::State::paused;
+    if (GENERATE(false, true)) a.seen.strategies.clear();
+    a.seen.now = a.seen.now + 59 * ns_per_s;
+    CHECK(warnings() == 0);
+    a.seen.now = a.seen.now + ns_per_s;
+    CHECK(warnings() == 1);
+  }
+  SECTION("a price from before a split does not count") {
+    strategy.evaluated_through = a.account.crossed[0].converted_at = moment(2);
+    CHECK(warnings() == 0);
+  }
 }
 
 TEST_CASE("An order is overdue after five minutes of open market, or one bar later at the simulated exchange") {

@@ -39,6 +39,8 @@ def backdated_fill(name, order, price, fee, time, *rest):
 
 
 class DailyAccount(ProgramTest):
+    strategy = STRATEGY
+
     def setUp(self):
         super().setUp()
         adapter = MockAdapter()
@@ -51,7 +53,7 @@ class DailyAccount(ProgramTest):
         for old, new in [("account: demo", "account: rehearsal"), ("clock: bars", "clock: live"), ("Mb: 512", "Mb: 16"),
                          ("venue: paper", f"venue: mock\n  address: {address}")]:
             profile = profile.replace(old, new)
-        strategy = self.write("trend.yaml", STRATEGY)
+        strategy = self.write("trend.yaml", self.strategy)
         self.write("profile.yaml", f"{profile}strategies: [{{file: {strategy}, bind: {{main: SPY}}}}]\n")
         self.stack.start()
         for name in ("ann", "bob"):
@@ -107,6 +109,18 @@ class LiveMarks(DailyAccount):
         self.assertEqual(self.broker.positions["SPY"], 0)
         self.go_to(1, 15)
         self.until(lambda: self.broker.positions["SPY"] == 100)
+
+    def test_a_short_is_closed_at_market_if_its_resting_stop_does_not_fill(self):
+        self.command("protection", "stop", "ann", "--multiple", "0.15")  # between today's close and the next open
+        self.command("risk", "set", "markAgeMsMax=864000000")
+        self.signal("ann", "short")
+        self.until(self.broker.resting_stops)
+        self.go_to(1, 0)
+        self.await_problems()
+        with mock.patch.object(MockBroker, "_trigger_price", return_value=None):
+            self.go_to(1, 15)
+            self.until(lambda: self.broker.positions["SPY"] == 0)
+        self.assertEqual(self.broker.open_orders(), [])
 
     def test_entries_and_valuations_use_a_quote_while_the_market_is_open_and_the_close_while_it_is_closed(self):
         self.signal("ann", "long")
@@ -251,6 +265,26 @@ class LiveMarks(DailyAccount):
         with mock.patch.object(Connection, "on_quote", return_value={"price": "50", "time": "2024-01-29T16:00:01Z"}):
             self.until(lambda: self.equity() == 95000)
         self.assertIn("price jump", [event.get("cause") for event in self.events("system.reconciliation", "node")])
+
+
+class StrategyStops(DailyAccount):
+    """The strategy goes short at Monday's close of 101. Tuesday opens at 102."""
+    strategy = ("strategy: trend\nuniverse: [main]\ntimeframes: {anchor: 1d}\n"
+                "rules: {main: {short: close > 100, stop_loss_ratio: 0.03}}\n")
+
+    def setUp(self):
+        super().setUp()
+        self.command("subscription", "add", "short", "--investor", "ann", "--source", "trend", "--product", "SPY",
+                     "--capital", 50000, "--risk", "0.02", "--leverage", 1)
+
+    def test_a_signal_that_is_sent_after_a_wake_has_its_stop_at_a_distance_from_its_close(self):
+        self.command("protection", "stop", "trend", "--multiple", 2)
+        self.stack.kill()
+        self.go_to(1, 15)
+        self.stack.start()
+        [stop] = self.until(self.broker.resting_stops)
+        self.assertEqual((self.broker.fills[0].price, stop.stop), (102, Decimal("107.06")))
+        self.command("replay", "--verify")
 
 
 if __name__ == "__main__":

@@ -258,7 +258,7 @@ void FastPath::write_prices(const BufferedInput& taken) {
   pen_->input(taken.now, "prices", std::move(input));
   if (!crossed) return;
   pen_->follow(EntityKind::subscription, taken.place,
-               AlertTriggered{rules::stop_loss_crossed, Severity::warning, std::string(subscription.text()),
+               AlertTriggered{rules::stop_loss_crossed, Severity::info, std::string(subscription.text()),
                               rules::stop_loss_crossed_text(newest_rules, mark.price), taken.now});
 }
 
