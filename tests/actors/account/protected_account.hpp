@@ -16,6 +16,7 @@ class ProtectedAccount {
   std::string rejects_stops, rejects_orders;  // the broker's text; empty: it accepts them
   bool ignores_cancels = false;
   bool blocks_opposite = false;
+  bool holds_orders = false;  // it fills no market order
 
   ProtectedAccount() { rig.venue = scenario::HandVenue(400); }
 
@@ -45,6 +46,10 @@ class ProtectedAccount {
     instrument.stop_lot = Quantity::whole(stop_lot);
     instrument.stop_blocks_opposite = blocks_opposite;
     submit(instrument);
+  }
+
+  void close_market(std::int64_t seconds) {
+    submit(MarketHoursReported{product, {rig.now, rig.now + seconds * ns_per_s}, rig.now});
   }
 
   // The node takes one input, and the broker does nothing.
@@ -131,7 +136,7 @@ class ProtectedAccount {
   bool fill_orders(int percent = 100) {
     const std::size_t before = reports.size();
     for (const ClientOrderId& id : rig.venue.open_orders())
-      if (rig.venue.orders().at(id).command.type == OrderType::market) fill(id, percent);
+      if (!holds_orders && rig.venue.orders().at(id).command.type == OrderType::market) fill(id, percent);
     return reports.size() > before;
   }
 

@@ -29,6 +29,31 @@ struct LongWithStop : ProtectedAccount {
   }
 };
 
+// The market is closed for an hour, and the broker queues orders for the open.
+struct QueueingBroker : LongWithStop {
+  QueueingBroker() {
+    blocks_opposite = true;
+    report_broker_terms();
+    report_instrument(0);
+  }
+
+  void begin_night() {
+    close_market(3'600);
+    holds_orders = true;
+  }
+  std::string queued() {
+    Quantity sum;
+    for (const auto& [id, order] : rig.venue.orders())
+      if (order.open && order.command.type == OrderType::market)
+        sum += order.command.side == Side::buy ? order.leaves() : -order.leaves();
+    return sum.text();
+  }
+  std::string needs_node() {
+    const char* reason = why_exit_needs_node(rig.state<NettingBook>(product.text()));
+    return reason ? reason : "";
+  }
+};
+
 }  // namespace
 
 TEST_CASE("A stop's level is the mark, moved by a multiple of the ratio and rounded away from the position") {
@@ -139,6 +164,129 @@ TEST_CASE_METHOD(LongWithStop, "A stop stays through a halt and a closed market,
   CHECK(rig.all<OrderCancelCommanded>().empty());
   wait(1);
   CHECK(at_broker().text() + resting() == "0");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A stop yields to an exit that the broker queues, and the other positions keep theirs") {
+  join("b1", 40);
+  protect("b");
+  signal("b", 1, "0.1");
+  begin_night();
+  SECTION("one source exits") {
+    signal("a", 0);
+    CHECK(queued() + ", " + resting() == "-100, sell 40 at 90");
+  }
+  SECTION("both exit in one order") {
+    input(signal_of("a", 0));
+    CHECK(needs_node() == "it waits behind a protective stop or another order");
+    signal("b", 0);
+    CHECK(queued() + resting() == "-140");
+  }
+  SECTION("one investor withdraws") {
+    submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
+    CHECK(queued() + ", " + resting() == "-20, sell 40 at 90, sell 80 at 95");
+  }
+  CHECK(needs_node().empty());
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A short's stop yields to a queued exit") {
+  signal("a", -1);
+  REQUIRE(resting() == "buy 100 at 105");
+  begin_night();
+  signal("a", 0);
+  CHECK(queued() + resting() == "100");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "Under rules 8, a stop holds back an exit until the open") {
+  submit(ShardStarted{"node", "test", rig.now, 0, 8});
+  begin_night();
+  signal("a", 0);
+  CHECK(queued() + ", " + resting() == "0, sell 100 at 95");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A stop is restored if a queued exit is refused, and then stays until the open") {
+  begin_night();
+  rejects_orders = GENERATE("no", "MARKET_CLOSED: closed");
+  signal("a", 0);
+  CHECK(resting() == "sell 100 at 95");
+  rejects_orders = "";
+  wait(3'599);
+  CHECK(rig.all<OrderCancelCommanded>().size() == 1);
+  CHECK(needs_node() == "the broker refused to queue it");
+  holds_orders = false;
+  wait(1);
+  CHECK(at_broker().text() + resting() == "0");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "A stop grows back in a closed market if the queued exit of one owner is refused later") {
+  begin_night();
+  submit(FlattenPositions{pool.key(), OperatorId("ada"), "test", {}, {SubscriptionId("a2")}});
+  REQUIRE(queued() + ", " + resting() == "-30, sell 70 at 95");
+  for (const ClientOrderId& id : rig.venue.open_orders())
+    if (rig.venue.orders().at(id).command.type == OrderType::market) submit(rig.venue.reject(id, rig.now, "no"));
+  CHECK(resting() == "sell 100 at 95");
+}
+
+TEST_CASE_METHOD(QueueingBroker, "In a closed market, no stop yields to an order beside which it cannot rest again") {
+  join("c1", 10);
+  SECTION("an entry") {
+    begin_night();
+    signal("c", 1);
+    CHECK(needs_node().empty());
+    SECTION("and an owner's exit") {
+      submit(WithdrawFunds{pool.key(), InvestorId("a1"), Money::whole(1'950), true});
+      CHECK(needs_node() == "it waits behind a protective stop or another order");
+    }
+  }
+  SECTION("an opposite exit") {
+    signal("c", -1);
+    begin_night();
+    signal("c", 0);
+    CHECK(needs_node() == "it waits behind a protective stop or another order");
+  }
+  wait(60);
+  CHECK(queued() == "0");
+  CHECK(stops().size() == 1);
+}
+
+TEST_CASE_METHOD(QueueingBroker, "If a stop has not filled by the close, its exit is queued, or else needs a node at the open") {
+  const bool queues = GENERATE(true, false);
+  signal("a", -1);
+  begin_night();
+  if (!queues) submit(InstrumentReported{product, {}, {}, {}, {}, {}, {}, false, "closed", rig.now});
+  move_market(Price::whole(110), 0);
+  const MarkCaptured close{product, Price::whole(110), "test", rig.now, {}};
+  wait(600);
+  submit(close);
+  wait(14);
+  CHECK(resting() == "buy 100 at 105");
+  wait(2);
+  CHECK(queued() == (queues ? "100" : "0"));
+  CHECK(needs_node() == (queues ? "" : "the price is beyond a protective stop that has not closed the position"));
+}
+
+TEST_CASE_METHOD(LongWithStop, "The level follows from the close on which the source decided, and not from a later quote") {
+  signal("a", 0);
+  const Time decided = rig.now;
+  const bool splits = GENERATE(false, true), is_instructed_later = GENERATE(false, true);
+  if (is_instructed_later) protect("a", "0");
+  if (splits) split(2, 1);
+  price(splits ? "55" : "110");
+  const SendSignal entry = entry_decided_at(decided);
+  input(SignalPriced{entry.key, entry.source, product, Price::whole(100), decided});
+  submit(entry);
+  protect("a");
+  CHECK(stops().at(0).stop.text() == (splits ? "47.5" : "95"));
+}
+
+TEST_CASE("A crossed stop distance is only noted, because its source may be about to exit") {
+  ProtectedAccount account;
+  const std::uint16_t rules = GENERATE(8, 9);
+  account.submit(ShardStarted{"node", "test", account.rig.now, 0, rules});
+  account.join("a1", 10);
+  account.signal("a", 1);
+  account.price("94");
+  REQUIRE(account.pool.alerts("STOP_LOSS_CROSSED") == 1);
+  CHECK(account.rig.last<AlertTriggered>().severity == (rules == 8 ? Severity::warning : Severity::info));
 }
 
 TEST_CASE_METHOD(LongWithStop, "A stop is restored if the exit is rejected") {

@@ -122,6 +122,15 @@ class StopHistory : public ProtectedAccount {
     if (after != before) ++seen_["dividend after a fill in an outage"];
   }
 
+  // The broker takes orders, and this one even fills them.
+  void trade_while_closed() {
+    const std::size_t cancels = rig.all<OrderCancelCommanded>().size();
+    close_market(100);
+    input(signal_of(below(2) == 0 ? "a" : "b", 0));
+    if (rig.all<OrderCancelCommanded>().size() > cancels) ++seen_["queued exit"];
+    for (int steps = below(20); steps > 0; --steps) step();
+  }
+
   void rare_event() {
     const int kind = below(6);
     const Offset backup = rig.journal().end(rig.shard());
@@ -133,6 +142,7 @@ class StopHistory : public ProtectedAccount {
       ++seen_["restored backup"];
     }
     if (kind == 2) crash_during_outage();
+    if (kind == 4) trade_while_closed();
     if (kind != 3) return;
     if (below(2) == 0) submit(rig.venue.cancel(stops().front().order, rig.now));
     const bool forward = rig.market[product].mark > Price::whole(70);
@@ -229,7 +239,7 @@ TEST_CASE("No stop sells more than its owners hold, and no orphan remains, in ra
   if (count < 60) return;
   for (const char* situation : {"trigger during a cancel", "partial fill", "opposite sources", "withdrawal", "split", "expiry",
                                 "dividend after a fill in an outage", "failover", "restored backup", "watched trigger",
-                                "ORPHAN_STOP", "stalled cancel", "STOP_REFUSED"}) {
+                                "ORPHAN_STOP", "stalled cancel", "STOP_REFUSED", "queued exit"}) {
     INFO(situation);
     CHECK(seen[situation] >= 3);
   }

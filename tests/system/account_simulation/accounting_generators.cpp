@@ -172,6 +172,22 @@ void set_transfer_policy(AccountingWorld& world, Random& random) {
   world.command(SetTransferPolicy{world.next_key(), some_operator(random), policy});
 }
 
+// The broker queues orders, so the exits cancel their stops although the markets are closed.
+void exit_past_stops(AccountingWorld& world, SignalSourceId source) {
+  std::set<ProductId> products;
+  for (const ClientOrderId& id : world.broker().open_orders())
+    if (const BatchId& batch = world.broker().order(id).command.batch; batch.kind == BatchKind::stop)
+      products.insert(batch.product);
+  for (const ProductId id : products) {
+    const ProductDefined& product = accounting_universe().definition(id);
+    world.command(InstrumentReported{id, universe().account, product.lot, product.tick, {}, {}, {}, true, "", world.now()});
+    world.submit(MarketHoursReported{id, {world.now(), world.now() + ns_per_s}, world.now()});
+    world.command(SendSignal{world.next_key(), source, id, {}, {}});
+    world.deliver_reports();
+    world.log().coverage.count("exit past a stop in a closed market");
+  }
+}
+
 // This broker fills every open order, so the stops fill at once. Under a transfer policy, their removal could need an approval.
 void stop_positions(AccountingWorld& world, Random& random) {
   const auto is_policy = [](const Message& command) { return std::holds_alternative<SetTransferPolicy>(command); };
@@ -180,6 +196,7 @@ void stop_positions(AccountingWorld& world, Random& random) {
   for (const Ratio multiple : {Ratio::whole(1), Ratio{}}) {
     world.command(SetInstructions{world.next_key(), universe().operator_name, {{source, multiple}, {rotation, multiple}}});
     world.deliver_reports();
+    if (multiple != Ratio{} && random.chance(30)) exit_past_stops(world, source);
     world.fill_and_deliver();
   }
   for (const ClientOrderId& id : world.broker().open_orders())
