@@ -100,7 +100,7 @@ void add_strategy_health(const HealthObservations& seen, const StrategyProgress&
   } else if (!strategy.on) {
     row.state = "off";
   } else if (strategy.state == StrategyProgress::State::warming_up && seen.live_clock) {
-    add(Code::STRATEGY_WARMING_UP, holds, " is " + strategy.text);
+    add(Code::STRATEGY_WARMING_UP, false, " is " + strategy.text);
   }
   if (strategy.state == StrategyProgress::State::warming_up) {
     row.warmup_bars = progress_count(strategy.done);
@@ -197,15 +197,17 @@ void add_rate_problems(const HealthObservations& seen, HostedHealth& health) {
 
 // An exit that the node watches needs a price that is current, confirmed, and not put in doubt by a reconciliation break.
 void mark_blocked_watches(const AccountCondition& account, HostedHealth& health) {
+  const auto is_guarded = [&](const std::string& product) { return account.guarded.contains(ProductId(product)); };
+  // A loss limit acts on any price that arrives.
   const auto is_watched = [&](const std::string& product) {
-    return account.guarded.contains(ProductId(product)) || account.loss_limited.contains(ProductId(product));
+    return is_guarded(product) || account.loss_limited.contains(ProductId(product));
   };
   for (HealthProblem& problem : health.problems) {
     const bool doubts_price = problem.code == Code::PRICE_UNCONFIRMED || problem.code == Code::DRIFT_OPEN;
     const bool lacks_price = problem.code == Code::PRICES_STALE && std::ranges::any_of(health.stale_products, is_watched);
-    if (!lacks_price && !(doubts_price && is_watched(problem.subject))) continue;
+    if (!lacks_price && !(doubts_price && is_guarded(problem.subject))) continue;
     problem.severity = "critical";
-    problem.text += " Meanwhile, a stop, a loss limit or the close-out that the node watches cannot trigger.";
+    problem.text += " Meanwhile, an exit that the node watches, such as a protective stop, cannot trigger.";
   }
 }
 

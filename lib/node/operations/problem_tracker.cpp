@@ -44,6 +44,7 @@ bool ProblemTracker::is_settling(const HostedHealth& health, Time now) {
 }
 
 std::vector<AlertTriggered> ProblemTracker::update(HostedHealth& health, Time now) {
+  std::ranges::stable_partition(health.problems, &HealthProblem::is_critical);  // so that the bound drops none of those
   std::map<std::string, std::size_t> counts;
   std::erase_if(health.problems, [&](const HealthProblem& problem) { return ++counts[problem.code] > rows_per_code_max; });
   std::vector<AlertTriggered> alerts;

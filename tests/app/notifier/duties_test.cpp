@@ -54,9 +54,8 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
                                           "STRATEGY_MISSING",
                                           "STRATEGY_PAUSED",
                                           "OF_A_LATER_RELEASE"};
-  const std::set<std::string_view> if_critical{"DRIFT_OPEN",          "NODE_NOT_READY", "PRICES_STALE",
-                                               "PRICE_UNCONFIRMED",   "PROCESS_DOWN",   "STRATEGY_STALLED",
-                                               "STRATEGY_WARMING_UP", "WORKER_FAILING", "WORKER_SILENT"};
+  const std::set<std::string_view> if_critical{"DRIFT_OPEN",   "NODE_NOT_READY",   "PRICES_STALE",   "PRICE_UNCONFIRMED",
+                                               "PROCESS_DOWN", "STRATEGY_STALLED", "WORKER_FAILING", "WORKER_SILENT"};
   std::vector<std::string> codes{"OF_A_LATER_RELEASE"};
   for (const CodeName& name : code_names)
     if (name.is_problem) codes.emplace_back(name.text);

@@ -62,9 +62,6 @@ TEST_CASE("A strategy's warm-up is a problem only on the live clock") {
   a.seen.now = moment(1);
   a.seen.strategies[0].state = StrategyProgress::State::warming_up;
   CHECK(a.codes() == "STRATEGY_WARMING_UP");
-  CHECK(assess_health(a.seen).problems[0].blocks_exits());
-  a.account.holding_sources.clear();
-  CHECK_FALSE(assess_health(a.seen).problems[0].blocks_exits());
   a.seen.live_clock = false;
   CHECK(a.codes().empty());
 }
@@ -193,6 +190,28 @@ TEST_CASE("A warning that becomes critical raises its alert again, but only once
   CHECK(raised == std::vector{Severity::warning, Severity::critical});
 }
 
+TEST_CASE("Stale prices after a wake raise no alert while the account catches up") {
+  ProblemTracker tracker;
+  tracker.note_wake(moment(0));
+  const auto alerts_at = [&](int seconds) {
+    HostedHealth health;
+    health.catch_up.step = "bars";
+    health.problems.push_back(problem_of(Code::PRICES_STALE, Severity::critical, "No prices."));
+    return tracker.update(health, moment(0) + seconds * ns_per_s).size();
+  };
+  CHECK(alerts_at(0) + alerts_at(30) + alerts_at(119) == 0);
+  CHECK(alerts_at(120) == 1);
+}
+
+TEST_CASE("The bound on the problems of one code keeps the critical ones") {
+  HostedHealth health;
+  for (std::size_t i = 0; i <= rows_per_code_max; ++i)
+    health.problems.push_back(problem_of(Code::DRIFT_OPEN, critical_if(i == rows_per_code_max), "", std::to_string(i)));
+  ProblemTracker().update(health, moment(0));
+  CHECK(health.problems.size() == rows_per_code_max);
+  CHECK(health.problems[0].blocks_exits());
+}
+
 TEST_CASE("A stale or doubted price blocks exits only if the node watches it") {
   const Code code = GENERATE(Code::PRICES_STALE, Code::PRICE_UNCONFIRMED, Code::DRIFT_OPEN);
   const std::string watched = GENERATE("SPY", "QQQ");
@@ -201,9 +220,10 @@ TEST_CASE("A stale or doubted price blocks exits only if the node watches it") {
   a.market.show(bar_until(moment(1)), {}, "bar");
   a.seen.now = code == Code::PRICES_STALE ? moment(2, 1) : moment(1);
   if (code != Code::PRICES_STALE) a.account.problems.push_back({std::string(text_of(code)), "warning", "", "SPY"});
-  (GENERATE(true, false) ? a.account.guarded : a.account.loss_limited) = {ProductId(watched)};
+  const bool is_loss_limit = GENERATE(false, true);
+  (is_loss_limit ? a.account.loss_limited : a.account.guarded) = {ProductId(watched)};
   REQUIRE(a.codes() == text_of(code));
-  CHECK(assess_health(a.seen).problems[0].blocks_exits() == (watched == "SPY"));
+  CHECK(assess_health(a.seen).problems[0].blocks_exits() == (watched == "SPY" && (!is_loss_limit || code == Code::PRICES_STALE)));
 }
 
 TEST_CASE("Each lasting problem raises its alert, and another when it ends") {
