@@ -159,7 +159,7 @@ void add_price_rows(const HealthObservations& seen, HostedHealth& health) {
   for (const ProductId product : seen.account.traded) {
     if (seen.account.ended.contains(product)) continue;
     const std::vector<MarketClosure> closures = expected_closures(seen, product);
-    const bool stale = seen.live_clock && has_stale_price(seen, product);
+    const bool stale = seen.live_clock && (has_stale_price(seen, product) || seen.unquoted.contains(product));
     const bool closed = !closures.empty() && is_closed(closures.back(), seen.now);
     const auto mark = seen.market.mark(product);
     const char* state = stale ? "stale" : closed ? "closed" : "current";

@@ -32,6 +32,7 @@ struct HealthObservations {
   std::span<const ProductDefined> products{};
   std::int64_t rate_age_ms_max = default_rate_age_ms_max;
   std::set<ProductId> hidden_sessions{};  // markets that open at an unknown time within each bar
+  std::set<ProductId> unquoted{};         // an exit depends on their quotes, which fail
 };
 
 // Leaves out the times since which each problem has lasted.

@@ -123,6 +123,8 @@ HostedHealth HealthMonitor::check(const std::stop_token& stop) {
     node_.live_marks()->quotes().refresh(rates, PriceNeed::watch);
   if (const std::vector<ProductId> products = protected_products(condition_); seen.knows_hours && !products.empty())
     node_.live_marks()->quotes().refresh(products, PriceNeed::watch);  // the next bar may be a day away
+  for (const ProductId product : condition_.guarded)
+    if (seen.knows_hours && node_.live_marks()->quotes().lacks_quotes(product)) seen.unquoted.insert(product);
   if (auto warnings = stop_distances_.check(seen, Clock::now(), condition_current_at_); !warnings.empty())
     node_.node().submit(node_.account(), std::vector<Message>(warnings.begin(), warnings.end()), node_.name());
   HostedHealth health = assess_health(seen);

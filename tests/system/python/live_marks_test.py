@@ -110,6 +110,26 @@ class LiveMarks(DailyAccount):
         self.go_to(1, 15)
         self.until(lambda: self.broker.positions["SPY"] == 100)
 
+    def test_a_watched_stop_whose_quotes_fail_is_critical_long_before_its_bar_is_due(self):
+        self.signal("bob", "long")
+        self.until(lambda: self.broker.positions["SPY"] == 100)
+        self.signal("ann", "short")
+        self.until(lambda: self.broker.positions["SPY"] == 0)  # so no stop can rest
+        self.command("protection", "stop", "ann", "--multiple", "2")
+
+        def problems_after_a_pause():
+            self.broker.advance_to(self.broker.clock.now() + 20 * SECOND)
+            return [(row["code"], row["severity"]) for row in self.stack.request("health")["accounts"][0]["hosted"]["problems"]]
+
+        def admit(broker, method, admit=MockBroker.admit):
+            if method == "quote":
+                raise BrokerError("outage", "no market data")
+            admit(broker, method)
+
+        with mock.patch.object(MockBroker, "admit", admit):
+            self.until(lambda: problems_after_a_pause() == [("PRICES_STALE", "critical")])
+        self.until(lambda: not problems_after_a_pause())
+
     def test_a_short_is_closed_at_market_if_its_resting_stop_does_not_fill(self):
         self.command("protection", "stop", "ann", "--multiple", "0.15")  # between today's close and the next open
         self.command("risk", "set", "markAgeMsMax=864000000")

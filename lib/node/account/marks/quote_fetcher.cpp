@@ -92,6 +92,15 @@ bool QuoteFetcher::is_unpriced(ProductId product) const {
   return attempt == attempts_.end() || attempt->second.failed || ports_.now() - attempt->second.at > valuation_age_ns_max;
 }
 
+// It counts errors, because the age of a price cannot tell a failure from a product that rarely trades.
+bool QuoteFetcher::lacks_quotes(ProductId product) const {
+  constexpr std::uint32_t errors_min = 120 * ns_per_s / watch_pause_ns;
+  if (!is_stale(product, PriceNeed::watch) || is_closed(last_closure(product), ports_.now())) return false;
+  const std::lock_guard lock(mutex_);
+  const auto attempt = attempts_.find(product);
+  return attempt != attempts_.end() && attempt->second.errors >= errors_min;
+}
+
 QuoteCaptured QuoteFetcher::entry_quote(ProductId product) const {
   return {product, entry_quotes_.quote(product, ports_.market.closures(product), ports_.now())};
 }
@@ -304,7 +313,8 @@ std::optional<Time> QuoteFetcher::fetch_price(const Request& request) {
     spdlog::warn("cannot get the current price of {}: {}", product.text(), quote.error);
   }
   const std::lock_guard lock(mutex_);
-  attempts_[product] = {now, withheld || quote.status == QueryStatus::try_again};
+  const std::uint32_t errors = quote.status == QueryStatus::try_again ? attempts_[product].errors + 1 : 0;
+  attempts_[product] = {now, withheld || errors > 0, errors};
   paused_until_ = now + std::min(quote.retry_after_ms, rate_limit_pause_ms_max) * ns_per_ms;
   if (quote.status == QueryStatus::try_again) return std::nullopt;
   return quote.status == QueryStatus::ok ? std::max(known_at, std::min(quote.at, now)) : Time{};

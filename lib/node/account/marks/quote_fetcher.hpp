@@ -44,6 +44,8 @@ class QuoteFetcher {
   bool is_stale(ProductId product, PriceNeed need) const;
   // Whether the broker may have a newer price that could not be fetched.
   bool is_unpriced(ProductId product) const;
+  // Whether its market is open, and the requests for its quote have failed for about two minutes.
+  bool lacks_quotes(ProductId product) const;
 
   QuoteCaptured entry_quote(ProductId product) const;
 
@@ -68,6 +70,7 @@ class QuoteFetcher {
   struct Attempt {
     Time at{};
     bool failed = false;
+    std::uint32_t errors = 0;  // in a row
   };
 
   void step();
