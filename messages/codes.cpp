@@ -76,10 +76,6 @@ constexpr CodeRow rows[] = {
 #undef TALLY_CODE
 };
 
-// The dead man's switch reads only problems, so a task must not block exits.
-static_assert(std::ranges::none_of(rows,
-                                   [](const CodeRow& row) { return row.problem.is_task && row.problem.exits != Blocks::never; }));
-
 }  // namespace code_columns
 
 std::span<const CodeRow> code_rows() { return code_columns::rows; }

@@ -23,6 +23,8 @@ std::string exit_obstacle(const NodeHealth& health, const std::string& account) 
   if (status.hosted.checked_at == 0) return std::string(text_of(Code::STATUS_UNKNOWN));
   for (const HealthProblem& problem : problems_of(status))
     if (problem.blocks_exits() && !is_usual_while_closed(problem.code, &status)) return problem.code;
+  for (const HealthProblem& task : status.hosted.tasks)
+    if (!task.is_alert && task.blocks_exits()) return task.code;
   for (const HealthProblem& problem : health.problems)
     if ((health.cluster.empty() || problem.subject == health.node) && problem.blocks_exits()) return problem.code;
   return "";

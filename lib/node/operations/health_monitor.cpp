@@ -156,10 +156,14 @@ void HealthMonitor::refresh_condition() {
 }
 
 void HealthMonitor::check_tokens(const HealthObservations& seen, HostedHealth& health) {
+  const auto check_with = [&](const UserLog::Contents& log) {
+    return tokens_.check(log, node_.account().text(), condition_.followed, seen.strategies, wall_time());
+  };
   TokenWatch::Findings found;
   try {
-    found = tokens_.check(users_->read(), node_.account().text(), condition_.followed, seen.strategies, wall_time());
-  } catch (const std::runtime_error&) {  // no token works while the users are unreadable
+    found = check_with(users_->read());
+  } catch (const std::runtime_error&) {
+    found = check_with(nullptr);
     if (!is_cause_listed(health, text_of(Code::USERS_UNREADABLE), "")) add_user_tasks(*users_, wall_time(), health);
   }
   std::map<std::string, std::size_t> counts;

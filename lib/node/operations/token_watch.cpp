@@ -31,7 +31,7 @@ HealthProblem tokenless_provider_task(const std::string& source, const std::vect
     names.append(i == 0 ? "" : ", ").append(holders[i].text());
   if (holders.size() > named_max) names += fmt::format(" and {} more", holders.size() - named_max);
   return problem_of(
-      Code::PROVIDER_WITHOUT_TOKEN, had_token ? Severity::warning : Severity::info,
+      Code::PROVIDER_WITHOUT_TOKEN, had_token ? Severity::critical : Severity::info,
       "The provider of " + source + " has no working token, so no webhook can close the positions of " + names + '.', source,
       "Create a token for the provider on the Users screen, or send the exit yourself on the Strategies screen.");
 }
@@ -50,8 +50,9 @@ void TokenWatch::load(const UserLog::Contents& log, std::string_view account) {
 
 TokenWatch::Findings TokenWatch::check(const UserLog::Contents& log, std::string_view account, const FollowedSources& followed,
                                        const std::vector<StrategyProgress>& strategies, Time now) {
-  load(log, account);
+  if (log) load(log, account);
   Findings found;
+  if (!users_) return found;
   const std::set<std::string> before = std::exchange(alerted_, {});
   const auto raise = [&](const HealthProblem& task, Severity severity) {
     if (!before.contains(*alerted_.insert(task.code + task.subject).first))
@@ -61,7 +62,7 @@ TokenWatch::Findings TokenWatch::check(const UserLog::Contents& log, std::string
   for (const auto& [name, user] : users_->users()) {
     if (user.role == Role::provider && login_covers(user.account, account)) with_provider.insert(user.of);
     for (const StoredToken& token : user.tokens) {
-      if (token.expires <= now || !login_covers(account_of_token(user, token), account)) continue;
+      if (!log || token.expires <= now || !login_covers(account_of_token(user, token), account)) continue;
       if (stored_role(token.role) == Role::provider) with_token.insert(token.of);
       if (token.expires - now <= notice_ns) raise(found.tasks.emplace_back(expiring_token_task(user, token)), Severity::warning);
     }

@@ -15,7 +15,8 @@ class TokenWatch {
     std::vector<HealthProblem> tasks{};
     std::vector<AlertTriggered> alerts{};  // for the tasks that the previous check did not find
   };
-  // The account's own strategies need no token. `now` is the wall clock. Throws Damaged.
+  // The account's own strategies need no token. `log` is null if it is unreadable, and then no token works. `now` is the wall
+  // clock. Throws Damaged.
   Findings check(const UserLog::Contents& log, std::string_view account, const FollowedSources& followed,
                  const std::vector<StrategyProgress>& strategies, Time now);
 

@@ -133,9 +133,11 @@ TEST_CASE("A token warns two weeks before it expires, and then its followers' po
   const TokenWatch::Findings ended = check(0);
   REQUIRE(ended.tasks.size() == 1);
   CHECK(ended.tasks[0].code == "PROVIDER_WITHOUT_TOKEN");
+  CHECK(ended.tasks[0].blocks_exits());
   CHECK_THAT(ended.tasks[0].text, ContainsSubstring("ann-btc"));
   CHECK(ended.alerts.at(0).severity == Severity::critical);
   CHECK(TokenWatch().check(users.directory()->log(), "other", followed, {}, expires).tasks.empty());
   users.make_token("pat", {"renewed", 365}, "test");
   CHECK(check(1).tasks.empty());
+  CHECK(watch.check(nullptr, "demo", followed, {}, expires).tasks.at(0).blocks_exits());  // the users are unreadable
 }

@@ -54,8 +54,9 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
                                           "STRATEGY_MISSING",
                                           "STRATEGY_PAUSED",
                                           "OF_A_LATER_RELEASE"};
-  const std::set<std::string_view> if_critical{"DRIFT_OPEN",   "NODE_NOT_READY",   "PRICES_STALE",   "PRICE_UNCONFIRMED",
-                                               "PROCESS_DOWN", "STRATEGY_STALLED", "WORKER_FAILING", "WORKER_SILENT"};
+  const std::set<std::string_view> if_critical{"DRIFT_OPEN",        "NODE_NOT_READY", "PRICES_STALE",
+                                               "PRICE_UNCONFIRMED", "PROCESS_DOWN",   "PROVIDER_WITHOUT_TOKEN",
+                                               "STRATEGY_STALLED",  "WORKER_FAILING", "WORKER_SILENT"};
   std::vector<std::string> codes{"OF_A_LATER_RELEASE"};
   for (const CodeName& name : code_names)
     if (name.is_problem) codes.emplace_back(name.text);
@@ -69,6 +70,11 @@ TEST_CASE("The dead man's switch falls silent for every problem of the account o
       of_account.accounts[0].hosted.problems = of_node.problems = {{code, is_critical ? "critical" : "warning", "", "b"}};
       CHECK(exit_obstacle(of_account, "demo") == expected);
       CHECK(exit_obstacle(of_node, "demo") == expected);
+      NodeHealth of_task = status_at("b");
+      HealthProblem& task = of_task.accounts[0].hosted.tasks.emplace_back(of_node.problems[0]);
+      CHECK(exit_obstacle(of_task, "demo") == expected);
+      task.is_alert = true;  // which only waits for its acknowledgement
+      CHECK(exit_obstacle(of_task, "demo").empty());
       of_node.problems[0].subject = "c";
       CHECK(exit_obstacle(of_node, "demo").empty());
     }
